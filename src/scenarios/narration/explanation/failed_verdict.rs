@@ -13,7 +13,7 @@ use super::{Explanation, Subject, explain};
 
 /// The maximum number of subjects to explain. A verdict may have thousands of reasons, which usually share a
 /// cause.
-const MAX_SUBJECTS: usize = 3;
+pub(super) const MAX_SUBJECTS: usize = 3;
 
 /// Explains the first failures of a verdict, at the time of the first one. Returns `None` if the run did not
 /// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
@@ -38,7 +38,7 @@ pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Expl
     (!first.diagnosis.is_empty()).then_some(first)
 }
 
-fn failed_subject(
+pub(super) fn failed_subject(
     run: &Run,
     report: &RunReport,
     cause: &VerdictCause,

@@ -12,8 +12,10 @@
 //! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
+//! | `causes` | the steps that cause a problem, found by replays |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
 
+mod causes;
 mod chain;
 mod condition;
 mod diagnosis;
@@ -32,6 +34,7 @@ use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 use super::client_names::client_name;
 use explainer::Explainer;
 
+pub use causes::{BlamedStep, CauseSearch, Causes, Problem, find_causes, top_level_owner};
 pub use chain::{Link, Relation};
 pub use condition::Condition;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};

@@ -1,0 +1,194 @@
+//! Finds the steps that cause a problem, by replaying the run without each of them.
+//!
+//! Invariant: a step is named only if the replay without it does not have the problem.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `problem` | a problem, and whether a replay has it too |
+//! | `report` | the sentences of the result, and its effect on a causal chain |
+
+mod problem;
+mod report;
+
+use crate::kernel::SimTime;
+use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};
+use crate::scenario::source::Span;
+use crate::scenario::steps::Action;
+
+use problem::Sighting;
+pub use problem::{Problem, top_level_owner};
+pub use report::{BlamedStep, Causes};
+
+/// What the replays show about the cause of one problem.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Attribution {
+    /// The problem does not occur without any one of the steps with these numbers.
+    Steps(Vec<usize>),
+    /// Without this step the problem does not occur, but another one of the same object does.
+    HidingStep(usize),
+    /// The problem also occurs without all steps.
+    NoStep,
+    /// The problem remains without any one step, but not without all of them.
+    NoSingleStep,
+    /// The replays would exceed the limit of events.
+    OverLimit,
+}
+
+/// A search for the causes of some problems of a run. It can be advanced in small parts.
+#[derive(Clone, Debug)]
+pub struct CauseSearch {
+    problems: Vec<Problem>,
+    steps: Vec<NumberedStep>,
+    /// The times at which every replay is examined. One replay serves all problems.
+    stops: Vec<SimTime>,
+    replays: Replays<Vec<Sighting>>,
+}
+
+/// Whether Prova added the step to plain manifests, such as the first run of a CronJob. The user has no such
+/// step to correct.
+fn is_generated(run: &Run, step: &NumberedStep) -> bool {
+    let planned = run.plan().steps.get(step.number);
+    run.plan().is_bare
+        && matches!(step.action, Action::CreateJob(_) | Action::Apply(_))
+        && planned.is_some_and(|planned| planned.action.span == Span::default())
+}
+
+/// Searches for the causes of problems of a run, without pausing.
+pub fn find_causes(run: &Run, problems: Vec<Problem>) -> Causes {
+    if problems.is_empty() {
+        return Causes::default();
+    }
+    CauseSearch::new(run, problems).advance(u64::MAX).unwrap_or_default()
+}
+
+impl CauseSearch {
+    pub fn new(run: &Run, problems: Vec<Problem>) -> CauseSearch {
+        let mut stops: Vec<SimTime> =
+            problems.iter().flat_map(|problem| problem.stops(run)).collect();
+        stops.sort_unstable();
+        stops.dedup();
+        let mut steps = run.numbered_steps();
+        steps.retain(|step| step.at <= run.now() && !is_generated(run, step));
+        CauseSearch { problems, steps, stops, replays: Replays::new(run) }
+    }
+
+    /// Replays at most `events` events. Returns the result if the search has ended.
+    pub fn advance(&mut self, events: u64) -> Option<Causes> {
+        self.replays.allow(events);
+        let mut attributions = Vec::new();
+        for index in 0..self.problems.len() {
+            let problem = self.problems[index].clone();
+            let earlier = self.steps.iter().filter(|step| step.at <= problem.at);
+            let steps: Vec<usize> = earlier.map(|step| step.number).collect();
+            if steps.is_empty() {
+                continue;
+            }
+            let attribution = match self.attribute(index, &steps) {
+                Ok(Some(attribution)) => attribution,
+                Ok(None) => continue,
+                Err(Interruption::Paused) => return None,
+                Err(_) => Attribution::OverLimit,
+            };
+            attributions.push((problem, attribution));
+        }
+        Some(Causes::new(self.replays.original(), &self.steps, attributions))
+    }
+
+    /// What the replay without these steps shows of the problem at `index`.
+    fn without(&mut self, index: usize, omitted: &[usize]) -> Result<Sighting, Interruption> {
+        let (problems, original) = (&self.problems, self.replays.original().clone());
+        let examine = |replay: &Run, stop: SimTime, sightings: &mut Vec<Sighting>| {
+            sightings.resize(problems.len(), Sighting::default());
+            for (problem, sighting) in problems.iter().zip(sightings) {
+                problem.examine(&original, replay, stop, sighting);
+            }
+        };
+        let variation = Variation::without(omitted.iter().copied());
+        let sightings = self.replays.result(&variation, &self.stops, &examine)?;
+        Ok(sightings.get(index).cloned().unwrap_or_default())
+    }
+
+    /// Returns `None` if not even an unchanged replay has the problem, as when a pod has one that its workload
+    /// does not report. Every step would then seem to be a cause.
+    fn attribute(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+    ) -> Result<Option<Attribution>, Interruption> {
+        if !self.replays.can_afford(steps.len()) {
+            return Err(Interruption::OverLimit);
+        }
+        if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
+            return Ok(None);
+        }
+        self.compare_replays(index, steps).map(Some)
+    }
+
+    fn compare_replays(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+    ) -> Result<Attribution, Interruption> {
+        let sightings = steps.iter().map(|step| self.without(index, &[*step]));
+        let sightings = sightings.collect::<Result<Vec<_>, _>>()?;
+        let positions = 0..steps.len();
+        let is_needed = |sighting: &Sighting| !sighting.is_present && !sighting.lacks_object;
+        let mut needed: Vec<usize> = positions.filter(|at| is_needed(&sightings[*at])).collect();
+        // The step that creates an object is trivially needed for each of its problems. It introduces one only
+        // if everything else that the problem needs is already there.
+        let creation = sightings.iter().rposition(|sighting| sighting.lacks_object);
+        let is_last = creation.is_some() && needed.last() < creation.as_ref();
+        if !needed.is_empty() && !is_last {
+            return Ok(Attribution::Steps(needed.iter().map(|at| steps[*at]).collect()));
+        }
+        let original = self.without(index, &[])?;
+        if let Some(creation) = creation
+            && self.introduces(index, steps, creation, &original)?
+        {
+            needed.push(creation);
+        }
+        if !needed.is_empty() {
+            return Ok(Attribution::Steps(needed.iter().map(|at| steps[*at]).collect()));
+        }
+        // If two steps break one object in different ways, the object is broken without either of them.
+        for (position, sighting) in sightings.iter().enumerate() {
+            if !sighting.lacks_object
+                && !is_same_class(sighting, &original)
+                && self.introduces(index, steps, position, &original)?
+            {
+                return Ok(Attribution::HidingStep(steps[position]));
+            }
+        }
+        let bare = self.without(index, steps)?;
+        let needs_no_step = has_problem(&bare) && is_same_class(&bare, &original);
+        Ok(if needs_no_step { Attribution::NoStep } else { Attribution::NoSingleStep })
+    }
+
+    /// Whether the step at `position` alone brings the problem about, after the longest sequence of earlier
+    /// steps that leaves the object healthy. A repair that only uncovers an older problem does not.
+    fn introduces(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+        position: usize,
+        original: &Sighting,
+    ) -> Result<bool, Interruption> {
+        for kept in (0..=position).rev() {
+            if !has_problem(&self.without(index, &steps[kept..])?) {
+                let others = [&steps[kept..position], &steps[position + 1..]].concat();
+                let sighting = self.without(index, &others)?;
+                return Ok(has_problem(&sighting) && is_same_class(&sighting, original));
+            }
+        }
+        Ok(false)
+    }
+}
+
+fn has_problem(sighting: &Sighting) -> bool {
+    sighting.is_present && !sighting.lacks_object
+}
+
+/// Whether two problems cannot be told apart. A problem that the diagnosis does not classify may be any.
+fn is_same_class(left: &Sighting, right: &Sighting) -> bool {
+    left.class.zip(right.class).is_none_or(|(left, right)| left == right)
+}

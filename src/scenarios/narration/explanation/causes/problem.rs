@@ -1,0 +1,252 @@
+//! A problem of a run, and the test of whether a replay has it too.
+//!
+//! A replay names its pods differently, so problems are compared by workload and by class, never by pod.
+
+use std::mem::{Discriminant, discriminant};
+
+use crate::api::{Kind, ObjectKey, Str};
+use crate::client_names::client_name;
+use crate::expectations;
+use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
+use crate::explanation::{Condition, Explanation, FindingLevel, Subject, diagnose_object, explain};
+use crate::fact_sentence::object_name;
+use crate::kernel::{SimTime, Span};
+use crate::observe::FactKind;
+use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::simulation_texts::Lang;
+
+/// A replay shifts events slightly, so a problem at one moment is also looked for this long before and after.
+const TIME_MARGIN: Span = Span::secs(5);
+/// The maximum number of owner references between a pod and its workload.
+const MAX_OWNER_DEPTH: usize = 3;
+
+#[derive(Clone, Debug, PartialEq)]
+enum Symptom {
+    /// A reason for which the run fails.
+    Verdict(VerdictCause),
+    /// The diagnosis of this subject has a problem.
+    Diagnosis(Subject),
+    /// This client, or any client, loses a request after this time.
+    LostRequests(Option<Str>, SimTime),
+}
+
+/// Something that went wrong in a run, whose cause can be searched for.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Problem {
+    symptom: Symptom,
+    /// The object that has the problem. For a pod with a controller, this is its workload.
+    object: Option<(Kind, ObjectKey)>,
+    /// When the problem was observed. A later step cannot have caused it.
+    pub at: SimTime,
+}
+
+/// The class of a finding, and the field that it ends at.
+type ProblemClass = (Discriminant<Condition>, &'static str);
+
+/// What a replay shows of one problem.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sighting {
+    pub(super) is_present: bool,
+    /// Whether the object, which the original run has, was never created.
+    pub(super) lacks_object: bool,
+    pub(super) class: Option<ProblemClass>,
+    earlier_losses: u64,
+}
+
+/// Returns the top-level controller of an object, or the object itself. A deleted pod is looked up in the
+/// history.
+pub fn top_level_owner(run: &Run, mut id: (Kind, ObjectKey)) -> (Kind, ObjectKey) {
+    let Some(observation) = run.seen() else { return id };
+    for _ in 0..MAX_OWNER_DEPTH {
+        let deleted = || {
+            let fact = observation.facts.get(observation.facts.newest(id.0, &id.1)?)?;
+            let FactKind::Changed(change) = &fact.what else { return None };
+            change.either()
+        };
+        let object = observation.model.get(id.0, &id.1).or_else(deleted);
+        let owner = object.and_then(|object| object.meta().controller());
+        let Some(owner) = owner.filter(|owner| !matches!(owner.kind, Kind::Node | Kind::Custom(_)))
+        else {
+            break;
+        };
+        id = (owner.kind, ObjectKey::new(id.1.namespace.clone(), owner.name.clone()));
+    }
+    id
+}
+
+fn object_of(run: &Run, subject: &Subject) -> Option<(Kind, ObjectKey)> {
+    let Subject::Object(kind, key) = subject else { return None };
+    Some(top_level_owner(run, (*kind, key.clone())))
+}
+
+fn has_existed(run: &Run, (kind, key): &(Kind, ObjectKey)) -> bool {
+    run.seen().is_some_and(|observation| {
+        observation.model.get(*kind, key).is_some()
+            || observation.facts.newest(*kind, key).is_some()
+    })
+}
+
+fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
+    let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
+    let counted = clients.filter(|(name, _)| client.is_none_or(|client| client == *name));
+    counted.map(|(_, counts)| counts.lost()).sum()
+}
+
+/// Whether two reasons of verdicts are about the same thing. Their details may name different pods.
+fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
+    use HostFailure::{Client, Containers};
+    use VerdictCause::{Drain, Host, Object, Property};
+    match (left, right) {
+        (Object(left_kind, left, _), Object(right_kind, right, _)) => {
+            (left_kind, left) == (right_kind, right)
+        }
+        (Drain(left), Drain(right)) => left.node == right.node,
+        (Property(left), Property(right)) => left.property == right.property,
+        (Host(Containers { machine: left, .. }), Host(Containers { machine: right, .. }))
+        | (Host(Client { name: left, .. }), Host(Client { name: right, .. })) => left == right,
+        _ => discriminant(left) == discriminant(right),
+    }
+}
+
+impl Problem {
+    /// The first reasons for which a run fails. A run that does not fail has none.
+    pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
+        let failed = report.verdict.reasons.iter().filter(|reason| {
+            reason.status == VerdictStatus::Failed
+                && !matches!(reason.cause, VerdictCause::Invariant(_))
+        });
+        let problems = failed.take(MAX_SUBJECTS).map(|reason| {
+            let subject = failed_subject(run, report, &reason.cause);
+            let at = if let VerdictCause::Expectation(number) = &reason.cause
+                && let Some(ExpectationOutcome::Broken(failure)) = report.outcomes.get(*number)
+            {
+                failure.at
+            } else {
+                run.now()
+            };
+            let object = subject.and_then(|(_, subject)| object_of(run, &subject));
+            Problem { symptom: Symptom::Verdict(reason.cause.clone()), object, at }
+        });
+        problems.collect()
+    }
+
+    /// The problem that an explanation of `subject` is about: its first problem, or else the requests that a
+    /// client has lost. `run` may have advanced past the time of the explanation.
+    pub fn of_explanation(
+        run: &Run,
+        subject: &Subject,
+        explanation: &Explanation,
+    ) -> Option<Problem> {
+        let at = explanation.at;
+        let client = if let Subject::Client(name) = subject { Some(name.clone()) } else { None };
+        let losses = |from: SimTime, at: SimTime| Problem {
+            symptom: Symptom::LostRequests(client.clone(), from),
+            object: None,
+            at,
+        };
+        let mut findings = explanation.diagnosis.iter();
+        let Some(finding) = findings.find(|finding| finding.level == FindingLevel::Problem) else {
+            let is_about_clients = client.is_some() || *subject == Subject::Cluster;
+            return (is_about_clients && lost_requests(run, client.as_ref()) > 0)
+                .then(|| losses(SimTime::ZERO, at));
+        };
+        if client.is_some() || finding.condition == Condition::RequestsLost {
+            // A client counts as losing requests for a while after its last loss.
+            let period = TIME_MARGIN.saturating_mul(7);
+            return Some(losses(at.saturating_sub(period), at + TIME_MARGIN));
+        }
+        let named = finding.object.clone().filter(|_| *subject == Subject::Cluster);
+        let subject =
+            named.map_or_else(|| subject.clone(), |(kind, key)| Subject::Object(kind, key));
+        let object = object_of(run, &subject);
+        let subject = object.clone().map_or(subject, |(kind, key)| Subject::Object(kind, key));
+        Some(Problem { symptom: Symptom::Diagnosis(subject), object, at })
+    }
+
+    /// The index of the expectation that failed, if that is the problem.
+    pub const fn expectation(&self) -> Option<usize> {
+        if let Symptom::Verdict(VerdictCause::Expectation(number)) = self.symptom {
+            Some(number)
+        } else {
+            None
+        }
+    }
+
+    /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
+    pub(super) const fn is_diagnosed(&self) -> bool {
+        matches!(self.symptom, Symptom::Diagnosis(_))
+    }
+
+    /// The object that has the problem, if one does.
+    pub const fn object(&self) -> Option<&(Kind, ObjectKey)> {
+        self.object.as_ref()
+    }
+
+    /// A short name that tells this problem from the others of its run.
+    pub(super) fn label(&self, run: &Run, lang: Lang) -> Option<String> {
+        if let Symptom::LostRequests(Some(client), _) = &self.symptom {
+            return Some(client_name(lang, client).to_owned());
+        }
+        let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
+        let object = self.object.as_ref().map(|(kind, key)| object_name(*kind, key));
+        object.or_else(|| Some(expectations::title(&expectation?.value, lang)))
+    }
+
+    /// The times at which a replay must be examined, in order.
+    pub(super) fn stops(&self, original: &Run) -> Vec<SimTime> {
+        let at = self.at;
+        match &self.symptom {
+            Symptom::Verdict(_) => vec![at, original.now().max(at)],
+            Symptom::Diagnosis(_) => vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN],
+            Symptom::LostRequests(_, from) => vec![*from, at],
+        }
+    }
+
+    /// Adds what a replay shows at one of this problem's stops.
+    pub(super) fn examine(&self, original: &Run, replay: &Run, stop: SimTime, seen: &mut Sighting) {
+        let stops = self.stops(original);
+        if !stops.contains(&stop) {
+            return;
+        }
+        if let Some(object) = &self.object {
+            seen.lacks_object = has_existed(original, object) && !has_existed(replay, object);
+        }
+        if let Some((kind, key)) = self.object.as_ref().filter(|_| stop == self.at) {
+            let finding = diagnose_object(replay, (*kind, key), Lang::En);
+            seen.class = finding.and_then(|finding| {
+                let field = finding.deepest().field;
+                Some((discriminant(&finding.into_classified()?.condition), field))
+            });
+        }
+        seen.is_present |= match &self.symptom {
+            Symptom::Verdict(cause) => stops.last() == Some(&stop) && self.fails(cause, replay),
+            Symptom::Diagnosis(subject) => {
+                let diagnosis = explain(replay, subject, Lang::En).diagnosis;
+                diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem)
+            }
+            Symptom::LostRequests(client, from) if stop == *from => {
+                seen.earlier_losses = lost_requests(replay, client.as_ref());
+                false
+            }
+            Symptom::LostRequests(client, _) => {
+                lost_requests(replay, client.as_ref()) > seen.earlier_losses
+            }
+        };
+    }
+
+    fn fails(&self, cause: &VerdictCause, replay: &Run) -> bool {
+        let report = replay.report();
+        if let VerdictCause::Expectation(number) = cause {
+            return report.outcomes.get(*number).is_some_and(ExpectationOutcome::is_broken);
+        }
+        report.verdict.reasons.iter().any(|reason| {
+            // An unhealthy object is reported only once, so a failed expectation about it may take its place.
+            let is_about_object = || {
+                let subject = failed_subject(replay, &report, &reason.cause);
+                self.object.is_some()
+                    && subject.and_then(|(_, subject)| object_of(replay, &subject)) == self.object
+            };
+            is_same_failure(cause, &reason.cause) || is_about_object()
+        })
+    }
+}

@@ -1,0 +1,216 @@
+//! The result of a search for causes: its sentences, and the correction of a causal chain that it contradicts.
+
+use crate::LineSeverity;
+use crate::explanation::{Explanation, Link, Relation};
+use crate::failure_cause::describe_cause;
+use crate::kernel::SimTime;
+use crate::number_format::{compact_timestamp, format_count};
+use crate::observe::{Fact, FactId};
+use crate::runner::{MAX_REPLAYED_EVENTS, NumberedStep, Run};
+use crate::simulation_texts::{Key as _, Lang};
+
+use super::{Attribution, Problem};
+
+crate::simulation_texts::texts! {
+    enum CauseText {
+        Step { tr: "neden: {at} anında {step}", en: "cause: at {at}: {step}" },
+        Hides { tr: "{cause} (bu adım olmayınca başka bir sorun ortaya çıkıyor)", en: "{cause} (without it, another problem appears)" },
+        About { tr: "{cause} (sorun: {problems})", en: "{cause} (problem: {problems})" },
+        Together { tr: "Sorun, bu adımların hepsi bir araya gelince çıkıyor.", en: "The problem needs all of these steps together." },
+        NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
+        NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
+        OverLimit { tr: "neden: belirlenmedi; koşuyu her adımı tek tek çıkararak yinelemek {limit} olaylık sınırı aşıyor", en: "cause: not determined, because a replay without each step would exceed the limit of {limit} events" },
+        Large { tr: "neden: belirlenmedi; bu büyüklükte bir küme yeniden koşturulmaz", en: "cause: not determined, because a cluster of this size is not replayed" },
+    }
+}
+
+/// A step without which a problem does not occur.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct BlamedStep {
+    /// The step's number: the plan's steps come first, and then the user's actions.
+    pub number: usize,
+    pub at: SimTime,
+    /// The fact with which the step begins, if it recorded one.
+    pub fact: Option<FactId>,
+    pub text: String,
+}
+
+/// The causes of some problems of a run, as replays have established them.
+#[derive(Clone, Debug, Default)]
+pub struct Causes {
+    attributions: Vec<(Problem, Attribution)>,
+    steps: Vec<NumberedStep>,
+    is_large: bool,
+}
+
+/// Whether a fault or a command was started by this step.
+fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
+    step.events.as_ref().map_or(fact.at == step.at, |events| events.contains(&fact.event))
+}
+
+impl Attribution {
+    fn steps(&self) -> &[usize] {
+        match self {
+            Attribution::Steps(steps) => steps,
+            Attribution::HidingStep(step) => std::slice::from_ref(step),
+            Attribution::NoStep | Attribution::NoSingleStep | Attribution::OverLimit => &[],
+        }
+    }
+}
+
+impl Causes {
+    pub(super) fn new(
+        run: &Run,
+        steps: &[NumberedStep],
+        attributions: Vec<(Problem, Attribution)>,
+    ) -> Causes {
+        Causes { attributions, steps: steps.to_vec(), is_large: run.is_large() }
+    }
+
+    fn attribution(&self, problem: &Problem) -> Option<&Attribution> {
+        self.attributions.iter().find(|(other, _)| other == problem).map(|(_, found)| found)
+    }
+
+    /// The steps that cause a problem, earliest first.
+    pub fn steps_of(&self, problem: &Problem, run: &Run, lang: Lang) -> Vec<BlamedStep> {
+        let numbers = self.attribution(problem).map_or(&[][..], Attribution::steps);
+        let steps = self.steps.iter().filter(|step| numbers.contains(&step.number));
+        let describe = |step: &NumberedStep| {
+            let fact = run.seen().and_then(|observation| {
+                let mut facts = observation.facts.iter().skip_while(|(_, fact)| fact.at < step.at);
+                let is_start = |(id, fact): &(FactId, &Fact)| {
+                    observation.facts.is_beginning(*id) && is_started_by(fact, step)
+                };
+                facts.find(is_start).map(|(id, _)| id)
+            });
+            let text = fact.and_then(|fact| Some(describe_cause(fact, run.seen()?, lang)?.1));
+            let text =
+                text.unwrap_or_else(|| format!("{}({})", step.action.word(), step.action.whom()));
+            BlamedStep { number: step.number, at: step.at, fact, text }
+        };
+        steps.map(describe).collect()
+    }
+
+    /// The result for a problem as a word of the JSON output.
+    pub fn status_of(&self, problem: &Problem) -> &'static str {
+        match self.attribution(problem) {
+            Some(Attribution::Steps(_) | Attribution::HidingStep(_)) => "replayed",
+            Some(Attribution::NoStep) | None => "no-step",
+            Some(Attribution::NoSingleStep) => "no-single-step",
+            Some(Attribution::OverLimit) => "over-limit",
+        }
+    }
+
+    /// Formats the lines that begin with `cause:`. If the problems have different causes, each line names its
+    /// problems.
+    pub fn lines(&self, problems: &[Problem], run: &Run, lang: Lang) -> Vec<String> {
+        let mut groups: Vec<(&Attribution, Vec<&Problem>)> = Vec::new();
+        for problem in problems {
+            let Some(attribution) = self.attribution(problem) else { continue };
+            match groups.iter_mut().find(|(other, _)| *other == attribution) {
+                Some((_, problems)) => problems.push(problem),
+                None => groups.push((attribution, vec![problem])),
+            }
+        }
+        let mut lines = Vec::new();
+        for (attribution, problems) in &groups {
+            let mut labels: Vec<String> =
+                problems.iter().filter_map(|problem| problem.label(run, lang)).collect();
+            labels.dedup();
+            let sentences = self.sentences(attribution, problems[0], run, lang);
+            let is_joint = sentences.len() > 1;
+            lines.extend(sentences.into_iter().map(|cause| {
+                if groups.len() == 1 || labels.is_empty() {
+                    return cause;
+                }
+                CauseText::About.fill(lang, &[("cause", cause), ("problems", labels.join(", "))])
+            }));
+            lines.extend(is_joint.then(|| CauseText::Together.text(lang).to_owned()));
+        }
+        lines
+    }
+
+    fn sentences(
+        &self,
+        attribution: &Attribution,
+        problem: &Problem,
+        run: &Run,
+        lang: Lang,
+    ) -> Vec<String> {
+        let steps = self.steps_of(problem, run, lang).into_iter().map(|step| {
+            let at = compact_timestamp(lang, step.at);
+            CauseText::Step.fill(lang, &[("at", at), ("step", step.text)])
+        });
+        let text = match attribution {
+            Attribution::Steps(_) => return steps.collect(),
+            Attribution::HidingStep(_) => {
+                return steps
+                    .map(|cause| CauseText::Hides.fill(lang, &[("cause", cause)]))
+                    .collect();
+            }
+            Attribution::NoStep => CauseText::NoStep,
+            Attribution::NoSingleStep => CauseText::NoSingleStep,
+            Attribution::OverLimit if self.is_large => CauseText::Large,
+            Attribution::OverLimit => CauseText::OverLimit,
+        };
+        vec![text.fill(lang, &[("limit", format_count(lang, MAX_REPLAYED_EVENTS))])]
+    }
+
+    /// Makes the causal chain of a problem agree with the replays. The causal graph leads to the step that
+    /// last touched an object, which need not be the one that broke it.
+    pub fn correct_chain(
+        &self,
+        explanation: &mut Explanation,
+        problem: &Problem,
+        run: &Run,
+        lang: Lang,
+    ) {
+        let (Some(attribution), Some(observation)) = (self.attribution(problem), run.seen()) else {
+            return;
+        };
+        let step_of = |link: &Link| {
+            let fact = observation.facts.get(link.fact).filter(|_| link.is_fact)?;
+            let step = self.steps.iter().find(|step| is_started_by(fact, step));
+            step.filter(|_| observation.facts.is_beginning(link.fact)).map(|step| step.number)
+        };
+        let blamed = attribution.steps();
+        let is_cleared = |link: &Link| step_of(link).is_some_and(|step| !blamed.contains(&step));
+        let chain = &mut explanation.chain;
+        let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
+        let is_misleading = match attribution {
+            Attribution::OverLimit => return,
+            Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
+            Attribution::NoStep => chain.iter().any(is_cleared),
+            // Each of several steps may suffice, so what follows from one of them is still true.
+            Attribution::NoSingleStep => false,
+        };
+        let causes = self.steps_of(problem, run, lang);
+        if is_misleading {
+            // The first fact is kept with its reasons, unless it is older than the step that caused the problem.
+            let since = causes.first().map_or(SimTime::ZERO, |cause| cause.at);
+            let effect = chain.first().filter(|link| link.at >= since).map(|link| link.fact);
+            chain.retain(|link| Some(link.fact) == effect);
+        }
+        chain.retain(|link| !is_cleared(link));
+        for cause in causes.into_iter().rev().filter(|_| is_misleading) {
+            let Some(fact) = cause.fact else { continue };
+            let (relation, depth) = match chain.last() {
+                None => (Relation::Effect, 0),
+                Some(last) if step_of(last).is_some() => (Relation::Besides, last.depth),
+                Some(last) => (Relation::Because, last.depth + 1),
+            };
+            let (at, text, severity) = (cause.at, cause.text, LineSeverity::Neutral);
+            let waits = Vec::new();
+            chain.push(Link { fact, is_fact: true, depth, relation, at, severity, text, waits });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_message_has_turkish_and_english_text() {
+        crate::simulation_texts::assert_all_keys_translated::<super::CauseText>();
+    }
+}
