@@ -121,16 +121,12 @@ pub(super) fn run_experiment(
     changes.iter().for_each(|change| change.add_nodes_to_script(&mut script));
     let texts: Vec<String> = changes.iter().map(|change| change.describe(lang)).collect();
     let mut trial = study.fork_trial(script)?;
-    let (mut has_acted, mut harmed) = (false, Vec::new());
-    for (step, note) in changes
-        .iter()
-        .zip(&texts)
-        .filter_map(|(change, note)| Some((change.to_scenario_step()?, note)))
-    {
-        trial.schedule_step(study, step, note.clone())?;
-        has_acted = true;
-    }
-    if has_acted {
+    let steps = changes.iter().zip(&texts);
+    let steps: Vec<_> =
+        steps.filter_map(|(change, note)| Some((change.to_step()?, note.clone()))).collect();
+    let mut harmed = Vec::new();
+    if !steps.is_empty() {
+        trial.schedule_changes(steps);
         trial.run_until_done_or_idle((QUIET_PERIOD, MAX_WAIT), &mut |_| false);
         let went_down = |workload: &&SurveyedWorkload| {
             trial.watch.history(&workload.owner).is_some_and(|record| record.first_down.is_some())

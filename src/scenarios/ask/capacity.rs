@@ -53,6 +53,10 @@ impl MilliResources {
         }
     }
 
+    pub(super) fn amount(&self, resource: &str) -> i128 {
+        self.0.get(resource).copied().unwrap_or(0)
+    }
+
     /// The number of times that `other` fits into `self`.
     pub(super) fn fit_count(&self, other: &MilliResources) -> usize {
         let requests = other.0.iter().filter(|(_, amount)| **amount > 0);

@@ -1,5 +1,5 @@
 //! Answers predefined questions about a cluster dump. Each question is simulated as a scenario, and the
-//! result includes an explanation.
+//! result includes an explanation. The same list of changes gives the remedies of `prova explain`.
 //!
 //! The cluster dump is loaded once and simulated until it reaches a steady state. Each experiment runs on a
 //! clone of that simulation and records its steps as a scenario. The `runner` package determines the verdict.
@@ -18,6 +18,7 @@
 //! | `savepoint` | rolls a trial back to an earlier state |
 //! | `outcome` `shortage` | the result of one run; why a workload lacks pods |
 //! | `remedy` `capacity` | candidate fixes; free node capacity |
+//! | `investigation` `run_remedies` | the replays of `prova explain` and the dashboard; what would have helped a run |
 //! | `manifest_values` | redaction of manifest values in messages |
 //! | `answer` | runs an experiment with all seeds, and searches for a change that makes it pass |
 
@@ -35,10 +36,12 @@ mod answer;
 mod assumptions;
 mod capacity;
 mod criteria;
+mod investigation;
 mod manifest_values;
 mod outcome;
 mod questions;
 mod remedy;
+mod run_remedies;
 mod savepoint;
 mod script;
 mod shortage;
@@ -49,9 +52,11 @@ mod watch;
 
 pub use answer::{AnswerAssumption, QuestionAnswer, RemedyResult};
 pub use criteria::FailOn;
+pub use investigation::{Investigation, InvestigationResult};
 pub use outcome::{DrainBlocker, ExperimentOutcome, WorkloadImpact, WorkloadResult};
 pub use questions::{QUESTIONS, QuestionSpec};
 pub use remedy::SuggestedChange;
+pub use run_remedies::{Remedies, Remedy};
 pub use script::{FIRST_FAILURE, SIGNATURE, ScenarioScript};
 pub use study::{AskError, AskInputs, AskOptions, AskProgress, ClusterDumpStudy};
 

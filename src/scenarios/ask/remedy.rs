@@ -1,4 +1,4 @@
-//! The fixed list of changes that may make a failed experiment pass.
+//! The fixed list of changes that may make a failed experiment or run pass.
 
 pub(super) mod commands;
 pub(super) mod safety;
@@ -87,6 +87,12 @@ pub(super) enum ProposedRemedy {
     DeleteBudget {
         key: ObjectKey,
     },
+    /// Sets the field at a JSON pointer, such as a port that nothing listens on or a probe that is missing.
+    SetField {
+        object: WorkloadId,
+        pointer: String,
+        value: Value,
+    },
     /// Advice that is given instead of a change, if the change would be unsafe or needs the user's decision.
     Advice {
         text: AdviceText,
@@ -114,12 +120,13 @@ impl ProposedRemedy {
             ProposedRemedy::MaxUnavailable { .. } => "max-unavailable",
             ProposedRemedy::AddBudget { .. } => "add-budget",
             ProposedRemedy::DeleteBudget { .. } => "delete-budget",
+            ProposedRemedy::SetField { .. } => "field",
             ProposedRemedy::Advice { .. } | ProposedRemedy::Reverted { .. } => "advice",
         }
     }
 
     /// The object that is changed.
-    fn target(&self) -> Option<WorkloadId> {
+    pub(super) fn target(&self) -> Option<WorkloadId> {
         Some(match self {
             ProposedRemedy::Nodes { .. } | ProposedRemedy::Advice { .. } => return None,
             ProposedRemedy::Replicas { hpa: Some((hpa, _)), .. }
@@ -130,6 +137,7 @@ impl ProposedRemedy {
             | ProposedRemedy::Spread { owner, .. }
             | ProposedRemedy::AddSpread { owner, .. }
             | ProposedRemedy::MaxUnavailable { owner }
+            | ProposedRemedy::SetField { object: owner, .. }
             | ProposedRemedy::PreStop { owner, .. } => owner.clone(),
             ProposedRemedy::Budget { key, .. }
             | ProposedRemedy::AddBudget { key, .. }
@@ -142,19 +150,20 @@ impl ProposedRemedy {
 
     /// Whether both remedies change the same setting, in which case the later remedy replaces the earlier
     /// one.
-    fn has_same_target(&self, other: &ProposedRemedy) -> bool {
-        use ProposedRemedy::{Advice, Nodes, Quota};
+    pub(super) fn has_same_target(&self, other: &ProposedRemedy) -> bool {
+        use ProposedRemedy::{Advice, Nodes, Quota, SetField};
         if let (Nodes { templates: left, .. }, Nodes { templates: right, .. }) = (self, other) {
             let first =
                 |all: &[NodeBlueprint]| all.iter().map(|entry| entry.0.metadata.name.clone()).min();
             return first(left) == first(right);
         }
         let differs = matches!(self, Advice { .. }) && self != other
-            || matches!((self, other), (Quota { resource: left, .. }, Quota { resource: right, .. }) if left != right);
+            || matches!((self, other), (Quota { resource: left, .. }, Quota { resource: right, .. }) if left != right)
+            || matches!((self, other), (SetField { pointer: left, .. }, SetField { pointer: right, .. }) if left != right);
         !differs && discriminant(self) == discriminant(other) && self.target() == other.target()
     }
 
-    fn is_advice(&self) -> bool {
+    pub(super) fn is_advice(&self) -> bool {
         matches!(self, ProposedRemedy::Advice { .. } | ProposedRemedy::Reverted { .. })
     }
 
@@ -332,7 +341,10 @@ impl RemedyPlanner {
             let count = capacity::count_nodes_needed(&empty, pods).max(min);
             self.add_changes([ProposedRemedy::Nodes { templates, count }]);
         }
-        self.changes.into_iter().map(|change| safety::replace_if_unsafe(change, trial)).collect()
+        self.changes
+            .into_iter()
+            .map(|change| safety::replace_if_unsafe(change, &trial.survey, &trial.run))
+            .collect()
     }
 
     /// For each zone, selects a template node such that the pod would fit on a new copy of it. Schedulable

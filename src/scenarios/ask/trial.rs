@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, Observation};
-use crate::runner::{Run, UserAction};
+use crate::runner::{Run, UserAction, Variation};
 
 use super::script::{ScenarioScript, ScriptAction, ScriptStep, quote_ron_string, time_literal};
 use super::study::{AskError, ClusterDumpStudy};
@@ -92,6 +92,16 @@ impl AskTrial {
         self.run.act_at(self.now() + TICK, action);
         self.record_step(ScriptAction::Plain(source), note);
         Ok(())
+    }
+
+    /// Schedules the steps of a remedy for the next tick. Each comes with its note.
+    pub(super) fn schedule_changes(&mut self, steps: Vec<(UserAction, String)>) {
+        let (at, mut added) = (self.now() + TICK, Vec::new());
+        for (step, note) in steps {
+            self.record_step(ScriptAction::Plain(step.words.clone()), note);
+            added.push((at, step));
+        }
+        Variation::with_steps(added).schedule_in(&mut self.run);
     }
 
     /// Applies manifests, one per tick. They are loaded together, because one may define kinds that another

@@ -182,10 +182,10 @@ pub(super) fn delete_waived_budgets(
 ) -> Result<(), AskError> {
     for key in waived_budgets(study) {
         let note = localize!(study.lang, FindingText::OperatorWorks, names = key);
-        let Some(step) = (ProposedRemedy::DeleteBudget { key }).to_scenario_step() else {
+        let Some(step) = (ProposedRemedy::DeleteBudget { key }).to_step() else {
             continue;
         };
-        trial.schedule_step(study, step, note)?;
+        trial.schedule_step(study, step.words, note)?;
         trial.run_for(TICK);
     }
     Ok(())
@@ -275,7 +275,7 @@ pub(super) fn explain_failure(
                 localize!(lang, FindingText::LastPodEvicted),
             );
             outcome.record_failure(trial, (at, workload.name()), text, cause);
-            planner.add_changes(propose_redundancy(workload, None, trial));
+            planner.add_changes(propose_redundancy(workload, None, trial.committed_state()));
         } else {
             let shortage = outcome.record_shortage(trial, workload, lang);
             let pods = shortage::active_pods(workload, model);

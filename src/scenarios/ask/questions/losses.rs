@@ -326,7 +326,11 @@ impl NodeLoss {
         if let Some(shortage) = shortage {
             planner.add_shortage(trial, (&workload.owner, &shortage), missing);
         } else if !is_spread && 2 * survivors < group.pods.len() {
-            planner.add_changes(propose_redundancy(workload, Some(self.topology_key()), trial));
+            planner.add_changes(propose_redundancy(
+                workload,
+                Some(self.topology_key()),
+                trial.committed_state(),
+            ));
         } else if workload.owner.0 == Kind::StatefulSet {
             planner.add_changes([advise(AdviceText::SpreadMembers, workload_name(&group.id))]);
         } else {
@@ -361,7 +365,11 @@ impl NodeLoss {
             let shortage = shortage::diagnose_shortage(trial, workload, lang)
                 .filter(|_| record.serving.is_empty());
             let cause = if are_all_serving_pods_lost(workload, |node| lost.contains(node)) {
-                planner.add_changes(propose_redundancy(workload, Some(self.topology_key()), trial));
+                planner.add_changes(propose_redundancy(
+                    workload,
+                    Some(self.topology_key()),
+                    trial.committed_state(),
+                ));
                 let nodes: OrderedSet<&Str> =
                     workload.serving.iter().map(|pod| &pod.spec.node_name).collect();
                 let nodes = format_names(nodes, lang);

@@ -9,6 +9,8 @@ use crate::api::{Kind, Str};
 use crate::ask::script::quote_ron_string;
 use crate::ask::survey::{WorkloadId, workload_name, zone_of};
 use crate::ask::{format_names, localize};
+use crate::runner::UserAction;
+use crate::scenario::load::parse_action;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::RemedyText;
 
@@ -57,6 +59,43 @@ fn describe_blueprint((node, zone): &NodeBlueprint, lang: Lang) -> String {
     }
 }
 
+/// Describes a new value in the notation of a manifest. The path to a pod template is left out.
+fn describe_field(object: &str, pointer: &str, value: &Value, lang: Lang) -> String {
+    let mut field = String::new();
+    for part in pointer.trim_start_matches("/spec/template/spec").split('/').skip(1) {
+        match part.parse::<usize>() {
+            Ok(index) => field += &format!("[{index}]"),
+            Err(_) => field += &format!(".{}", part.replace("~1", "/").replace("~0", "~")),
+        }
+    }
+    let field = field.trim_start_matches('.');
+    let format_value = |value: &Value| value.as_str().map_or(value.to_string(), str::to_owned);
+    let value = match value.as_object() {
+        Some(_) if field.ends_with("Probe") => {
+            let probe = field.rsplit('.').next().unwrap_or(field);
+            return localize!(lang, RemedyText::AddProbe, object = object, probe = probe);
+        }
+        Some(labels) => {
+            let labels = labels.iter().map(|(key, value)| format!("{key}={}", format_value(value)));
+            labels.collect::<Vec<_>>().join(",")
+        }
+        None => format_value(value),
+    };
+    localize!(lang, RemedyText::SetField, object = object, field = field, value = value)
+}
+
+/// The step that runs a kubectl command.
+pub(crate) fn kubectl_step(arguments: &str) -> Option<UserAction> {
+    let source = format!("kubectl({})", quote_ron_string(arguments));
+    Some(UserAction::new(parse_action(&source, Lang::En).ok()?, source))
+}
+
+/// Names an object in a kubectl command.
+pub(crate) fn object_arguments((kind, key): &WorkloadId) -> String {
+    let kind = kind.name().to_ascii_lowercase();
+    format!("{kind} {} -n {}", quote(&key.name), quote(&key.namespace))
+}
+
 impl ProposedRemedy {
     pub(crate) fn describe(&self, lang: Lang) -> String {
         let object = self.target().as_ref().map(workload_name).unwrap_or_default();
@@ -92,6 +131,7 @@ impl ProposedRemedy {
             }
             Self::AddBudget { key, .. } => localize!(lang, RemedyText::AddBudget, budget = key),
             Self::DeleteBudget { key } => localize!(lang, RemedyText::DeleteBudget, budget = key),
+            Self::SetField { pointer, value, .. } => describe_field(&object, pointer, value, lang),
             Self::Advice { text, object } => localize!(lang, *text, names = object),
             Self::Reverted { change, controller } => {
                 let change = change.describe(lang);
@@ -100,10 +140,8 @@ impl ProposedRemedy {
         }
     }
 
-    fn kubectl_arguments(&self) -> Option<String> {
-        let (kind, key) = self.target()?;
-        let kind = kind.name().to_ascii_lowercase();
-        let object = format!("{kind} {} -n {}", quote(&key.name), quote(&key.namespace));
+    pub(crate) fn kubectl_arguments(&self) -> Option<String> {
+        let object = object_arguments(&self.target()?);
         let patch = |format: &str, body: Value| {
             format!("patch {object} --type={format} -p {}", quote(&body.to_string()))
         };
@@ -150,12 +188,15 @@ impl ProposedRemedy {
                 format!("create {object} --selector={} --max-unavailable=1", quote(selector))
             }
             Self::DeleteBudget { .. } => format!("delete {object}"),
+            Self::SetField { pointer, value, .. } => {
+                patch("json", json!([{"op": "add", "path": pointer, "value": value}]))
+            }
         })
     }
 
     /// The scenario step that applies the change, unless it is part of the setup.
-    pub(crate) fn to_scenario_step(&self) -> Option<String> {
-        Some(format!("kubectl({})", quote_ron_string(&self.kubectl_arguments()?)))
+    pub(crate) fn to_step(&self) -> Option<UserAction> {
+        kubectl_step(&self.kubectl_arguments()?)
     }
 
     pub(super) fn to_suggestion(&self, lang: Lang) -> SuggestedChange {

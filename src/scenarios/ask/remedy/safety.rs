@@ -7,10 +7,11 @@ use crate::api::{Kind, Object, ObjectKey};
 use crate::ask::criteria::roles::{
     has_volume_claim, has_writable_inline_volume, is_database, is_single_add_on,
 };
-use crate::ask::survey::{SurveyedWorkload, WorkloadClass, workload_name};
-use crate::ask::trial::AskTrial;
+use crate::ask::survey::{SurveyedWorkload, WorkloadClass, WorkloadSurvey, workload_name};
 use crate::ask::{format_names, localize};
 use crate::kernel::OrderedMap;
+use crate::observe::CommittedState;
+use crate::runner::Run;
 use crate::ui_texts::Lang;
 use crate::ui_texts::ask::findings::AdviceText;
 
@@ -23,8 +24,8 @@ pub(crate) fn advise(text: AdviceText, object: String) -> ProposedRemedy {
     ProposedRemedy::Advice { text, object }
 }
 
-fn workload_json(workload: &SurveyedWorkload, trial: &AskTrial) -> Value {
-    let object = trial.committed_state().get(workload.owner.0, &workload.owner.1);
+fn workload_json(workload: &SurveyedWorkload, model: &CommittedState) -> Value {
+    let object = model.get(workload.owner.0, &workload.owner.1);
     object.map(Object::to_json).unwrap_or_default()
 }
 
@@ -33,20 +34,20 @@ fn workload_json(workload: &SurveyedWorkload, trial: &AskTrial) -> Value {
 pub(crate) fn propose_redundancy(
     workload: &SurveyedWorkload,
     topology_key: Option<&'static str>,
-    trial: &AskTrial,
+    model: &CommittedState,
 ) -> Option<ProposedRemedy> {
     if workload.class != WorkloadClass::Replicated {
         let is_bare = workload.class == WorkloadClass::Bare;
         return is_bare.then(|| advise(AdviceText::AddController, workload.name()));
     }
     if workload.desired == 1 {
-        return propose_scaling(workload, 2, trial.committed_state());
+        return propose_scaling(workload, 2, model);
     }
     if workload.serving.len() < 2 {
         return workload.impaired.map(|_| advise(AdviceText::RepairFirst, workload.name()));
     }
     let (owner, selector) =
-        (workload.owner.clone(), workload_json(workload, trial)["spec"]["selector"].clone());
+        (workload.owner.clone(), workload_json(workload, model)["spec"]["selector"].clone());
     if let Some(key) = topology_key {
         return Some(ProposedRemedy::AddSpread { owner, key, selector });
     }
@@ -54,7 +55,6 @@ pub(crate) fn propose_redundancy(
     let labels =
         labels.map(|(name, value)| format!("{name}={}", value.as_str().unwrap_or_default()));
     let (key, selector) = (owner.1, labels.collect::<Vec<_>>().join(","));
-    let model = trial.committed_state();
     let mut budgets = model.of::<crate::api::PodDisruptionBudget>();
     Some(match budgets.find(|budget| workload.pods.iter().any(|pod| budget.selects(pod))) {
         Some(budget) => ProposedRemedy::Budget { key: budget.metadata.key() },
@@ -63,16 +63,20 @@ pub(crate) fn propose_redundancy(
 }
 
 /// The minor Kubernetes version of the oldest node in the dump.
-fn oldest_minor_version(trial: &AskTrial) -> Option<u32> {
+fn oldest_minor_version(run: &Run) -> Option<u32> {
     let minor = |object: &Object| {
         let Object::Node(node) = object else { return None };
         node.status.node_info.kubelet_version.split('.').nth(1)?.parse().ok()
     };
-    trial.run.plan().cluster.snapshot.as_ref()?.objects.iter().filter_map(minor).min()
+    run.plan().cluster.snapshot.as_ref()?.objects.iter().filter_map(minor).min()
 }
 
 /// If a change is unsafe for its workload, returns the advice to give instead.
-fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedRemedy> {
+fn find_objection(
+    change: &ProposedRemedy,
+    survey: &WorkloadSurvey,
+    run: &Run,
+) -> Option<ProposedRemedy> {
     use ProposedRemedy::{AddSpread, PreStop, Replicas, Spread};
     let (Replicas { owner, .. }
     | AddSpread { owner, .. }
@@ -81,8 +85,9 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
     else {
         return None;
     };
-    let workload = trial.survey.workloads.get(owner)?;
-    let is_recreated = workload_json(workload, trial)["spec"]["strategy"]["type"] == "Recreate";
+    let workload = survey.workloads.get(owner)?;
+    let is_recreated =
+        workload_json(workload, &run.seen()?.model)["spec"]["strategy"]["type"] == "Recreate";
     let objections = if let Replicas { hpa, .. } = change {
         // If an autoscaler may add replicas, running several replicas is known to be safe.
         let is_unproven = hpa.as_ref().is_none_or(|(_, max)| *max < 2);
@@ -102,8 +107,7 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
     };
     // Source: the feature gates MatchLabelKeysInPodTopologySpread and PodLifecycleSleepAction, which are on
     // by default from 1.27 and 1.30.
-    let is_older_than =
-        |minor: u32| oldest_minor_version(trial).is_some_and(|oldest| oldest < minor);
+    let is_older_than = |minor: u32| oldest_minor_version(run).is_some_and(|oldest| oldest < minor);
     let unsupported = [
         (matches!(change, AddSpread { .. }) && is_older_than(27), AdviceText::AntiAffinity),
         (matches!(change, PreStop { .. }) && is_older_than(30), AdviceText::PreStopCommand),
@@ -116,9 +120,9 @@ fn find_objection(change: &ProposedRemedy, trial: &AskTrial) -> Option<ProposedR
 }
 
 /// The controller that would revert a change to its object.
-fn find_controller(change: &ProposedRemedy, trial: &AskTrial) -> Option<String> {
+fn find_controller(change: &ProposedRemedy, run: &Run) -> Option<String> {
     let (kind, key) = change.target()?;
-    let meta = trial.committed_state().get(kind, &key)?.meta();
+    let meta = run.seen()?.model.get(kind, &key)?.meta();
     let owner = meta.controller().map(|owner| {
         workload_name(&(owner.kind, ObjectKey::new(key.namespace.clone(), owner.name.clone())))
     });
@@ -127,9 +131,13 @@ fn find_controller(change: &ProposedRemedy, trial: &AskTrial) -> Option<String> 
     owner.or_else(|| is_reconciled.then(|| "kube-addon-manager".to_owned()))
 }
 
-pub(super) fn replace_if_unsafe(change: ProposedRemedy, trial: &AskTrial) -> ProposedRemedy {
-    let change = find_objection(&change, trial).unwrap_or(change);
-    match find_controller(&change, trial).filter(|_| !change.is_advice()) {
+pub(crate) fn replace_if_unsafe(
+    change: ProposedRemedy,
+    survey: &WorkloadSurvey,
+    run: &Run,
+) -> ProposedRemedy {
+    let change = find_objection(&change, survey, run).unwrap_or(change);
+    match find_controller(&change, run).filter(|_| !change.is_advice()) {
         Some(controller) => ProposedRemedy::Reverted { change: Box::new(change), controller },
         None => change,
     }

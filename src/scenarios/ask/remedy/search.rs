@@ -21,8 +21,15 @@ pub(crate) fn search_remedy(
 ) -> Result<(), AskError> {
     let (original, seeds) = (&answer.outcome, answer.seeds);
     let seed = original.script.seed;
-    let mut search =
-        RemedySearch { study, experiment, original, seeds, seed, trials: 0, advice: Vec::new() };
+    let mut search = ExperimentSearch {
+        study,
+        experiment,
+        original,
+        seeds,
+        seed,
+        trials: 0,
+        advice: Vec::new(),
+    };
     answer.remedy = search.find_remedy()?;
     if !matches!(answer.remedy, RemedyResult::Confirmed { .. }) {
         answer.advice = describe_advice(&search.advice, study.lang);
@@ -30,7 +37,7 @@ pub(crate) fn search_remedy(
     Ok(())
 }
 
-struct RemedySearch<'s> {
+struct ExperimentSearch<'s> {
     study: &'s ClusterDumpStudy,
     experiment: &'s dyn Experiment,
     /// The outcome without changes.
@@ -42,7 +49,7 @@ struct RemedySearch<'s> {
     trials: usize,
 }
 
-impl RemedySearch<'_> {
+impl ExperimentSearch<'_> {
     /// Searches for changes that make the experiment pass. Each attempt adds the fixes that the previous
     /// attempt suggested.
     fn find_remedy(&mut self) -> Result<RemedyResult, AskError> {
@@ -102,7 +109,7 @@ impl RemedySearch<'_> {
     /// worst outcome across all seeds.
     fn try_changes(&mut self, changes: &[ProposedRemedy]) -> Result<ExperimentOutcome, AskError> {
         self.trials += 1;
-        let RemedySearch { study, experiment, seed, .. } = *self;
+        let ExperimentSearch { study, experiment, seed, .. } = *self;
         (study.progress)(AskProgress::Planned(1));
         let first = run_experiment(study, experiment, changes, seed)?;
         if !self.is_fixed(&first) {

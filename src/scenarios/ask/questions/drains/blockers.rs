@@ -185,7 +185,7 @@ fn diagnose_budget(
             workload.impaired.map(|_| advise(AdviceText::RepairFirst, workload.name())),
         );
     } else if serving < 2 {
-        planner.add_changes(propose_redundancy(workload, None, trial));
+        planner.add_changes(propose_redundancy(workload, None, trial.committed_state()));
     } else {
         planner.add_changes([ProposedRemedy::Budget { key }]);
     }

@@ -1,0 +1,90 @@
+//! The replays behind one explanation: first those for its cause, and then those for its remedies.
+
+use crate::narration::explanation::{CauseSearch, Causes, Explanation, Problem, Subject};
+use crate::runner::Run;
+use crate::ui_texts::Lang;
+
+use super::run_remedies::{Remedies, RemedySearch};
+
+/// A search for the causes and the remedies of a subject's problems. It can be advanced in small parts.
+#[derive(Clone, Debug)]
+pub struct Investigation {
+    subject: Subject,
+    problems: Vec<Problem>,
+    cause_search: CauseSearch,
+    causes: Option<Causes>,
+    remedy_search: RemedySearch,
+}
+
+/// What the replays of an [`Investigation`] have shown.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct InvestigationResult {
+    subject: Subject,
+    /// The problems whose causes are reported.
+    pub problems: Vec<Problem>,
+    pub causes: Causes,
+    pub remedies: Remedies,
+}
+
+impl Investigation {
+    /// Prepares the replays for the explanations of a subject, the most relevant first. Returns `None` if they
+    /// have no problem to replay for.
+    pub fn new(run: &Run, subject: &Subject, explanations: &[&Explanation]) -> Option<Self> {
+        let mut problems = Vec::new();
+        if *subject == Subject::Cluster && run.is_over() {
+            problems = Problem::of_verdict(run, &run.report());
+        }
+        let explained =
+            explanations.iter().filter_map(|one| Problem::of_explanation(run, subject, one));
+        let explained: Vec<Problem> = explained.collect();
+        let searched = [&problems[..], &explained].concat();
+        if problems.is_empty() {
+            problems.push(explained.into_iter().next()?);
+        }
+        Some(Investigation {
+            subject: subject.clone(),
+            problems,
+            cause_search: CauseSearch::new(run, searched),
+            causes: None,
+            remedy_search: RemedySearch::new(run, subject.clone()),
+        })
+    }
+
+    /// Replays at most `events` events. Returns the result if both searches have ended.
+    pub fn advance(&mut self, events: u64) -> Option<InvestigationResult> {
+        let Some(causes) = &self.causes else {
+            self.causes = self.cause_search.advance(events);
+            return None;
+        };
+        Some(InvestigationResult {
+            remedies: self.remedy_search.advance(events)?,
+            subject: self.subject.clone(),
+            problems: self.problems.clone(),
+            causes: causes.clone(),
+        })
+    }
+
+    /// Runs both searches to their end.
+    pub fn finish(mut self) -> InvestigationResult {
+        loop {
+            if let Some(result) = self.advance(u64::MAX) {
+                return result;
+            }
+        }
+    }
+}
+
+impl InvestigationResult {
+    /// The lines that begin with `cause:`.
+    pub fn cause_lines(&self, run: &Run, lang: Lang) -> Vec<String> {
+        self.causes.lines(&self.problems, run, lang)
+    }
+
+    /// Makes the causal chain of one of the investigated explanations agree with the replays.
+    pub fn correct_chain(&self, explanation: &mut Explanation, run: &Run, lang: Lang) {
+        if let Some(problem) = Problem::of_explanation(run, &self.subject, explanation) {
+            self.causes.correct_chain(explanation, &problem, run, lang);
+        }
+    }
+}

@@ -1,0 +1,397 @@
+//! Chooses the changes that are worth a replay, from the diagnosis of a run at a moment when it has a problem.
+//!
+//! Invariant: no candidate removes a probe, a limit, a budget or a policy, and none undoes a step.
+
+use serde_json::{Value, json};
+
+use crate::api::{Kind, Object, ObjectKey, PodDisruptionBudget, Resource as _};
+use crate::ask::remedy::commands::{kubectl_step, object_arguments};
+use crate::ask::remedy::safety::{propose_redundancy, replace_if_unsafe};
+use crate::ask::remedy::{ProposedRemedy, find_hpa, propose_quota_increases, propose_scaling};
+use crate::ask::shortage::{hard_spread_constraints, unschedulable_message};
+use crate::ask::survey::{SurveyedWorkload, WorkloadId, WorkloadSurvey, nodes};
+use crate::cluster::InitialSnapshot;
+use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::narration::explanation::{
+    Condition, Explanation, FindingLevel, Subject, Wait, WaitKind, explain, top_level_owner,
+};
+use crate::observe::{CommittedState, FactKind, Observation, loss_reason_name};
+use crate::runner::{Run, Variation};
+use crate::scenario::plan::APPLY_AT;
+use crate::ui_texts::Lang;
+
+use super::corrections::{Corrector, open_ports};
+
+/// A command follows the step that wrote its object by about this long, so that the object exists.
+const COMMAND_DELAY: Span = Span::secs(2);
+/// The maximum number of objects for which candidates are collected at one moment.
+const MAX_OBJECTS: usize = 8;
+const HOSTNAME: &str = "kubernetes.io/hostname";
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Change {
+    /// The full name of a setting, and the value for `--set`.
+    Setting(String, String),
+    Command(SimTime, ProposedRemedy),
+}
+
+/// The order in which candidates are tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Priority {
+    /// A value that does not match what it refers to.
+    Correction,
+    /// A timeout during which the problem lasts.
+    Timeout,
+    Workload,
+    OtherSetting,
+}
+
+/// Changes of one field or setting, the mildest first.
+#[derive(Clone, Debug)]
+pub(super) struct Candidate {
+    pub(super) priority: Priority,
+    pub(super) alternatives: Vec<Change>,
+}
+
+impl Candidate {
+    pub(super) fn is_correction(&self) -> bool {
+        self.priority == Priority::Correction
+    }
+}
+
+impl Change {
+    const fn command(&self) -> Option<(SimTime, &ProposedRemedy)> {
+        if let Change::Command(at, remedy) = self { Some((*at, remedy)) } else { None }
+    }
+
+    pub(super) const fn is_command(&self) -> bool {
+        self.command().is_some()
+    }
+
+    pub(super) fn assignment(&self) -> Option<&str> {
+        if let Change::Setting(_, assignment) = self { Some(assignment) } else { None }
+    }
+
+    pub(super) fn kubectl_arguments(&self) -> Option<String> {
+        self.command()?.1.kubectl_arguments()
+    }
+
+    pub(super) fn describe(&self, lang: Lang) -> String {
+        match self {
+            Change::Setting(_, assignment) => format!("--set {assignment}"),
+            Change::Command(_, remedy) => remedy.describe(lang),
+        }
+    }
+
+    fn has_same_target(&self, other: &Change) -> bool {
+        match (self, other) {
+            (Change::Setting(left, _), Change::Setting(right, _)) => left == right,
+            (Change::Command(_, left), Change::Command(_, right)) => left.has_same_target(right),
+            _ => false,
+        }
+    }
+}
+
+/// The time at which the objects of all commands exist.
+pub(super) fn start_time(changes: &[Change]) -> Option<SimTime> {
+    changes.iter().filter_map(Change::command).map(|(at, _)| at).max()
+}
+
+fn timed_commands(changes: &[Change], commands: impl Iterator<Item = String>) -> Variation {
+    let start = start_time(changes).unwrap_or_default();
+    let times = (0..).map(|index| start + Span::millis(index));
+    Variation::with_steps(times.zip(commands.filter_map(|line| kubectl_step(&line))).collect())
+}
+
+/// The variation for one setting, or for any number of commands.
+pub(super) fn to_variation(changes: &[Change]) -> Variation {
+    if let [Change::Setting(name, assignment)] = changes
+        && let Some((_, value)) = assignment.split_once('=')
+    {
+        return Variation::with_setting(name.clone(), value.to_owned());
+    }
+    timed_commands(changes, changes.iter().filter_map(Change::kubectl_arguments))
+}
+
+/// The variation that replaces the same pods as `changes` without changing them. Returns `None` if no pod is
+/// replaced, or if choosing the node is the purpose of the change.
+pub(super) fn equivalent_restart(changes: &[Change]) -> Option<Variation> {
+    let remedies = changes.iter().filter_map(Change::command).map(|(_, remedy)| remedy);
+    let replaces_pods = |remedy: &&ProposedRemedy| {
+        matches!(remedy, ProposedRemedy::PreStop { .. })
+            || matches!(remedy, ProposedRemedy::SetField { pointer, .. } if pointer.starts_with("/spec/template/"))
+    };
+    let workloads: OrderedSet<WorkloadId> =
+        remedies.filter(replaces_pods).filter_map(ProposedRemedy::target).collect();
+    let restarts = workloads.iter().map(|id| format!("rollout restart {}", object_arguments(id)));
+    (!workloads.is_empty()).then(|| timed_commands(changes, restarts))
+}
+
+/// Adds the candidates for the problems that `subject` has now, except those that `candidates` already has.
+pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candidate>) {
+    let Some(observation) = run.seen() else { return };
+    let explanation = explain(run, subject, Lang::En);
+    let empty = (&InitialSnapshot::default(), &OrderedSet::new());
+    let survey = WorkloadSurvey::from_model(&observation.model, empty, None);
+    let model = &observation.model;
+    let collector = Collector { run, observation, model, survey, explanation };
+    let settings = collector.explanation.waits().into_iter().filter_map(setting_candidate);
+    let objects = collector.involved_objects(subject);
+    let commands = objects.iter().flat_map(|object| collector.object_candidates(object));
+    for candidate in commands.chain(settings) {
+        let mut known = candidates.iter().flat_map(|known| &known.alternatives);
+        let first = candidate.alternatives.first();
+        if first.is_some_and(|first| !known.any(|known| known.has_same_target(first))) {
+            candidates.push(candidate);
+        }
+    }
+}
+
+fn setting_candidate(wait: &Wait) -> Option<Candidate> {
+    let (name, assignment) = (wait.setting.clone()?, wait.assignment()?);
+    let mut assignments = vec![assignment.clone()];
+    // A toleration constrains no other setting, so a much shorter one can be tried too.
+    if wait.kind == WaitKind::Toleration
+        && let (Ok(seconds), Some((flag, _))) =
+            (wait.value.parse::<u64>(), assignment.split_once('='))
+    {
+        assignments.push(format!("{flag}={}", seconds / 10));
+    }
+    let is_timeout = [WaitKind::Toleration, WaitKind::NodeGracePeriod, WaitKind::Lease];
+    Some(Candidate {
+        priority: if is_timeout.contains(&wait.kind) {
+            Priority::Timeout
+        } else {
+            Priority::OtherSetting
+        },
+        alternatives: assignments
+            .into_iter()
+            .map(|text| Change::Setting(name.clone(), text))
+            .collect(),
+    })
+}
+
+struct Collector<'r> {
+    run: &'r Run,
+    observation: &'r Observation,
+    model: &'r CommittedState,
+    survey: WorkloadSurvey,
+    explanation: Explanation,
+}
+
+impl Collector<'_> {
+    /// The objects that the diagnosis names, the Services that have lost requests, and the workloads behind
+    /// those Services.
+    fn involved_objects(&self, subject: &Subject) -> Vec<WorkloadId> {
+        let findings = self.explanation.findings().into_iter().map(|(_, finding)| finding);
+        let findings = findings.filter(|finding| finding.level != FindingLevel::Remark);
+        let mut objects: Vec<WorkloadId> =
+            findings.filter_map(|finding| finding.object.clone()).collect();
+        if let Subject::Object(kind, key) = subject {
+            objects.push((*kind, key.clone()));
+        } else {
+            let lossy = self.observation.metrics.requests.iter().filter(|(_, all)| all.lost() > 0);
+            objects.extend(lossy.map(|(key, _)| (Kind::Service, key.clone())));
+        }
+        let mut involved: Vec<WorkloadId> = Vec::new();
+        for (kind, key) in objects {
+            let backends = self.survey.workloads.values().filter(|workload| {
+                let mut services = workload.services(self.model).into_iter();
+                kind == Kind::Service && services.any(|service| service.metadata.key() == key)
+            });
+            let backends: Vec<WorkloadId> =
+                backends.map(|workload| workload.owner.clone()).collect();
+            for object in [top_level_owner(self.run, (kind, key))].into_iter().chain(backends) {
+                if !involved.contains(&object) && object.0 != Kind::Node {
+                    involved.push(object);
+                }
+            }
+        }
+        involved.truncate(MAX_OBJECTS);
+        involved
+    }
+
+    fn object_candidates(&self, id: &WorkloadId) -> Vec<Candidate> {
+        let Some(object) = self.model.get(id.0, &id.1) else { return Vec::new() };
+        let findings = self.explanation.findings().into_iter().map(|(_, finding)| finding);
+        let findings: Vec<_> = findings
+            .filter(|finding| {
+                finding
+                    .object
+                    .clone()
+                    .is_some_and(|object| top_level_owner(self.run, object) == *id)
+            })
+            .collect();
+        let fields = findings.iter().map(|finding| finding.field).collect();
+        let corrector = Corrector { run: self.run, model: self.model, object, fields };
+        let corrections =
+            corrector.corrections().into_iter().map(|all| (Priority::Correction, all));
+        let mut changes: Vec<Vec<ProposedRemedy>> = Vec::new();
+        if let Some(workload) =
+            self.survey.workloads.get(id).filter(|_| object.template().is_some())
+        {
+            let is_overloaded =
+                findings.iter().any(|finding| finding.condition == Condition::PodOverloaded);
+            changes.extend(self.capacity_changes(workload, is_overloaded));
+            let singles = self.placement_changes(workload, object).into_iter();
+            changes.extend(
+                singles.chain(self.availability_changes(workload, object)).map(|one| vec![one]),
+            );
+        }
+        if let Some(budget) = PodDisruptionBudget::of(object) {
+            changes.push(vec![ProposedRemedy::Budget { key: id.1.clone() }]);
+            if budget.status.current_healthy < budget.status.expected_pods {
+                changes.push(vec![ProposedRemedy::EvictUnhealthy { key: id.1.clone() }]);
+            }
+        }
+        let all = corrections.chain(changes.into_iter().map(|all| (Priority::Workload, all)));
+        all.map(|(priority, remedies)| {
+            let safe =
+                remedies.into_iter().map(|one| replace_if_unsafe(one, &self.survey, self.run));
+            let timed =
+                safe.filter(|one| !one.is_advice()).filter_map(|one| self.schedule(one, id));
+            Candidate { priority, alternatives: timed.collect() }
+        })
+        .collect()
+    }
+
+    /// Chooses the time of a command: just after its object was created, or after the last step that wrote its
+    /// field. Returns `None` if the command would undo that step.
+    fn schedule(&self, remedy: ProposedRemedy, workload: &WorkloadId) -> Option<Change> {
+        let target = remedy.target().filter(|(kind, key)| self.model.get(*kind, key).is_some());
+        let (kind, key) = target.as_ref().unwrap_or(workload);
+        let mut written = APPLY_AT;
+        for (_, fact) in self.observation.facts.iter() {
+            let FactKind::Changed(change) = &fact.what else { continue };
+            if change.kind != *kind || change.key != *key {
+                continue;
+            }
+            match (&change.old, &change.new, &remedy) {
+                (None, ..) => written = fact.at,
+                (Some(old), Some(new), ProposedRemedy::SetField { pointer, value, .. })
+                    if !old.same_spec(new) =>
+                {
+                    let [old, new] =
+                        [old, new].map(|object| object.to_json().pointer(pointer).cloned());
+                    if old != new && old.as_ref() == Some(value) {
+                        return None;
+                    } else if old != new {
+                        written = fact.at;
+                    }
+                }
+                _ => {}
+            }
+        }
+        let at = SimTime::from_secs(written.as_secs()) + COMMAND_DELAY;
+        (at < self.run.plan().until).then_some(Change::Command(at, remedy))
+    }
+
+    /// More pods, for a workload that is overloaded or whose autoscaler is at its maximum.
+    fn capacity_changes(
+        &self,
+        workload: &SurveyedWorkload,
+        is_overloaded: bool,
+    ) -> Option<Vec<ProposedRemedy>> {
+        let counts = [2, 5].map(|factor| workload.desired.saturating_mul(factor));
+        if let Some(hpa) = find_hpa(&workload.owner, self.model) {
+            let raise = |count| ProposedRemedy::MaxReplicas { hpa: hpa.metadata.key(), count };
+            let is_at_maximum = hpa.status.desired_replicas >= hpa.spec.max_replicas;
+            if is_at_maximum {
+                return Some(counts.map(raise).into());
+            }
+        }
+        let scale = |count: &usize| propose_scaling(workload, *count, self.model);
+        is_overloaded.then(|| counts.iter().filter_map(scale).collect())
+    }
+
+    /// Changes for pods that a quota or a rule of the scheduler keeps from running.
+    fn placement_changes(
+        &self,
+        workload: &SurveyedWorkload,
+        object: &Object,
+    ) -> Vec<ProposedRemedy> {
+        let owner = workload.owner.clone();
+        let rejection = object.conditions().and_then(|all| all.get("ReplicaFailure"));
+        let missing = workload.desired.saturating_sub(workload.pods.len());
+        let mut changes = rejection.map_or_else(Vec::new, |condition| {
+            propose_quota_increases(&condition.message, &owner.1.namespace, missing)
+        });
+        let Some(pod) = workload.pods.iter().find(|pod| unschedulable_message(pod).is_some())
+        else {
+            return changes;
+        };
+        let rules: Vec<usize> =
+            hard_spread_constraints(&pod.spec).into_iter().map(|(index, _)| index).collect();
+        if !rules.is_empty() {
+            changes.push(ProposedRemedy::Spread { owner: owner.clone(), rules });
+        }
+        if owner.0 == Kind::Deployment
+            && workload.pods.len() > workload.desired
+            && workload.desired > 1
+        {
+            changes.push(ProposedRemedy::MaxUnavailable { owner });
+        }
+        changes
+    }
+
+    /// Changes that keep a workload serving while its pods are replaced, drained or lost.
+    fn availability_changes(
+        &self,
+        workload: &SurveyedWorkload,
+        object: &Object,
+    ) -> Vec<ProposedRemedy> {
+        let owner = &workload.owner;
+        let is_draining = nodes(self.model).any(|node| node.spec.unschedulable);
+        let hosts: OrderedSet<_> = workload.pods.iter().map(|pod| &pod.spec.node_name).collect();
+        let services =
+            workload.services(self.model).into_iter().map(|service| service.metadata.key());
+        let losses =
+            services.filter_map(|key: ObjectKey| self.observation.metrics.requests.get(&key));
+        let reasons: Vec<&str> =
+            losses.flat_map(|counts| counts.lost.keys().copied().map(loss_reason_name)).collect();
+        if reasons.is_empty() {
+            return Vec::new();
+        }
+        let mut changes = Vec::new();
+        if is_draining {
+            // The drain has taken some pods already, but a budget must be there before it begins.
+            let before = SurveyedWorkload { serving: workload.pods.clone(), ..workload.clone() };
+            changes.extend(propose_redundancy(&before, None, self.model));
+        } else if workload.desired == 1 || hosts.len() == 1 {
+            changes.extend(propose_redundancy(workload, Some(HOSTNAME), self.model));
+        }
+        let json = object.to_json();
+        let set = |pointer: String, value: Value| ProposedRemedy::SetField {
+            object: owner.clone(),
+            pointer,
+            value,
+        };
+        let unavailable = "/spec/strategy/rollingUpdate/maxUnavailable";
+        if json
+            .pointer(unavailable)
+            .is_some_and(|max| max == "100%" || max.as_u64() >= Some(workload.desired as u64))
+        {
+            changes.push(set(unavailable.to_owned(), json!(0)));
+        }
+        // A pod that is not listening yet, or no longer, refuses connections. An Ingress reports a bad backend.
+        let is_refusing = reasons.iter().any(|reason| ["refused", "bad-backend"].contains(reason));
+        let Some(template) = object.template().filter(|_| is_refusing) else { return changes };
+        let containers = &template.spec.containers;
+        let port = workload.pods.iter().find_map(|pod| open_ports(self.run, pod).first().copied());
+        if let Some(port) =
+            port.filter(|_| containers.iter().all(|one| one.readiness_probe.is_none()))
+        {
+            let index = containers
+                .iter()
+                .position(|one| one.ports.iter().any(|declared| declared.container_port == port));
+            let pointer =
+                format!("/spec/template/spec/containers/{}/readinessProbe", index.unwrap_or(0));
+            changes.push(set(pointer, json!({"tcpSocket": {"port": port}, "periodSeconds": 2})));
+        }
+        if containers.iter().all(|container| container.pre_stop().is_none()) {
+            let containers = containers.iter().map(|container| container.name.clone()).collect();
+            changes.push(ProposedRemedy::PreStop { owner: owner.clone(), containers });
+        }
+        changes
+    }
+}

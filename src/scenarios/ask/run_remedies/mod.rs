@@ -1,0 +1,176 @@
+//! Finds the changes that would have helped a run that fails or loses requests.
+//!
+//! Invariant: every remedy has been replayed exactly as it is printed, and its effect is the measured one.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `candidates` | the changes that are worth a replay, and when to apply them |
+//! | `corrections` | other values for the ports, labels, names, keys and limits that the diagnosis compared |
+//! | `measurement` | what a replay is judged by, and whether a change helps |
+//! | `report` | the remedies and their sentences |
+
+mod candidates;
+mod corrections;
+mod measurement;
+mod report;
+
+use crate::kernel::{SimTime, StableSort as _};
+use crate::narration::explanation::{Subject, top_level_owner};
+use crate::runner::{Interruption, Replays, Run, Variation};
+
+use candidates::{Candidate, Change};
+use measurement::Measurement;
+pub use report::{Remedies, Remedy};
+
+/// The maximum number of remedies in a result.
+const MAX_REMEDIES: usize = 3;
+/// The maximum number of candidates that are replayed. The most specific ones come first.
+const MAX_CANDIDATES: usize = 10;
+
+/// What the search reads from a replay.
+#[derive(Clone, Debug, Default)]
+struct Reading {
+    measurement: Measurement,
+    candidates: Vec<Candidate>,
+}
+
+/// A search for remedies. It can be advanced in small parts.
+#[derive(Clone, Debug)]
+pub(super) struct RemedySearch {
+    subject: Subject,
+    /// The measurement of the unchanged run, once it is known.
+    baseline: Option<Measurement>,
+    /// The candidates, once they are known.
+    candidates: Option<Vec<Candidate>>,
+    replays: Replays<Reading>,
+}
+
+impl RemedySearch {
+    /// Prepares the search for changes that help `subject`. They are judged by the whole run, also if `run` has
+    /// not reached its end.
+    pub(super) fn new(run: &Run, subject: Subject) -> RemedySearch {
+        // A replay has other pods, and this pod may not exist when the problem begins.
+        let subject = if let Subject::Object(kind, key) = subject {
+            let (kind, key) = top_level_owner(run, (kind, key));
+            Subject::Object(kind, key)
+        } else {
+            subject
+        };
+        RemedySearch { subject, baseline: None, candidates: None, replays: Replays::new(run) }
+    }
+
+    /// Replays at most `events` events. Returns the result if the search has ended.
+    pub(super) fn advance(&mut self, events: u64) -> Option<Remedies> {
+        self.replays.allow(events);
+        let mut found = Remedies::default();
+        match self.search(&mut found) {
+            Ok(()) => {}
+            Err(Interruption::Paused) => return None,
+            // Without a baseline it is not known that the run needs a remedy.
+            Err(_) => found.is_limited = self.baseline.is_some(),
+        }
+        found.remedies.stable_sort_by_key(Remedy::rank);
+        found.remedies.truncate(MAX_REMEDIES);
+        Some(found)
+    }
+
+    fn measure(&mut self, variation: &Variation) -> Result<Measurement, Interruption> {
+        let end = self.replays.original().plan().until;
+        let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
+            reading.measurement = Measurement::of(run)
+        };
+        Ok(self.replays.result(variation, &[end], &examine)?.measurement)
+    }
+
+    fn find_baseline(&mut self) -> Result<Measurement, Interruption> {
+        let original = self.replays.original();
+        let baseline = match &self.baseline {
+            Some(baseline) => baseline.clone(),
+            None if original.is_over() => Measurement::of(original),
+            None => self.measure(&Variation::default())?,
+        };
+        Ok(self.baseline.insert(baseline).clone())
+    }
+
+    /// Collects the candidates from the states in which the run has its problems.
+    fn find_candidates(&mut self, baseline: &Measurement) -> Result<Vec<Candidate>, Interruption> {
+        if let Some(candidates) = &self.candidates {
+            return Ok(candidates.clone());
+        }
+        let (subject, moments) = (&self.subject, &baseline.problem_times);
+        let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
+            candidates::collect(run, subject, &mut reading.candidates);
+        };
+        let (original, mut reading) = (self.replays.original(), Reading::default());
+        if moments[..] == [original.now()] {
+            examine(original, original.now(), &mut reading);
+        } else {
+            reading = self.replays.result(&Variation::default(), moments, &examine)?;
+        }
+        reading.candidates.stable_sort_by_key(|candidate| candidate.priority);
+        reading.candidates.truncate(MAX_CANDIDATES);
+        Ok(self.candidates.insert(reading.candidates).clone())
+    }
+
+    fn search(&mut self, found: &mut Remedies) -> Result<(), Interruption> {
+        let baseline = self.find_baseline()?;
+        if !baseline.needs_remedy() {
+            return Ok(());
+        } else if !self.replays.can_afford(2) {
+            return Err(Interruption::OverLimit);
+        }
+        let mut combined: Vec<Change> = Vec::new();
+        for candidate in self.find_candidates(&baseline)? {
+            let mut best: Option<(Remedy, &Change)> = None;
+            for change in &candidate.alternatives {
+                found.tried += 1;
+                let remedy = self.try_changes(std::slice::from_ref(change), &baseline)?;
+                if let Some(remedy) = remedy
+                    && best.as_ref().is_none_or(|(best, _)| remedy.rank() < best.rank())
+                {
+                    best = Some((remedy, change));
+                }
+                // A stronger value is tried only while it could make a failed run pass.
+                if !baseline.has_failed() || best.as_ref().is_some_and(|(best, _)| best.passes) {
+                    break;
+                }
+            }
+            // A correction that does not help alone may be hidden by a second fault.
+            let correction = candidate.alternatives.first().filter(|_| candidate.is_correction());
+            let change = best.as_ref().map(|(_, change)| *change).or(correction);
+            combined.extend(change.filter(|change| change.is_command()).cloned());
+            found.remedies.extend(best.map(|(remedy, _)| remedy));
+        }
+        let is_solved =
+            |remedy: &Remedy| remedy.passes || remedy.lost == 0 && !baseline.has_failed();
+        if combined.len() > 1 && !found.remedies.iter().any(is_solved) {
+            found.tried += 1;
+            let best = found.remedies.iter().map(Remedy::rank).min();
+            let remedy = self.try_changes(&combined, &baseline)?;
+            found
+                .remedies
+                .extend(remedy.filter(|remedy| best.is_none_or(|best| remedy.rank() < best)));
+        }
+        Ok(())
+    }
+
+    /// Replays some changes, and returns them as a remedy if they help.
+    fn try_changes(
+        &mut self,
+        changes: &[Change],
+        baseline: &Measurement,
+    ) -> Result<Option<Remedy>, Interruption> {
+        let measurement = self.measure(&candidates::to_variation(changes))?;
+        if !measurement.improves_on(baseline) {
+            return Ok(None);
+        }
+        // Any change of a pod template replaces the pods, which may by chance land on a node that does not fail.
+        // So the change must also be better than a mere restart at the same time.
+        if let Some(restart) = candidates::equivalent_restart(changes)
+            && !measurement.is_better_than(&self.measure(&restart)?)
+        {
+            return Ok(None);
+        }
+        Ok(Some(Remedy::new(changes, baseline, &measurement)))
+    }
+}

@@ -1,0 +1,115 @@
+//! The remedies that a search has found, with their commands and measured effects.
+
+use crate::ask::localize;
+use crate::kernel::SimTime;
+use crate::narration::number_format::{compact_timestamp, format_count};
+use crate::runner::Variation;
+use crate::ui_texts::ask::RemedyText;
+use crate::ui_texts::{Key as _, Lang};
+
+use super::candidates::{Change, start_time, to_variation};
+use super::measurement::Measurement;
+
+/// A change that helped in a replay.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Remedy {
+    changes: Vec<Change>,
+    /// Whether the original run fails and the changed one passes.
+    pub passes: bool,
+    /// Whether the original run passes and the changed one does not. Its expectations may describe the outage.
+    stops_passing: bool,
+    /// The number of requests that are lost with the change.
+    pub lost: u64,
+    /// The number of requests that are lost without it.
+    pub lost_before: u64,
+}
+
+/// The result of a search for remedies.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Remedies {
+    /// The changes that help, the best first.
+    pub remedies: Vec<Remedy>,
+    /// The number of changes that were replayed.
+    pub tried: usize,
+    /// Whether the limit of events ended the search.
+    pub is_limited: bool,
+}
+
+impl Remedy {
+    pub(super) fn new(changes: &[Change], before: &Measurement, after: &Measurement) -> Remedy {
+        Remedy {
+            changes: changes.to_vec(),
+            passes: before.has_failed() && after.has_passed(),
+            stops_passing: before.has_passed() && !after.has_passed(),
+            lost: after.lost,
+            lost_before: before.lost,
+        }
+    }
+
+    /// The sort key. The better remedy has the smaller one.
+    pub(super) fn rank(&self) -> (bool, u64, usize) {
+        (!self.passes, self.lost, self.changes.len())
+    }
+
+    /// The change that was replayed, for a fork.
+    pub fn variation(&self) -> Variation {
+        to_variation(&self.changes)
+    }
+
+    /// The value for `--set`, if the remedy changes a setting.
+    pub fn assignment(&self) -> Option<&str> {
+        self.changes.iter().find_map(Change::assignment)
+    }
+
+    /// The kubectl commands, and the time of the first. Each further one follows a millisecond later.
+    pub fn commands(&self) -> Option<(SimTime, Vec<String>)> {
+        let arguments = self.changes.iter().filter_map(Change::kubectl_arguments);
+        let commands = arguments.map(|arguments| format!("kubectl {arguments}"));
+        Some((start_time(&self.changes)?, commands.collect()))
+    }
+
+    /// The commands with their time, one for each line.
+    pub fn command_lines(&self, lang: Lang) -> Vec<String> {
+        let (at, commands) = self.commands().unwrap_or_default();
+        let at = compact_timestamp(lang, at);
+        let line =
+            |command: String| localize!(lang, RemedyText::Command, at = at, command = command);
+        commands.into_iter().map(line).collect()
+    }
+
+    /// What the remedy changes.
+    pub fn change(&self, lang: Lang) -> String {
+        self.changes.iter().map(|change| change.describe(lang)).collect::<Vec<_>>().join("; ")
+    }
+
+    /// What the remedy changes, and its measured effect.
+    pub fn text(&self, lang: Lang) -> String {
+        let key = match (self.passes, self.lost < self.lost_before) {
+            (true, false) => RemedyText::Passes,
+            (true, true) => RemedyText::PassesWithFewerLost,
+            (false, _) if self.stops_passing => RemedyText::FewerLostButFails,
+            (false, _) => RemedyText::FewerLost,
+        };
+        let [after, before] = [self.lost, self.lost_before].map(|count| format_count(lang, count));
+        let effect = localize!(lang, key, after = after, before = before);
+        localize!(lang, RemedyText::Effect, change = self.change(lang), effect = effect)
+    }
+}
+
+impl Remedies {
+    /// The heading, or `None` if there is nothing to report.
+    pub fn heading(&self, lang: Lang) -> Option<&'static str> {
+        (self.tried > 0 || self.is_limited).then(|| RemedyText::Helped.text(lang))
+    }
+
+    /// Says why the list is empty or may be incomplete.
+    pub fn remark(&self, lang: Lang) -> Option<String> {
+        if self.is_limited {
+            return Some(RemedyText::SearchLimited.text(lang).to_owned());
+        }
+        (self.remedies.is_empty() && self.tried > 0)
+            .then(|| localize!(lang, RemedyText::NothingHelps, count = self.tried))
+    }
+}
