@@ -30,6 +30,7 @@ mod packaging;
 mod processes;
 #[path = "../common/program.rs"]
 mod program;
+mod replayed;
 mod serve;
 mod shell;
 #[path = "../common/size.rs"]

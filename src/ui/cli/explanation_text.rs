@@ -74,6 +74,10 @@ pub(crate) fn print_findings(explanation: &Explanation, screen: &mut CliScreen) 
     }
 }
 
+pub(crate) fn print_causes(lines: &[String], screen: &mut CliScreen) {
+    lines.iter().for_each(|line| screen.write_wrapped("  ", line, CliTextStyle::Plain, 4));
+}
+
 /// Prints the causal chain under its heading.
 pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
     let lang = screen.lang;

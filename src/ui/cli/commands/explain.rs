@@ -6,15 +6,14 @@ use serde_json::{Value, json};
 
 use crate::api::{Object, ObjectKey};
 use crate::kernel::{SimTime, StableSort as _};
-use crate::narration::explanation::{self, Explanation, Subject, Wait, diagnose_object};
+use crate::narration::explanation::{self, Explanation, Subject, diagnose_object};
 use crate::observe::Observation;
 use crate::runner::Run;
+use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::{Duration, ObjectRef};
-use crate::scenario::{Overrides, settings};
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::diagnosis::ExplanationText;
-use crate::ui_texts::escaping::shell_quote;
 use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::verdict::ExplainText;
 use crate::ui_texts::{Key as _, Lang, diagnostics};
@@ -25,12 +24,12 @@ use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_json::with_explanation;
 use crate::cli::commands::explain_network::NetworkQuery;
+use crate::cli::commands::explain_replays::{print_replays, replay, with_replays};
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::explanation_text::{print_chain, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
-use crate::cli::prepared_run::format_command_line;
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::{number_format, object_state, shared_options};
@@ -268,13 +267,15 @@ fn explain_subject(
     } else {
         explanation::explain
     };
-    let explanation = explain(run, subject, lang);
+    let mut explanation = explain(run, subject, lang);
+    let replayed = replay(run, subject, &mut [&mut explanation], lang, screen);
     if args.json {
         let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();
         let document = json!({
             "schema": "prova.explain/1", "object": name_of(subject), "at_ns": run.now().as_nanos(),
             "exists": exists, "state": state, "diagnosis_hidden": screen.hides_answers,
         });
+        let document = with_replays(document, replayed.as_ref(), run);
         screen.write_line(&with_explanation(document, &explanation).to_string());
         return CliExit::Success;
     }
@@ -291,36 +292,8 @@ fn explain_subject(
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
     print_explanation(&explanation, (subject, &state), screen);
-    if let Some(command) = explanation
-        .adjustable_wait()
-        .filter(|_| !screen.hides_answers)
-        .and_then(|wait| command_with_other_value(wait, args))
-    {
-        let label = screen.styled(ExplanationText::Try.text(lang), CliTextStyle::Bold);
-        screen.write_line(&format!("{label} {command}"));
-    }
+    print_replays(replayed.as_ref(), run, screen);
     CliExit::Success
-}
-
-/// Builds the same `prova explain` command line with a different value for the setting that determines the
-/// length of `wait`, such as a timeout.
-fn command_with_other_value(wait: &Wait, args: &ExplainArgs) -> Option<String> {
-    let mut overrides = args.overrides.clone();
-    overrides.settings.retain(|assignment| {
-        let setting = assignment.split_once('=').and_then(|(name, _)| settings::find(name).ok());
-        setting.map(|setting| setting.full_name()) != wait.setting
-    });
-    overrides.settings.push(wait.assignment()?);
-    let at = args.at.iter().map(|at| format!("--at {}", shell_quote(at)));
-    let object = args.object.iter().map(|object| shell_quote(object).to_string());
-    let seed = overrides.seed.map(|seed| format!("--seed {seed}"));
-    let options: Vec<String> = at.chain(object).chain(seed).collect();
-    Some(format_command_line(
-        "explain",
-        std::slice::from_ref(&args.subject),
-        &overrides,
-        &options.join(" "),
-    ))
 }
 
 /// Prints the explanation, starting with the answer. The long state rows repeat the diagnosis, so they are

@@ -16,6 +16,7 @@ mod explain_audit_log;
 mod explain_etcd_keys;
 mod explain_json;
 mod explain_network;
+mod explain_replays;
 mod explain_who_can;
 mod frame;
 mod grade;

@@ -132,7 +132,10 @@ fn run_and_report(
     }
     let report = run.report();
     if args.json {
-        let value = run_summary::to_json(prepared, &run, &report, screen.lang);
+        let mut value = run_summary::to_json(prepared, &run, &report, screen.lang);
+        if !screen.hides_answers {
+            run_summary::add_causes(&mut value, &run, &report, screen.lang);
+        }
         screen.write_line(&value.to_string());
     } else if !screen.is_closed() {
         print_verdict::print_report(prepared, (&run, &report), highlight, screen);

@@ -3,10 +3,10 @@
 use crate::api::Pod;
 use crate::kernel::OrderedMap;
 use crate::narration::client_names::client_name;
-use crate::narration::explanation::{Explanation, Link, explain_failure};
+use crate::narration::explanation::{Explanation, Problem, explain_failure, find_causes};
 use crate::narration::story::{Highlight, list_names, translate_status};
 use crate::narration::verdict as words;
-use crate::observe::{FactKind, is_system_pod};
+use crate::observe::is_system_pod;
 use crate::runner::{
     Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
 };
@@ -17,9 +17,8 @@ use crate::ui_texts::diagnosis::ExplanationText;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
 use crate::ui_texts::story::StoryEnding;
 use crate::ui_texts::verdict::{VerdictStatusText, VerdictText};
-use crate::wire::Note;
 
-use crate::cli::explanation_text::print_findings;
+use crate::cli::explanation_text::{print_causes, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::final_state::{self, print_row};
@@ -97,8 +96,8 @@ pub(crate) fn print_report(
 ) {
     print_headline(run, report, screen);
     let explanation = explain_failure(run, report, screen.lang).filter(|_| !screen.hides_answers);
-    if let Some(explanation) = &explanation {
-        print_diagnosis(run, explanation, screen);
+    if !screen.hides_answers {
+        print_diagnosis(run, report, explanation.as_ref(), screen);
     }
     print_expectations(run, report, screen);
     print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
@@ -146,30 +145,26 @@ fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     screen.write_wrapped("", &text, paint, 0);
 }
 
-/// Prints the diagnosis of a failed run, and the scenario step that caused the failure.
-fn print_diagnosis(run: &Run, explanation: &Explanation, screen: &mut CliScreen) {
+/// Prints the diagnosis of a failed run, and the steps that replays show to be its cause.
+fn print_diagnosis(
+    run: &Run,
+    report: &RunReport,
+    explanation: Option<&Explanation>,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    let at = |at| ("at", number_format::compact_timestamp(lang, at));
-    let heading = ExplanationText::Diagnosis.fill(lang, &[at(explanation.at)]);
-    screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
-    print_findings(explanation, screen);
-    // The initial apply of the manifests is not a useful cause, so it is not shown.
-    let is_step = |root: &&Link| match run
-        .seen()
-        .and_then(|seen| seen.facts.get(root.fact))
-        .map(|fact| &fact.what)
-    {
-        Some(FactKind::Noted(Note::Fault { .. })) => true,
-        Some(FactKind::Noted(Note::Kubectl { .. })) => {
-            run.plan().steps.iter().any(|step| step.at == root.at)
-        }
-        Some(_) | None => false,
-    };
-    if let Some(root) = explanation.root().filter(is_step) {
-        let text = VerdictText::CauseAt.fill(lang, &[at(root.at), ("cause", root.text.clone())]);
-        print_row(screen, StoryEnding::Cause.text(lang), &text);
+    if let Some(explanation) = explanation {
+        let at = number_format::compact_timestamp(lang, explanation.at);
+        let heading = ExplanationText::Diagnosis.fill(lang, &[("at", at)]);
+        screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
+        print_findings(explanation, screen);
     }
-    screen.write_line(&screen.styled(StoryEnding::NotMet.text(lang), CliTextStyle::Bold));
+    let problems = Problem::of_verdict(run, report);
+    let causes = find_causes(run, problems.clone()).lines(&problems, run, lang);
+    print_causes(&causes, screen);
+    if explanation.is_some() || !causes.is_empty() {
+        screen.write_line(&screen.styled(StoryEnding::NotMet.text(lang), CliTextStyle::Bold));
+    }
 }
 
 /// Limits the number of lines printed for each status.

@@ -14,7 +14,9 @@ use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::expectations;
-pub(crate) use crate::narration::failure_cause::{describe_cause, nearest_cause};
+use crate::narration::explanation::{Causes, Problem, find_causes};
+use crate::narration::fact_sentence::object_name;
+use crate::narration::failure_cause::{describe_cause, nearest_cause};
 use crate::narration::{unfinished_drains, verdict as words};
 
 use crate::cli::prepared_run::PreparedPlan;
@@ -70,7 +72,48 @@ fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
         .collect()
 }
 
-/// The full report as JSON.
+/// The result of the replays for each problem.
+pub(crate) fn causes_json(causes: &Causes, problems: &[Problem], run: &Run, lang: Lang) -> Value {
+    let entry = |problem: &Problem| {
+        let steps = causes.steps_of(problem, run, lang).into_iter().map(
+            |step| json!({"step": step.number, "at_ns": step.at.as_nanos(), "text": step.text}),
+        );
+        json!({
+            "object": problem.object().map(|(kind, key)| object_name(*kind, key)),
+            "expectation": problem.expectation(), "status": causes.status_of(problem),
+            "steps": steps.collect::<Value>(),
+        })
+    };
+    problems.iter().map(entry).collect()
+}
+
+/// Adds the causes of a failed run to its JSON report. The `cause` of an expectation is the step that the
+/// replays have confirmed, or else the first problem of its object. It is never a step that was not replayed.
+pub(crate) fn add_causes(value: &mut Value, run: &Run, report: &RunReport, lang: Lang) {
+    let Some(observation) = run.seen() else { return };
+    let problems = Problem::of_verdict(run, report);
+    let causes = find_causes(run, problems.clone());
+    value["causes"] = causes_json(&causes, &problems, run, lang);
+    for (number, (expected, outcome)) in run.plan().expect.iter().zip(&report.outcomes).enumerate()
+    {
+        let ExpectationOutcome::Broken(failure) = outcome else { continue };
+        let problem = problems.iter().find(|problem| problem.expectation() == Some(number));
+        let replayed = problem.and_then(|problem| causes.steps_of(problem, run, lang).pop()?.fact);
+        let nearest = || {
+            let expectation =
+                crate::runner::narrow_to_deciding_part(&expected.value, &failure.seen);
+            nearest_cause(&expectation, (failure.at, failure.about.as_ref()), observation)
+                .filter(|fact| !observation.facts.is_beginning(*fact))
+        };
+        let cause = replayed.or_else(nearest).and_then(|fact| {
+            let (at, text) = describe_cause(fact, observation, lang)?;
+            Some(json!({"fact": fact.0, "at_ns": at.as_nanos(), "text": text}))
+        });
+        value["expectations"][number]["cause"] = json!(cause);
+    }
+}
+
+/// The full report as JSON, without causes.
 pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, lang: Lang) -> Value {
     let plan = run.plan();
     let verdict = match exit_code(&report.verdict) {
@@ -116,6 +159,7 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
             "object": caveat.object, "field": caveat.field, "could": words::describe_caveat(caveat, lang),
         })).collect::<Vec<_>>(),
         "bookmarks": bookmarks,
+        "causes": [],
         "drains": drains_json(report),
         "remarks": remarks_json(prepared, run, report, lang),
         "again": prepared.rerun_command(report.seed),
@@ -183,16 +227,7 @@ fn expectations_json(run: &Run, report: &RunReport, lang: Lang) -> Value {
                 ExpectationOutcome::Broken(violation) => {
                     value["at_ns"] = json!(violation.at.as_nanos());
                     value["seen"] = json!(violation.seen);
-                    let cause = run.seen().and_then(|observation| {
-                        let id = nearest_cause(
-                            &crate::runner::narrow_to_deciding_part(expectation, &violation.seen),
-                            (violation.at, violation.about.as_ref()),
-                            observation,
-                        )?;
-                        let (at, text) = describe_cause(id, observation, lang)?;
-                        Some(json!({"fact": id.0, "at_ns": at.as_nanos(), "text": text}))
-                    });
-                    value["cause"] = json!(cause);
+                    value["cause"] = Value::Null;
                 }
             }
             value

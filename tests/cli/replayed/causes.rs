@@ -1,0 +1,107 @@
+//! The line `cause:` in situations where the causal graph leads to the wrong step.
+
+use serde_json::json;
+
+use super::{Scenario, deployment, items, kubectl, service};
+
+const TOO_LARGE: &str = "set resources deployment web --requests=cpu=12";
+const NO_IMAGE: &str = "set image deployment/web app=nginx:88.88";
+
+fn web(name: &str) -> Scenario {
+    Scenario::new(name, vec![deployment("web", &json!({}))], r#"until: "3m""#)
+}
+
+#[test]
+fn harmless_steps_before_and_after_the_fault_are_not_blamed_and_end_no_chain() {
+    let scenario = web("harmless")
+        .step(20, r#"cordon("n1")"#)
+        .step(40, &kubectl(TOO_LARGE))
+        .step(70, r#"restart("deployment/web")"#);
+    for args in [&["run"][..], &["explain"], &["explain", "deployment/web"]] {
+        assert_eq!(scenario.blamed(args), [40], "{args:?}");
+    }
+    let explanation = scenario.json(&["explain", "deployment/web"]);
+    let root = items(&explanation["because"]).last().unwrap();
+    assert!(root["text"].as_str().unwrap().contains(TOO_LARGE), "{explanation}");
+}
+
+#[test]
+fn creating_step_is_blamed_only_if_it_introduces_the_problem() {
+    let create = |image: &str| {
+        let command = kubectl(&format!("create deployment web --image={image}"));
+        Scenario::new("creation", Vec::new(), r#"until: "3m""#).step(10, &command)
+    };
+    assert_eq!(create("nginx:1.27").step(40, &kubectl(TOO_LARGE)).blamed(&["run"]), [40]);
+    let broken = create("nginx:1.27 -- false").step(40, r#"scale("deployment/web", 2)"#);
+    assert_eq!(broken.blamed(&["run"]), [10]);
+}
+
+#[test]
+fn two_steps_that_each_suffice_have_no_single_cause() {
+    let scenario = web("two-alike")
+        .step(40, &kubectl(TOO_LARGE))
+        .step(70, &kubectl("set resources deployment web --requests=cpu=13"));
+    let text = scenario.text(&["run"]);
+    assert!(
+        text.contains("cause: no single step decides") && !text.contains("cause: at"),
+        "{text}"
+    );
+}
+
+#[test]
+fn fault_that_hides_another_is_blamed_for_its_own_problem() {
+    let mut scenario = web("hidden").step(40, &kubectl(TOO_LARGE)).step(70, &kubectl(NO_IMAGE));
+    scenario.options = ["--set", "image-registry-public=true"].map(str::to_owned).into();
+    assert_eq!(scenario.blamed(&["run"]), [40]);
+    assert!(scenario.text(&["run"]).contains("another problem appears"));
+}
+
+#[test]
+fn repair_that_uncovers_a_fault_of_the_manifests_is_not_blamed() {
+    let container = json!({"resources": {"requests": {"cpu": "12"}}, "command": ["false"]});
+    let scenario = Scenario::new("repair", vec![deployment("web", &container)], r#"until: "3m""#)
+        .step(40, &kubectl("set resources deployment web --requests=cpu=100m"));
+    let text = scenario.text(&["run"]);
+    assert!(text.contains("cause: ") && !text.contains("cause: at"), "{text}");
+}
+
+#[test]
+fn fault_of_the_manifests_blames_no_step() {
+    let objects = vec![deployment("web", &json!({})), service("web", "wep", 80)];
+    let scenario = Scenario::new("manifest", objects, r#"until: "2m""#).step(20, r#"cordon("n1")"#);
+    assert!(scenario.text(&["run"]).contains("cause: none of the steps"));
+    assert_eq!(scenario.json(&["run"])["causes"][0]["status"], "no-step");
+}
+
+#[test]
+fn steps_that_are_needed_together_are_all_named() {
+    let scenario = web("together")
+        .step(20, r#"cordon("n1")"#)
+        .step(21, r#"cordon("n2")"#)
+        .step(22, r#"cordon("n3")"#)
+        .step(30, &kubectl("label deployment web team=shop"))
+        .step(40, r#"scale("deployment/web", 3)"#);
+    assert_eq!(scenario.blamed(&["run"]), [20, 21, 22, 40]);
+}
+
+#[test]
+fn search_beyond_the_limit_claims_no_cause() {
+    let label = |number: u64| kubectl(&format!("label deployment web step{number}=x"));
+    let long = Scenario { fields: r#"until: "30m""#.to_owned(), ..web("limit") };
+    let scenario = (41..341).fold(long, |scenario, at| scenario.step(at, &label(at)));
+    let text = scenario.step(40, &kubectl(TOO_LARGE)).text(&["run"]);
+    assert!(text.contains("cause: not determined") && !text.contains("cause: at"), "{text}");
+}
+
+#[test]
+fn passing_run_names_no_cause_but_explain_does_for_its_lost_requests() {
+    let fields = r#"until: "4m", traffic: [(name: "users", service: "web", rate: constant(5), start: "30s")],
+        expect: [eventually(that: ready("deployment/web", 2))]"#;
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 80)];
+    let scenario = Scenario::new("losses", objects, fields)
+        .step(40, &kubectl("label service web team=shop"))
+        .step(60, r#"scale("deployment/web", 0)"#)
+        .step(90, r#"scale("deployment/web", 2)"#);
+    assert!(!scenario.text(&["run"]).contains("cause:"));
+    assert_eq!(scenario.blamed(&["explain", "users"]), [60]);
+}

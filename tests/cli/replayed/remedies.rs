@@ -1,0 +1,125 @@
+//! "What would have helped": one case for each kind of candidate, and the changes that must not be offered.
+
+use serde_json::{Value, json};
+
+use super::{Scenario, deployment, items, kubectl, service};
+use crate::{folder, prova, stdout_text};
+
+const TRAFFIC: &str =
+    r#"traffic: [(name: "users", service: "web", rate: constant(10), start: "45s")]"#;
+
+/// Confirms all remedies, and returns the texts of the remedies.
+fn remedy_texts(scenario: &Scenario) -> Vec<String> {
+    let explanation = scenario.json(&["explain"]);
+    scenario.confirm_remedies(&explanation);
+    let texts = items(&explanation["remedies"]).iter().map(|remedy| remedy["text"].as_str());
+    texts.map(|text| text.unwrap().to_owned()).collect()
+}
+
+fn assert_best_passes(scenario: &Scenario, parts: &[&str]) {
+    let texts = remedy_texts(scenario);
+    let best = texts.first().unwrap_or_else(|| panic!("{}", scenario.output(&["explain"])));
+    assert!(parts.iter().chain(&["the run passes"]).all(|part| best.contains(part)), "{texts:?}");
+}
+
+fn shop(container: &Value) -> Vec<Value> {
+    let mut fields = json!({"image": "shop/web:v1", "ports": [{"containerPort": 8080}]});
+    fields.as_object_mut().unwrap().extend(container.as_object().unwrap().clone());
+    vec![deployment("web", &fields), service("web", "web", 8080)]
+}
+
+#[test]
+fn value_that_the_diagnosis_compared_is_corrected() {
+    let settings = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}, "data": {"colour": "red"}});
+    let variable = json!([{"name": "C", "valueFrom": {"configMapKeyRef": {"name": "settings", "key": "color"}}}]);
+    let cases = [
+        (json!({}), service("web", "web", 81), "targetPort of service/web to 80"),
+        (json!({}), service("web", "webb", 80), "selector of service/web to app=web"),
+        (
+            json!({"envFrom": [{"configMapRef": {"name": "setings"}}]}),
+            settings.clone(),
+            "to settings",
+        ),
+        (json!({"env": variable}), settings.clone(), "key of deployment/web to colour"),
+        (json!({"readinessProbe": {"httpGet": {"port": 81}}}), settings.clone(), "httpGet.port"),
+        (json!({"resources": {"limits": {"memory": "1Mi"}}}), settings.clone(), "limits.memory"),
+        (json!({"resources": {"requests": {"cpu": "12"}}}), settings, "requests.cpu"),
+    ];
+    for (container, other, expected) in cases {
+        let objects = vec![deployment("web", &container), other];
+        assert_best_passes(&Scenario::new("values", objects, r#"until: "2m""#), &[expected]);
+    }
+}
+
+#[test]
+fn two_faults_get_one_remedy_with_two_commands() {
+    let probe = json!({"readinessProbe": {"tcpSocket": {"port": 81}}});
+    let objects = vec![deployment("web", &probe), service("web", "web", 82)];
+    assert_best_passes(
+        &Scenario::new("two", objects, r#"until: "2m""#),
+        &["targetPort", "tcpSocket.port"],
+    );
+}
+
+#[test]
+fn slow_start_gets_a_startup_probe_and_keeps_its_liveness_probe() {
+    let objects =
+        shop(&json!({"livenessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 3}}));
+    let fields = r#"until: "3m", cluster: (images: {"shop/web": (start: "30s", ready: "30s")})"#;
+    assert_best_passes(&Scenario::new("startup", objects, fields), &["startupProbe"]);
+}
+
+#[test]
+fn rollout_that_loses_requests_gets_a_readiness_probe() {
+    let fields = format!(
+        r#"until: "3m", cluster: (images: {{"shop/web": (start: "10s", ready: "10s")}}), {TRAFFIC},
+        expect: [requests(lost_at_most: 5)]"#
+    );
+    let scenario = Scenario::new("readiness", shop(&json!({})), &fields)
+        .step(70, r#"set_image("deployment/web", "shop/web:v2")"#);
+    assert_best_passes(&scenario, &["readinessProbe"]);
+}
+
+#[test]
+fn budget_that_blocks_a_drain_is_changed_and_not_deleted() {
+    let budget = json!({"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "web"},
+        "spec": {"maxUnavailable": 0, "selector": {"matchLabels": {"app": "web"}}}});
+    let fields = r#"until: "3m", cluster: (nodes: [(name: "n", count: 2)])"#;
+    let scenario = Scenario::new("budget", vec![deployment("web", &json!({})), budget], fields);
+    assert_best_passes(&scenario.step(40, r#"drain("n1")"#), &["maxUnavailable: 1"]);
+}
+
+#[test]
+fn remedy_does_not_undo_a_step() {
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 80)];
+    let scenario = Scenario::new("undo", objects, r#"until: "2m""#).step(
+        40,
+        &kubectl(r#"patch service web -p '{"spec":{"ports":[{"port":80,"targetPort":81}]}}'"#),
+    );
+    assert_eq!(scenario.blamed(&["explain"]), [40]);
+    assert_eq!(remedy_texts(&scenario), [""; 0]);
+}
+
+#[test]
+fn budget_that_only_blocks_the_drain_is_no_remedy() {
+    let fields = format!(
+        r#"until: "3m", cluster: (nodes: [(name: "n", count: 1)]), {TRAFFIC}, expect: [requests(lost_at_most: 0)]"#
+    );
+    let scenario = Scenario::new("blocked", shop(&json!({})), &fields).step(60, r#"drain("n1")"#);
+    assert_eq!(remedy_texts(&scenario), [""; 0]);
+    assert!(scenario.text(&["explain"]).contains("none helps"));
+}
+
+#[test]
+fn setting_is_offered_with_its_measured_effect_only_where_it_helps() {
+    let explain = |args: &[&str]| {
+        let args = [&["explain"], args, &["--lang", "en"]].concat();
+        stdout_text(&prova(&args, &folder("replayed-settings")))
+    };
+    let text = explain(&["node-failure", "orders"]);
+    let remedy =
+        "--set default-unreachable-toleration-seconds=150: 846 requests lost instead of 1,161";
+    assert!(text.contains(remedy), "{text}");
+    let text = explain(&["kubelet-certificate"]);
+    assert!(!text.contains("--set node-monitor-grace-period"), "{text}");
+}
