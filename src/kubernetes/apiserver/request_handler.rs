@@ -9,6 +9,7 @@ use crate::wire::api::{
 };
 use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::audit_event::AuditStage;
+use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, Key};
 use crate::wire::{Cx, Note};
 
@@ -18,7 +19,7 @@ use super::in_flight_requests::{FlowDecision, InFlightRequest, RequestStage, Req
 use super::storage::etcd_client::EtcdRequester;
 use super::storage::write_txn::read_request;
 use super::{etcd_keys, status_errors};
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, Object, ObjectKey};
 
 /// A request may be queued for a quarter of the request timeout, up to this limit.
 /// Source: kubernetes/apiserver:pkg/server/filters/priority-and-fairness.go `getRequestWaitContext`.
@@ -191,6 +192,15 @@ impl ApiServer {
         call: &InFlightRequest,
         refused: Option<&Status>,
     ) {
+        if let Some(status) = refused
+            && let ApiCall::Create { object: Object::Pod(pod) } = &call.request.call
+            && let Some(owner) = pod.metadata.controller()
+        {
+            let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());
+            cx.note(|| {
+                DecisionReason::PodRejection(status.denial.clone()).about(owner.kind, key).into()
+            });
+        }
         let now = cx.now();
         cx.note_in_detail(|| {
             let mut note = Box::new(call.to_note(now, refused));

@@ -124,8 +124,8 @@ impl Autoscaler {
         (backoff.until, backoff.last_failure) = (Some(now + backoff.span), now);
     }
 
-    pub(super) fn is_backed_off(&self, group: usize, now: SimTime) -> bool {
-        self.backoffs[group].until.is_some_and(|until| now < until)
+    pub(super) fn backoff_end(&self, group: usize, now: SimTime) -> Option<SimTime> {
+        self.backoffs[group].until.filter(|until| now < *until)
     }
 
     fn node_for_machine(&self, machine: &CloudInstanceInfo) -> Option<&Arc<Node>> {

@@ -6,6 +6,7 @@
 
 use crate::api::{Kind, Pod, PodDisruptionBudget, Time, well_known_constants};
 use crate::kernel::Span;
+use crate::wire::decision_reasons::DrainObstacle;
 
 /// The annotation that overrides whether a pod can be evicted.
 const SAFE_TO_EVICT: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict";
@@ -26,7 +27,20 @@ pub(super) enum Drainability {
     /// The pod can be deleted with the node.
     Skip,
     /// The pod blocks the removal, for this reason.
-    Block(&'static str),
+    Block(DrainObstacle),
+}
+
+/// Upstream's name of an obstacle, for Events.
+pub(super) const fn obstacle_name(obstacle: DrainObstacle) -> &'static str {
+    match obstacle {
+        DrainObstacle::OnCompletion => "BlockedByOnCompletionPod",
+        DrainObstacle::NotReplicated => "NotReplicated",
+        DrainObstacle::SystemPod => "UnmovableKubeSystemPod",
+        DrainObstacle::NotSafeToEvict => "NotSafeToEvictAnnotation",
+        DrainObstacle::LocalStorage => "LocalStorageRequested",
+        DrainObstacle::DisruptionBudget => "NotEnoughPdb",
+        DrainObstacle::NoOtherNode => "NoPlaceToMovePods",
+    }
 }
 
 /// Determines how a pod affects the removal of its node. `timeout` is how long `kube-system` pods block the
@@ -53,10 +67,10 @@ pub(super) fn pod_drainability<'b>(
         return Drainability::Drain;
     }
     if safe == "on-completion" {
-        return Drainability::Block("BlockedByOnCompletionPod");
+        return Drainability::Block(DrainObstacle::OnCompletion);
     }
     if !owner.is_some_and(|kind| REPLICATED_KINDS.contains(&kind)) {
-        return Drainability::Block("NotReplicated");
+        return Drainability::Block(DrainObstacle::NotReplicated);
     }
     let budgets: Vec<&PodDisruptionBudget> = budgets.filter(|budget| budget.selects(pod)).collect();
     if meta.namespace == well_known_constants::NS_KUBE_SYSTEM && budgets.is_empty() {
@@ -65,17 +79,17 @@ pub(super) fn pod_drainability<'b>(
         return if old {
             Drainability::Drain
         } else {
-            Drainability::Block("UnmovableKubeSystemPod")
+            Drainability::Block(DrainObstacle::SystemPod)
         };
     }
     if safe == "false" {
-        return Drainability::Block("NotSafeToEvictAnnotation");
+        return Drainability::Block(DrainObstacle::NotSafeToEvict);
     }
     if has_local_storage(pod) {
-        return Drainability::Block("LocalStorageRequested");
+        return Drainability::Block(DrainObstacle::LocalStorage);
     }
     if budgets.iter().any(|budget| budget.status.disruptions_allowed < 1) {
-        return Drainability::Block("NotEnoughPdb");
+        return Drainability::Block(DrainObstacle::DisruptionBudget);
     }
     Drainability::Drain
 }
@@ -125,15 +139,15 @@ mod tests {
         assert_drainability(
             json!({"ownerReferences": []}),
             plain(),
-            Drainability::Block("NotReplicated"),
+            Drainability::Block(DrainObstacle::NotReplicated),
         );
         assert_drainability(
             safe("false"),
             plain(),
-            Drainability::Block("NotSafeToEvictAnnotation"),
+            Drainability::Block(DrainObstacle::NotSafeToEvict),
         );
-        assert_drainability(plain(), disk(), Drainability::Block("LocalStorageRequested"));
-        assert_drainability(plain(), host, Drainability::Block("LocalStorageRequested"));
+        assert_drainability(plain(), disk(), Drainability::Block(DrainObstacle::LocalStorage));
+        assert_drainability(plain(), host, Drainability::Block(DrainObstacle::LocalStorage));
         assert_drainability(plain(), memory, Drainability::Drain);
         assert_drainability(safe("true"), disk(), Drainability::Drain);
         assert_drainability(
@@ -142,6 +156,6 @@ mod tests {
             Drainability::Drain,
         );
         let system = json!({"namespace": "kube-system"});
-        assert_drainability(system, plain(), Drainability::Block("UnmovableKubeSystemPod"));
+        assert_drainability(system, plain(), Drainability::Block(DrainObstacle::SystemPod));
     }
 }

@@ -53,6 +53,7 @@ use crate::wire::Cx;
 use crate::wire::api::{ApiOk, Status};
 use crate::wire::autoscaler_messages::AutoscalerIn;
 use crate::wire::cloud_provider_messages::{CloudIn, NodeGroupInfo};
+use crate::wire::decision_reasons::{ScaleDownOutcome, ScaleUpOutcome};
 
 use cluster_snapshot::ClusterSnapshot;
 use clusterstate::NodeGroupBackoff;
@@ -232,6 +233,10 @@ impl Autoscaler {
         }
         if !self.is_cluster_healthy(cx.now()) {
             self.unneeded.clear();
+            for pod in self.unschedulable_pods(cx) {
+                scale_up::record_outcome(cx, pod, ScaleUpOutcome::ClusterUnhealthy);
+            }
+            record_for_all_machines(cx, groups, &ScaleDownOutcome::ClusterUnhealthy);
             return self.record_status_event(
                 cx,
                 EventDetails::warning("ClusterUnhealthy", "Cluster is unhealthy"),
@@ -239,10 +244,12 @@ impl Autoscaler {
         }
         let mut snapshot = self.snapshot.cluster.clone();
         self.add_upcoming_nodes(&mut snapshot, groups, cx.now());
-        let unschedulable = self.filter_out_schedulable(&mut snapshot);
+        let unschedulable = self.filter_out_schedulable(cx, &mut snapshot);
         let may_remove = self.scale_up(cx, (&snapshot, groups), &unschedulable);
         if self.config.scale_down_enabled {
             self.scale_down(cx, (&mut snapshot, groups), may_remove);
+        } else {
+            record_for_all_machines(cx, groups, &ScaleDownOutcome::Disabled);
         }
     }
 
@@ -259,5 +266,11 @@ impl Autoscaler {
             ..ObjectReference::default()
         };
         self.record_event(cx, &object, event);
+    }
+}
+
+fn record_for_all_machines(cx: &mut Cx<'_>, groups: &[NodeGroupInfo], outcome: &ScaleDownOutcome) {
+    for machine in groups.iter().flat_map(|group| &group.machines) {
+        scale_down::record_outcome(cx, &machine.name, outcome.clone());
     }
 }

@@ -5,12 +5,13 @@
 
 use std::sync::Arc;
 
-use crate::api::{Node, ObjectKey, Pod, Time};
-use crate::kernel::{SimTime, StableSort as _};
+use crate::api::{Kind, Node, ObjectKey, Pod, Str, Time};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::scheduler::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::wire::Cx;
 use crate::wire::cloud_provider_messages::NodeGroupInfo;
+use crate::wire::decision_reasons::{DecisionReason, DrainObstacle, ScaleDownOutcome};
 
 use super::clusterstate::is_ready;
 use super::drainability::{Drainability, pod_drainability};
@@ -37,20 +38,29 @@ impl Autoscaler {
         let mut targets = self.pod_destinations(snapshot);
         let limit = self.max_unneeded_nodes();
         let mut unneeded = Vec::new();
-        for (number, node) in self.scale_down_candidates((snapshot, groups), now) {
+        for (number, node) in self.scale_down_candidates(cx, snapshot, groups) {
             if unneeded.len() >= limit {
                 break;
             }
-            if let Some(drains) = self.simulate_removal(&node, (snapshot, &mut targets), now) {
-                unneeded.push((number, node, drains));
-            }
+            let name = node.metadata.name.clone();
+            let outcome = match self.simulate_removal(&node, (snapshot, &mut targets), now) {
+                Ok(drains) => {
+                    let outcome = self.unneeded_outcome(&node, now);
+                    unneeded.push((number, node, drains));
+                    outcome
+                }
+                Err((pod, obstacle)) => {
+                    ScaleDownOutcome::Unremovable { pod, obstacle, checked: now }
+                }
+            };
+            record_outcome(cx, &name, outcome);
         }
         let since = |node: &Arc<Node>| {
             let name = &node.metadata.name;
             (name.clone(), self.unneeded.get(name).copied().unwrap_or(now))
         };
         self.unneeded = unneeded.iter().map(|(_, node, _)| since(node)).collect();
-        if may_remove && !self.is_cooling_down(now) {
+        if may_remove && self.cooldowns().all(|(_, start, length)| start + length <= now) {
             self.start_removals(cx, groups, &unneeded);
         }
     }
@@ -60,27 +70,56 @@ impl Autoscaler {
     /// Source: core/scaledown/eligibility/eligibility.go `FilterOutUnremovable`.
     fn scale_down_candidates(
         &self,
-        (snapshot, groups): (&Snapshot, &[NodeGroupInfo]),
-        now: SimTime,
+        cx: &mut Cx<'_>,
+        snapshot: &Snapshot,
+        groups: &[NodeGroupInfo],
     ) -> Vec<(usize, Arc<Node>)> {
         let mut candidates = Vec::new();
         for (number, status) in groups.iter().enumerate() {
-            if status.target <= self.groups[number].min {
-                continue;
-            }
+            let (group, min) = (&self.groups[number].name, self.groups[number].min);
             let nodes = status.machines.iter().filter_map(|machine| snapshot.find(&machine.name));
             for (info, node) in nodes.filter_map(|info| Some((info, info.node.as_ref()?))) {
                 let meta = &node.metadata;
                 let is_disabled =
                     meta.annotations.get(SCALE_DOWN_DISABLED).is_some_and(|value| value == "true");
-                let is_recent = self.recheck.get(&meta.name).is_some_and(|at| now < *at);
-                let is_idle = utilization(info) <= self.config.scale_down_utilization_threshold;
-                if is_idle && !is_disabled && !is_recent && !is_being_deleted(node) {
+                let is_recent = self.recheck.get(&meta.name).is_some_and(|at| cx.now() < *at);
+                let outcome = if is_recent || is_being_deleted(node) {
+                    continue;
+                } else if status.target <= min {
+                    ScaleDownOutcome::MinSize { group: group.clone(), min }
+                } else if is_disabled {
+                    ScaleDownOutcome::Annotated
+                } else if utilization(info) > self.config.scale_down_utilization_threshold {
+                    ScaleDownOutcome::Utilized(requested_percent(info))
+                } else {
                     candidates.push((number, Arc::clone(node)));
-                }
+                    continue;
+                };
+                record_outcome(cx, &meta.name, outcome);
             }
         }
         candidates
+    }
+
+    /// Describes an unneeded node, with the delay that ends last.
+    fn unneeded_outcome(&self, node: &Node, now: SimTime) -> ScaleDownOutcome {
+        let name = &node.metadata.name;
+        let since = self.unneeded.get(name).copied().unwrap_or(now);
+        let (flag, length) = self.unneeded_time(node);
+        let delays = self.cooldowns().chain([(flag, since, length)]);
+        let last = delays.max_by_key(|(_, start, length)| *start + *length);
+        let (delay, delay_start, _) = last.unwrap_or((flag, since, length));
+        let percent = self.snapshot.cluster.find(name).map_or(0, requested_percent);
+        ScaleDownOutcome::Unneeded { percent, since, delay, delay_start }
+    }
+
+    /// How long a node must be unneeded before it is removed, with the flag that sets it.
+    fn unneeded_time(&self, node: &Node) -> (&'static str, Span) {
+        if is_ready(node) {
+            ("scale-down-unneeded-time", self.config.scale_down_unneeded_time)
+        } else {
+            ("scale-down-unready-time", self.config.scale_down_unready_time)
+        }
     }
 
     /// The nodes that pods may move to, excluding upcoming nodes and those being deleted.
@@ -107,29 +146,40 @@ impl Autoscaler {
         (self.unneeded.len() + 2 * parallelism).min(max.saturating_add(parallelism))
     }
 
+    /// The flag, the start and the length of each pause of scale-down.
+    ///
     /// Source: core/static_autoscaler.go `isScaleDownInCooldown`.
-    fn is_cooling_down(&self, now: SimTime) -> bool {
-        let after = |last: Option<SimTime>, wait| last.is_some_and(|last| last + wait > now);
-        after(self.last_scale_up, self.config.scale_down_delay_after_add)
-            || after(self.last_failure, self.config.scale_down_delay_after_failure)
+    fn cooldowns(&self) -> impl Iterator<Item = (&'static str, SimTime, Span)> {
+        let config = &self.config;
+        let cooldowns = [
+            ("scale-down-delay-after-add", self.last_scale_up, config.scale_down_delay_after_add),
+            (
+                "scale-down-delay-after-failure",
+                self.last_failure,
+                config.scale_down_delay_after_failure,
+            ),
+        ];
+        cooldowns.into_iter().filter_map(|(flag, start, length)| Some((flag, start?, length)))
     }
 
-    /// Returns `None` if the node cannot be removed, and otherwise whether it needs draining. On success,
-    /// moves its pods in `snapshot` and removes it from `targets`.
+    /// Returns whether the node needs draining. Moves its pods in `snapshot` and removes it from `targets`.
+    ///
+    /// Errors: a pod cannot be moved, so the node cannot be removed.
     pub(super) fn simulate_removal(
         &mut self,
         node: &Arc<Node>,
         (snapshot, targets): (&mut Snapshot, &mut Vec<NodeId>),
         now: SimTime,
-    ) -> Option<bool> {
+    ) -> Result<bool, (ObjectKey, DrainObstacle)> {
         let name = &node.metadata.name;
-        let pods = self.pods_to_move((name, snapshot), now).ok();
-        let pods =
-            pods.filter(|pods| self.try_reschedule_pods(node, pods, (snapshot, targets), now));
-        if pods.is_none() {
+        let drains = self.pods_to_move((name, snapshot), now).and_then(|pods| {
+            let stranded = self.try_reschedule_pods(node, &pods, (snapshot, targets), now);
+            stranded.map_or(Ok(!pods.is_empty()), |pod| Err((pod, DrainObstacle::NoOtherNode)))
+        });
+        if drains.is_err() {
             self.recheck.insert(name.clone(), now + self.config.unremovable_node_recheck_timeout);
         }
-        pods.map(|pods| !pods.is_empty())
+        drains.map_err(|(pod, obstacle)| (pod.metadata.key(), obstacle))
     }
 
     /// The pods that must be rescheduled off a node, including those placed there only by the simulation.
@@ -139,7 +189,7 @@ impl Autoscaler {
         &self,
         (node, cluster): (&str, &Snapshot),
         now: SimTime,
-    ) -> Result<Vec<Arc<Pod>>, (Arc<Pod>, &'static str)> {
+    ) -> Result<Vec<Arc<Pod>>, (Arc<Pod>, DrainObstacle)> {
         let timeout = self.config.blocking_system_pod_disruption_timeout;
         let mut moves = Vec::new();
         let pods = cluster.find(node).into_iter().flat_map(|info| &info.pods);
@@ -158,7 +208,7 @@ impl Autoscaler {
         Ok(moves)
     }
 
-    /// Moves all of a node's pods to other `targets`, or changes nothing if any pod does not fit.
+    /// Moves all of a node's pods to other `targets`, or changes nothing and returns a pod that does not fit.
     ///
     /// The node stays in the snapshot with its taint, as during a real drain, so spread constraints still
     /// count it.
@@ -169,9 +219,9 @@ impl Autoscaler {
         pods: &[Arc<Pod>],
         (snapshot, targets): (&mut Snapshot, &mut Vec<NodeId>),
         now: SimTime,
-    ) -> bool {
+    ) -> Option<Arc<Pod>> {
         let name = &node.metadata.name;
-        let Some(source) = snapshot.find(name).map(|info| info.id) else { return false };
+        let source = snapshot.find(name)?.id;
         let others: Vec<NodeId> = targets.iter().copied().filter(|id| *id != source).collect();
         let uids = pods.iter().map(|pod| pod.metadata.uid);
         let before: Vec<Arc<PodInfo>> =
@@ -184,18 +234,20 @@ impl Autoscaler {
             tainted.spec.taints.push(deletion_taint(now));
             snapshot.set_node(Arc::new(tainted));
         }
-        let mut moved = pods.iter().map(unbound_copy);
-        if moved.all(|pod| try_schedule((&self.profile, &pod), snapshot, &others).is_ok()) {
+        let stranded = pods.iter().find(|pod| {
+            try_schedule((&self.profile, &unbound_copy(pod)), snapshot, &others).is_err()
+        });
+        if stranded.is_none() {
             snapshot.remove_node(name);
             *targets = others;
-            return true;
+            return None;
         }
         for uid in uids {
             snapshot.remove_pod(uid);
         }
         snapshot.set_node(Arc::clone(node));
         before.into_iter().for_each(|pod| snapshot.assume(pod, source));
-        false
+        stranded.cloned()
     }
 
     fn start_removals(
@@ -208,11 +260,7 @@ impl Autoscaler {
         // Remove empty nodes first.
         for needs_drain in [false, true] {
             for (group, node, drains) in unneeded.iter().filter(|entry| entry.2 == needs_drain) {
-                let min_unneeded = if is_ready(node) {
-                    self.config.scale_down_unneeded_time
-                } else {
-                    self.config.scale_down_unready_time
-                };
+                let (_, min_unneeded) = self.unneeded_time(node);
                 let since = self.unneeded.get(&node.metadata.name).copied().unwrap_or(now);
                 let removing =
                     self.removals.iter().filter(|removal| removal.group == *group).count();
@@ -228,6 +276,21 @@ impl Autoscaler {
             }
         }
     }
+}
+
+pub(super) fn record_outcome(cx: &mut Cx<'_>, node: &Str, outcome: ScaleDownOutcome) {
+    let key = || ObjectKey::new("", node.clone());
+    cx.note_in_detail(|| DecisionReason::ScaleDown(outcome).about(Kind::Node, key()).into());
+}
+
+/// The [`utilization`] in percent, rounded up so that a value above a threshold is shown above it.
+fn requested_percent(node: &NodeInfo) -> i64 {
+    let percent = |requested: i64, allocatable: i64| {
+        requested.saturating_mul(100).saturating_add(allocatable - 1) / allocatable.max(1)
+    };
+    let (requested, allocatable) = (&node.requested, &node.allocatable);
+    percent(requested.milli_cpu, allocatable.milli_cpu)
+        .max(percent(requested.memory, allocatable.memory))
 }
 
 fn is_being_deleted(node: &Node) -> bool {

@@ -16,6 +16,7 @@ use crate::wire::api::{ApiCall, ApiOk, DeleteOptions, Patch, Status, StatusReaso
 use crate::wire::autoscaler_messages::AutoscalerIn;
 use crate::wire::cloud_provider_messages::CloudIn;
 
+use super::drainability::obstacle_name;
 use super::{Autoscaler, AutoscalerCallTag, TO_BE_DELETED};
 
 /// The delay between eviction attempts.
@@ -131,7 +132,7 @@ impl Autoscaler {
                 }
                 Ok(_) => return self.abort_removal(cx, removal, "new pods scheduled"),
                 Err((pod, reason)) => {
-                    let text = format!("{}: {reason}", pod.metadata.key());
+                    let text = format!("{}: {}", pod.metadata.key(), obstacle_name(reason));
                     return self.abort_removal(cx, removal, &text);
                 }
             },

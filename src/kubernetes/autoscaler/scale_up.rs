@@ -16,6 +16,7 @@ use crate::scheduler::framework::Profile;
 use crate::scheduler::node_info::{NodeId, PodInfo};
 use crate::wire::Cx;
 use crate::wire::cloud_provider_messages::{CloudIn, NodeGroupInfo};
+use crate::wire::decision_reasons::{DecisionReason, GroupRejection, ScaleUpOutcome};
 
 use super::Autoscaler;
 use super::cluster_snapshot::EXPENDABLE_PRIORITY_CUTOFF;
@@ -41,27 +42,55 @@ struct ExpansionOption {
     waste: f64,
 }
 
-/// The reasons why each pod did not fit the node groups.
-type NoScaleUpReasons = OrderedMap<Uid, Vec<String>>;
+/// For each pod, the node groups that it did not fit, with the reasons.
+type NoScaleUpReasons = OrderedMap<Uid, Vec<(usize, Vec<String>)>>;
 
 fn is_unschedulable(pod: &Pod) -> bool {
     let scheduled = pod.status.conditions.get(&well_known_constants::POD_SCHEDULED);
     let is_rejected = |condition: &Condition| {
         condition.status == ConditionStatus::False && condition.reason == "Unschedulable"
     };
-    let is_daemon = pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::DaemonSet);
     pod.spec.node_name.is_empty()
         && !pod.is_terminal()
         && !pod.metadata.is_terminating()
-        && pod.spec.priority >= EXPENDABLE_PRIORITY_CUTOFF
-        && !is_daemon
         && scheduled.is_some_and(is_rejected)
 }
 
+/// Why an unschedulable pod never triggers a scale-up, if that is so.
+fn ignore_reason(pod: &Pod) -> Option<ScaleUpOutcome> {
+    if pod.spec.priority < EXPENDABLE_PRIORITY_CUTOFF {
+        return Some(ScaleUpOutcome::Expendable { cutoff: EXPENDABLE_PRIORITY_CUTOFF });
+    }
+    let is_daemon = pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::DaemonSet);
+    is_daemon.then_some(ScaleUpOutcome::DaemonSetPod)
+}
+
+pub(super) fn record_outcome(cx: &mut Cx<'_>, pod: &Pod, outcome: ScaleUpOutcome) {
+    cx.note_in_detail(|| {
+        DecisionReason::ScaleUp(outcome).about(Kind::Pod, pod.metadata.key()).into()
+    });
+}
+
 impl Autoscaler {
+    /// The unschedulable pods that may trigger a scale-up.
+    pub(super) fn unschedulable_pods(&self, cx: &mut Cx<'_>) -> Vec<&Arc<Pod>> {
+        let mut pods = Vec::new();
+        for pod in self.snapshot.pods.lister().iter().filter(|pod| is_unschedulable(pod)) {
+            match ignore_reason(pod) {
+                Some(reason) => record_outcome(cx, pod, reason),
+                None => pods.push(pod),
+            }
+        }
+        pods
+    }
+
     /// Returns the pods that fit neither existing nor upcoming nodes. The others are placed in `snapshot`.
-    pub(super) fn filter_out_schedulable(&self, snapshot: &mut Snapshot) -> Vec<Arc<PodInfo>> {
-        let pods = self.snapshot.pods.lister().iter().filter(|pod| is_unschedulable(pod));
+    pub(super) fn filter_out_schedulable(
+        &self,
+        cx: &mut Cx<'_>,
+        snapshot: &mut Snapshot,
+    ) -> Vec<Arc<PodInfo>> {
+        let pods = self.unschedulable_pods(cx).into_iter();
         let mut pods: Vec<Arc<PodInfo>> =
             pods.map(|pod| Arc::new(PodInfo::of(Arc::clone(pod)))).collect();
         pods.stable_sort_by_key(|pod| Reverse(pod.pod.spec.priority));
@@ -73,6 +102,8 @@ impl Autoscaler {
                 cached || try_schedule((&self.profile, pod), snapshot, &nodes).is_err();
             if is_refused && !cached {
                 refused.set(&pod.pod, ());
+            } else if !is_refused {
+                record_outcome(cx, &pod.pod, ScaleUpOutcome::Fits);
             }
             is_refused
         });
@@ -98,7 +129,7 @@ impl Autoscaler {
         let mut skipped = Vec::new();
         for (number, status) in groups.iter().enumerate() {
             match self.scale_up_skip_reason(number, status, now) {
-                Some(reason) => skipped.push(reason.to_owned()),
+                Some(reason) => skipped.push((number, reason)),
                 None => {
                     let headroom = self.groups[number].max.saturating_sub(status.target);
                     choices.extend(self.estimate_expansion(
@@ -128,14 +159,10 @@ impl Autoscaler {
         group: usize,
         status: &NodeGroupInfo,
         now: SimTime,
-    ) -> Option<&'static str> {
-        if self.is_backed_off(group, now) {
-            Some("in backoff after failed scale-up")
-        } else if status.target >= self.groups[group].max {
-            Some("max node group size reached")
-        } else {
-            None
-        }
+    ) -> Option<GroupRejection> {
+        let max = self.groups[group].max;
+        let back_off = self.backoff_end(group, now).map(|until| GroupRejection::BackOff { until });
+        back_off.or((status.target >= max).then_some(GroupRejection::MaxSize(max)))
     }
 
     /// A group's template node, minus the requests of DaemonSet pods.
@@ -170,7 +197,7 @@ impl Autoscaler {
             });
             match found {
                 Ok(()) => fit.push(Arc::clone(pod)),
-                Err(texts) => reasons.entry(uid).or_default().extend(texts),
+                Err(texts) => reasons.entry(uid).or_default().push((group, texts)),
             }
         }
         cluster.remove_node("template-node");
@@ -203,6 +230,7 @@ impl Autoscaler {
             format!("Scale-up: setting group {name} size to {to} instead of {from} (max: {max})");
         self.record_status_event(cx, EventDetails::normal("ScaledUpGroup", text));
         for pod in &choice.pods {
+            record_outcome(cx, &pod.pod, ScaleUpOutcome::Fits);
             let reference = ObjectReference::to(Kind::Pod, &pod.pod.metadata);
             let text = format!("pod triggered scale-up: [{{{name} {from}->{to} (max: {max})}}]");
             self.record_event(cx, &reference, EventDetails::normal("TriggeredScaleUp", text));
@@ -217,12 +245,25 @@ impl Autoscaler {
         &mut self,
         cx: &mut Cx<'_>,
         waiting: &[Arc<PodInfo>],
-        (reasons, skipped): (&NoScaleUpReasons, &[String]),
+        (reasons, skipped): (&NoScaleUpReasons, &[(usize, GroupRejection)]),
     ) {
         for pod in waiting {
             let meta = &pod.pod.metadata;
-            let filtered = reasons.get(&meta.uid).into_iter().flatten();
-            let reason = format_no_scale_up_reasons(filtered.chain(skipped).cloned());
+            let unfit = || reasons.get(&meta.uid).into_iter().flatten();
+            let skipped_texts = skipped.iter().map(|(_, rejection)| match rejection {
+                GroupRejection::BackOff { .. } => "in backoff after failed scale-up".to_owned(),
+                GroupRejection::MaxSize(_) => "max node group size reached".to_owned(),
+                GroupRejection::Unfit(message) => message.to_string(),
+            });
+            let reason = format_no_scale_up_reasons(
+                unfit().flat_map(|(_, texts)| texts.clone()).chain(skipped_texts),
+            );
+            let groups = unfit()
+                .map(|(group, texts)| (*group, GroupRejection::Unfit(texts.join(", ").into())));
+            let groups = groups.chain(skipped.iter().cloned());
+            let named =
+                groups.map(|(group, rejection)| (self.groups[group].name.clone(), rejection));
+            record_outcome(cx, &pod.pod, ScaleUpOutcome::NoGroup(named.collect()));
             let reference = ObjectReference::to(Kind::Pod, meta);
             let text = format!("pod didn't trigger scale-up: {reason}");
             self.record_event(cx, &reference, EventDetails::normal("NotTriggerScaleUp", text));

@@ -11,6 +11,7 @@ use crate::kernel::Span;
 use crate::scheduler::cluster_snapshot::Snapshot;
 use crate::wire::Msg;
 use crate::wire::cloud_provider_messages::CloudInstanceInfo;
+use crate::wire::decision_reasons::DrainObstacle;
 
 impl TestComponent for SimulatedCloud {
     fn start(&mut self, cx: &mut Cx<'_>, start: StartReason) {
@@ -48,7 +49,7 @@ fn removal_simulation_reschedules_pods_or_rolls_back() {
     snapshot.set_node(Arc::clone(&spare));
     let mut targets = snapshot.order().to_vec();
     let empty = (&mut snapshot.clone(), &mut targets.clone());
-    assert_eq!(autoscaler.simulate_removal(&spare, empty, now), Some(false));
+    assert_eq!(autoscaler.simulate_removal(&spare, empty, now), Ok(false));
     let pod = json!({"metadata": {"name": "web", "namespace": "shop", "ownerReferences": [
         {"kind": "ReplicaSet", "name": "x", "uid": Uid::new(7), "controller": true}]}, "spec": {}});
     let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
@@ -57,9 +58,10 @@ fn removal_simulation_reschedules_pods_or_rolls_back() {
     assert!(try_schedule((&autoscaler.profile, &pod), &mut snapshot, &[source]).is_ok());
     let uid = pod.pod.metadata.uid;
     // The pods have no other node to move to, so the snapshot stays unchanged.
-    assert_eq!(autoscaler.simulate_removal(&spare, (&mut snapshot, &mut vec![source]), now), None);
+    let stranded = autoscaler.simulate_removal(&spare, (&mut snapshot, &mut vec![source]), now);
+    assert!(matches!(stranded, Err((_, DrainObstacle::NoOtherNode))), "{stranded:?}");
     assert_eq!(snapshot.node_of(uid).map(Str::as_str), Some("yedek1"));
-    assert_eq!(autoscaler.simulate_removal(&spare, (&mut snapshot, &mut targets), now), Some(true));
+    assert_eq!(autoscaler.simulate_removal(&spare, (&mut snapshot, &mut targets), now), Ok(true));
     assert_eq!(snapshot.node_of(uid).map(Str::as_str), Some("n1"));
     assert!(!targets.contains(&source));
 }

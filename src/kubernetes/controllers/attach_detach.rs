@@ -322,7 +322,7 @@ impl Controller for AttachDetachController {
         }
         let next = NextStep::Done { after: actions.requeue_after };
         if actions.calls.is_empty() {
-            return ReconcilePlan { calls: Vec::new(), events: actions.events, next };
+            return ReconcilePlan { reason: None, calls: Vec::new(), events: actions.events, next };
         }
         ReconcilePlan::then(actions.calls, ()).saying(actions.events)
     }

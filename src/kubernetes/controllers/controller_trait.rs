@@ -27,6 +27,7 @@ use crate::api::{
 use crate::client::{RetryLimit, WorkQueue};
 use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, StatusReason, VerbAndSubresource};
+use crate::wire::decision_reasons::ReasonNote;
 use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
 
 use super::api_service_availability::ApiServiceController;
@@ -271,6 +272,8 @@ pub struct ReconcilePlan<P> {
     /// API calls to make concurrently.
     pub calls: Vec<ApiCall>,
     pub events: Vec<PendingEvent>,
+    /// The reason for this step, for observers.
+    pub reason: Option<Box<ReasonNote>>,
     pub next: NextStep<P>,
 }
 
@@ -361,6 +364,7 @@ impl<P> ReconcilePlan<P> {
         ReconcilePlan {
             calls: Vec::new(),
             events: Vec::new(),
+            reason: None,
             next: NextStep::Done { after: None },
         }
     }
@@ -370,28 +374,40 @@ impl<P> ReconcilePlan<P> {
         ReconcilePlan {
             calls: Vec::new(),
             events: Vec::new(),
+            reason: None,
             next: NextStep::Done { after: Some(span) },
         }
     }
 
     /// Fails the sync, so that it is retried with backoff.
     pub const fn retry() -> Self {
-        ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Retry }
+        ReconcilePlan { calls: Vec::new(), events: Vec::new(), reason: None, next: NextStep::Retry }
     }
 
     /// Returns a plan that makes the API calls in `calls` and then ends the sync.
     pub const fn last(calls: Vec<ApiCall>) -> Self {
-        ReconcilePlan { calls, events: Vec::new(), next: NextStep::Done { after: None } }
+        ReconcilePlan {
+            calls,
+            events: Vec::new(),
+            reason: None,
+            next: NextStep::Done { after: None },
+        }
     }
 
     /// Returns a plan that makes the API calls in `calls` and then resumes the sync with their results.
     pub const fn then(calls: Vec<ApiCall>, progress: P) -> Self {
-        ReconcilePlan { calls, events: Vec::new(), next: NextStep::Resume(progress) }
+        ReconcilePlan { calls, events: Vec::new(), reason: None, next: NextStep::Resume(progress) }
     }
 
     /// Sets the Events to record.
     pub fn saying(mut self, events: Vec<PendingEvent>) -> Self {
         self.events = events;
+        self
+    }
+
+    /// Sets the reason for this step, if there is one.
+    pub fn because(mut self, reason: Option<ReasonNote>) -> Self {
+        self.reason = reason.map(Box::new).or(self.reason);
         self
     }
 }

@@ -195,6 +195,7 @@ impl Controller for DeviceTaintEvictionController {
         };
         // Another pod that uses the claim may not have been bound to a node yet.
         ReconcilePlan {
+            reason: None,
             calls: marked.into_iter().map(delete).collect(),
             ..ReconcilePlan::done_until(UNBOUND_POD_RECHECK_DELAY)
         }

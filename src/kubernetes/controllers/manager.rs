@@ -322,6 +322,9 @@ impl ControllerManager {
         let view = ControllerView { now, event, caches: &self.caches, config: &self.config };
         let Some(runner) = self.runners.get_mut(controller) else { return };
         let events = action(runner, &view);
+        if let Some(reason) = runner.take_reason() {
+            cx.note(|| Note::from(*reason));
+        }
         for MetricsQuery { id, pods } in runner.questions() {
             match self.metrics {
                 Some(server) => cx.stream(server, MetricsIn::Query { id, pods }),

@@ -271,7 +271,12 @@ fn finalize_if_empty(
     if let Some(next) = next {
         let call =
             conditions_patch_call(namespace, deletion_conditions(results, &undiscovered), view.now);
-        return ReconcilePlan { calls: call.into_iter().collect(), events: Vec::new(), next };
+        return ReconcilePlan {
+            reason: None,
+            calls: call.into_iter().collect(),
+            events: Vec::new(),
+            next,
+        };
     }
     let Some(namespace) = namespace.as_kind::<Namespace>() else { return ReconcilePlan::done() };
     let mut finished = Namespace::clone(namespace);

@@ -411,7 +411,7 @@ impl Scheduler {
                     }
                 });
             let victims = self.find_victims(cx, &pod, &mut outcome);
-            self.record_decision(cx, &pod, &outcome);
+            self.record_decision(cx, &pod, &outcome, &victims);
             self.decision = Some(match outcome {
                 ScheduleResult::Node(id) => {
                     let node = self.snapshot.node(id).name.clone();

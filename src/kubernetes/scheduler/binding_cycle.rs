@@ -16,6 +16,7 @@ use super::actor::{Scheduler, SchedulerRequestTag};
 use super::framework::PluginSet;
 use super::node_info::{NodeId, PodInfo};
 use super::plugins::default_binder::binding;
+use super::preemption_executor::PreemptionResult;
 use super::scheduling_cycle::{NO_NODES, ScheduleResult};
 
 /// The condition reason when no node fits.
@@ -156,12 +157,27 @@ impl Scheduler {
     }
 
     /// Records the filter and score results for observers.
-    pub(super) fn record_decision(&self, cx: &mut Cx<'_>, pod: &PodInfo, outcome: &ScheduleResult) {
+    pub(super) fn record_decision(
+        &self,
+        cx: &mut Cx<'_>,
+        pod: &PodInfo,
+        outcome: &ScheduleResult,
+        preemption: &PreemptionResult,
+    ) {
         let name = |id: NodeId| self.snapshot.node(id).name.clone();
         cx.note_in_detail(|| {
-            let node = match outcome {
-                ScheduleResult::Node(id) => Some(name(*id)),
-                ScheduleResult::NoNodes | ScheduleResult::Unschedulable { .. } => None,
+            let (node, error) = match outcome {
+                ScheduleResult::Node(id) => (Some(name(*id)), None),
+                ScheduleResult::NoNodes => (None, None),
+                ScheduleResult::Unschedulable { error, .. } => (None, Some(error)),
+            };
+            let rejected = if error.is_some() { self.algorithm.refused() } else { &[] };
+            let victims = match preemption {
+                PreemptionResult::NotEligible => None,
+                PreemptionResult::NoCandidate => error.map(|_| Vec::new()),
+                PreemptionResult::Found(candidate) => {
+                    Some(candidate.victims.iter().map(|victim| victim.pod.metadata.key()).collect())
+                }
             };
             let refused = self.algorithm.refused().iter();
             let filtered = refused.map(|(id, rejection)| {
@@ -182,6 +198,11 @@ impl Scheduler {
                 filtered: filtered.collect(),
                 scored: scored.collect(),
                 message: failure_message(outcome),
+                rejections: rejected.iter().map(|(_, rejection)| rejection.to_note()).collect(),
+                pre_filter: error
+                    .filter(|error| !error.pre_filter.is_empty())
+                    .map(|error| (error.pre_filter_cause, error.pre_filter.as_str().into())),
+                victims,
             }))
         });
     }

@@ -5,7 +5,9 @@ use std::fmt::Write;
 use std::sync::Arc;
 
 use crate::api::Str;
+use crate::api::well_known_constants::{CPU, EPHEMERAL_STORAGE, MEMORY, PODS};
 use crate::kernel::{OrderedMap, StableSort as _};
+use crate::wire::decision_reasons::{NodeRejection, RejectionCause};
 
 use super::framework::PluginId;
 
@@ -50,6 +52,17 @@ impl InsufficientResources {
     pub const fn is_none(&self) -> bool {
         !(self.pods || self.cpu || self.memory || self.ephemeral_storage) && self.scalar.is_none()
     }
+
+    fn names(&self) -> impl Iterator<Item = Str> {
+        let named = [
+            (self.pods, PODS),
+            (self.cpu, CPU),
+            (self.memory, MEMORY),
+            (self.ephemeral_storage, EPHEMERAL_STORAGE),
+        ];
+        let named = named.into_iter().filter_map(|(is_short, name)| is_short.then_some(name));
+        named.chain(self.scalar.iter().flat_map(|names| names.iter().cloned()))
+    }
 }
 
 impl FilterReason {
@@ -64,22 +77,14 @@ impl FilterReason {
                 vec![format!("node(s) had untolerated taint {{{key}: {value}}}")]
             }
             FilterReason::Insufficient(short) => {
-                let mut texts = Vec::new();
-                let named = [
-                    (short.pods, "Too many pods"),
-                    (short.cpu, "Insufficient cpu"),
-                    (short.memory, "Insufficient memory"),
-                    (short.ephemeral_storage, "Insufficient ephemeral-storage"),
-                ];
-                texts.extend(
-                    named
-                        .iter()
-                        .filter(|(is_short, _)| *is_short)
-                        .map(|(_, text)| (*text).to_owned()),
-                );
-                let scalar = short.scalar.iter().flat_map(|names| names.iter());
-                texts.extend(scalar.map(|name| format!("Insufficient {name}")));
-                texts
+                let text = |name: Str| {
+                    if name == PODS {
+                        "Too many pods".to_owned()
+                    } else {
+                        format!("Insufficient {name}")
+                    }
+                };
+                short.names().map(text).collect()
             }
         }
     }
@@ -93,17 +98,33 @@ pub struct FilterRejection {
     /// `UnschedulableAndUnresolvable`.
     pub resolvable: bool,
     pub reason: FilterReason,
+    /// The rule that rejected the node. Only observers read it.
+    pub cause: RejectionCause,
 }
 
 impl FilterRejection {
     /// A rejection that preemption could resolve.
     pub const fn unschedulable(plugin: PluginId, reason: FilterReason) -> Self {
-        FilterRejection { plugin, resolvable: true, reason }
+        FilterRejection { plugin, resolvable: true, reason, cause: RejectionCause::Other }
     }
 
     /// A rejection that preemption cannot resolve.
     pub const fn unresolvable(plugin: PluginId, reason: FilterReason) -> Self {
-        FilterRejection { plugin, resolvable: false, reason }
+        FilterRejection { plugin, resolvable: false, reason, cause: RejectionCause::Other }
+    }
+
+    #[must_use]
+    pub fn by(self, cause: RejectionCause) -> Self {
+        FilterRejection { cause, ..self }
+    }
+
+    pub(super) fn to_note(&self) -> NodeRejection {
+        let names = match &self.reason {
+            FilterReason::Untolerated { key, .. } => vec![key.clone()],
+            FilterReason::Insufficient(short) => short.names().collect(),
+            FilterReason::Plain(_) | FilterReason::Several(_) | FilterReason::Text(_) => Vec::new(),
+        };
+        NodeRejection { cause: self.cause, names, is_resolvable: self.resolvable }
     }
 
     /// Returns the name that kube-scheduler uses for this rejection's status code.
@@ -121,6 +142,7 @@ pub struct FitError {
     pub nodes: usize,
     /// The PreFilter message, if PreFilter rejected the pod.
     pub pre_filter: String,
+    pub pre_filter_cause: RejectionCause,
     /// The number of nodes that were rejected with each message.
     pub reasons: OrderedMap<String, usize>,
     /// The PostFilter (preemption) message.

@@ -273,7 +273,9 @@ fn prefilter_failure(rejection: &FilterRejection, nodes: usize) -> ScheduleResul
     let pre_filter = rejection.reason.texts().join(", ");
     let resolvable = if rejection.resolvable { nodes } else { 0 };
     let post_filter = post_filter_message(nodes, resolvable);
-    let error = FitError { nodes, pre_filter, post_filter, ..FitError::default() };
+    let pre_filter_cause = rejection.cause;
+    let error =
+        FitError { nodes, pre_filter, pre_filter_cause, post_filter, ..FitError::default() };
     ScheduleResult::Unschedulable { error, refused_by }
 }
 

@@ -17,7 +17,7 @@
 //! | `etcdctl_commands` | `etcdctl` commands |
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
-//! | `observer_notes` | facts for the observers |
+//! | `observer_notes` `decision_reasons` | facts for the observers; why a component decided as it did |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `setting_definition` `setting_values` | named settings that override defaults; the syntax of their values |
 //! | `admission_webhook_messages` | admission webhook calls and responses |
@@ -39,6 +39,8 @@ pub mod api;
 pub mod audit_event;
 pub mod credentials;
 pub mod cri;
+#[doc(hidden)]
+pub mod decision_reasons;
 pub mod etcd;
 #[doc(hidden)]
 pub mod etcd_load_messages;

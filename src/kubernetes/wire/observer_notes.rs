@@ -9,6 +9,7 @@ use prova_api::{Kind, Object, ObjectKey, Str};
 use super::api::StatusReason;
 use super::audit_event::AuditEvent;
 use super::cloud_provider_messages::MachineNote;
+use super::decision_reasons::{NodeRejection, ReasonNote, RejectionCause};
 use super::etcd::{Key, Revision, Value};
 use super::etcd_restore_losses::EtcdRestoreReport;
 use super::ingress_routing_table::MatchedRoute;
@@ -35,6 +36,9 @@ pub enum Note {
     Call(Box<CallNote>),
     /// The scheduler made a scheduling decision for a pod.
     Decision(Box<SchedulingDecisionNote>),
+    /// A component gave the reason for a decision.
+    #[doc(hidden)]
+    Reason(Arc<ReasonNote>),
     /// A component won or lost its leader-election Lease.
     Leading {
         /// The Lease: `kube-scheduler`, `kube-controller-manager`.
@@ -293,6 +297,12 @@ pub struct SchedulingDecisionNote {
     pub scored: Vec<NodeScore>,
     /// The message of FailedScheduling, when there is one.
     pub message: Str,
+    /// If no node fits, the rule behind each entry of `filtered`.
+    pub rejections: Vec<NodeRejection>,
+    /// The rule and the message of a plugin that rejected the pod before any node was filtered.
+    pub pre_filter: Option<(RejectionCause, Str)>,
+    /// The pods to preempt. `None` if the scheduler did not search for any.
+    pub victims: Option<Vec<ObjectKey>>,
 }
 
 #[derive(Clone, Debug)]

@@ -1,6 +1,10 @@
 //! The API server's `Status` errors.
 
+use std::sync::Arc;
+
 use prova_api::Str;
+
+use super::decision_reasons::AdmissionDenial;
 
 /// An API error response.
 ///
@@ -14,11 +18,18 @@ pub struct Status {
     ///
     /// Source: k8s.io/apimachinery `metav1.StatusDetails.Causes`.
     pub cause: Str,
+    /// Why admission rejected the write. Only observers read it.
+    pub denial: Option<Arc<AdmissionDenial>>,
 }
 
 impl Status {
     pub fn new(reason: StatusReason, message: impl Into<Str>) -> Self {
-        Status { reason, message: message.into(), cause: Str::new() }
+        Status { reason, message: message.into(), cause: Str::new(), denial: None }
+    }
+
+    #[must_use]
+    pub fn with_denial(self, denial: AdmissionDenial) -> Self {
+        Status { denial: Some(Arc::new(denial)), ..self }
     }
 }
 

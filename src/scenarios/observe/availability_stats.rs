@@ -194,6 +194,7 @@ impl Metrics {
             | Note::Raft(_)
             | Note::Decision(_)
             | Note::Rules { .. }
+            | Note::Reason(_)
             | Note::Hop(_)
             | Note::Files { .. }
             | Note::Wrote { .. }

@@ -73,6 +73,7 @@ mod operating_cost;
 mod pod_counts_by_node;
 mod pods_by_owner;
 mod raft_log_terms;
+mod reason_log;
 mod request_network_paths;
 mod service_requests_per_second;
 mod timer_names;
@@ -102,6 +103,8 @@ pub use latency_histogram::LatencyHistogram;
 pub use message_log::{Delivery, LoggedCall, MessageLog};
 pub use operating_cost::OperatingCostTracker;
 pub use pod_counts_by_node::{PodCountsByNode, PodHealth, PodState, PodStateGroup, RequestTotals};
+#[doc(hidden)]
+pub use reason_log::ReasonLog;
 pub use request_network_paths::{ClientRequestPaths, RequestPath, RequestPaths};
 pub use service_requests_per_second::{RequestsPerSecond, ResponseCounts};
 pub use unsettled_workloads::UnsettledWorkloads;
@@ -133,6 +136,9 @@ pub struct Observation {
     pub folders: Option<PrefixCounts>,
     /// Notable facts and their causes.
     pub facts: FactStore,
+    /// The reasons that components gave for their decisions.
+    #[doc(hidden)]
+    pub reasons: ReasonLog,
     /// Counters and latencies.
     pub metrics: Metrics,
     /// Manual commands and downtime.
@@ -174,6 +180,7 @@ impl Observation {
             model: CommittedState::new(brief),
             folders: None,
             facts: FactStore::new(brief),
+            reasons: ReasonLog::default(),
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
             flow: RequestsPerSecond::default(),
@@ -206,6 +213,7 @@ impl Observation {
     #[doc(hidden)]
     pub fn forget(&mut self, now: SimTime, counts_events: bool) {
         self.facts.prune(now);
+        self.reasons = ReasonLog::default();
         self.metrics.drops_events = !counts_events;
     }
 
@@ -381,7 +389,11 @@ impl Observer<Cluster> for Observation {
         self.journal.trim();
         self.run_etcd_checks(world, notes);
         for record in notes.iter() {
-            self.process_note(record);
+            if let Note::Reason(note) = &record.note {
+                self.reasons.record(record.at, note);
+            } else {
+                self.process_note(record);
+            }
         }
         notes.clear();
         self.check_nospace_alarm(world);
@@ -405,6 +417,7 @@ fn may_affect_predicates(note: &Note) -> bool {
         | Note::EtcdClient(_)
         | Note::Decision(_)
         | Note::Rules { .. }
+        | Note::Reason(_)
         | Note::Hop(_)
         | Note::Files { .. }
         | Note::Waits { .. }

@@ -19,6 +19,7 @@ pub(super) fn is_notable(note: &Note) -> bool {
         Note::Call(_)
         | Note::Audited(_)
         | Note::Applied(_)
+        | Note::Reason(_)
         | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::EtcdClient(_)

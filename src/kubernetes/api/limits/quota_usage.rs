@@ -230,22 +230,30 @@ impl ResourceQuota {
         old: Option<&Object>,
         now: Time,
     ) -> Result<Option<ResourceList>, String> {
+        self.try_charge(object, old, now)
+            .map_err(|violation| violation.message(&self.metadata.name))
+    }
+
+    /// Like [`ResourceQuota::charge`], with the values that were compared as the error.
+    #[doc(hidden)]
+    pub fn try_charge(
+        &self,
+        object: &Object,
+        old: Option<&Object>,
+        now: Time,
+    ) -> Result<Option<ResourceList>, QuotaViolation> {
         let bounds = self.limited_resources(object.kind());
-        let name = &self.metadata.name;
         if bounds.is_empty() || !self.counts(object) {
             return Ok(None);
         }
         if let Object::Pod(pod) = object
             && let Some(missing) = describe_missing_resources(pod, &bounds)
         {
-            return Err(format!("failed quota: {name}: must specify {missing}"));
+            return Err(QuotaViolation::Unspecified(missing));
         }
         if bounds.iter().any(|bound| !self.status.used.contains_key(*bound)) {
             let bounds: Vec<&str> = bounds.iter().map(|bound| bound.as_str()).collect();
-            return Err(format!(
-                "status unknown for quota: {name}, resources: {}",
-                bounds.join(",")
-            ));
+            return Err(QuotaViolation::UsageUnknown(bounds.join(",")));
         }
         let mut requested = object_quota_usage(object, now);
         // If the old object was outside the quota's scope, count the entire usage of the new object.
@@ -269,10 +277,31 @@ impl ResourceQuota {
             texts.join(",")
         };
         let (used, hard) = (show(&self.status.used), show(&self.status.hard));
-        let requested = show(&requested);
-        Err(format!(
-            "exceeded quota: {name}, requested: {requested}, used: {used}, limited: {hard}"
-        ))
+        Err(QuotaViolation::Exceeded { requested: show(&requested), used, hard })
+    }
+}
+
+/// Why a quota rejects an object. Each value is a list of resources.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum QuotaViolation {
+    Unspecified(String),
+    UsageUnknown(String),
+    Exceeded { requested: String, used: String, hard: String },
+}
+
+impl QuotaViolation {
+    /// Kubernetes' message for the quota `name`.
+    pub fn message(&self, name: &str) -> String {
+        match self {
+            Self::Unspecified(missing) => format!("failed quota: {name}: must specify {missing}"),
+            Self::UsageUnknown(resources) => {
+                format!("status unknown for quota: {name}, resources: {resources}")
+            }
+            Self::Exceeded { requested, used, hard } => format!(
+                "exceeded quota: {name}, requested: {requested}, used: {used}, limited: {hard}"
+            ),
+        }
     }
 }
 

@@ -8,6 +8,7 @@
 use crate::api::{Object, Str};
 use crate::kernel::Span;
 use crate::wire::api::StatusReason;
+use crate::wire::decision_reasons::AdmissionDenial;
 use crate::wire::node_machine_messages::TargetEndpoint;
 
 use super::super::status_errors::error_status;
@@ -201,7 +202,12 @@ fn has_webhook_responded(
         Some(_) if webhook.ignores_failures => Ok(false),
         Some(error) => {
             let message = format!("Internal error occurred: {error}");
-            Err(error_status(StatusReason::InternalError, message).into())
+            let denial = AdmissionDenial::WebhookUnreachable {
+                webhook: webhook.name.clone(),
+                service: webhook.service().cloned(),
+                error: result.error.as_deref().unwrap_or_default().into(),
+            };
+            Err(error_status(StatusReason::InternalError, message).with_denial(denial).into())
         }
     }
 }

@@ -6,6 +6,7 @@
 //! Source: kubernetes/kubernetes:plugin/pkg/admission/limitranger/admission.go.
 
 use crate::api::{Kind, LimitRange, Object};
+use crate::wire::decision_reasons::AdmissionDenial;
 
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Operation, Plugin};
@@ -49,7 +50,10 @@ impl Plugin for LimitRanger {
             return Ok(());
         }
         match call.list_in_namespace::<LimitRange>().find_map(|range| range.refusal(object)) {
-            Some(reason) => Err(forbidden(call.kind, &call.key.name, &reason).into()),
+            Some(reason) => {
+                let status = forbidden(call.kind, &call.key.name, &reason);
+                Err(status.with_denial(AdmissionDenial::LimitRange(reason.into())).into())
+            }
             None => Ok(()),
         }
     }

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::api::pod_security::{self, NamespacePolicy, PodSecurityViolation, SecurityLevel};
 use crate::api::{Kind, Labels, Namespace, Object, ObjectKey, Pod, Resource, Str};
+use crate::wire::decision_reasons::AdmissionDenial;
 use crate::wire::observer_notes::AdmissionNotice;
 
 use super::super::status_errors::{forbidden, invalid};
@@ -69,7 +70,8 @@ impl Plugin for PodSecurity {
         }
         let reason =
             format!("violates PodSecurity \"{enforced}\": {}", join_violations(&violations));
-        Err(forbidden(Kind::Pod, &object.meta().name, &reason).into())
+        let status = forbidden(Kind::Pod, &object.meta().name, &reason);
+        Err(status.with_denial(AdmissionDenial::PodSecurity(reason.into())).into())
     }
 
     fn observer_remarks(&self, call: &Attributes<'_>, object: Option<&Object>) -> Vec<String> {

@@ -5,6 +5,7 @@
 use std::sync::{Arc, LazyLock};
 
 use crate::api::{Kind, Object, ObjectKey, Pod, PriorityClass, RawFields, Str};
+use crate::wire::decision_reasons::AdmissionDenial;
 
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Plugin};
@@ -74,7 +75,10 @@ fn resolve_priority(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<(), Adm
         let key = ObjectKey { namespace: Str::new(), name: name.clone() };
         let Some(class) = call.get_from_cache_or_etcd::<PriorityClass>(key)? else {
             let reason = format!("no PriorityClass with name {name} was found");
-            return Err(forbidden(Kind::Pod, &pod.metadata.name, &reason).into());
+            let denial = AdmissionDenial::MissingPriorityClass(name.clone());
+            return Err(forbidden(Kind::Pod, &pod.metadata.name, &reason)
+                .with_denial(denial)
+                .into());
         };
         Some(class)
     };

@@ -8,6 +8,7 @@
 //! Source: kubernetes/apiserver:pkg/admission/plugin/resourcequota/{admission,controller}.go.
 
 use crate::api::{Kind, Object, ResourceQuota};
+use crate::wire::decision_reasons::AdmissionDenial;
 
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Operation, Plugin};
@@ -43,9 +44,11 @@ impl Plugin for ResourceQuotaPlugin {
             if call.has_completed_write(Kind::ResourceQuota, &quota.metadata.name) {
                 continue;
             }
-            let charged = quota
-                .charge(object, call.old, call.now)
-                .map_err(|reason| forbidden(call.kind, &call.key.name, &reason))?;
+            let charged = quota.try_charge(object, call.old, call.now).map_err(|violation| {
+                let name = &quota.metadata.name;
+                forbidden(call.kind, &call.key.name, &violation.message(name))
+                    .with_denial(AdmissionDenial::Quota(name.clone(), violation))
+            })?;
             if let (Some(used), None) = (charged, &first) {
                 let mut quota = ResourceQuota::clone(quota);
                 quota.status.used = used;

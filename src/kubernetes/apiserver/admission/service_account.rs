@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::{Kind, Object, ObjectKey, Pod, ServiceAccount, Str};
+use crate::wire::decision_reasons::AdmissionDenial;
 
 use super::super::status_errors::forbidden;
 use super::{AdmissionStop, Attributes, Plugin};
@@ -66,7 +67,8 @@ fn resolve_service_account(call: &Attributes<'_>, pod: &mut Arc<Pod>) -> Result<
             "error looking up service account {}/{name}: serviceaccount \"{name}\" not found",
             meta.namespace
         );
-        return Err(forbidden(Kind::Pod, &meta.name, &reason).into());
+        let denial = AdmissionDenial::MissingServiceAccount(name.clone());
+        return Err(forbidden(Kind::Pod, &meta.name, &reason).with_denial(denial).into());
     };
     copy_pull_secrets(&account, pod);
     Ok(())

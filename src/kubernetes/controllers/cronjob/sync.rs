@@ -371,6 +371,7 @@ impl CronJobSync {
             return ReconcilePlan::retry().saying(self.events.said);
         }
         ReconcilePlan {
+            reason: None,
             calls: Vec::new(),
             events: self.events.said,
             next: NextStep::Done { after: self.requeue_after },

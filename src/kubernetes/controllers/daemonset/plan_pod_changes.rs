@@ -9,6 +9,7 @@ use crate::api::daemon_set::{DaemonSetStatus, RollingUpdateDaemonSet};
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{DaemonSet, IntOrString, Node, Pod, PodPhase, Str, Time};
 use crate::kernel::StableSort as _;
+use crate::wire::decision_reasons::{MAX_BLOCKERS, RolloutBlocker, RolloutHold, RolloutLimit};
 
 use super::super::controller_revisions::LABEL_REVISION;
 use super::super::replicaset::status::is_available;
@@ -45,6 +46,8 @@ pub struct DaemonPodChanges {
     pub delete: Vec<Arc<Pod>>,
     /// Terminated pods, in node order.
     pub ended: Vec<Arc<Pod>>,
+    /// The limit that keeps a rolling update from changing any pod.
+    pub hold: Option<RolloutHold>,
 }
 
 impl DaemonPodChanges {
@@ -231,33 +234,44 @@ impl<'a> DaemonSetSnapshot<'a> {
 
     /// Deletes old pods; `manage` creates their replacements.
     fn plan_replacement(&self, max: usize) -> DaemonPodChanges {
-        let (mut unavailable, mut down, mut up) = (0usize, Vec::new(), Vec::new());
+        let (mut unavailable, mut down, mut up) = (Vec::new(), Vec::new(), Vec::new());
         for (node, _) in self.target_nodes() {
             match self.new_and_old_pod(self.pods_on_node(&node)) {
-                Some((Some(new), None)) => unavailable += usize::from(!self.is_available(&new)),
+                Some((Some(new), None)) if self.is_available(&new) => {}
                 Some((None, Some(old))) if self.is_available(&old) => up.push(old),
                 Some((None, Some(old))) => {
                     // The pod is already unavailable.
                     down.push(old);
-                    unavailable += 1;
+                    unavailable.push(node);
                 }
-                Some((None, None) | (Some(_), Some(_))) | None => unavailable += 1,
+                Some((None, None) | (Some(_), _)) | None => unavailable.push(node),
             }
         }
-        let budget = max.saturating_sub(unavailable);
+        let (budget, has_more) = (max.saturating_sub(unavailable.len()), !up.is_empty());
         down.extend(up.into_iter().take(budget));
-        DaemonPodChanges { delete: down, ..DaemonPodChanges::default() }
+        let hold = (has_more && down.is_empty())
+            .then(|| self.hold(RolloutLimit::Unavailable(max), &unavailable));
+        DaemonPodChanges { delete: down, hold, ..DaemonPodChanges::default() }
+    }
+
+    /// A hold by the newest pod of each of these nodes.
+    fn hold(&self, limit: RolloutLimit, nodes: &[Str]) -> RolloutHold {
+        let blocker = |node: &Str| RolloutBlocker {
+            pod: self.pods_on_node(node).last().map(|(_, pod)| pod.metadata.key()),
+            node: node.clone(),
+        };
+        RolloutHold { limit, blockers: nodes.iter().take(MAX_BLOCKERS).map(blocker).collect() }
     }
 
     /// Creates new pods alongside old ones, and deletes old pods whose replacement is available.
     fn plan_surge(&self, max: usize) -> DaemonPodChanges {
         let (mut changes, mut unwanted) = (DaemonPodChanges::default(), Vec::new());
-        let (mut surging, mut available, mut candidates) = (0usize, 0usize, Vec::new());
+        let (mut surging, mut available, mut candidates) = (Vec::new(), 0usize, Vec::new());
         let mut desired = 0usize;
         for (node, run) in self.target_nodes() {
             desired += usize::from(run);
             let Some((new, old)) = self.new_and_old_pod(self.pods_on_node(&node)) else {
-                surging += 1;
+                surging.push(node);
                 continue;
             };
             let is_available =
@@ -269,14 +283,18 @@ impl<'a> DaemonSetSnapshot<'a> {
                 (None, Some(old)) if !run => changes.delete.push(old),
                 (None, Some(_)) if !is_available => changes.create.push(node),
                 (None, Some(_)) => candidates.push(node),
-                (Some(new), Some(_)) if !self.is_available(&new) => surging += 1,
+                (Some(new), Some(_)) if !self.is_available(&new) => surging.push(node),
                 (Some(_), Some(old)) => changes.delete.push(old),
             }
         }
         // Pods on nodes that are no longer eligible are kept until enough other pods are available.
         let spare = available.saturating_sub(desired);
         changes.delete.extend(unwanted.into_iter().take(spare));
-        changes.create.extend(candidates.into_iter().take(max.saturating_sub(surging)));
+        let has_more = !candidates.is_empty();
+        changes.create.extend(candidates.into_iter().take(max.saturating_sub(surging.len())));
+        if has_more && changes.create.is_empty() && changes.delete.is_empty() {
+            changes.hold = Some(self.hold(RolloutLimit::Surge(max), &surging));
+        }
         changes
     }
 

@@ -11,6 +11,7 @@ use crate::api::{ControllerRevision, DaemonSet, Kind, Node, ObjectKey, Pod, Reso
 use crate::client::BackOff;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
+use crate::wire::decision_reasons::DecisionReason;
 
 use super::super::controller_ref_manager::claim_objects;
 use super::super::controller_revisions::{
@@ -343,12 +344,14 @@ impl DaemonSetSync {
         if is_rolling && satisfied && !self.updating {
             self.updating = true;
             let has_work = self.refresh_status_cache(view, state).has_old_pods();
-            let changes = if has_work {
+            let mut changes = if has_work {
                 self.full_snapshot(view).update()
             } else {
                 DaemonPodChanges::default()
             };
-            return self.sync_nodes(view, state, changes);
+            let reason =
+                DecisionReason::Rollout(changes.hold.take()).about(Kind::DaemonSet, self.set.key());
+            return self.sync_nodes(view, state, changes).because(Some(reason));
         }
         let calls = self.plan_revision_deletions(view);
         if !calls.is_empty() {
@@ -452,6 +455,7 @@ impl DaemonSetSync {
             requeue_after = waits.filter(|span| *span > Span::ZERO).chain(requeue_after).min();
         }
         ReconcilePlan {
+            reason: None,
             calls: Vec::new(),
             events: self.events.said,
             next: NextStep::Done { after: requeue_after },

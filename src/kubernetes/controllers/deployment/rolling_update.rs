@@ -5,17 +5,25 @@
 
 use std::sync::Arc;
 
-use crate::api::{Deployment, ReplicaSet};
+use crate::api::{Deployment, Pod, ReplicaSet};
 use crate::kernel::StableSort as _;
+use crate::wire::decision_reasons::{RolloutHold, RolloutLimit};
 
+use super::super::controller_trait::ControllerView;
+use super::super::replicaset::deletion_order::is_active;
+use super::super::replicaset::status::is_available;
 use super::proportional_scaling::ScaleOperation;
 use super::replica_counts::{
-    active_replica_sets, available_replica_count, compare_by_creation, max_unavailable,
+    active_replica_sets, available_replica_count, compare_by_creation, max_surge, max_unavailable,
     new_rs_new_replicas, replica_count,
 };
 
 #[doc(hidden)]
 pub use crate::aliases::deployment_rolling_update::*;
+
+/// The search for unavailable pods ends after this many pods of a ReplicaSet, because a large rollout syncs
+/// several times for each pod.
+const MAX_EXAMINED_PODS: usize = 256;
 
 /// The next scale operations of the rollout, in order. Empty if the rollout must wait.
 pub fn next_rollout_step(
@@ -28,6 +36,31 @@ pub fn next_rollout_step(
         return vec![resize];
     }
     reconcile_old_replica_sets(deployment, &sets, &active_replica_sets(old), new_rs)
+}
+
+/// What holds a rollout for which [`next_rollout_step`] found no step. `None` if no old pod is left.
+pub(super) fn hold(
+    view: &ControllerView<'_>,
+    deployment: &Deployment,
+    new_rs: &Arc<ReplicaSet>,
+    old: &[Arc<ReplicaSet>],
+) -> Option<RolloutHold> {
+    if replica_count(old) == 0 {
+        return None;
+    }
+    let [surge, unavailable] = [max_surge(deployment), max_unavailable(deployment)]
+        .map(|max| usize::try_from(max).unwrap_or(0));
+    let limit = if new_rs.spec.replicas < deployment.spec.replicas {
+        RolloutLimit::SurgeAndUnavailable(surge, unavailable)
+    } else {
+        RolloutLimit::Unavailable(unavailable)
+    };
+    let sets = [new_rs].into_iter().chain(old);
+    let pods = sets.filter(|rs| rs.status.available_replicas < rs.spec.replicas).flat_map(|rs| {
+        let pods = view.caches.controlled_by::<Pod>(rs.metadata.uid).take(MAX_EXAMINED_PODS);
+        pods.filter(|pod| is_active(pod) && !is_available(pod, rs.spec.min_ready_seconds, view.now))
+    });
+    Some(RolloutHold::by_pods(limit, pods))
 }
 
 /// Scales the new ReplicaSet if needed.

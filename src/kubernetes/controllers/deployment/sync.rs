@@ -15,6 +15,7 @@ use crate::api::{
     ConditionStatus, Deployment, Kind, Object, ObjectReference, Pod, ReplicaSet, Resource, Str,
 };
 use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart};
+use crate::wire::decision_reasons::{DecisionReason, ReasonNote, RolloutHold, RolloutLimit};
 
 use super::super::controller_ref_manager::{OwnershipClaims, claim_objects};
 use super::super::controller_trait::{
@@ -45,6 +46,8 @@ pub struct DeploymentSync {
     pub(super) current_step: DeploymentStep,
     /// The Kubernetes Events to record for the API calls that have completed so far.
     pub(super) events: Vec<PendingEvent>,
+    /// What holds the rollout, until it is passed on to the observers.
+    reason: Option<ReasonNote>,
     /// Whether to requeue in order to check the progress deadline.
     is_rolling_out: bool,
     /// Whether an equivalent template that is written differently needs a new ReplicaSet.
@@ -103,6 +106,7 @@ impl DeploymentSync {
             ]),
             current_step: DeploymentStep::ChooseStrategy,
             events: Vec::new(),
+            reason: None,
             is_rolling_out: false,
             legacy_templates: view.config.legacy_templates,
         };
@@ -143,8 +147,8 @@ impl DeploymentSync {
             let calls = self.execute_step(view, &step);
             if !calls.is_empty() {
                 self.current_step = step;
-                let events = std::mem::take(&mut self.events);
-                return ReconcilePlan::then(calls, self).saying(events);
+                let (events, reason) = (std::mem::take(&mut self.events), self.reason.take());
+                return ReconcilePlan::then(calls, self).saying(events).because(reason);
             }
         }
         let after =
@@ -153,6 +157,7 @@ impl DeploymentSync {
             .flatten()
             .map_or_else(ReconcilePlan::done, ReconcilePlan::done_until)
             .saying(self.events)
+            .because(self.reason)
     }
 
     /// Executes one step and returns its API calls.
@@ -171,7 +176,7 @@ impl DeploymentSync {
             DeploymentStep::Create => vec![self.create_replica_set_call()],
             DeploymentStep::WriteRevision | DeploymentStep::Fail => vec![self.status_update_call()],
             DeploymentStep::ChooseStrategy => self.choose_strategy(),
-            DeploymentStep::Roll => self.plan_rolling_update(),
+            DeploymentStep::Roll => self.plan_rolling_update(view),
             DeploymentStep::RecreateDown => self.scale_down_for_recreate(view),
             DeploymentStep::RecreateUp => self.scale_up_for_recreate(),
             DeploymentStep::Resize(resize) => {
@@ -326,6 +331,7 @@ impl DeploymentSync {
             let resizes =
                 proportional_scaling::plan_scale_operations(deployment, new_rs.as_ref(), &old);
             self.steps.extend(resizes.into_iter().map(DeploymentStep::Resize));
+            self.record_hold(None);
             self.steps.extend(paused.then_some(DeploymentStep::CleanUp));
             self.steps.push_back(DeploymentStep::UpdateStatus { rollout: false });
         } else {
@@ -340,9 +346,11 @@ impl DeploymentSync {
         Vec::new()
     }
 
-    fn plan_rolling_update(&mut self) -> Vec<ApiCall> {
+    fn plan_rolling_update(&mut self, view: &ControllerView<'_>) -> Vec<ApiCall> {
         if let (Some(new_rs), old) = self.split_new_and_old() {
             let resizes = rolling_update::next_rollout_step(&self.deployment, &new_rs, &old);
+            let hold = || rolling_update::hold(view, &self.deployment, &new_rs, &old);
+            self.record_hold(resizes.is_empty().then(hold).flatten());
             if resizes.is_empty() {
                 self.clean_up_when_complete();
             }
@@ -363,7 +371,12 @@ impl DeploymentSync {
             .iter()
             .filter(|rs| !is_new(rs))
             .flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-        if resizes.is_empty() && !recreate::has_running_old_pods(&old, old_pods) {
+        let mut old_pods = old_pods.filter(|pod| !pod.is_terminal()).peekable();
+        let is_waiting = recreate::has_running_old_pods(&old, old_pods.peek().copied().into_iter());
+        let hold = (resizes.is_empty() && is_waiting)
+            .then(move || RolloutHold::by_pods(RolloutLimit::Recreate, old_pods));
+        self.record_hold(hold);
+        if resizes.is_empty() && !is_waiting {
             self.steps
                 .extend([DeploymentStep::Revision { create: true }, DeploymentStep::RecreateUp]);
         } else {
@@ -381,6 +394,14 @@ impl DeploymentSync {
         self.clean_up_when_complete();
         self.steps.push_back(DeploymentStep::UpdateStatus { rollout: true });
         Vec::new()
+    }
+
+    fn record_hold(&mut self, hold: Option<RolloutHold>) {
+        // Most Deployments have never had a rollout, and need no record.
+        if self.sets.len() > usize::from(self.new_rs.is_some()) {
+            let key = self.deployment.key();
+            self.reason = Some(DecisionReason::Rollout(hold).about(Kind::Deployment, key));
+        }
     }
 
     fn clean_up_when_complete(&mut self) {

@@ -123,7 +123,7 @@ impl Controller for DisruptionController {
             next.status = status;
             calls.push(ApiCall::Update { object: Object::from(next), part: ObjectPart::Status });
         }
-        ReconcilePlan { calls, events: events.take(), next: NextStep::Done { after } }
+        ReconcilePlan { reason: None, calls, events: events.take(), next: NextStep::Done { after } }
     }
 }
 

@@ -378,6 +378,7 @@ impl JobSync {
         }
         let after = self.plan.as_ref().and_then(|plan| plan.after);
         ReconcilePlan {
+            reason: None,
             calls: Vec::new(),
             events: self.events.said,
             next: NextStep::Done { after },

@@ -3,7 +3,7 @@
 //! Source: kubernetes/kubernetes:pkg/controller/controller_utils.go (`ActivePodsWithRanks`) and
 //! pkg/controller/replicaset/replica_set.go (`getPodsToDelete`).
 
-use std::cmp::{Ordering, Reverse};
+use std::cmp::Ordering;
 use std::collections::BinaryHeap;
 use std::sync::Arc;
 
@@ -11,6 +11,7 @@ use crate::api::pod::RestartPolicy;
 use crate::api::well_known_constants::READY;
 use crate::api::{Pod, PodPhase, Str, Time};
 use crate::kernel::OrderedMap;
+use crate::wire::decision_reasons::{DeletionCriterion, DeletionRanking};
 
 #[doc(hidden)]
 pub use crate::aliases::replicaset_deletion_order::*;
@@ -33,6 +34,12 @@ pub struct DeletionOrder {
 /// A pod with its rank: how many related pods run on its node.
 pub type RankedPod = (Arc<Pod>, usize);
 
+type Difference = (Ordering, DeletionCriterion);
+
+fn differ<T: Ord + Copy>(a: T, b: T, criterion: DeletionCriterion) -> Option<Difference> {
+    (a != b).then(|| (a.cmp(&b), criterion))
+}
+
 impl DeletionOrder {
     /// Creates the pod deletion order for the time `now`, using the default feature gates.
     pub const fn at(now: Time) -> Self {
@@ -44,37 +51,48 @@ impl DeletionOrder {
     /// Criteria in order: unscheduled; Pending, Unknown, then Running; not ready; lower deletion cost; more
     /// related pods on the node; more recently ready; more restarts; newer.
     pub fn compare(&self, a: &RankedPod, b: &RankedPod) -> Ordering {
+        self.first_difference(a, b).map_or(Ordering::Equal, |(ordering, _)| ordering)
+    }
+
+    /// The order of two pods, with the criterion that decides it. `None` for a tie.
+    fn first_difference(&self, a: &RankedPod, b: &RankedPod) -> Option<Difference> {
         let ((a, rank_a), (b, rank_b)) = (a, b);
-        let both_ready = a.is_ready() && b.is_ready();
         let cost = |pod| if self.deletion_cost { deletion_cost(pod) } else { 0 };
-        is_assigned_to_node(a)
-            .cmp(&is_assigned_to_node(b))
-            .then_with(|| phase_order(a).cmp(&phase_order(b)))
-            .then_with(|| a.is_ready().cmp(&b.is_ready()))
-            .then_with(|| cost(a).cmp(&cost(b)))
-            .then_with(|| rank_b.cmp(rank_a))
-            .then_with(|| match both_ready {
-                true => self.compare_newest_first((a, ready_time(a)), (b, ready_time(b))),
-                false => Ordering::Equal,
+        let created = |pod: &Pod| pod.metadata.creation_timestamp;
+        differ(is_assigned_to_node(a), is_assigned_to_node(b), DeletionCriterion::Unscheduled)
+            .or_else(|| differ(phase_order(a), phase_order(b), DeletionCriterion::Phase))
+            .or_else(|| differ(a.is_ready(), b.is_ready(), DeletionCriterion::Unready))
+            .or_else(|| {
+                let (a, b) = (cost(a), cost(b));
+                differ(a, b, DeletionCriterion::DeletionCost(a, b))
             })
-            .then_with(|| Reverse(max_restarts(a)).cmp(&Reverse(max_restarts(b))))
-            .then_with(|| {
-                let created = |pod: &Pod| pod.metadata.creation_timestamp;
-                self.compare_newest_first((a, created(a)), (b, created(b)))
+            .or_else(|| differ(rank_b, rank_a, DeletionCriterion::PodsOnNode(*rank_a, *rank_b)))
+            .or_else(|| {
+                let by_time = || self.newest_first(a, b, ready_time, DeletionCriterion::ReadyTime);
+                a.is_ready().then(by_time)?
             })
+            .or_else(|| differ(max_restarts(b), max_restarts(a), DeletionCriterion::Restarts))
+            .or_else(|| self.newest_first(a, b, created, DeletionCriterion::CreationTime))
     }
 
     /// Orders two pods by timestamp, newest first. A pod without a timestamp sorts before all others, and
     /// pods in the same age bucket are ordered by UID.
-    fn compare_newest_first(&self, a: (&Pod, Option<Time>), b: (&Pod, Option<Time>)) -> Ordering {
-        match (a.1, b.1) {
-            (Some(time_a), Some(time_b)) if time_a == time_b => Ordering::Equal,
-            (Some(time_a), Some(time_b)) if !self.logarithmic => time_b.cmp(&time_a),
-            (Some(time_a), Some(time_b)) => self
-                .age_bucket(time_a)
-                .cmp(&self.age_bucket(time_b))
-                .then_with(|| a.0.metadata.uid.cmp(&b.0.metadata.uid)),
-            (time_a, time_b) => time_a.is_some().cmp(&time_b.is_some()),
+    fn newest_first(
+        &self,
+        a: &Pod,
+        b: &Pod,
+        time: fn(&Pod) -> Option<Time>,
+        criterion: DeletionCriterion,
+    ) -> Option<Difference> {
+        match (time(a), time(b)) {
+            (Some(time_a), Some(time_b)) if time_a == time_b => None,
+            (Some(time_a), Some(time_b)) if !self.logarithmic => differ(time_b, time_a, criterion),
+            (Some(time_a), Some(time_b)) => {
+                differ(self.age_bucket(time_a), self.age_bucket(time_b), criterion).or_else(|| {
+                    differ(a.metadata.uid, b.metadata.uid, DeletionCriterion::SimilarAge)
+                })
+            }
+            (time_a, time_b) => differ(time_a.is_some(), time_b.is_some(), criterion),
         }
     }
 
@@ -138,8 +156,18 @@ pub fn pods_to_delete<'a>(
     count: usize,
     ranking: DeletionOrder,
 ) -> Vec<Arc<Pod>> {
+    rank_pods_to_delete(pods, related, count, ranking).0
+}
+
+/// Like [`pods_to_delete`], with the criteria that decided, unless no pod is kept.
+pub(super) fn rank_pods_to_delete<'a>(
+    pods: &[Arc<Pod>],
+    related: impl Iterator<Item = &'a Arc<Pod>>,
+    count: usize,
+    ranking: DeletionOrder,
+) -> (Vec<Arc<Pod>>, Option<DeletionRanking>) {
     if count >= pods.len() {
-        return pods.to_vec();
+        return (pods.to_vec(), None);
     }
     let mut on_node: OrderedMap<&Str, usize> = OrderedMap::new();
     for pod in related.filter(|pod| is_active(pod)) {
@@ -148,7 +176,21 @@ pub fn pods_to_delete<'a>(
     let rank = |pod: &Arc<Pod>| on_node.get(&pod.spec.node_name).copied().unwrap_or(0);
     let candidate = |pod: &Arc<Pod>| DeletionCandidate { pod: (pod.clone(), rank(pod)), ranking };
     let mut heap: BinaryHeap<DeletionCandidate> = pods.iter().map(candidate).collect();
-    std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod.0).collect()
+    let chosen: Vec<RankedPod> =
+        std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod).collect();
+    let reasons = heap.peek().map(|kept| {
+        let reason = |pod: &RankedPod| {
+            // The comparison is not transitive, so the kept pod can compare as the earlier one.
+            let difference =
+                ranking.first_difference(pod, &kept.pod).filter(|(order, _)| order.is_lt());
+            (pod.0.metadata.key(), difference.map_or(DeletionCriterion::Tie, |(_, found)| found))
+        };
+        DeletionRanking {
+            kept: kept.pod.0.metadata.key(),
+            deleted: chosen.iter().map(reason).collect(),
+        }
+    });
+    (chosen.into_iter().map(|(pod, _)| pod).collect(), reasons)
 }
 
 /// A pod in the max-heap of deletion candidates. The pod that compares greatest is deleted first.

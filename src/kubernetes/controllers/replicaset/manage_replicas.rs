@@ -10,11 +10,12 @@ use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey, ObjectMeta, Pod, ReplicaSet, Resource};
 use crate::wire::api::{ApiCall, DeleteOptions, Status, StatusReason};
+use crate::wire::decision_reasons::DecisionReason;
 
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_trait::{CallResult, ControllerView, EventBuilder, ReconcilePlan};
 use super::super::pod_control::{record_pod_creations, record_pod_deletions};
-use super::deletion_order::{DeletionOrder, pods_to_delete};
+use super::deletion_order::{DeletionOrder, rank_pods_to_delete};
 use super::{ReplicaSetController, ReplicaSetLike, ReplicaSetPhase, ReplicaSetSync};
 
 /// The maximum number of pods that one sync creates or deletes.
@@ -96,7 +97,10 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let related = related_replica_sets(view, &sync.rs);
         let related =
             related.iter().flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-        let pods = pods_to_delete(sync.pods.as_pod_slice(), related, count, ranking);
+        let (pods, criteria) =
+            rank_pods_to_delete(sync.pods.as_pod_slice(), related, count, ranking);
+        let reason = criteria
+            .map(|criteria| DecisionReason::PodDeletion(criteria).about(O::KIND, sync.rs.key()));
         let uids = pods.iter().map(|pod| pod.metadata.uid);
         self.expectations.expect_deletions(&sync.rs.key(), uids, view.now);
         let delete = |pod: &Arc<Pod>| ApiCall::Delete {
@@ -106,7 +110,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         };
         let calls = pods.iter().map(delete).collect();
         sync.phase = ReplicaSetPhase::Delete(pods);
-        ReconcilePlan::then(calls, sync)
+        ReconcilePlan::then(calls, sync).because(reason)
     }
 
     pub(super) fn on_pods_deleted(

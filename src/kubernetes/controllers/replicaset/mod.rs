@@ -371,7 +371,12 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         // Without `minReadySeconds`, ready pods are available immediately.
         let pods = if min_ready > 0 { sync.pods.as_pod_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        ReconcilePlan { calls: Vec::new(), events: Vec::new(), next: NextStep::Done { after } }
+        ReconcilePlan {
+            reason: None,
+            calls: Vec::new(),
+            events: Vec::new(),
+            next: NextStep::Done { after },
+        }
     }
 }
 

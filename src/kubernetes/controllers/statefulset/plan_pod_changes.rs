@@ -17,6 +17,7 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::wire::api::{ApiCall, ObjectPart};
+use crate::wire::decision_reasons::{DecisionReason, ReasonNote, RolloutHold, RolloutLimit};
 
 use super::super::replicaset::status::is_available;
 use super::pod_identity::{self, TemplateRevision, pod_revision_label};
@@ -275,6 +276,42 @@ impl StatefulSetSnapshot<'_> {
             Some(PodOperation { pod: pod.clone(), claims, act: PodOperationKind::Update(calls) }),
             false,
         )
+    }
+
+    /// Reports what holds the rolling update, given the operations that were planned from this snapshot.
+    pub(super) fn rollout_reason(&self, plan: &OperationPhases) -> ReasonNote {
+        DecisionReason::Rollout(self.rollout_hold(plan))
+            .about(Kind::StatefulSet, self.set.metadata.key())
+    }
+
+    fn rollout_hold(&self, plan: &OperationPhases) -> Option<RolloutHold> {
+        let spec = &self.set.spec;
+        let bounds = spec.update_strategy.rolling_update.as_ref();
+        let first = bounds.map_or(0, |bounds| bounds.partition);
+        let awaits_update = |pod: &Arc<Pod>| {
+            pod_revision_label(pod) != self.versions.1.revision.as_str()
+                && pod_identity::ordinal(pod).saturating_sub(spec.start()) >= first
+        };
+        let is_step = |operation: &PodOperation| {
+            matches!(operation.act, PodOperationKind::Create | PodOperationKind::Delete(_))
+        };
+        if spec.update_strategy.kind != UpdateStrategyType::RollingUpdate
+            || plan.iter().flatten().any(is_step)
+            || !self.pods.iter().any(awaits_update)
+        {
+            return None;
+        }
+        let unavailable = self.pods.iter().filter(|pod| self.is_unavailable(pod));
+        if spec.pod_management_policy == PodManagementPolicy::OrderedReady {
+            let pod = unavailable.min_by_key(|pod| pod_identity::ordinal(pod))?;
+            return Some(RolloutHold::by_pods(RolloutLimit::OrderedReady, [pod].into_iter()));
+        }
+        let max = bounds.and_then(|bounds| bounds.max_unavailable.as_ref());
+        let max = max_unavailable(max.filter(|_| self.max_unavailable), spec.replicas);
+        let unavailable =
+            unavailable.filter(|pod| pod_identity::is_in_range(spec, pod_identity::ordinal(pod)));
+        (unavailable.clone().count() >= max)
+            .then(|| RolloutHold::by_pods(RolloutLimit::Unavailable(max), unavailable))
     }
 
     /// The pods that the rolling update deletes now, highest ordinal first.

@@ -15,6 +15,7 @@ use crate::api::{
 };
 use crate::kernel::{OrderedSet, Span};
 use crate::wire::api::{ApiCall, DeleteOptions, Status, StatusReason};
+use crate::wire::decision_reasons::ReasonNote;
 
 use super::super::controller_ref_manager::claim_objects;
 use super::super::controller_revisions;
@@ -92,8 +93,10 @@ impl StatefulSetSync {
         let meta = &set.metadata;
         let orphans = view.caches.adoptable_orphans::<Pod>(&meta.namespace, &set.spec.selector);
         let mut orphans = orphans.filter(|pod| pod_identity::is_member_of(set, pod)).peekable();
-        if orphans.peek().is_none() && sync.plan_incremental_sync(view, cache).is_some() {
-            return sync.run_next_batch(view);
+        if orphans.peek().is_none()
+            && let Some(reason) = sync.plan_incremental_sync(view, cache)
+        {
+            return sync.run_next_batch(view).because(Some(reason));
         }
         let owned = view.caches.controlled_by::<Pod>(meta.uid);
         let claims = claim_objects(meta, &set.spec.selector, owned, orphans);
@@ -107,7 +110,7 @@ impl StatefulSetSync {
         &mut self,
         view: &ControllerView<'_>,
         cache: &mut Option<SettledPods>,
-    ) -> Option<()> {
+    ) -> Option<ReasonNote> {
         let set = &self.set;
         let RevisionSearchStep::There(history) = RevisionSearch::begin(view, &revision_owner(set))
         else {
@@ -124,13 +127,14 @@ impl StatefulSetSync {
         candidates.extend(pods.iter().cloned());
         let state = StatefulSetSnapshot { pods: &candidates, ..without_pods };
         let phases = plan_pod_changes::plan_for_ordinals(&state, &mut settled.unsettled_ordinals());
+        let reason = state.rollout_reason(&phases);
         self.phases = phases.into_iter().map(VecDeque::from).collect();
         let names = (&current.revision, &update.revision, history.collisions);
         self.status = status::calculate_status(set, &pods, names, view.now);
         settled.add_to_status(&mut self.status);
         (self.live, self.pods, self.revisions) = (live, pods, history.revisions);
         self.revisions.retain(|revision| !settled.uses_revision(&revision.metadata.name));
-        Some(())
+        Some(reason)
     }
 
     fn send_calls(
@@ -209,14 +213,13 @@ impl StatefulSetSync {
         self.status = status::calculate_status(&set, &self.pods, names, view.now);
         let claim = build_claim_lookup(view, &set);
         let without_pods = snapshot_without_pods(view, &set, (&current, &update), &claim);
-        let phases = plan_pod_changes::plan_operations(&StatefulSetSnapshot {
-            pods: &self.pods,
-            ..without_pods
-        });
+        let state = StatefulSetSnapshot { pods: &self.pods, ..without_pods };
+        let phases = plan_pod_changes::plan_operations(&state);
+        let reason = state.rollout_reason(&phases);
         self.phases = phases.into_iter().map(VecDeque::from).collect();
         self.live = [current.revision, update.revision];
         self.revisions = history.revisions;
-        self.run_next_batch(view)
+        self.run_next_batch(view).because(Some(reason))
     }
 
     /// Runs the next batch, or updates the status if none remains.
@@ -379,6 +382,7 @@ impl StatefulSetSync {
         let pods = if min_ready > 0 { self.pods.as_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
         ReconcilePlan {
+            reason: None,
             calls: Vec::new(),
             events: self.events.said,
             next: NextStep::Done { after },

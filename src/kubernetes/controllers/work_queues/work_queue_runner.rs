@@ -21,6 +21,7 @@ use crate::controller_trait::{
     ReconcilePlan, is_failure,
 };
 use crate::informers::InformerEvent;
+use crate::wire::decision_reasons::ReasonNote;
 
 #[doc(hidden)]
 pub use crate::aliases::runner::*;
@@ -80,6 +81,8 @@ pub trait DynRunner: Send + Sync {
         call_id: WorkerCallId,
         answer: CallResult,
     ) -> Vec<PendingEvent>;
+    /// Takes the reason that the latest step of a sync gave.
+    fn take_reason(&mut self) -> Option<Box<ReasonNote>>;
     /// Takes the pending queries for the metrics server.
     fn questions(&mut self) -> Vec<MetricsQuery>;
     /// Handles a metrics response. `usage` is `None` if there is no metrics server.
@@ -143,6 +146,7 @@ pub struct Runner<C: Controller> {
     bucket: TokenBucket,
     /// The last finished sync, for display only.
     last: Option<(SimTime, C::Key, bool)>,
+    reason: Option<Box<ReasonNote>>,
 }
 
 /// A worker's sync in progress.
@@ -175,6 +179,7 @@ impl<C: Controller> Runner<C> {
             outbox: VecDeque::new(),
             bucket: TokenBucket::new(config.kube_api_qps, config.kube_api_burst),
             last: None,
+            reason: None,
         }
     }
 
@@ -196,6 +201,7 @@ impl<C: Controller> Runner<C> {
         mut plan: ReconcilePlan<C::Progress>,
     ) -> Vec<PendingEvent> {
         let mut events = std::mem::take(&mut plan.events);
+        self.reason = plan.reason.take();
         // If the plan has no API calls to wait for, run the next step immediately.
         while plan.calls.is_empty() {
             let NextStep::Resume(progress) = plan.next else {
@@ -204,6 +210,7 @@ impl<C: Controller> Runner<C> {
             };
             plan = self.controller.resume(view, &key, progress, Vec::new());
             events.append(&mut plan.events);
+            self.reason = plan.reason.take().or(self.reason.take());
         }
         let outstanding = plan.calls.len();
         let results = queue_calls(&mut self.outbox, worker, plan.calls);
@@ -382,6 +389,10 @@ impl<C: Controller> DynRunner for Runner<C> {
             );
             Vec::new()
         }
+    }
+
+    fn take_reason(&mut self) -> Option<Box<ReasonNote>> {
+        self.reason.take()
     }
 
     fn questions(&mut self) -> Vec<MetricsQuery> {

@@ -12,6 +12,7 @@ use crate::devices::{DeviceRequirements, has_extended_requests};
 use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered, ScorePlugin, normalize_scores};
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
+use crate::wire::decision_reasons::RejectionCause;
 
 /// The claim's allocated devices are not reachable from the node.
 const UNREACHABLE: &str = "resourceclaim not available on the node";
@@ -54,7 +55,10 @@ impl FilterPlugin for DynamicResources {
         }
         match needs.on(&pod.pod, &info.allocatable).choose(&meta.name) {
             Ok(Some(_)) => Ok(()),
-            Ok(None) => Err(unresolvable_rejection(FilterReason::Plain(NO_DEVICE))),
+            Ok(None) => {
+                Err(unresolvable_rejection(FilterReason::Plain(NO_DEVICE))
+                    .by(RejectionCause::NoDevice))
+            }
             Err(error) => Err(unresolvable_rejection(FilterReason::Text(error.into()))),
         }
     }

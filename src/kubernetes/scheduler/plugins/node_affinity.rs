@@ -12,6 +12,7 @@ use crate::cluster_snapshot::Snapshot;
 use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered, ScorePlugin, normalize_scores};
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
+use crate::wire::decision_reasons::RejectionCause;
 
 pub const NO_MATCH: &str = "node(s) didn't match Pod's node affinity/selector";
 /// The node does not match the configured `addedAffinity`.
@@ -70,16 +71,16 @@ impl FilterPlugin for NodeAffinity {
         _: &PodInfo,
         node: &NodeInfo,
     ) -> Result<(), FilterRejection> {
-        let reject = |text| {
+        let reject = |text, cause| {
             let reason = FilterReason::Plain(text);
-            Err(FilterRejection::unresolvable(PluginId::NodeAffinity, reason))
+            Err(FilterRejection::unresolvable(PluginId::NodeAffinity, reason).by(cause))
         };
-        let Some(object) = &node.node else { return reject(NO_MATCH) };
+        let Some(object) = &node.node else { return reject(NO_MATCH, RejectionCause::Other) };
         if self.added.is_some() && !self.matches_added_affinity(object) {
-            return reject(NO_MATCH_ENFORCED);
+            return reject(NO_MATCH_ENFORCED, RejectionCause::Other);
         }
         if !required.matches(&node.name, &object.metadata.labels) {
-            return reject(NO_MATCH);
+            return reject(NO_MATCH, RejectionCause::NodeLabels);
         }
         Ok(())
     }

@@ -7,6 +7,7 @@ use crate::cluster_snapshot::Snapshot;
 use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::node_info::{NodeInfo, PodInfo};
+use crate::wire::decision_reasons::RejectionCause;
 
 pub const NO_FREE_PORTS: &str = "node(s) didn't have free ports for the requested pod ports";
 
@@ -24,7 +25,8 @@ impl FilterPlugin for NodePorts {
         if node.has_free(&pod.ports) {
             return Ok(());
         }
-        Err(FilterRejection::unschedulable(PluginId::NodePorts, FilterReason::Plain(NO_FREE_PORTS)))
+        Err(FilterRejection::unschedulable(PluginId::NodePorts, FilterReason::Plain(NO_FREE_PORTS))
+            .by(RejectionCause::HostPort))
     }
 
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {

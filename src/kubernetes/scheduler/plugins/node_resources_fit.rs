@@ -12,6 +12,7 @@ use crate::fit_error::{FilterReason, FilterRejection, InsufficientResources};
 use crate::framework::{FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin};
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::resource_amounts::{Resources, is_extended};
+use crate::wire::decision_reasons::RejectionCause;
 
 use super::resource_scoring_inputs::{
     ConfigError, ScoredRequest, WeightedResource, default_resources, scored_requests,
@@ -181,7 +182,8 @@ impl NodeResourcesFit {
         }
         let resolvable = !self.exceeds_allocatable(pod, &node.allocatable, &by_devices);
         let reason = FilterReason::Insufficient(short);
-        Err(FilterRejection { plugin: PluginId::NodeResourcesFit, resolvable, reason })
+        let cause = RejectionCause::Resources;
+        Err(FilterRejection { plugin: PluginId::NodeResourcesFit, resolvable, reason, cause })
     }
 
     fn may_fit_after_node_change(&self, pod: &PodInfo, old: Option<&Node>, new: &Node) -> bool {

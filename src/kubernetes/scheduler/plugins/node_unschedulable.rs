@@ -10,6 +10,7 @@ use crate::cluster_snapshot::Snapshot;
 use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::node_info::{NodeInfo, PodInfo};
+use crate::wire::decision_reasons::RejectionCause;
 
 pub const UNSCHEDULABLE: &str = "node(s) were unschedulable";
 
@@ -40,7 +41,8 @@ impl FilterPlugin for NodeUnschedulable {
     fn filter(&self, (): &(), _: &PodInfo, node: &NodeInfo) -> Result<(), FilterRejection> {
         if node.unschedulable {
             let reason = FilterReason::Plain(UNSCHEDULABLE);
-            return Err(FilterRejection::unresolvable(PluginId::NodeUnschedulable, reason));
+            return Err(FilterRejection::unresolvable(PluginId::NodeUnschedulable, reason)
+                .by(RejectionCause::Cordon));
         }
         Ok(())
     }

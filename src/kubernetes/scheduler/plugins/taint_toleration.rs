@@ -12,6 +12,7 @@ use crate::framework::{
     FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin, normalize_scores,
 };
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
+use crate::wire::decision_reasons::RejectionCause;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TaintToleration {
@@ -39,7 +40,8 @@ impl FilterPlugin for TaintToleration {
         found.map_or(Ok(()), |taint| {
             let (key, value) = (taint.key.clone(), taint.value.clone());
             let reason = FilterReason::Untolerated { key, value };
-            Err(FilterRejection::unresolvable(PluginId::TaintToleration, reason))
+            Err(FilterRejection::unresolvable(PluginId::TaintToleration, reason)
+                .by(RejectionCause::Taint))
         })
     }
 

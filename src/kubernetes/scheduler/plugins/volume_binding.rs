@@ -10,6 +10,7 @@ use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, MAX_NODE_SCORE, PluginId, PreFiltered, ScorePlugin};
 use crate::node_info::{NodeId, NodeInfo, PodInfo};
 use crate::volume_binder::{PodClaimError, VolumeRequirements, claim_names};
+use crate::wire::decision_reasons::RejectionCause;
 
 const UNBOUND: &str = "pod has unbound immediate PersistentVolumeClaims";
 
@@ -56,7 +57,10 @@ impl FilterPlugin for VolumeBinding {
                 .into(),
             ),
             Err(PodClaimError::Foreign(name)) => {
-                FilterReason::Text(info.pod.foreign_claim(&name).into())
+                let reason = FilterReason::Text(info.pod.foreign_claim(&name).into());
+                return PreFiltered::Rejected(
+                    unresolvable_rejection(reason).by(RejectionCause::ForeignClaim),
+                );
             }
             Err(PodClaimError::Leaving(name)) => FilterReason::Text(
                 format!("persistentvolumeclaim \"{name}\" is being deleted").into(),
@@ -96,7 +100,12 @@ impl FilterPlugin for VolumeBinding {
             (true, false, true) => FilterReason::Several(&[NO_VOLUME, PV_MISSING]),
             (true, true, true) => FilterReason::Plain(PV_MISSING),
         };
-        Err(unresolvable_rejection(reason))
+        let cause = match (is_reachable, has_room) {
+            (false, _) => RejectionCause::VolumeAffinity,
+            (true, false) => RejectionCause::NoStorage,
+            (true, true) => RejectionCause::Other,
+        };
+        Err(unresolvable_rejection(reason).by(cause))
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {

@@ -8,6 +8,7 @@ use crate::fit_error::{FilterReason, FilterRejection};
 use crate::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::node_info::{NodeInfo, PodInfo};
 use crate::volume_binder::claim_names;
+use crate::wire::decision_reasons::RejectionCause;
 
 const CLAIM_IN_USE: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access \
                      mode already in-use by another pod";
@@ -42,7 +43,8 @@ impl FilterPlugin for VolumeRestrictions {
         Err(FilterRejection::unschedulable(
             PluginId::VolumeRestrictions,
             FilterReason::Plain(CLAIM_IN_USE),
-        ))
+        )
+        .by(RejectionCause::ClaimInUse))
     }
 
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {

@@ -80,6 +80,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         | Note::Applied(_)
         | Note::Call(_)
         | Note::Audited(_)
+        | Note::Reason(_)
         | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::EtcdClient(_)

@@ -68,6 +68,7 @@ impl FactStore {
             | Note::Call(_)
             | Note::Audited(_)
             | Note::Leading { .. }
+            | Note::Reason(_)
             | Note::Hop(_)
             | Note::Wrote { .. }
             | Note::Waits { .. }

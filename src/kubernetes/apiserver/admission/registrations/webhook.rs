@@ -164,6 +164,14 @@ impl RegisteredWebhook {
         )
     }
 
+    /// The Service that the API server calls, unless the webhook has a URL.
+    pub(in super::super) const fn service(&self) -> Option<&ObjectKey> {
+        match &self.client {
+            WebhookClientConfig::Url(_) => None,
+            WebhookClientConfig::Service { key, .. } => Some(key),
+        }
+    }
+
     /// The webhook's response, assuming that the call succeeds.
     ///
     /// Errors: the namespace must be read from etcd first.

@@ -10,6 +10,7 @@ use crate::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::indexes::affinity_index::AffinityClass;
 use crate::node_info::{NodeInfo, PodInfo};
 use crate::topology_interning::{TopologyKeyId, TopologyValueId};
+use crate::wire::decision_reasons::RejectionCause;
 
 use super::{InterPodAffinity, all_terms, required_terms, term_matches};
 
@@ -27,8 +28,8 @@ pub struct AffinityFilterState {
     /// Whether the pod matches its own affinity terms. If so, it can be scheduled even when no other matching
     /// pod exists yet.
     may_be_first: bool,
-    /// Domains with a pod that matches an anti-affinity term.
-    anti_domains: TopologyDomains,
+    /// For each anti-affinity term, the domains with a pod that matches it.
+    anti_domains: Vec<TopologyDomains>,
     /// Domains with a pod whose anti-affinity matches the incoming pod.
     existing_anti_domains: TopologyDomains,
 }
@@ -85,6 +86,7 @@ impl InterPodAffinity {
         };
         let anti_keys = keys(anti);
         state.affinity_keys = keys(affinity);
+        state.anti_domains.resize_with(anti.len(), TopologyDomains::default);
         let snapshot = &*snapshot;
         let matches =
             |term: &PodAffinityTerm, other: &Pod| term_matches(snapshot, term, pod, other);
@@ -96,9 +98,11 @@ impl InterPodAffinity {
                     .iter()
                     .for_each(|key| state.affinity_domains.add(snapshot, class, *key));
             }
-            let refused = anti.iter().zip(&anti_keys);
-            let refused = refused.filter(|(term, _)| matches(term, &class.pod));
-            refused.for_each(|(_, key)| state.anti_domains.add(snapshot, class, *key));
+            for ((term, key), domains) in anti.iter().zip(&anti_keys).zip(&mut state.anti_domains) {
+                if matches(term, &class.pod) {
+                    domains.add(snapshot, class, *key);
+                }
+            }
         }
         state
     }
@@ -156,12 +160,16 @@ impl FilterPlugin for InterPodAffinity {
             state.affinity_domains.matching_keys(node).any(|other| other == *key)
         };
         let first = state.affinity_domains.is_empty() && state.may_be_first;
-        if !state.affinity_keys.iter().all(|key| has_key(key) && (first || in_domain(key))) {
-            return Err(FilterRejection::unresolvable(plugin, FilterReason::Plain(NO_AFFINITY)));
+        let is_met = |key: &TopologyKeyId| has_key(key) && (first || in_domain(key));
+        if let Some(term) = state.affinity_keys.iter().position(|key| !is_met(key)) {
+            let rejection = FilterRejection::unresolvable(plugin, FilterReason::Plain(NO_AFFINITY));
+            return Err(rejection.by(RejectionCause::Affinity(term)));
         }
         let contains = |domains: &TopologyDomains| domains.matching_keys(node).next().is_some();
-        if contains(&state.anti_domains) {
-            return Err(FilterRejection::unschedulable(plugin, FilterReason::Plain(ANTI_AFFINITY)));
+        if let Some(term) = state.anti_domains.iter().position(contains) {
+            let rejection =
+                FilterRejection::unschedulable(plugin, FilterReason::Plain(ANTI_AFFINITY));
+            return Err(rejection.by(RejectionCause::AntiAffinity(term)));
         }
         if contains(&state.existing_anti_domains) {
             return Err(FilterRejection::unschedulable(

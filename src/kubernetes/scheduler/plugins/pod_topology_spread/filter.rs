@@ -9,6 +9,7 @@ use crate::framework::{FilterPlugin, PluginId, PreFiltered};
 use crate::kernel::OrderedMap;
 use crate::node_info::{NodeInfo, PodInfo};
 use crate::topology_interning::{TopologyIndex, TopologyKeyId, TopologyValueId};
+use crate::wire::decision_reasons::RejectionCause;
 
 use super::constraint::{DomainPodCounts, SpreadConstraint, WhenUnsatisfiable};
 use super::{NO_LABEL, NO_MATCH, PodTopologySpread};
@@ -97,17 +98,22 @@ impl FilterPlugin for PodTopologySpread {
         _: &PodInfo,
         node: &NodeInfo,
     ) -> Result<(), FilterRejection> {
-        for counted in &state.constraints {
+        for (constraint, counted) in state.constraints.iter().enumerate() {
             let value = node.value(counted.constraint.key);
             if value == TopologyValueId::MISSING {
                 let reason = FilterReason::Plain(NO_LABEL);
-                return Err(FilterRejection::unresolvable(PluginId::PodTopologySpread, reason));
+                return Err(FilterRejection::unresolvable(PluginId::PodTopologySpread, reason)
+                    .by(RejectionCause::SpreadLabel(constraint)));
             }
             let matching = counted.domains.pods.get(value.index()).copied().unwrap_or(0);
             let self_match = i64::from(counted.constraint.matches_itself);
             if i64::from(matching) + self_match - counted.min > counted.constraint.max_skew {
                 let reason = FilterReason::Plain(NO_MATCH);
-                return Err(FilterRejection::unschedulable(PluginId::PodTopologySpread, reason));
+                let min = u32::try_from(counted.min).unwrap_or(0);
+                let cause = RejectionCause::Spread { constraint, pods: matching, min };
+                return Err(
+                    FilterRejection::unschedulable(PluginId::PodTopologySpread, reason).by(cause)
+                );
             }
         }
         Ok(())

@@ -1,0 +1,224 @@
+//! The reasons for the components' decisions, which explanations read.
+//!
+//! Invariant: no component acts on a recorded reason, and none enters the digest.
+
+use std::sync::Arc;
+
+use crate::kernel::SimTime;
+use prova_api::quota_usage::QuotaViolation;
+use prova_api::{Kind, ObjectKey, Pod, Str};
+
+use super::Note;
+
+/// A rollout's hold names at most this many pods.
+pub const MAX_BLOCKERS: usize = 8;
+
+/// The reason for a decision about one object.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReasonNote {
+    pub object: (Kind, ObjectKey),
+    pub reason: DecisionReason,
+}
+
+impl From<ReasonNote> for Note {
+    fn from(note: ReasonNote) -> Note {
+        Note::Reason(Arc::new(note))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DecisionReason {
+    /// A ReplicaSet or ReplicationController chose pods to delete.
+    PodDeletion(DeletionRanking),
+    /// What holds a workload's rollout. `None` if it takes a step or has none left.
+    Rollout(Option<RolloutHold>),
+    /// The API server rejected a pod of this controller.
+    PodRejection(Option<Arc<AdmissionDenial>>),
+    /// What the cluster autoscaler does for an unschedulable pod.
+    ScaleUp(ScaleUpOutcome),
+    /// Why the cluster autoscaler keeps or removes a node.
+    ScaleDown(ScaleDownOutcome),
+}
+
+impl DecisionReason {
+    pub const fn about(self, kind: Kind, key: ObjectKey) -> ReasonNote {
+        ReasonNote { object: (kind, key), reason: self }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DeletionRanking {
+    /// The pod that would have been deleted next.
+    pub kept: ObjectKey,
+    /// The deleted pods, each with the criterion that ranked it before `kept`.
+    pub deleted: Vec<(ObjectKey, DeletionCriterion)>,
+}
+
+/// The first criterion in which two pods differ. The numbers are those of the first and the second pod.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DeletionCriterion {
+    Unscheduled,
+    Phase,
+    Unready,
+    DeletionCost(i32, i32),
+    PodsOnNode(usize, usize),
+    ReadyTime,
+    Restarts,
+    CreationTime,
+    /// The ages are in the same power-of-two bucket, so the UID decides.
+    SimilarAge,
+    Tie,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RolloutHold {
+    pub limit: RolloutLimit,
+    /// What uses up the limit. Empty if the pods have not been created.
+    pub blockers: Vec<RolloutBlocker>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RolloutLimit {
+    Unavailable(usize),
+    Surge(usize),
+    SurgeAndUnavailable(usize, usize),
+    OrderedReady,
+    Recreate,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RolloutBlocker {
+    /// `None` for a node that lacks its DaemonSet pod.
+    pub pod: Option<ObjectKey>,
+    /// Empty for an unscheduled pod.
+    pub node: Str,
+}
+
+impl RolloutHold {
+    /// A hold by pods that are unavailable or, for `Recreate`, still exist.
+    pub fn by_pods<'p>(limit: RolloutLimit, pods: impl Iterator<Item = &'p Arc<Pod>>) -> Self {
+        let blockers = pods.take(MAX_BLOCKERS).map(|pod| RolloutBlocker {
+            pod: Some(pod.metadata.key()),
+            node: pod.spec.node_name.clone(),
+        });
+        RolloutHold { limit, blockers: blockers.collect() }
+    }
+}
+
+/// Why an admission plugin rejected a write.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum AdmissionDenial {
+    /// The name of the quota, and the values that were compared.
+    Quota(Str, QuotaViolation),
+    /// The violated bounds.
+    LimitRange(Str),
+    /// The violated controls.
+    PodSecurity(Str),
+    MissingServiceAccount(Str),
+    MissingPriorityClass(Str),
+    WebhookUnreachable {
+        webhook: Str,
+        service: Option<ObjectKey>,
+        error: Str,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ScaleUpOutcome {
+    /// The pod's priority is below the cutoff for expendable pods.
+    Expendable {
+        cutoff: i32,
+    },
+    DaemonSetPod,
+    ClusterUnhealthy,
+    /// The pod fits an existing node, or one that has been ordered.
+    Fits,
+    /// No node group can help, each for its own reason.
+    NoGroup(Vec<(Str, GroupRejection)>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum GroupRejection {
+    MaxSize(u32),
+    BackOff {
+        until: SimTime,
+    },
+    /// The scheduler's message for a new node of the group.
+    Unfit(Str),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ScaleDownOutcome {
+    Disabled,
+    ClusterUnhealthy,
+    MinSize {
+        group: Str,
+        min: u32,
+    },
+    Annotated,
+    /// The node's pods request this percentage of its CPU or memory.
+    Utilized(i64),
+    /// A pod could not be moved at the time of the check.
+    Unremovable {
+        pod: ObjectKey,
+        obstacle: DrainObstacle,
+        checked: SimTime,
+    },
+    /// The node is removed when the duration in the flag `delay` has passed since `delay_start`.
+    Unneeded {
+        percent: i64,
+        since: SimTime,
+        delay: &'static str,
+        delay_start: SimTime,
+    },
+}
+
+/// Why the cluster autoscaler cannot move a pod.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DrainObstacle {
+    OnCompletion,
+    NotReplicated,
+    SystemPod,
+    NotSafeToEvict,
+    LocalStorage,
+    DisruptionBudget,
+    NoOtherNode,
+}
+
+/// The rule by which a filter plugin of the scheduler rejected a node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RejectionCause {
+    /// Only the plugin's message describes the rule.
+    #[default]
+    Other,
+    Cordon,
+    Taint,
+    Resources,
+    NodeLabels,
+    HostPort,
+    /// The index of the required term.
+    Affinity(usize),
+    AntiAffinity(usize),
+    /// The index among the `DoNotSchedule` constraints, the matching pods in the node's domain, and the
+    /// minimum from which the skew is measured.
+    Spread {
+        constraint: usize,
+        pods: u32,
+        min: u32,
+    },
+    SpreadLabel(usize),
+    NoDevice,
+    NoStorage,
+    ClaimInUse,
+    ForeignClaim,
+    VolumeAffinity,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeRejection {
+    pub cause: RejectionCause,
+    /// The key of the taint, or the insufficient resources.
+    pub names: Vec<Str>,
+    /// Whether preempting pods could make the node fit.
+    pub is_resolvable: bool,
+}
