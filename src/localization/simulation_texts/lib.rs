@@ -14,6 +14,8 @@ pub mod argument;
 pub mod autoscaling;
 pub mod course;
 #[doc(hidden)]
+pub mod decisions;
+#[doc(hidden)]
 pub mod diagnosis;
 pub mod diagnostics;
 mod english_plurals;

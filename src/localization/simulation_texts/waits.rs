@@ -40,6 +40,9 @@ crate::texts! {
         Scheduler { tr: "podları yalnızca lider zamanlayıcı yerleştirir", en: "only a leading scheduler places pods" },
         SuitableNode { tr: "podun yerleşebileceği bir düğüm gerekir", en: "the pod needs a node that it fits" },
         Confirmation { tr: "silinen pod, kubelet onun durduğunu doğrulayana ya da düğüm kümeden çıkarılana kadar kalır", en: "a deleted pod stays until its kubelet confirms that it has stopped, or its node is taken out of the cluster" },
+        Rollout { tr: "güncelleme ilerleyemez: {reason}", en: "the rollout cannot go on: {reason}" },
+        ScaleDown { tr: "küme ölçekleyicisi, gereksiz bir düğümü kaldırmadan önce {value} bekler ({flag})", en: "the cluster autoscaler lets {value} pass before it removes an unneeded node ({flag})" },
+        Recheck { tr: "kaldırılamayan bir düğüme ancak {value} sonra yeniden bakılır ({flag})", en: "a node that cannot be removed is checked again after {value} ({flag})" },
         OtherNode { tr: "birimin önce eski düğümünden sökülmesi gerekir", en: "the volume must first be detached from its previous node" },
         Configuration { tr: "podun kullandığı ConfigMap ya da Secret var olmalıdır", en: "the ConfigMap or Secret that the pod uses must exist" },
     }

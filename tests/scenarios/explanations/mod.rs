@@ -2,6 +2,7 @@
 //! by replay.
 
 mod diagnosis;
+mod reasons;
 mod roots;
 mod waits;
 

@@ -10,6 +10,7 @@ use crate::number_format;
 use crate::observe::{CommittedState, Fact, FactId, FactKind, ObjectChange, Observation};
 use crate::runner::Run;
 use crate::simulation_texts::{Key, Lang};
+use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::{FaultEffect, Note};
 
 use super::finding::{Finding, FindingLevel};
@@ -101,6 +102,17 @@ impl<'r> Explainer<'r> {
             .filter(|event| event.involved_object.uid == meta.uid && matches(event));
         let latest = events.max_by_key(|event| event.metadata.resource_version)?;
         self.get(&latest.metadata.namespace, &latest.metadata.name)
+    }
+
+    /// The reasons that components gave for their decisions about an object, latest first. Those about an
+    /// earlier object of the same name are left out.
+    pub(super) fn reasons(
+        &self,
+        kind: Kind,
+        meta: &ObjectMeta,
+    ) -> impl Iterator<Item = (SimTime, &'r DecisionReason)> + use<'r> {
+        let created = meta.creation_timestamp.map_or(SimTime::ZERO, |created| created.0);
+        self.observation.reasons.about(kind, &meta.key()).take_while(move |(at, _)| *at >= created)
     }
 
     /// The ID after the last fact, for a search of the whole history.
@@ -253,6 +265,22 @@ fn note_of(fact: &Fact) -> Option<&Note> {
 pub(super) fn versions<R: Resource>(change: &ObjectChange) -> (Option<&R>, Option<&R>) {
     let [old, new] = [&change.old, &change.new].map(|object| R::of(object.as_ref()?));
     (old.map(AsRef::as_ref), new.map(AsRef::as_ref))
+}
+
+/// Groups items by a key, in the order of their first appearance.
+pub(super) fn grouped<T, K: PartialEq>(
+    items: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> K,
+) -> Vec<(K, Vec<T>)> {
+    let mut groups: Vec<(K, Vec<T>)> = Vec::new();
+    for item in items {
+        let key = key(&item);
+        match groups.iter_mut().find(|(other, _)| *other == key) {
+            Some((_, group)) => group.push(item),
+            None => groups.push((key, vec![item])),
+        }
+    }
+    groups
 }
 
 /// Joins the first few distinct items.

@@ -46,6 +46,7 @@ pub enum WaitKind {
     LoadBalancer,
     Schedule,
     TimeToLive,
+    ScaleDown,
     /// A wait that has no timer and lasts until another fact ends it.
     Blocked,
 }

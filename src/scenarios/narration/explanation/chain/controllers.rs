@@ -1,15 +1,17 @@
-//! Explains the timer-driven actions of controllers: autoscalers, Jobs, CronJobs and load balancers.
+//! Explains the timer-driven actions of controllers: autoscalers, rollouts, Jobs and load balancers.
 
 use crate::api::{
     CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
 };
 use crate::autoscaling::{decision_behind, decision_history, describe_decision};
 use crate::observe::{FactId, build_causal_chain};
+use crate::simulation_texts::decisions::DeletionText;
 use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
+use crate::wire::decision_reasons::DecisionReason;
 
 use super::super::explainer::name;
-use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
+use super::{Args, Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
     /// Explains a rescale with the autoscaler's calculation, its metric and the load. An autoscaler syncs on
@@ -96,6 +98,54 @@ impl<'r> Explainer<'r> {
         let text = self.text(ChainText::Adopted, &[("owner", &owner)]);
         (self.graph_step(id).cause == Some(created))
             .then(|| Step::to(created).reason(self.time_of(id), text, None))
+    }
+
+    /// Explains the deletion of a pod with the criterion that ranked it before the pods that were kept.
+    pub(super) fn ranked_deletion(&self, id: FactId) -> Option<Step> {
+        let (old, new) = versions::<Pod>(self.change(id)?);
+        let pod = old.filter(|old| {
+            !old.metadata.is_terminating() && new.is_none_or(|new| new.metadata.is_terminating())
+        })?;
+        let (owner, key, at) = (pod.metadata.controller()?, pod.metadata.key(), self.time_of(id));
+        let owner_key = ObjectKey::new(key.namespace.clone(), owner.name.clone());
+        let mut earlier = self
+            .observation
+            .reasons
+            .about(owner.kind, &owner_key)
+            .skip_while(|(time, _)| *time > at);
+        let (kept, criterion) = earlier.find_map(|(_, reason)| {
+            let DecisionReason::PodDeletion(ranking) = reason else { return None };
+            Some((&ranking.kept, ranking.deleted.iter().find(|(pod, _)| *pod == key)?.1))
+        })?;
+        let args: Args<'_> = &[
+            ("owner", &name(owner.kind, &owner_key)),
+            ("kept", &name(Kind::Pod, kept)),
+            ("criterion", &self.describe_criterion(criterion)),
+        ];
+        Some(self.graph_step(id).reason(at, self.text(DeletionText::Chosen, args), None))
+    }
+
+    /// Explains the step with which a rollout went on after it had been held for long.
+    pub(super) fn rollout_step(&self, id: FactId) -> Option<Step> {
+        let (change, at) = (self.change(id)?, self.time_of(id));
+        let object = change.new.as_ref()?;
+        let is_step = change.old.as_ref().is_none_or(|old| {
+            old.replicas() != object.replicas()
+                || old.meta().is_terminating() != object.meta().is_terminating()
+        });
+        let workload = self.controller_of(object.meta()).filter(|_| is_step)?;
+        let stall =
+            self.stalls(workload).find(|stall| stall.until.is_some_and(|until| until <= at))?;
+        let step = self.graph_step(id);
+        // Only the first step follows the stall. The later ones are caused by facts after its end.
+        let until = stall
+            .until
+            .filter(|until| stall.was_long() && at.since(*until) <= MAX_UNEXPLAINED_DELAY)?;
+        step.cause.filter(|cause| self.time_of(*cause) <= until)?;
+        Some(
+            Step { other_cause: self.failure_behind(&stall), ..step }
+                .after(self.stall_wait(workload, &stall)),
+        )
     }
 
     /// Explains the deletion of a finished Job by the TTL controller.

@@ -194,6 +194,9 @@ impl Explainer<'_> {
             Self::job_retry,
             Self::job_expiry,
             Self::surplus_pod,
+            Self::rollout_step,
+            Self::ranked_deletion,
+            Self::node_scale_down,
             Self::load_balancer_address,
             Self::controlled_creation,
         ];

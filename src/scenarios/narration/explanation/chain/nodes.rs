@@ -1,7 +1,7 @@
 //! Explains the time between a node's failure and the eviction of its pods, and the arrival of new machines.
 
 use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_NODE_LEASE, READY};
-use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod};
+use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod, Taint, TaintEffect};
 use crate::cluster::ElectionGroup;
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::kernel::Span;
@@ -14,8 +14,24 @@ use crate::wire::{FaultEffect, Note};
 
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, versions};
 
+const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
+
 fn is_unknown(node: &Node) -> bool {
     node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown)
+}
+
+/// The taint for the `Ready` condition that an update added. Rewriting a taint's `timeAdded` adds none.
+fn condition_taint_added<'n>(old: &Node, new: &'n Node) -> Option<&'n Taint> {
+    let added = new.spec.taints.iter().filter(|taint| {
+        ["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]
+            .contains(&taint.key.as_str())
+            && old
+                .spec
+                .taints
+                .iter()
+                .all(|other| other.key != taint.key || other.effect != taint.effect)
+    });
+    added.max_by_key(|taint| taint.effect == TaintEffect::NoExecute)
 }
 
 impl Explainer<'_> {
@@ -62,11 +78,7 @@ impl Explainer<'_> {
     /// Explains a taint that the node controller added because of a node condition. Tainting is rate-limited.
     pub(super) fn node_taint(&self, id: FactId) -> Option<Step> {
         let (old, node) = self.updated::<Node>(id)?;
-        let mut added = node.spec.taints.iter().filter(|taint| !old.spec.taints.contains(taint));
-        added.find(|taint| {
-            ["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]
-                .contains(&taint.key.as_str())
-        })?;
+        let added = condition_taint_added(old, node)?;
         let status = node.status.conditions.status(&READY);
         let cause = self.transition(id, &node.metadata.key(), |node: &Node| {
             node.status.conditions.status(&READY) == status
@@ -80,7 +92,21 @@ impl Explainer<'_> {
             &[("value", &self.setting(name))],
         );
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
-        let is_limited = at.since(since) > period + MAX_UNEXPLAINED_DELAY;
+        // The rate delays only a `NoExecute` taint, and only if another node has just had its turn.
+        let rate = self.setting(name).parse::<f64>().unwrap_or_default();
+        let is_recent = |other: &FactId| {
+            let gap = at.since(self.time_of(*other)).saturating_sub(MAX_UNEXPLAINED_DELAY);
+            f64::from(u32::try_from(gap.as_secs()).unwrap_or(u32::MAX)) * rate <= 1.0
+        };
+        let mut recent = self.changes(id).map(|(other, _)| other).take_while(is_recent);
+        let is_turn = |other: FactId| {
+            let taint =
+                self.updated::<Node>(other).and_then(|(old, new)| condition_taint_added(old, new));
+            taint.is_some_and(|taint| taint.effect == TaintEffect::NoExecute)
+        };
+        let is_limited = added.effect == TaintEffect::NoExecute
+            && at.since(since) > period + MAX_UNEXPLAINED_DELAY
+            && recent.any(is_turn);
         Some(Step::to(cause).after(is_limited.then(|| self.set_by_setting(wait.ended(at), name))))
     }
 
@@ -171,6 +197,25 @@ impl Explainer<'_> {
         })?;
         let wait = self.boot_wait(&note.group, self.time_of(ordered))?.ended(self.time_of(id));
         (note.what == MachineEventKind::Booted).then(|| Step::to(ordered).after([wait]))
+    }
+
+    /// Explains the taint with which the cluster autoscaler begins to remove a node, and the removal.
+    pub(super) fn node_scale_down(&self, id: FactId) -> Option<Step> {
+        let is_marked =
+            |node: &Node| node.spec.taints.iter().any(|taint| taint.key == TO_BE_DELETED);
+        if let Some(Note::Machine(note)) = self.note(id) {
+            let marked =
+                self.transition(id, &ObjectKey::new("", note.machine.clone()), is_marked)?;
+            let is_current =
+                self.creation(id, (Kind::Node, &self.change(marked)?.key)) < Some(marked);
+            return (note.what == MachineEventKind::Returned && is_current)
+                .then(|| Step::to(marked));
+        }
+        let (_, node) =
+            self.updated::<Node>(id).filter(|(old, new)| is_marked(new) && !is_marked(old))?;
+        let at = self.time_of(id);
+        let finding = self.scale_down_remark(&node.metadata, at)?;
+        Some(Step::default().reason(at, finding.text, finding.wait.map(|wait| wait.ended(at))))
     }
 
     /// Explains the late registration of a node whose machine was down at the start and was powered on later.

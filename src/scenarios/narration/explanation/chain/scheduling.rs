@@ -73,11 +73,9 @@ impl Explainer<'_> {
             .filter(|found| found.reason == "PreemptionByScheduler")?;
         let (created, preemptor) = self.notes(id).find_map(|(_, note)| {
             let Note::Decision(decision) = note else { return None };
-            let created = self
-                .creation(id, (Kind::Pod, &decision.pod))
-                .filter(|_| decision.node.is_none())?;
-            let pod = versions::<Pod>(self.change(created)?).1?;
-            (pod.spec.priority > victim.spec.priority).then_some((created, pod))
+            decision.victims.as_ref().filter(|victims| victims.contains(&victim.metadata.key()))?;
+            let created = self.creation(id, (Kind::Pod, &decision.pod))?;
+            Some((created, versions::<Pod>(self.change(created)?).1?))
         })?;
         let args: Args<'_> = &[
             ("pod", &name(Kind::Pod, &preemptor.metadata.key())),

@@ -1,6 +1,6 @@
 //! Diagnoses a HorizontalPodAutoscaler, and states its latest calculation.
 
-use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind};
+use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, PodSpec, Str};
 use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history, scale_target};
 use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
@@ -9,6 +9,27 @@ use super::waits::{Wait, WaitKind, seconds};
 use super::{Args, Explainer, Finding, name};
 
 const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-sync-period";
+
+/// A resource whose utilization an autoscaler targets, with a container that does not request it.
+fn missing_request<'s>(
+    scaler: &HorizontalPodAutoscaler,
+    spec: &'s PodSpec,
+) -> Option<(String, &'s Str)> {
+    let json = Object::from(scaler.clone()).to_json();
+    json["spec"]["metrics"].as_array()?.iter().find_map(|metric| {
+        let source = metric.get("resource").or(metric.get("containerResource"))?;
+        let resource =
+            source["name"].as_str().filter(|_| source["target"]["type"] == "Utilization")?;
+        let only = source["container"].as_str();
+        let is_pod_level = only.is_none() && spec.states_resources();
+        let sidecars = spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
+        let container = spec.containers.iter().chain(sidecars).find(|container| {
+            only.is_none_or(|name| container.name == name)
+                && container.resources.requests.get(resource).is_none()
+        })?;
+        (!is_pod_level).then(|| (resource.to_owned(), &container.name))
+    })
+}
 
 impl Explainer<'_> {
     pub(super) fn autoscaler_finding(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
@@ -38,33 +59,22 @@ impl Explainer<'_> {
             }
             return Some(self.scaling_remark(scaler)?.field("spec.maxReplicas"));
         };
-        let resource = failed
-            .message
-            .split_once("missing request for ")
-            .and_then(|(_, rest)| rest.split(' ').next());
-        let reason = if let Some(resource) = resource {
-            let spec = workload.pod_spec()?;
-            let mut containers = spec
-                .containers
-                .iter()
-                .chain(spec.init_containers.iter().filter(|init| init.restart_policy.is_some()));
-            let container =
-                containers.find(|container| container.resources.requests.get(resource).is_none());
-            let args: Args<'_> = &[
-                ("object", &name(kind, &target)),
-                ("resource", &resource),
-                ("name", &container.map_or("", |container| &container.name)),
-            ];
+        let is_resource_metric = ["FailedGetResourceMetric", "FailedGetContainerResourceMetric"]
+            .contains(&failed.reason.as_str());
+        let missing = workload
+            .pod_spec()
+            .filter(|_| is_resource_metric)
+            .and_then(|spec| missing_request(scaler, spec));
+        let reason = if let Some((resource, container)) = missing {
+            let args: Args<'_> =
+                &[("object", &name(kind, &target)), ("resource", &resource), ("name", container)];
             self.problem(AutoscalerDiagnosis::NoRequest, args)
                 .about(kind, &target)
                 .field("resources.requests")
         } else if failed.reason == "ScalingDisabled" {
             return self.scaling_remark(scaler);
         } else if failed.reason.starts_with("FailedGet") && failed.reason != "FailedGetScale" {
-            let message = failed
-                .message
-                .trim_start_matches("the HPA was unable to compute the replica count: ");
-            self.in_progress(AutoscalerDiagnosis::NoMetrics, &[("message", &message)])
+            self.in_progress(AutoscalerDiagnosis::NoMetrics, &[("message", &failed.message)])
                 .because(self.object_problem(kind, &target))
         } else {
             self.problem(AutoscalerDiagnosis::Reports, &[("message", &failed.message)])
@@ -75,17 +85,18 @@ impl Explainer<'_> {
     /// Reports that the autoscaler's last action was to reset a replica count that was outside the range from
     /// `minReplicas` to `maxReplicas`.
     fn override_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
-        let event = self.event(&scaler.metadata, |event| event.reason == "SuccessfulRescale")?;
+        let (min, max) = (scaler.spec.min_replicas, scaler.spec.max_replicas);
+        scaler.status.last_scale_time?;
+        let rescale =
+            decision_history(self.run, scaler).into_iter().rfind(|decision| decision.rescaled)?;
         let args: Args<'_> = &[
             ("scaler", &name(Kind::HorizontalPodAutoscaler, &scaler.metadata.key())),
-            ("at", &self.time(event.last_timestamp?.0)),
-            ("min", &scaler.spec.min_replicas),
-            ("max", &scaler.spec.max_replicas),
+            ("at", &self.time(rescale.at)),
+            ("min", &min),
+            ("max", &max),
         ];
-        event
-            .message
-            .contains("Current number of replicas")
-            .then(|| self.remark(AutoscalerDiagnosis::Overrode, args))
+        let was_outside = !(min..=max).contains(&i32::try_from(rescale.current).ok()?);
+        was_outside.then(|| self.remark(AutoscalerDiagnosis::Overrode, args))
     }
 
     pub(super) fn scaling_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {

@@ -2,10 +2,10 @@
 
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::{Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, ResourceList};
-use crate::api::{StorageClass, Str, VolumeAttachment};
+use crate::api::{Node, StorageClass, Str, VolumeAttachment};
 use crate::simulation_texts::diagnosis::ClaimDiagnosis;
 
-use super::explainer::format_requirement;
+use super::explainer::{format_requirement, grouped};
 use super::{Args, Explainer, Finding, list, name};
 
 /// A volume's or a claim's size, access modes and class.
@@ -195,23 +195,28 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// Finds a volume whose node affinity excludes the nodes that the scheduler filtered out.
-    pub(super) fn unreachable_volume(&self, pod: &Pod, nodes: &str) -> Option<Finding> {
-        self.bound_volumes(pod).into_iter().find_map(|volume| {
-            let terms = &volume.spec.node_affinity.as_ref()?.required.as_ref()?.node_selector_terms;
-            let topology =
-                list(terms.iter().flat_map(|term| &term.match_expressions).map(format_requirement));
-            let key = volume.metadata.key();
+    /// Names, for each of these nodes, the first volume whose node affinity excludes it.
+    pub(super) fn unreachable_volumes(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
+        let volumes = self.bound_volumes(pod);
+        let excluding = |node: &&&Node| {
+            volumes.iter().find_map(|volume| {
+                let required = volume.spec.node_affinity.as_ref()?.required.as_ref()?;
+                let terms = &required.node_selector_terms;
+                let requirements = terms.iter().flat_map(|term| &term.match_expressions);
+                (!required.matches(&node.metadata.name, &node.metadata.labels))
+                    .then(|| (volume.metadata.key(), list(requirements.map(format_requirement))))
+            })
+        };
+        let findings = grouped(nodes, excluding).into_iter().filter_map(|(volume, nodes)| {
+            let (key, topology) = volume?;
             let args: Args<'_> = &[
                 ("volume", &name(Kind::PersistentVolume, &key)),
                 ("topology", &topology),
-                ("names", &nodes),
+                ("names", &list(nodes.iter().map(|node| &node.metadata.name))),
             ];
-            Some(
-                self.problem(ClaimDiagnosis::OutOfReach, args)
-                    .about(Kind::PersistentVolume, &key)
-                    .field("spec.nodeAffinity"),
-            )
-        })
+            let finding = self.problem(ClaimDiagnosis::OutOfReach, args);
+            Some(finding.about(Kind::PersistentVolume, &key).field("spec.nodeAffinity"))
+        });
+        findings.collect()
     }
 }

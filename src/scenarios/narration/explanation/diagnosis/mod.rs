@@ -6,6 +6,7 @@
 //! | `requests` | a client and its lost requests; NetworkPolicies |
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
+//! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
 //! | `pods` `scheduling` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
@@ -18,6 +19,7 @@
 
 mod autoscalers;
 mod claims;
+mod cluster_autoscaler;
 mod containers;
 mod control_plane;
 mod devices;
@@ -33,6 +35,7 @@ mod pods;
 mod probes;
 mod references;
 mod requests;
+mod rollouts;
 mod scheduling;
 mod services;
 mod stored_data;

@@ -1,7 +1,7 @@
 //! Diagnoses a node: the actual state of its machine, its status in Kubernetes, and its drain.
 
 use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
-use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Str, Taint};
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Pod, Str, Taint, TaintEffect};
 use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, Slot};
 use crate::observe::{FactId, PodStateGroup};
@@ -12,8 +12,9 @@ use crate::simulation_texts::waits::WaitText;
 use crate::wire::Note;
 use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
 
+use super::explainer::grouped;
 use super::waits::WaitKind;
-use super::{Args, Condition, Explainer, Finding, FindingLevel, list};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
 /// An actual fault on a machine, regardless of its reported status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -224,10 +225,8 @@ impl<'r> Explainer<'r> {
         let fault = self.latest_note(self.end(), |note| {
             let Note::Fault { name, machines, pods, .. } = note else { return false };
             let ran_here = |key| {
-                self.transition(self.end(), key, |pod: &crate::api::Pod| {
-                    pod.spec.node_name == *node_name
-                })
-                .is_some()
+                self.transition(self.end(), key, |pod: &Pod| pod.spec.node_name == *node_name)
+                    .is_some()
             };
             PRESSURE_FAULTS[index].contains(name)
                 && (machines.contains(node_name) || pods.iter().any(ran_here))
@@ -255,23 +254,41 @@ impl<'r> Explainer<'r> {
         Some(finding.about(Kind::Node, &key).field("spec.unschedulable").caused_by(cause))
     }
 
+    /// Reports the pods that were scheduled on a node after its cordon, which they tolerate.
+    fn arrivals(&self, node: &Str, cordon: FactId) -> Option<Finding> {
+        let key = names::TAINT_UNSCHEDULABLE;
+        let taint = Taint { key, effect: TaintEffect::NoSchedule, ..Taint::default() };
+        let pods = self.model.pods_on(node).filter(|pod| {
+            let bound = || {
+                self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| {
+                    pod.spec.node_name == *node
+                })
+            };
+            pod.spec.tolerations.iter().any(|toleration| toleration.tolerates(&taint, true))
+                && bound().is_some_and(|id| id > cordon && self.updated::<Pod>(id).is_some())
+        });
+        let pods = list(pods.map(|pod| name(Kind::Pod, &pod.metadata.key())));
+        let args: Args<'_> = &[("pods", &pods), ("taint", &taint.key)];
+        (!pods.is_empty()).then(|| self.remark(NodeDiagnosis::ToleratesCordon, args))
+    }
+
     /// Reports which pods can be scheduled on a node, and when its current pods will be evicted.
     pub(super) fn node_remarks(&self, node: &Node, is_well: bool) -> Vec<Finding> {
         let node_name = &node.metadata.name;
         let cordon = node.spec.unschedulable.then(|| self.cordon(&[node])).flatten();
-        let mut remarks: Vec<Finding> =
-            cordon.map(|cordon| cordon.at_level(FindingLevel::Remark)).into_iter().collect();
-        let taints = || {
-            node.spec.taints.iter().filter(|taint| !taint.key.starts_with("node.kubernetes.io/"))
-        };
-        if let Some(first) = taints().next() {
-            let remark = self
-                .remark(NodeDiagnosis::Tainted, &[("taints", &list(taints().map(format_taint)))]);
-            remarks.push(remark.field("spec.taints").caused_by(self.taint_added(
-                node_name,
-                first,
-                self.end(),
-            )));
+        let arrivals = cordon.as_ref().and_then(|cordon| self.arrivals(node_name, cordon.cause?));
+        let cordon = cordon.map(|cordon| cordon.at_level(FindingLevel::Remark));
+        let mut remarks: Vec<Finding> = cordon.into_iter().chain(arrivals).collect();
+        let taints =
+            node.spec.taints.iter().filter(|taint| !taint.key.starts_with("node.kubernetes.io/"));
+        for (forbids, taints) in grouped(taints, |taint| taint.effect.forbids_placing()) {
+            let key =
+                if forbids { NodeDiagnosis::Tainted } else { NodeDiagnosis::PreferablyAvoided };
+            let added =
+                taints.first().and_then(|first| self.taint_added(node_name, first, self.end()));
+            let remark =
+                self.remark(key, &[("taints", &list(taints.into_iter().map(format_taint)))]);
+            remarks.push(remark.field("spec.taints").caused_by(added));
         }
         remarks.extend(
             self.next_eviction(node)
@@ -288,6 +305,7 @@ impl<'r> Explainer<'r> {
             ];
             remarks.push(self.remark(NodeDiagnosis::TakesPods, args));
         }
+        remarks.extend(self.scale_down_remark(&node.metadata, self.now));
         remarks
     }
 }

@@ -1,20 +1,16 @@
 //! Diagnoses pods that do not exist: the API server rejects them, or their controller does not create them.
 
+use crate::api::quota_usage::QuotaViolation;
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
 use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Str};
 use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::CreationDiagnosis;
+use crate::wire::decision_reasons::{AdmissionDenial, DecisionReason};
 
 use super::explainer::versions;
 use super::{Args, Condition, Explainer, Finding, list, name};
-
-/// The text between two markers, or up to the end.
-fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t str> {
-    let rest = text.split_once(start)?.1;
-    Some(rest.split_once(end).map_or(rest, |(inner, _)| inner))
-}
 
 impl Explainer<'_> {
     /// Why a workload or Job has fewer pods than desired. `has_unready_pod` is true if one of its pods is not
@@ -49,15 +45,25 @@ impl Explainer<'_> {
             });
             let message =
                 event.map(|event| &event.message).or(condition.map(|condition| &condition.message));
-            Some((message?, event))
+            Some((creator, message?, event))
         });
-        if let Some((message, event)) = message {
+        if let Some((creator, message, event)) = message {
+            let denial = self.reasons(creator.kind(), creator.meta()).find_map(|(_, reason)| {
+                let DecisionReason::PodRejection(denial) = reason else { return None };
+                Some(denial.as_deref())
+            });
+            let denial = denial.flatten();
             let rejection = || {
-                self.problem(CreationDiagnosis::Rejected, &[])
-                    .because([self.admission_rejection(message, object)])
+                let reason = match denial {
+                    Some(denial) => self.admission_rejection(denial, &meta.namespace),
+                    None => self.problem(CreationDiagnosis::Message, &[("message", message)]),
+                };
+                self.problem(CreationDiagnosis::Rejected, &[]).because([reason])
             };
-            let finding =
-                event.and_then(|event| self.outdated_rejection(event)).unwrap_or_else(rejection);
+            let outdated = event
+                .zip(denial)
+                .and_then(|(event, denial)| self.outdated_rejection(event, denial));
+            let finding = outdated.unwrap_or_else(rejection);
             return Some(finding.classified(Condition::CreationRejected));
         }
         let is_ordered = matches!(object, Object::StatefulSet(set) if set.spec.pod_management_policy == PodManagementPolicy::OrderedReady);
@@ -74,12 +80,24 @@ impl Explainer<'_> {
     }
 
     /// Reports that an object that affects admission has changed since the last rejected attempt.
-    fn outdated_rejection(&self, event: &Event) -> Option<Finding> {
+    fn outdated_rejection(&self, event: &Event, denial: &AdmissionDenial) -> Option<Finding> {
         let (rejected, _) = self.model.changed(Kind::Event, &event.metadata.key())?;
-        let message = event
-            .message
-            .split_once("is forbidden: ")
-            .map_or(event.message.as_str(), |(_, reason)| reason);
+        let decides = |kind: Kind, name: &Str| match denial {
+            AdmissionDenial::Quota(_, QuotaViolation::Unspecified(_))
+                if kind == Kind::LimitRange =>
+            {
+                true
+            }
+            AdmissionDenial::Quota(quota, _) => kind == Kind::ResourceQuota && name == quota,
+            AdmissionDenial::LimitRange(_) => kind == Kind::LimitRange,
+            AdmissionDenial::MissingServiceAccount(account) => {
+                kind == Kind::ServiceAccount && name == account
+            }
+            AdmissionDenial::MissingPriorityClass(class) => {
+                kind == Kind::PriorityClass && name == class
+            }
+            AdmissionDenial::PodSecurity(_) | AdmissionDenial::WebhookUnreachable { .. } => false,
+        };
         let mut changes =
             self.changes(self.end()).take_while(|(id, _)| self.time_of(*id) > rejected);
         let (id, change) = changes.find(|(_, change)| {
@@ -90,119 +108,92 @@ impl Explainer<'_> {
                 .as_ref()
                 .zip(change.new.as_ref())
                 .is_none_or(|(old, new)| !old.same_spec(new));
-            let decides = match change.kind.name() {
-                "LimitRange" => message.contains(" usage per ") || message.contains("must specify"),
-                "ResourceQuota" | "ServiceAccount" | "PriorityClass" => {
-                    message.contains(change.key.name.as_str())
-                }
-                _ => false,
-            };
-            is_near && is_edit && decides
+            is_near && is_edit && decides(change.kind, &change.key.name)
         })?;
         let args: Args<'_> = &[
             ("at", &self.time(rejected)),
-            ("message", &message),
+            ("message", &event.message),
             ("object", &name(change.kind, &change.key)),
             ("changed", &self.time(self.time_of(id))),
         ];
         Some(self.in_progress(CreationDiagnosis::AwaitsRetry, args).caused_by(Some(id)))
     }
 
-    /// Finds the object that caused the rejection in the API server's message.
-    fn admission_rejection(&self, message: &str, workload: &Object) -> Finding {
-        let namespace = &workload.meta().namespace;
-        let message = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
-        let message = message.trim_start_matches("Error creating: ");
+    /// Names the object behind the denial that the API server recorded.
+    fn admission_rejection(&self, denial: &AdmissionDenial, namespace: &Str) -> Finding {
         let missing = |field: &'static str, kind: Kind, key: ObjectKey| {
             self.problem(CreationDiagnosis::Names, &[("field", &field), ("name", &key.name)])
                 .field(field)
                 .because([self.missing(kind, &key)])
         };
-        let spec = workload.pod_spec();
-        if let Some(finding) =
-            self.quota_rejection(message, namespace).or_else(|| self.webhook_rejection(message))
-        {
-            finding
-        } else if let Some(spec) =
-            spec.filter(|_| message.contains("error looking up service account"))
-        {
-            missing(
-                "spec.serviceAccountName",
-                Kind::ServiceAccount,
-                ObjectKey::new(namespace.clone(), spec.service_account_name.clone()),
-            )
-        } else if let Some(spec) = spec.filter(|_| message.contains("no PriorityClass with name")) {
-            missing(
+        let local = |name: &Str| ObjectKey::new(namespace.clone(), name.clone());
+        match denial {
+            AdmissionDenial::Quota(quota, violation) => {
+                self.quota_rejection(&local(quota), violation)
+            }
+            AdmissionDenial::WebhookUnreachable { webhook, service, error } => {
+                self.webhook_rejection(webhook, service.as_ref(), error)
+            }
+            AdmissionDenial::MissingServiceAccount(account) => {
+                missing("spec.serviceAccountName", Kind::ServiceAccount, local(account))
+            }
+            AdmissionDenial::MissingPriorityClass(class) => missing(
                 "spec.priorityClassName",
                 Kind::PriorityClass,
-                ObjectKey::new("", spec.priority_class_name.clone()),
-            )
-        } else if message.contains("violates PodSecurity") {
-            self.problem(
-                CreationDiagnosis::PodSecurity,
-                &[("namespace", namespace), ("message", &message)],
-            )
-            .field("securityContext")
-        } else if message.contains(" usage per ") || message.contains("limit to request ratio") {
-            let ranges = list(
-                self.all::<LimitRange>(namespace)
-                    .map(|range| name(Kind::LimitRange, &range.metadata.key())),
-            );
-            self.problem(
-                CreationDiagnosis::LimitRange,
-                &[("names", &ranges), ("message", &message)],
-            )
-            .field("resources")
-        } else {
-            self.problem(CreationDiagnosis::Message, &[("message", &message)])
+                ObjectKey::new("", class.clone()),
+            ),
+            AdmissionDenial::PodSecurity(message) => {
+                let args: Args<'_> = &[("namespace", namespace), ("message", message)];
+                self.problem(CreationDiagnosis::PodSecurity, args).field("securityContext")
+            }
+            AdmissionDenial::LimitRange(message) => {
+                let ranges = self.all::<LimitRange>(namespace);
+                let ranges =
+                    list(ranges.map(|range| name(Kind::LimitRange, &range.metadata.key())));
+                let args: Args<'_> = &[("names", &ranges), ("message", message)];
+                self.problem(CreationDiagnosis::LimitRange, args).field("resources")
+            }
         }
     }
 
-    fn quota_rejection(&self, message: &str, namespace: &Str) -> Option<Finding> {
-        let quota = |quota_name: &str| ObjectKey::new(namespace.clone(), quota_name);
-        if let Some(quota_name) = between(message, "failed quota: ", ":") {
-            let args: Args<'_> = &[
-                ("quota", &name(Kind::ResourceQuota, &quota(quota_name))),
-                ("required", &between(message, "must specify ", "\n")?),
-            ];
-            return Some(self.problem(CreationDiagnosis::QuotaRequires, args).field("resources"));
+    fn quota_rejection(&self, key: &ObjectKey, violation: &QuotaViolation) -> Finding {
+        let quota = name(Kind::ResourceQuota, key);
+        match violation {
+            QuotaViolation::Unspecified(required) => {
+                let args: Args<'_> = &[("quota", &quota), ("required", required)];
+                self.problem(CreationDiagnosis::QuotaRequires, args).field("resources")
+            }
+            QuotaViolation::UsageUnknown(_) => self
+                .problem(CreationDiagnosis::Message, &[("message", &violation.message(&key.name))]),
+            QuotaViolation::Exceeded { requested, used, hard } => {
+                let args: Args<'_> = &[
+                    ("quota", &quota),
+                    ("requested", requested),
+                    ("used", used),
+                    ("limited", hard),
+                ];
+                self.problem(CreationDiagnosis::QuotaExceeded, args)
+                    .about(Kind::ResourceQuota, key)
+                    .field("spec.hard")
+            }
         }
-        let key = quota(between(message, "exceeded quota: ", ",")?);
-        let args: Args<'_> = &[
-            ("quota", &name(Kind::ResourceQuota, &key)),
-            ("requested", &between(message, "requested: ", ", used")?),
-            ("used", &between(message, "used: ", ", limited")?),
-            ("limited", &between(message, "limited: ", "\n")?),
-        ];
-        Some(
-            self.problem(CreationDiagnosis::QuotaExceeded, args)
-                .about(Kind::ResourceQuota, &key)
-                .field("spec.hard"),
-        )
     }
 
-    fn webhook_rejection(&self, message: &str) -> Option<Finding> {
-        let webhook = between(message, "failed calling webhook \"", "\"")?;
-        let mut host = between(message, "https://", "/")
-            .filter(|host| host.contains(".svc"))
-            .into_iter()
-            .flat_map(|host| host.split('.'));
-        let service =
-            host.next().zip(host.next()).map(|(name, namespace)| ObjectKey::new(namespace, name));
-        let reason = service.as_ref().and_then(|service| self.service_problem(service));
-        let answer = || {
-            self.problem(
-                CreationDiagnosis::Message,
-                &[("message", &message.rsplit("\": ").next().unwrap_or(message))],
-            )
-        };
+    fn webhook_rejection(
+        &self,
+        webhook: &Str,
+        service: Option<&ObjectKey>,
+        error: &Str,
+    ) -> Finding {
+        let reason = service.and_then(|service| self.service_problem(service));
+        let answer = || self.problem(CreationDiagnosis::Message, &[("message", error)]);
         let cause = service
             .filter(|service| self.model.ready_endpoints(service) == 0)
-            .and_then(|service| self.last_endpoint_loss(&service));
+            .and_then(|service| self.last_endpoint_loss(service));
         let finding = self
-            .problem(CreationDiagnosis::WebhookUnreachable, &[("webhook", &webhook)])
+            .problem(CreationDiagnosis::WebhookUnreachable, &[("webhook", webhook)])
             .field("failurePolicy");
-        Some(finding.caused_by(cause).because([reason.unwrap_or_else(answer)]))
+        finding.caused_by(cause).because([reason.unwrap_or_else(answer)])
     }
 
     /// The change in which a Service lost its last ready endpoint. A webhook's replacement pod may be

@@ -2,17 +2,17 @@
 
 use crate::api::pod::DEFAULT_SCHEDULER;
 use crate::api::well_known_constants::POD_SCHEDULED;
-use crate::api::{Kind, Node, Pod, Quantity, Str, Taint};
+use crate::api::{Kind, Labels, Node, Pod, Quantity, Str, Taint};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::simulation_texts::diagnosis::SchedulingDiagnosis;
 use crate::wire::Note;
-use crate::wire::cloud_provider_messages::{MachineEventKind, MachineNote};
+use crate::wire::decision_reasons::{NodeRejection, RejectionCause};
 use crate::wire::observer_notes::SchedulingDecisionNote;
 
-use super::explainer::{format_labels, format_requirement, format_selector};
+use super::explainer::{format_labels, format_requirement, format_selector, grouped};
 use super::nodes::format_taint;
 use super::{Args, Explainer, Finding, FindingLevel, MachineFault, list, machine_fault};
 
@@ -20,11 +20,62 @@ const CONTROL_PLANE_TAINT: &str = "node-role.kubernetes.io/control-plane";
 /// The number of nodes that are compared with the pod for each reason.
 const MAX_COMPARED_NODES: usize = 200;
 
-/// The nodes that one filter plugin rejected with one message.
+/// The nodes that one rule rejected.
 struct Rejection<'r> {
-    plugin: &'static str,
+    rule: &'r NodeRejection,
     message: &'r str,
     nodes: Vec<&'r Node>,
+}
+
+/// The requirements of a pod that one node does not meet, and the node's labels with the same or similar keys.
+struct LabelMismatch<'n> {
+    name: &'n Str,
+    field: &'static str,
+    wanted: String,
+    found: String,
+}
+
+impl<'n> LabelMismatch<'n> {
+    fn of(pod: &Pod, node: &'n Node) -> Option<Self> {
+        let labels = &node.metadata.labels;
+        let unmet =
+            pod.spec.node_selector.iter().filter(|(key, value)| labels.get(key) != Some(value));
+        let unmet: Labels = unmet.map(|(key, value)| (key.clone(), value.clone())).collect();
+        let (field, wanted, keys): (_, _, Vec<&str>) = if unmet.is_empty() {
+            let affinity = pod.spec.affinity.as_ref()?.node_affinity.as_ref()?;
+            let terms = &affinity
+                .required_during_scheduling_ignored_during_execution
+                .as_ref()?
+                .node_selector_terms;
+            let requirements = terms.iter().flat_map(|term| &term.match_expressions);
+            let unmet = requirements.filter(|requirement| !requirement.matches(labels));
+            let keys = unmet.clone().map(|requirement| requirement.key.as_str()).collect();
+            ("spec.affinity.nodeAffinity", list(unmet.map(format_requirement)), keys)
+        } else {
+            (
+                "spec.nodeSelector",
+                format_labels(&unmet),
+                unmet.iter().map(|(key, _)| key.as_str()).collect(),
+            )
+        };
+        let is_related = |key: &Str| {
+            keys.contains(&key.as_str())
+                || !key.contains("kubernetes.io")
+                    && !find_similar_words(key, keys.iter().copied()).is_empty()
+        };
+        let found = list(
+            labels
+                .iter()
+                .filter(|(key, _)| is_related(key))
+                .map(|(key, value)| format!("{key}={value}")),
+        );
+        (!keys.is_empty()).then_some(LabelMismatch {
+            name: &node.metadata.name,
+            field,
+            wanted,
+            found,
+        })
+    }
 }
 
 fn node_names(nodes: &[&Node]) -> String {
@@ -73,32 +124,22 @@ impl<'r> Explainer<'r> {
             );
         }
         if reasons.is_empty() {
-            let message = condition.message.split(" preemption:").next().unwrap_or_default();
-            let key = if message.contains("(pod is not owner)") {
-                SchedulingDiagnosis::ForeignClaim
-            } else {
-                SchedulingDiagnosis::Reports
+            let (key, message) = match decision.and_then(|decision| decision.pre_filter.as_ref()) {
+                Some((RejectionCause::ForeignClaim, message)) => {
+                    (SchedulingDiagnosis::ForeignClaim, message)
+                }
+                Some((_, message)) => (SchedulingDiagnosis::Reports, message),
+                None => (SchedulingDiagnosis::Reports, &condition.message),
             };
-            reasons.push(self.problem(key, &[("message", &message)]));
+            reasons.push(self.problem(key, &[("message", message)]));
         }
-        if !pod.status.nominated_node_name.is_empty() {
-            reasons.push(self.in_progress(
-                SchedulingDiagnosis::Preempting,
-                &[("node", &pod.status.nominated_node_name)],
-            ));
+        let nominated = &pod.status.nominated_node_name;
+        if !nominated.is_empty() {
+            reasons.push(self.in_progress(SchedulingDiagnosis::Preempting, &[("node", nominated)]));
         }
         reasons.extend(self.absent_machines_remark());
-        let has_priorities = || {
-            self.model
-                .of::<Pod>()
-                .any(|other| other.spec.priority != spec.priority && !is_system_pod(other))
-        };
-        let has_no_victims =
-            condition.message.contains("No preemption victims") && !self.is_crowded();
-        if has_no_victims && pod.status.nominated_node_name.is_empty() && has_priorities() {
-            reasons
-                .push(self.remark(SchedulingDiagnosis::NoVictims, &[("priority", &spec.priority)]));
-        }
+        let preemption = decision.filter(|_| nominated.is_empty());
+        reasons.extend(preemption.and_then(|decision| self.failed_preemption(pod, decision)));
         reasons.extend(self.new_node_outlook(pod).into_iter().chain(outage()));
         reasons
     }
@@ -115,96 +156,85 @@ impl<'r> Explainer<'r> {
             .then(|| self.remark(SchedulingDiagnosis::AbsentMachines, &[("names", &absent)]))
     }
 
-    /// Groups the filtered nodes. Failed nodes come first, because the cluster had enough nodes before they
-    /// failed.
+    /// Groups the nodes by the rule that rejected them. Failed nodes come first, because the cluster had
+    /// enough nodes before they failed.
     fn rejections(&self, decision: &'r SchedulingDecisionNote) -> Vec<Rejection<'r>> {
-        let mut groups: Vec<Rejection<'r>> = Vec::new();
-        for (node, plugin, message) in &decision.filtered {
-            let Some(node) = self.get::<Node>("", node) else { continue };
-            match groups
-                .iter_mut()
-                .find(|group| group.plugin == *plugin && *message == group.message)
-            {
-                Some(group) if group.nodes.len() < MAX_COMPARED_NODES => group.nodes.push(node),
-                Some(_) => {}
-                None => groups.push(Rejection { plugin, message, nodes: vec![node] }),
-            }
-        }
-        groups.stable_sort_by_key(|group| {
-            let has_failed = group.message.contains("node.kubernetes.io/")
-                || group.plugin == "NodeUnschedulable";
-            (
-                group.message.contains(CONTROL_PLANE_TAINT),
-                !has_failed,
-                group.plugin == "NodeAffinity",
-            )
+        let nodes = decision.filtered.iter().zip(&decision.rejections);
+        let groups = grouped(nodes, |&((_, _, message), rule)| (rule.cause, message));
+        let groups = groups.into_iter().filter_map(|((_, message), entries)| {
+            let nodes = entries.iter().filter_map(|((node, ..), _)| self.get::<Node>("", node));
+            let nodes: Vec<&Node> = nodes.take(MAX_COMPARED_NODES).collect();
+            (!nodes.is_empty()).then_some(Rejection { rule: entries.first()?.1, message, nodes })
+        });
+        let mut groups: Vec<Rejection<'r>> = groups.collect();
+        groups.stable_sort_by_key(|Rejection { rule, .. }| {
+            let taint = rule.names.first().filter(|_| rule.cause == RejectionCause::Taint);
+            let has_failed = rule.cause == RejectionCause::Cordon
+                || taint.is_some_and(|key| key.starts_with("node.kubernetes.io/"));
+            let is_reserved = taint.is_some_and(|key| key == CONTROL_PLANE_TAINT);
+            (is_reserved, !has_failed, rule.cause == RejectionCause::NodeLabels)
         });
         groups
     }
 
     fn rejection_findings(&self, pod: &Pod, rejection: &Rejection<'r>) -> Vec<Finding> {
-        let (nodes, names) = (&rejection.nodes[..], node_names(&rejection.nodes));
-        let finding = match rejection.plugin {
-            "NodeResourcesFit" => {
-                let resources = rejection
-                    .message
-                    .split(", ")
-                    .map(|text| text.strip_prefix("Insufficient ").unwrap_or("pods"));
-                return resources
-                    .filter_map(|resource| self.insufficient(pod, nodes, resource))
-                    .collect();
+        let (rule, nodes, names) =
+            (rejection.rule, &rejection.nodes[..], node_names(&rejection.nodes));
+        let one = |finding: Option<Finding>| Vec::from_iter(finding);
+        let findings = match rule.cause {
+            RejectionCause::Resources => rule
+                .names
+                .iter()
+                .filter_map(|resource| self.insufficient(pod, nodes, resource))
+                .collect(),
+            RejectionCause::NodeLabels => self.label_mismatches(pod, nodes),
+            RejectionCause::HostPort => self.port_conflicts(pod, nodes),
+            RejectionCause::VolumeAffinity => self.unreachable_volumes(pod, nodes),
+            RejectionCause::Taint => {
+                one(rule.names.first().and_then(|key| self.untolerated_taint(pod, nodes, key)))
             }
-            "NodeAffinity" => Some(self.label_mismatch(pod, nodes)),
-            "TaintToleration" => self.untolerated_taint(pod, nodes),
-            "NodeUnschedulable" => self.cordon(nodes),
-            "NodePorts" => {
-                let ports = pod.spec.containers.iter().flat_map(|container| &container.ports);
-                let ports = list(ports.map(|port| port.host_port).filter(|port| *port > 0));
-                Some(
-                    self.problem(
-                        SchedulingDiagnosis::HostPort,
-                        &[("names", &names), ("ports", &ports)],
-                    )
-                    .field("ports.hostPort"),
-                )
+            RejectionCause::Cordon => one(self.cordon(nodes)),
+            RejectionCause::Affinity(term) => one(self.pod_affinity(pod, &names, term, false)),
+            RejectionCause::AntiAffinity(term) => one(self.pod_affinity(pod, &names, term, true)),
+            RejectionCause::Spread { constraint, pods, min } => {
+                one(self.spread_violation(pod, &names, constraint, Some((pods, min))))
             }
-            "InterPodAffinity" => self.pod_affinity(pod, &names, rejection.message),
-            "PodTopologySpread" => {
-                let mut constraints = pod.spec.topology_spread_constraints.iter();
-                constraints.find(|constraint| constraint.when_unsatisfiable == "DoNotSchedule").map(
-                    |constraint| {
-                        let key = if rejection.message.contains("missing required label") {
-                            SchedulingDiagnosis::SpreadLabel
-                        } else {
-                            SchedulingDiagnosis::Spread
-                        };
-                        let args: Args<'_> = &[
-                            ("names", &names),
-                            ("key", &constraint.topology_key),
-                            ("skew", &constraint.max_skew),
-                        ];
-                        self.problem(key, args).field("spec.topologySpreadConstraints")
-                    },
-                )
+            RejectionCause::SpreadLabel(constraint) => {
+                one(self.spread_violation(pod, &names, constraint, None))
             }
-            "DynamicResources" if rejection.message.contains("cannot allocate") => {
-                Some(self.device_shortage(pod, &names))
-            }
-            "VolumeBinding" if rejection.message.contains("free storage") => {
-                self.storage_shortage(pod)
-            }
-            "VolumeRestrictions" if rejection.message.contains("ReadWriteOncePod") => {
-                self.exclusive_claim(pod)
-            }
-            "VolumeBinding" | "VolumeZone" => self.unreachable_volume(pod, &names),
-            _ => None,
+            RejectionCause::NoDevice => vec![self.device_shortage(pod, &names)],
+            RejectionCause::NoStorage => one(self.storage_shortage(pod)),
+            RejectionCause::ClaimInUse => one(self.exclusive_claim(pod)),
+            RejectionCause::ForeignClaim | RejectionCause::Other => Vec::new(),
         };
-        vec![finding.unwrap_or_else(|| {
-            self.problem(
-                SchedulingDiagnosis::Filtered,
-                &[("names", &names), ("message", &rejection.message)],
-            )
-        })]
+        if findings.is_empty() {
+            let args: Args<'_> = &[("names", &names), ("message", &rejection.message)];
+            return vec![self.problem(SchedulingDiagnosis::Filtered, args)];
+        }
+        findings
+    }
+
+    /// Says why preemption does not help, in a cluster whose workloads use priorities.
+    fn failed_preemption(&self, pod: &Pod, decision: &SchedulingDecisionNote) -> Option<Finding> {
+        let priority = pod.spec.priority;
+        let nodes = decision.filtered.iter().zip(&decision.rejections);
+        let mut nodes = nodes.filter(|(_, rule)| rule.is_resolvable).peekable();
+        let is_other = |other: &Pod| other.spec.priority != priority && !is_system_pod(other);
+        let applies = decision.victims.as_ref()?.is_empty()
+            && nodes.peek().is_some()
+            && !self.is_crowded()
+            && self.model.of::<Pod>().any(is_other);
+        let mut pods = nodes.flat_map(|((node, ..), _)| self.model.pods_on(node));
+        applies.then(|| {
+            let has_lower =
+                pods.any(|other| other.spec.priority < priority && !other.is_terminal());
+            let key = if has_lower {
+                SchedulingDiagnosis::TooFewVictims
+            } else {
+                SchedulingDiagnosis::NoVictims
+            };
+            self.remark(key, &[("priority", &priority)])
+        })
     }
 
     /// Compares the pod's resource request with the node that has the most of that resource available.
@@ -250,59 +280,64 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    fn label_mismatch(&self, pod: &Pod, nodes: &[&Node]) -> Finding {
-        let selector = &pod.spec.node_selector;
-        let affinity =
-            pod.spec.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
-        let required = affinity.and_then(|affinity| {
-            affinity.required_during_scheduling_ignored_during_execution.as_ref()
-        });
-        let requirements = || {
-            required
-                .into_iter()
-                .flat_map(|required| &required.node_selector_terms)
-                .flat_map(|term| &term.match_expressions)
-        };
-        let is_selector = nodes.iter().any(|node| !node.metadata.labels.contains_all(selector));
-        let (field, wanted, keys): (_, _, Vec<&str>) = if is_selector {
-            (
-                "spec.nodeSelector",
-                format_labels(selector),
-                selector.iter().map(|(key, _)| key.as_str()).collect(),
-            )
-        } else {
-            let keys = requirements().map(|requirement| requirement.key.as_str()).collect();
-            ("spec.affinity.nodeAffinity", list(requirements().map(format_requirement)), keys)
-        };
-        let is_related = |key: &Str| {
-            keys.contains(&key.as_str())
-                || !key.contains("kubernetes.io")
-                    && !find_similar_words(key, keys.iter().copied()).is_empty()
-        };
-        let labels = nodes.iter().flat_map(|node| node.metadata.labels.iter());
-        let found = list(
-            labels.filter(|(key, _)| is_related(key)).map(|(key, value)| format!("{key}={value}")),
-        );
-        let args: Args<'_> = &[
-            ("field", &field),
-            ("wanted", &wanted),
-            ("names", &node_names(nodes)),
-            ("found", &found),
-        ];
-        self.problem(
-            if found.is_empty() {
-                SchedulingDiagnosis::NoLabel
+    /// Groups nodes by the requirements that they do not meet, and gives each node's own labels.
+    fn label_mismatches(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
+        let mismatches = nodes.iter().filter_map(|node| LabelMismatch::of(pod, node));
+        let groups =
+            grouped(mismatches, |node| (node.field, node.wanted.clone(), node.found.is_empty()));
+        let findings = groups.into_iter().map(|((field, wanted, has_none), nodes)| {
+            let first = nodes.first().map(|node| node.found.clone()).unwrap_or_default();
+            let (key, found) = if has_none {
+                (SchedulingDiagnosis::NoLabel, first)
+            } else if nodes.iter().all(|node| node.found == first) {
+                (SchedulingDiagnosis::OtherLabel, first)
             } else {
-                SchedulingDiagnosis::OtherLabel
-            },
-            args,
-        )
-        .field(field)
+                let each = nodes.iter().map(|node| format!("{} ({})", node.name, node.found));
+                (SchedulingDiagnosis::OtherLabels, list(each))
+            };
+            let names = list(nodes.iter().map(|node| node.name));
+            let args: Args<'_> =
+                &[("field", &field), ("wanted", &wanted), ("names", &names), ("found", &found)];
+            self.problem(key, args).field(field)
+        });
+        findings.collect()
     }
 
-    fn untolerated_taint(&self, pod: &Pod, nodes: &[&Node]) -> Option<Finding> {
+    /// Groups nodes by the host ports of the pod that other pods use there.
+    fn port_conflicts(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
+        let host_ports = |pod: &Pod| -> Vec<_> {
+            let containers = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());
+            let ports = containers.flat_map(|container| &container.ports);
+            ports
+                .filter(|port| port.host_port > 0)
+                .map(|port| (port.host_port, port.protocol.clone()))
+                .collect()
+        };
+        let wanted = host_ports(pod);
+        let used = |node: &&&Node| {
+            let pods = self.model.pods_on(&node.metadata.name).filter(|pod| !pod.is_terminal());
+            list(
+                pods.flat_map(host_ports)
+                    .filter(|port| wanted.contains(port))
+                    .map(|(port, _)| port),
+            )
+        };
+        let groups = grouped(nodes, used).into_iter().filter(|(ports, _)| !ports.is_empty());
+        let findings = groups.map(|(ports, nodes)| {
+            let names = list(nodes.iter().map(|node| &node.metadata.name));
+            self.problem(SchedulingDiagnosis::HostPort, &[("names", &names), ("ports", &ports)])
+                .field("ports.hostPort")
+        });
+        findings.collect()
+    }
+
+    fn untolerated_taint(&self, pod: &Pod, nodes: &[&Node], key: &Str) -> Option<Finding> {
         let (node, tolerations) = (nodes.first()?, &pod.spec.tolerations);
-        let mut taints = node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing());
+        let mut taints = node
+            .spec
+            .taints
+            .iter()
+            .filter(|taint| taint.key == *key && taint.effect.forbids_placing());
         let taint = taints.find(|taint| {
             !tolerations.iter().any(|toleration| toleration.tolerates(taint, true))
         })?;
@@ -335,9 +370,36 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(added).because(reason))
     }
 
-    fn pod_affinity(&self, pod: &Pod, names: &str, message: &str) -> Option<Finding> {
-        let affinity = pod.spec.affinity.as_ref().filter(|_| !message.contains("existing pods"))?;
-        let (key, field, rules) = if message.contains("anti-affinity") {
+    fn spread_violation(
+        &self,
+        pod: &Pod,
+        names: &str,
+        index: usize,
+        counts: Option<(u32, u32)>,
+    ) -> Option<Finding> {
+        let constraints = pod.spec.topology_spread_constraints.iter();
+        let constraint = constraints
+            .filter(|constraint| constraint.when_unsatisfiable == "DoNotSchedule")
+            .nth(index)?;
+        let (pods, min) = counts.unwrap_or_default();
+        let args: Args<'_> = &[
+            ("names", &names),
+            ("key", &constraint.topology_key),
+            ("skew", &constraint.max_skew),
+            ("pods", &pods),
+            ("min", &min),
+        ];
+        let key = if counts.is_some() {
+            SchedulingDiagnosis::Spread
+        } else {
+            SchedulingDiagnosis::SpreadLabel
+        };
+        Some(self.problem(key, args).field("spec.topologySpreadConstraints"))
+    }
+
+    fn pod_affinity(&self, pod: &Pod, names: &str, index: usize, is_anti: bool) -> Option<Finding> {
+        let affinity = pod.spec.affinity.as_ref()?;
+        let (key, field, rules) = if is_anti {
             (
                 SchedulingDiagnosis::AntiAffinity,
                 "spec.affinity.podAntiAffinity",
@@ -346,30 +408,15 @@ impl<'r> Explainer<'r> {
         } else {
             (SchedulingDiagnosis::Affinity, "spec.affinity.podAffinity", &affinity.pod_affinity)
         };
-        let term = rules.as_ref()?.required_during_scheduling_ignored_during_execution.first()?;
-        let selector = term.label_selector.as_ref().map(format_selector).unwrap_or_default();
-        Some(
-            self.problem(
-                key,
-                &[("names", &names), ("selector", &selector), ("key", &term.topology_key)],
-            )
-            .field(field),
-        )
-    }
-
-    /// What the cluster autoscaler does for an unscheduled pod.
-    fn new_node_outlook(&self, pod: &Pod) -> Option<Finding> {
-        let verdict = self.event(&pod.metadata, |event| {
-            ["NotTriggerScaleUp", "TriggeredScaleUp"].contains(&event.reason.as_str())
-        });
-        if let Some(event) = verdict.filter(|event| event.reason == "NotTriggerScaleUp") {
-            return Some(
-                self.problem(SchedulingDiagnosis::NoScaleUp, &[("message", &event.message)]),
-            );
-        }
-        let is_booting = |note: &MachineNote| {
-            note.what == MachineEventKind::Ordered && self.get::<Node>("", &note.machine).is_none()
-        };
-        self.booting_machine(&self.machine_note(self.end(), is_booting)?.1.machine)
+        let terms = &rules.as_ref()?.required_during_scheduling_ignored_during_execution;
+        let term = terms.get(index)?;
+        // One pod must match all affinity terms, whereas each anti-affinity term counts by itself.
+        let selecting = if is_anti { std::slice::from_ref(term) } else { &terms[..] };
+        let selector = list(
+            selecting.iter().filter_map(|term| term.label_selector.as_ref()).map(format_selector),
+        );
+        let args: Args<'_> =
+            &[("names", &names), ("selector", &selector), ("key", &term.topology_key)];
+        Some(self.problem(key, args).field(field))
     }
 }

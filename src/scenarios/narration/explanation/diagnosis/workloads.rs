@@ -2,10 +2,10 @@
 
 use crate::api::deployment::StrategyType;
 use crate::api::stateful_set::{PodManagementPolicy, UpdateStrategyType};
-use crate::api::{Deployment, HorizontalPodAutoscaler, Kind, Node, Object, Pod, StatefulSet};
+use crate::api::{HorizontalPodAutoscaler, Kind, Node, Object, Pod, StatefulSet};
 use crate::autoscaling::scale_target;
 use crate::controllers::controller_revisions::LABEL_REVISION;
-use crate::controllers::deployment::replica_counts::resolve_surge_and_unavailable;
+use crate::controllers::daemonset::node_eligibility::NodeEligibility;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
 use crate::runner::differing_fields;
@@ -75,7 +75,9 @@ impl Explainer<'_> {
                 return Some(self.remark(WorkloadDiagnosis::SameName, args));
             }
             // Source: kubernetes.io/docs/concepts/workloads/controllers/statefulset, "Forced rollback".
-            (is_rolling && is_outdated(pod, set) && !pod.is_ready())
+            // Deleting a pod does not help if its node has failed.
+            let has_node_fault = || machine_fault(self.run, &pod.spec.node_name).is_some();
+            (is_rolling && is_outdated(pod, set) && !pod.is_ready() && !has_node_fault())
                 .then(|| self.remark(WorkloadDiagnosis::ForcedRollback, args))
         })
     }
@@ -99,16 +101,14 @@ impl Explainer<'_> {
                 && machine_fault(self.run, &pod.spec.node_name).is_some()
         };
         let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
-        // A StatefulSet replaces a pod only after it has been removed. The other controllers do not wait for
-        // the removal.
         let is_old = |pod: &&Pod| {
             self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
         };
         let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate)
             && pods.iter().any(is_old);
-        let is_replaced = |pod: &Pod| {
-            pod.metadata.is_terminating() && kind != Kind::StatefulSet && !is_recreating
-        };
+        let awaits_removal =
+            kind == Kind::StatefulSet || is_recreating || kind == Kind::DaemonSet && old_pods > 0;
+        let is_replaced = |pod: &Pod| pod.metadata.is_terminating() && !awaits_removal;
         pods.retain(|pod| !pod.is_terminal() && !is_replaced(pod) && !is_down_with_node(pod));
         let wanted = usize::try_from(wanted).unwrap_or(0).saturating_sub(excused);
         let ready =
@@ -121,29 +121,30 @@ impl Explainer<'_> {
             ("count", &count),
             ("updated", &updated),
         ];
-        let limit = self.rollout_limit(object).filter(|_| {
-            let is_paused =
-                matches!(object, Object::Deployment(deployment) if deployment.spec.paused);
-            old_pods > 0
-                || is_paused && count < wanted
-                || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating())
-        });
+        let is_paused = matches!(object, Object::Deployment(deployment) if deployment.spec.paused);
+        let is_rolling_out = old_pods > 0
+            || is_paused && count < wanted
+            || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating());
         let identity = self.identity_limit(object, &pods);
         let pod = self.worst_pod(pods);
-        let creation = (count < wanted || limit.is_some())
+        let creation = (count < wanted || is_rolling_out)
             .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
             .flatten();
-        let text = match &limit {
-            Some(_) => WorkloadDiagnosis::RollingOut,
-            None if count < wanted => WorkloadDiagnosis::TooFewPods,
-            None if ready < wanted => WorkloadDiagnosis::TooFewReady,
-            None if pod.is_some() => WorkloadDiagnosis::SomePodFails,
+        let text = match &pod {
+            _ if is_rolling_out => WorkloadDiagnosis::RollingOut,
+            _ if count < wanted => WorkloadDiagnosis::TooFewPods,
+            _ if ready < wanted => WorkloadDiagnosis::TooFewReady,
+            Some(_) => WorkloadDiagnosis::SomePodFails,
             None if wanted + excused == 0 => return self.daemon_set_remark(object),
             None => return self.availability_delay(object),
         };
-        let change = limit.as_ref().and_then(|_| self.template_change(object));
+        let rollout = is_rolling_out.then(|| {
+            let hold = self.current_hold(object, pod.as_ref());
+            [self.template_change(object), self.rollout_setting(object), hold]
+        });
+        let rollout = rollout.into_iter().flatten().flatten();
         let mut reasons: Vec<Finding> =
-            creation.into_iter().chain(pod).chain(change).chain(identity.or(limit)).collect();
+            creation.into_iter().chain(pod).chain(rollout).chain(identity).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
         let condition = if text == WorkloadDiagnosis::RollingOut {
             Condition::RollingOut
@@ -184,75 +185,16 @@ impl Explainer<'_> {
             .then(|| self.remark(WorkloadDiagnosis::TemplateChange, &[("changes", &changes)]))
     }
 
-    /// Reports the rule of the update strategy that blocks a rollout.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds have no rollouts")]
-    fn rollout_limit(&self, object: &Object) -> Option<Finding> {
-        let finding = match object {
-            Object::Deployment(deployment) => return self.deployment_limit(deployment),
-            Object::StatefulSet(set) => {
-                let strategy = &set.spec.update_strategy;
-                let partition =
-                    strategy.rolling_update.as_ref().map_or(0, |rolling| rolling.partition);
-                match strategy.kind {
-                    UpdateStrategyType::OnDelete => self.problem(WorkloadDiagnosis::OnDelete, &[]),
-                    UpdateStrategyType::RollingUpdate if partition > 0 => {
-                        self.problem(WorkloadDiagnosis::Partition, &[("partition", &partition)])
-                    }
-                    UpdateStrategyType::RollingUpdate => {
-                        self.remark(WorkloadDiagnosis::OneAtATime, &[])
-                    }
-                }
-            }
-            Object::DaemonSet(_)
-                if object.to_json()["spec"]["updateStrategy"]["type"] == "OnDelete" =>
-            {
-                self.problem(WorkloadDiagnosis::OnDelete, &[])
-            }
-            Object::DaemonSet(_) => self.remark(WorkloadDiagnosis::OneAtATime, &[]),
-            _ => return None,
-        };
-        Some(finding.field("spec.updateStrategy"))
-    }
-
-    fn deployment_limit(&self, deployment: &Deployment) -> Option<Finding> {
-        let spec = &deployment.spec;
-        if spec.paused {
-            let paused = self.transition(
-                self.end(),
-                &deployment.metadata.key(),
-                |deployment: &Deployment| deployment.spec.paused,
-            );
-            return Some(
-                self.problem(WorkloadDiagnosis::Paused, &[]).field("spec.paused").caused_by(paused),
-            );
-        } else if spec.strategy.kind == StrategyType::Recreate {
-            return Some(self.remark(WorkloadDiagnosis::Recreate, &[]).field("spec.strategy"));
-        }
-        let rolling = spec.strategy.rolling_update.as_ref()?;
-        let (surge, unavailable) = resolve_surge_and_unavailable(
-            Some(&rolling.max_surge),
-            Some(&rolling.max_unavailable),
-            spec.replicas,
-        )
-        .ok()?;
-        let key = if spec.min_ready_seconds > 0 {
-            WorkloadDiagnosis::RollingLimitsWithDelay
-        } else {
-            WorkloadDiagnosis::RollingLimits
-        };
-        let args: Args<'_> =
-            &[("surge", &surge), ("unavailable", &unavailable), ("delay", &spec.min_ready_seconds)];
-        Some(self.remark(key, args).field("spec.strategy"))
-    }
-
     /// Names the nodes on which a DaemonSet runs no pod.
     fn daemon_set_remark(&self, object: &Object) -> Option<Finding> {
         let spec =
             object.pod_spec().filter(|_| object.kind() == Kind::DaemonSet && !self.is_crowded())?;
         let pods = self.model.pods_of(object.kind(), &object.key());
+        let eligibility = NodeEligibility::of(spec);
         let nodes = || {
             self.model
                 .of::<Node>()
+                .filter(|node| !eligibility.verdict(node).run)
                 .filter(|node| pods.iter().all(|pod| pod.spec.node_name != node.metadata.name))
         };
         let reason = |node: &Node| {
@@ -284,6 +226,7 @@ impl Explainer<'_> {
         let mut scalers = self.all::<HorizontalPodAutoscaler>(&key.namespace);
         let scaler = scalers.find(|scaler| scale_target(scaler) == (kind, key.clone()));
         let mut pods = self.model.pods_of(kind, &key);
+        let scale_down = self.last_scale_down(&pods);
         pods.truncate(MAX_PODS_PER_WORKLOAD);
         let is_overloaded = || {
             pods.iter()
@@ -316,6 +259,6 @@ impl Explainer<'_> {
             };
             remarks.push(finding.field("spec.replicas"));
         }
-        remarks
+        self.past_hold(object).into_iter().chain(remarks).chain(scale_down).collect()
     }
 }
