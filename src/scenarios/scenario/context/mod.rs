@@ -277,6 +277,13 @@ impl<'r> StepContext<'r> {
         cut
     }
 
+    /// The sides of the network faults with this name, or the name if there are none.
+    pub(crate) fn describe_named_fault(&self, name: &str) -> String {
+        let named = self.active.cuts.values().filter(|cut| cut.name.as_deref() == Some(name));
+        let sides: Vec<&str> = named.map(|cut| cut.between.as_str()).collect();
+        if sides.is_empty() { name.to_owned() } else { sides.join(", ") }
+    }
+
     /// Clears the network and etcd member faults with the given name, or all of them if `name` is `None`.
     pub fn heal(&mut self, name: Option<&str>) {
         self.heal_members(name);

@@ -37,7 +37,9 @@ impl StepAction for Heal {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        cx.tell(&HEALED, name.unwrap_or("*").to_owned(), &[]);
+        // A name is in the language of the scenario's author, and does not say what is healed.
+        let target = name.map_or("*".to_owned(), |name| cx.describe_named_fault(name));
+        cx.tell(&HEALED, target, &[]);
         cx.heal(name);
     }
 
