@@ -118,7 +118,11 @@ impl Story {
         if let Some(earlier) =
             self.timeline.latest(since, |earlier| earlier.pattern == line.pattern)
         {
-            earlier.members.insert(workload, (String::new(), 1));
+            // A workload whose new pods are evicted in turn extends the line.
+            if earlier.members.contains_key(&workload) {
+                earlier.to = fact.at;
+            }
+            earlier.members.entry(workload).or_insert((String::new(), 1));
         } else {
             self.timeline.add(fact.as_outcome(line.with_member(&workload, "")));
         }

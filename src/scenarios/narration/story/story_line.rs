@@ -125,6 +125,14 @@ impl StoryLine {
         self
     }
 
+    /// What two lines have in common if they differ only in their times and durations.
+    pub(super) fn identity(&self) -> String {
+        let values = self.args.iter().filter(|(name, _)| *name != "span").map(|(_, value)| value);
+        values
+            .chain(self.members.keys())
+            .fold(self.pattern.clone(), |text, value| text + " " + value)
+    }
+
     pub(super) fn concerns(&self, subject: &str) -> bool {
         self.subject == subject
             || self.members.contains_key(subject)

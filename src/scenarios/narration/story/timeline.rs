@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::LineSeverity;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{OrderedMap, SimTime, Span};
 
 use super::story_line::{Folding, StoryLine, Withdrawal};
 
@@ -23,6 +23,8 @@ const REPEAT_WINDOW: Span = Span::mins(20);
 const SUBJECT_WINDOW: Span = Span::secs(15);
 /// The maximum number of subjects that get separate lines when their messages differ only in numbers.
 const MAX_SIMILAR_LINES: usize = 3;
+/// An outcome that recurs without a step in between gets this many lines before its repeats share one.
+const MAX_SAME_OUTCOMES: usize = 2;
 
 /// The lines that have not been printed yet.
 #[derive(Debug, Default)]
@@ -31,6 +33,8 @@ pub(super) struct Timeline {
     /// The time of the latest command or fault. A line that repeats after this time may have a different
     /// cause, so it is usually not merged with the earlier line.
     pub(super) last_step: SimTime,
+    /// How often each outcome has been added since the latest step.
+    outcomes: OrderedMap<String, usize>,
 }
 
 impl Timeline {
@@ -39,11 +43,22 @@ impl Timeline {
         let at = line.from;
         if self.add(line) {
             self.last_step = at;
+            self.outcomes = OrderedMap::new();
         }
     }
 
     /// Adds a line. Returns `false` if it was merged into an earlier line.
-    pub(super) fn add(&mut self, line: StoryLine) -> bool {
+    pub(super) fn add(&mut self, mut line: StoryLine) -> bool {
+        if matches!(line.folding, Folding::Never | Folding::Outcome) && !line.pattern.is_empty() {
+            let outcome = line.identity();
+            let count = self.outcomes.entry(outcome.clone()).or_default();
+            *count += 1;
+            if *count > MAX_SAME_OUTCOMES {
+                line.pattern =
+                    if line.folding == Folding::Outcome { outcome } else { line.pattern };
+                line.folding = Folding::Alike;
+            }
+        }
         let Some(earlier) = self.find_fold_target(&line).map(|index| &mut self.lines[index]) else {
             let index = self.lines.partition_point(|other| other.from <= line.from);
             self.lines.insert(index, line);
