@@ -142,6 +142,14 @@ fn the_file_of_an_exercise_is_diagnosed_only_after_it_is_solved_or_skipped() {
     assert!(!is_diagnosed("explain") && !is_diagnosed("run"));
     let json = run_prova("explain alistirmalar/06-a-beklemede/arama.yaml --json", &[], &dir).1;
     assert!(json.contains(r#""diagnosis_hidden":true"#), "{json}");
+    let outage =
+        r#"(title: "t", until: "2m", steps: [(at: "30s", do: crash(node("n1"), for: "20s"))])"#;
+    write_file(&dir, "alistirmalar/06-a-beklemede/outage.ron", outage);
+    let tells_past = || {
+        let line = "explain alistirmalar/06-a-beklemede/outage.ron --json";
+        run_prova(line, &[], &dir).1.contains("n1 is down")
+    };
+    assert!(!tells_past());
     let scenario = r#"(title: "t", until: "30s", traffic: [(name: "c", service: "web", rate: constant(2), start: "10s")],
         apply: [inline("{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: wep}, ports: [{port: 80}]}}")])"#;
     write_file(&dir, "alistirmalar/06-a-beklemede/own.ron", scenario);
@@ -152,6 +160,6 @@ fn the_file_of_an_exercise_is_diagnosed_only_after_it_is_solved_or_skipped() {
     };
     assert!(!names_selector());
     run_prova("learn 06-a-beklemede --skip", &[], &dir);
-    assert!(names_selector());
+    assert!(names_selector() && tells_past());
     assert!(is_diagnosed("explain") && is_diagnosed("run"));
 }

@@ -20,6 +20,13 @@ crate::texts! {
         ClaimInUse { tr: "{pod} bu talebi kullandığı sürece {names} kaldırılmaz (metadata.finalizers)", en: "the finalizer {names} stays as long as {pod} uses the claim" },
         Finalizers { tr: "önce şunların kaldırılması gerekiyor: {names} (metadata.finalizers)", en: "its finalizers must be removed first: {names}" },
         UnknownFinalizers { tr: "metadata.finalizers içinde {names} var; bu kümede onu kaldıracak bir denetleyici benzetilmiyor", en: "metadata.finalizers has {names}, and no controller that would remove it is simulated" },
+        SecondProblem { tr: "{object} için ayrı bir sorun daha var", en: "{object} has another, independent problem" },
+        OnlyStored { tr: "{kind} türü için denetleyici benzetilmiyor; nesne yalnızca saklanır", en: "no controller for the kind {kind} is simulated, so the object is only stored" },
+        NotReconciled { tr: "{object} {wanted} kopya istiyor, ama {set} nesnesinde hâlâ {count} yazıyor", en: "{object} wants {wanted} replica(s), but {set} still has {count}" },
+        NotWritten { tr: "{object} {wanted} kopya istiyor, ama {set} yok", en: "{object} wants {wanted} replica(s), but {set} does not exist" },
+        NoOperator { tr: "{kind} türünün operatörü kurulu değil; nesne yalnızca saklanır", en: "no operator for the kind {kind} is installed, so the object is only stored" },
+        OperatorStopped { tr: "StatefulSet'i yalnızca operatör yazar, o da çalışmıyor", en: "only the operator writes the StatefulSet, and it is not running" },
+        ReadyButBlocked { tr: "{pod} hazır, ama {problem}", en: "{pod} is ready, but {problem}" },
         OwnerDeleted { tr: "sahibi {owner} silindi, ama çöp toplayıcı {object} nesnesini henüz silmedi", en: "{owner} was deleted, but the garbage collector has not deleted its dependent {object}" },
     }
 }

@@ -18,6 +18,8 @@ pub mod decisions;
 #[doc(hidden)]
 pub mod diagnosis;
 pub mod diagnostics;
+#[doc(hidden)]
+pub mod earlier_problems;
 mod english_plurals;
 #[doc(hidden)]
 pub mod escaping;

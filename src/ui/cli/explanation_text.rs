@@ -2,10 +2,12 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::narration::explanation::{Explanation, FindingLevel, Wait};
+use crate::kernel::StableSort as _;
+use crate::narration::explanation::{Explanation, FindingLevel, Link, Past, Wait};
 use crate::narration::number_format;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::diagnosis::ExplanationText;
+use crate::ui_texts::earlier_problems::EarlierText;
 use crate::ui_texts::verdict::ExplainText;
 use crate::ui_texts::waits::ChainText;
 
@@ -16,6 +18,8 @@ use crate::cli::output::console::{CliScreen, CliTextStyle};
 const MAX_FINDING_LINES: usize = 12;
 /// The maximum indentation level of nested reasons.
 const MAX_INDENT_LEVEL: usize = 4;
+/// The maximum number of earlier problems that are listed without `-v`.
+const MAX_EARLIER_PROBLEMS: usize = 3;
 
 fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {
     screen.write_wrapped(
@@ -94,5 +98,38 @@ pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
         let indent = stamp.width() + 11;
         screen.write_wrapped(&head, &link.text, CliTextStyle::Plain, indent);
         link.waits.iter().for_each(|wait| print_wait(wait, 4, screen));
+    }
+}
+
+/// Lists the earlier problems, and explains the worst one. `end` is the explanation that is printed above.
+pub(crate) fn print_past(past: &Past, end: &Explanation, screen: &mut CliScreen) {
+    let (lang, Some(worst)) = (screen.lang, &past.worst) else { return };
+    let max = if screen.options.verbose { usize::MAX } else { MAX_EARLIER_PROBLEMS };
+    let mut listed: Vec<_> = past.problems.iter().take(max).collect();
+    listed.stable_sort_by_key(|problem| problem.since);
+    if !listed.is_empty() {
+        screen.write_line(&screen.styled(EarlierText::Heading.text(lang), CliTextStyle::Bold));
+    }
+    for problem in &listed {
+        let head = format!("  {}: ", problem.period(lang));
+        screen.write_wrapped(&head, &problem.text, CliTextStyle::Plain, 4);
+    }
+    if let count @ 1.. = past.problems.len() - listed.len() {
+        screen.write_line(&format!(
+            "  {}",
+            EarlierText::More.fill(lang, &[("count", count.to_string())])
+        ));
+    }
+    let at = |at| ("at", number_format::compact_timestamp(lang, at));
+    let heading = if past.is_failure { EarlierText::Failure } else { EarlierText::Worst };
+    screen.write_line(&screen.styled(&heading.fill(lang, &[at(worst.at)]), CliTextStyle::Bold));
+    print_findings(worst, screen);
+    let is_printed = |link: &Link| end.chain.iter().any(|printed| printed.fact == link.fact);
+    if !worst.chain.iter().all(is_printed) {
+        print_chain(worst, screen);
+    }
+    if let Some(step) = &past.last_step {
+        let text = EarlierText::EndedAfter.fill(lang, &[at(step.at), ("step", step.text.clone())]);
+        screen.write_wrapped("", &text, CliTextStyle::Plain, 2);
     }
 }

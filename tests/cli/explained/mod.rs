@@ -1,6 +1,7 @@
 //! Output about authentication, authorization, admission and networking: warnings, permissions, request
 //! paths.
 
+mod earlier;
 mod failures;
 mod remedies;
 

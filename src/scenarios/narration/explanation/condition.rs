@@ -65,8 +65,7 @@ impl Finding {
     /// Returns the first classified finding that is reached by following each finding's first reason, or else
     /// this finding. A remark is returned only if it is classified itself.
     pub(super) fn into_classified(self) -> Option<Finding> {
-        let mut path = std::iter::successors(Some(&self), |finding| finding.reasons.first());
-        let classified = path.find(|finding| finding.condition != Condition::Other);
+        let classified = self.path().find(|finding| finding.condition != Condition::Other);
         match (self.level, classified) {
             (FindingLevel::Remark, _) => (self.condition != Condition::Other).then_some(self),
             (_, Some(finding)) => Some(finding.clone()),

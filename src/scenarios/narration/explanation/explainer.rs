@@ -88,6 +88,15 @@ impl<'r> Explainer<'r> {
         self.model.get(owner.kind, &key).filter(|object| object.meta().uid == owner.uid)
     }
 
+    /// The workload that controls an object, or else the object itself.
+    pub(super) fn top_controller(&self, (kind, key): &(Kind, ObjectKey)) -> (Kind, ObjectKey) {
+        let owners = std::iter::successors(self.model.get(*kind, key), |object| {
+            self.controller_of(object.meta())
+        });
+        // Limit the depth, because owner references can form a cycle.
+        owners.take(4).last().map_or((*kind, key.clone()), |object| (object.kind(), object.key()))
+    }
+
     /// The latest Event of an object that satisfies `matches`.
     pub(super) fn event(
         &self,

@@ -1,11 +1,15 @@
 //! One statement of a diagnosis, with the findings that explain it.
 
+use std::mem::{Discriminant, discriminant};
+
 use crate::LineSeverity;
 use crate::api::{Kind, ObjectKey};
 use crate::kernel::SimTime;
 use crate::observe::FactId;
+use crate::wire::Note;
 
 use super::condition::Condition;
+use super::explainer::Explainer;
 use super::waits::Wait;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -120,9 +124,48 @@ impl Finding {
         }
     }
 
+    /// This finding, its first reason, the first reason of that, and so on.
+    pub(super) fn path(&self) -> impl Iterator<Item = &Finding> {
+        std::iter::successors(Some(self), |finding| finding.reasons.first())
+    }
+
+    /// The last problem on the path.
+    pub(super) fn root(&self) -> Option<&Finding> {
+        self.path().filter(|finding| finding.level == FindingLevel::Problem).last()
+    }
+
     /// The most specific finding, which is reached by following each finding's first reason.
     pub fn deepest(&self) -> &Finding {
         self.reasons.first().map_or(self, Finding::deepest)
+    }
+}
+
+/// What stays the same while a problem lasts, although its numbers and its pods change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ProblemId {
+    /// The object or, for a pod, its workload.
+    object: Option<(Kind, ObjectKey)>,
+    field: &'static str,
+    condition: Option<Discriminant<Condition>>,
+    fault: Option<FactId>,
+}
+
+impl ProblemId {
+    /// Keeps only the object, if there is one.
+    pub(super) fn of_object(self) -> ProblemId {
+        let condition = self.condition.filter(|_| self.object.is_none());
+        ProblemId { object: self.object, field: "", condition, fault: None }
+    }
+}
+
+impl Explainer<'_> {
+    pub(super) fn problem_id(&self, finding: &Finding) -> ProblemId {
+        ProblemId {
+            object: finding.object.as_ref().map(|object| self.top_controller(object)),
+            field: finding.field,
+            condition: Some(discriminant(&finding.condition)),
+            fault: finding.cause.filter(|id| matches!(self.note(*id), Some(Note::Fault { .. }))),
+        }
     }
 }
 

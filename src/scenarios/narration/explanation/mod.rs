@@ -13,15 +13,20 @@
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
 //! | `causes` | the steps that cause a problem, found by replays |
+//! | `subjects` | the subjects that a name stands for |
+//! | `earlier` `episode` | the problems before the end of a run; one of them |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
 
 mod causes;
 mod chain;
 mod condition;
 mod diagnosis;
+mod earlier;
+mod episode;
 mod explainer;
 mod failed_verdict;
 mod finding;
+mod subjects;
 mod waits;
 
 use crate::api::{Kind, ObjectKey, Str};
@@ -38,8 +43,12 @@ pub use causes::{BlamedStep, CauseSearch, Causes, Problem, find_causes, top_leve
 pub use chain::{Link, Relation};
 pub use condition::Condition;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
+#[doc(hidden)]
+pub use earlier::{EarlierProblem, Past, ProblemRecorder};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
+#[doc(hidden)]
+pub use subjects::SubjectName;
 pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};
 
 const LONG_PULL: Span = Span::secs(15);
@@ -106,6 +115,12 @@ impl Explanation {
     /// The diagnosis and then the remarks, each finding with its depth.
     pub fn findings(&self) -> Vec<(usize, &Finding)> {
         flatten(self.diagnosis.iter().chain(&self.remarks))
+    }
+
+    /// Whether there is no diagnosis, and no remark has a problem as its reason.
+    #[doc(hidden)]
+    pub fn is_well(&self) -> bool {
+        self.diagnosis.is_empty() && self.remarks.iter().all(|remark| remark.root().is_none())
     }
 
     /// A finding's wait, unless the causal chain already shows that wait.

@@ -1,11 +1,14 @@
 //! Turns the finished lines of a story into text, with the waits that led up to them.
 
 use crate::LineSeverity;
-use crate::api::{Kind, ObjectKey};
+use crate::api::Kind;
 use crate::explanation::{WaitKind, waits_before};
+use crate::fact_sentence::object_name;
 use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::shorten_messages::truncate_lines;
+use crate::wire::Note;
 
 use super::Story;
 use super::story_line::StoryLine;
@@ -16,8 +19,17 @@ use super::times::format_range;
 const MIN_WAIT: Span = Span::secs(5);
 const MAX_WAITS: usize = 2;
 
-/// A time and an object to pass to the `prova explain` command that is suggested at the end of the report.
-pub type Highlight = (SimTime, (Kind, ObjectKey));
+/// The question to suggest for `prova explain`: a time, and a subject unless it is the whole cluster.
+pub type Highlight = (SimTime, Option<String>);
+
+/// How well a line stands for the point of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Interest {
+    Outcome,
+    Trouble,
+    /// Something had to wait, and an explanation says what for.
+    Delay,
+}
 
 /// A line of the story, ready to be printed.
 #[derive(Clone, Debug)]
@@ -35,7 +47,7 @@ pub struct StoryEntry {
 pub(super) struct ShownLines {
     /// The delays, each with the second in which it began.
     waits: OrderedSet<(WaitKind, u64)>,
-    highlight: Option<Highlight>,
+    highlight: Option<(Interest, Highlight)>,
 }
 
 impl Story {
@@ -49,19 +61,23 @@ impl Story {
         self.take_finished(run, is_end).into_iter().map(|line| self.entry(run, line)).collect()
     }
 
-    /// The time and object of the last line that showed a delay, or else of the last line about an object.
+    /// The last line that showed a delay, or else the last one about trouble, or else about an object.
     pub fn highlight(&self) -> Option<Highlight> {
-        self.shown.highlight.clone()
+        self.shown.highlight.as_ref().map(|(_, highlight)| highlight.clone())
     }
 
     fn entry(&mut self, run: &Run, line: StoryLine) -> StoryEntry {
         let [from, to] = [line.from, line.to].map(|at| at.since(SimTime::ZERO));
         let text = truncate_lines(&line.text(self.lang));
         let mut details = self.new_waits(run, &line);
-        if let Some(object) =
-            line.object.filter(|_| !details.is_empty() || self.shown.waits.is_empty())
-        {
-            self.shown.highlight = Some((line.from, object));
+        let interest = match (details.is_empty(), line.tone.is_trouble()) {
+            (false, _) => Interest::Delay,
+            (true, true) => Interest::Trouble,
+            (true, false) => Interest::Outcome,
+        };
+        let is_best = self.shown.highlight.as_ref().is_none_or(|(best, _)| *best <= interest);
+        if let Some(subject) = is_best.then(|| subject_of(run, &line)).flatten() {
+            self.shown.highlight = Some((interest, (line.from, subject)));
         }
         details.extend(line.details);
         if details.is_empty() && !line.bookmark.is_empty() {
@@ -86,5 +102,19 @@ impl Story {
                 && self.shown.waits.insert((wait.kind, wait.since.as_secs()))
         });
         waits.iter().take(MAX_WAITS).rev().map(|wait| wait.sentence(lang)).collect()
+    }
+}
+
+/// The subject under which `prova explain` tells more about a line. The inner `None` is the cluster.
+fn subject_of(run: &Run, line: &StoryLine) -> Option<Option<String>> {
+    let fact = line.outcome.and_then(|id| run.seen()?.facts.get(id));
+    if fact.is_some_and(|fact| matches!(fact.what, FactKind::Noted(Note::Raft(_)))) {
+        return Some(Some("etcd".to_owned()));
+    }
+    match &line.object {
+        // Endpoints change as a consequence of something else.
+        Some((Kind::EndpointSlice, _)) => None,
+        Some((kind, key)) if !key.name.is_empty() => Some(Some(object_name(*kind, key))),
+        Some(_) | None => (line.tone == LineSeverity::Bad).then_some(None),
     }
 }

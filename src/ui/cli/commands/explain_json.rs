@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::narration::explanation::{Explanation, Finding, Wait, flatten};
+use crate::narration::explanation::{Explanation, Finding, Past, Wait, flatten};
 use crate::narration::fact_sentence::object_name;
 use crate::ui_texts::Lang;
 
@@ -52,5 +52,25 @@ pub(super) fn with_explanation(mut document: Value, explanation: &Explanation) -
     document["diagnosis"] = findings_to_json(&explanation.diagnosis);
     document["remarks"] = findings_to_json(&explanation.remarks);
     document["waits"] = explanation.waits().into_iter().map(wait_to_json).collect();
+    document
+}
+
+/// Adds the earlier problems, and the explanation of the worst one.
+pub(super) fn with_past(mut document: Value, past: &Past) -> Value {
+    let problems = past.problems.iter().map(|problem| {
+        json!({"since_ns": problem.since.as_nanos(), "until_ns": problem.until.as_nanos(), "text": problem.text})
+    });
+    document["earlier"] = problems.collect();
+    let worst = past.worst.as_ref().map(|worst| {
+        let step = past
+            .last_step
+            .as_ref()
+            .map(|step| json!({"at_ns": step.at.as_nanos(), "text": step.text}));
+        with_explanation(
+            json!({"at_ns": worst.at.as_nanos(), "failed_run": past.is_failure, "last_step": step}),
+            worst,
+        )
+    });
+    document["worst"] = worst.into();
     document
 }

@@ -3,7 +3,6 @@
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::chapter::localized_chapter;
-use crate::narration::fact_sentence::object_name;
 use crate::narration::story::Highlight;
 use crate::runner::{RunReport, VerdictStatus};
 use crate::ui_texts::escaping::shell_quote;
@@ -31,13 +30,15 @@ pub(super) fn print_next_commands(
             + &catalog_option::format_options(&prepared.sources.catalog)
     };
     let seed = format!("--seed {}", report.seed);
-    // For a failed run, suggest `explain` without an object, which diagnoses the cluster's final state.
+    // For a failed run, suggest `explain` without an object, which explains the failure.
     let question = match highlight {
         _ if report.verdict.status == VerdictStatus::Failed => Some(seed.clone()),
-        Some((at, (kind, key))) => {
+        Some((at, subject)) => {
             let at = (at.as_secs() + 1).min(report.end.as_secs());
             let seed = prepared.overrides.seed.map(|_| format!(" {seed}")).unwrap_or_default();
-            Some(format!("--at {at}s {}{seed}", shell_quote(&object_name(kind, &key))))
+            // The cluster is asked about without a time, so that its earlier problems are explained.
+            let options = subject.map(|name| format!("--at {at}s {}", shell_quote(&name)));
+            Some((options.unwrap_or_default() + &seed).trim_start().to_owned())
         }
         None => None,
     };

@@ -95,7 +95,8 @@ impl Runtime {
     }
 
     /// The policy that blocks a pod's DNS queries or its traffic to all endpoints of a Service, if any.
-    pub(crate) fn service_denial(
+    #[doc(hidden)]
+    pub fn service_denial(
         &self,
         pod: &Pod,
         (service, port): (&ObjectKey, i32),

@@ -102,7 +102,11 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    fn container_finding(&self, id: PodContainer<'_>, status: &ContainerStatus) -> Option<Finding> {
+    pub(super) fn container_finding(
+        &self,
+        id: PodContainer<'_>,
+        status: &ContainerStatus,
+    ) -> Option<Finding> {
         let (pod, container) = id;
         let last_exit = status.last_state.terminated.as_deref();
         if let Some(exit) = status.state.terminated.as_deref() {
@@ -194,7 +198,10 @@ impl<'r> Explainer<'r> {
             })
         };
         let dependency = self.failed_dependency(pod, self.now.saturating_sub(RECOVERY_TIME));
-        dependency.or_else(lookup).map(|finding| finding.at_level(FindingLevel::Remark))
+        dependency
+            .or_else(|| self.lasting_dependency(pod))
+            .or_else(lookup)
+            .map(|finding| finding.at_level(FindingLevel::Remark))
     }
 
     fn image_pull(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {

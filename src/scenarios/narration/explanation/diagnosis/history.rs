@@ -1,12 +1,18 @@
 //! Remarks on past events that an object's current state does not show.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
-use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::api::{Kind, Object, ObjectKey, Pod, Service, Str};
+use crate::explanation::Subject;
+use crate::kernel::SimTime;
+use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
-use crate::wire::Note;
+use crate::simulation_texts::earlier_problems::EarlierText;
+use crate::story::translate_status;
+use crate::wire::{FaultEffect, Note};
 
+use super::containers::quote;
 use super::explainer::versions;
-use super::{Args, Explainer, Finding, name};
+use super::{Args, Explainer, Finding, FindingLevel, name};
 
 impl Explainer<'_> {
     /// Reports that a claim was recreated with the name of an earlier claim, and so does not have that
@@ -56,7 +62,7 @@ impl Explainer<'_> {
     }
 
     /// The last command about an object that the API server refused, unless the object was edited since.
-    pub(super) fn refused_command(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
+    pub(crate) fn refused_command(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
         let (quoted, plural) = (format!("\"{}\"", key.name), kind.name().to_lowercase());
         let (id, command, error) = self.notes(self.end()).find_map(|(id, note)| {
             let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
@@ -76,6 +82,70 @@ impl Explainer<'_> {
             ("message", &error.trim().replace('\n', " ")),
         ];
         (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
+    }
+
+    /// Reports a fact if it is a command or another step that failed.
+    pub(crate) fn failed_command(&self, id: FactId) -> Option<Finding> {
+        let note = self.note(id)?;
+        if matches!(note, Note::Fault { effect: FaultEffect::Fails, .. }) {
+            let link = self.chain(id, false).into_iter().next()?;
+            return Some(Finding::new(FindingLevel::Problem, link.text));
+        }
+        let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
+        // A `request` step replays a client request, and conflicts are normal for clients.
+        if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+            return None;
+        }
+        let args: Args<'_> = &[
+            ("command", &quote(command)),
+            ("message", &quote(&translate_status(error, self.lang))),
+        ];
+        let outage =
+            self.write_outage().filter(|outage| outage.path().all(|part| part.cause < Some(id)));
+        Some(self.problem(EarlierText::CommandFailed, args).because(outage))
+    }
+
+    /// The time of a client's latest loss, if it is still losing requests.
+    pub(crate) fn ongoing_loss(&self, client: &Str) -> Option<SimTime> {
+        self.client_problem(client)?;
+        Some(self.observation.metrics.clients.get(client)?.lost_between?.1)
+    }
+
+    /// The latest losses of a client, if the subject is the client or has a part in them.
+    pub(crate) fn losses_concerning(&self, subject: &Subject, client: &Str) -> Option<Finding> {
+        let (id, request) = self.last_loss(client)?;
+        let finding = self.client_problem(client).or_else(|| {
+            let finding = self.client_findings(client).into_iter().next()?;
+            Some(finding.at_level(FindingLevel::Problem).caused_by(Some(id)))
+        })?;
+        let is_concerned = match subject {
+            Subject::Cluster => true,
+            Subject::Client(name) => name == client,
+            Subject::Object(kind, key) => {
+                let object = (*kind, key.clone());
+                let mut parts = finding.path().filter_map(|part| part.object.as_ref());
+                let services = [&request.service, request.told_of()];
+                let serves = |pod: &&Pod| {
+                    self.get::<Service>(&services[1].namespace, &services[1].name).is_some_and(
+                        |service| {
+                            let selector = &service.spec.selector;
+                            pod.metadata.namespace == service.metadata.namespace
+                                && !selector.is_empty()
+                                && pod.metadata.labels.contains_all(selector)
+                        },
+                    )
+                };
+                let is_workload =
+                    self.model.get(*kind, key).is_some_and(|object| object.template().is_some());
+                *kind == Kind::Service && services.contains(&key)
+                    || parts.any(|part| *part == object || self.top_controller(part) == object)
+                    || is_workload && self.model.pods_of(*kind, key).iter().any(serves)
+            }
+            Subject::Group(_) | Subject::ApiServers | Subject::Process(_) | Subject::Fact(_) => {
+                false
+            }
+        };
+        is_concerned.then_some(finding)
     }
 
     /// Why a pod that no longer exists was removed or is not replaced.

@@ -11,6 +11,8 @@
 //! | `pods` `scheduling` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
+//! | `custom_resources` | a custom resource and its operator |
+//! | `further_problems` | the problems behind the first one |
 //! | `drains` | drains and PodDisruptionBudgets |
 //! | `stored_data` | files and orders that were lost |
 //! | `history` | what a healthy object went through |
@@ -22,9 +24,11 @@ mod claims;
 mod cluster_autoscaler;
 mod containers;
 mod control_plane;
+mod custom_resources;
 mod devices;
 mod drains;
 mod exits;
+mod further_problems;
 mod history;
 mod jobs;
 mod lifecycle;
@@ -48,7 +52,7 @@ use crate::simulation_texts::diagnosis::ObjectDiagnosis;
 use crate::verdict::describe_unhealthy;
 
 use super::explainer::{self, Args, Explainer, list, name};
-use super::finding::{Finding, FindingLevel, worst};
+use super::finding::{Finding, FindingLevel, flatten, worst};
 use super::{Condition, Subject, waits};
 
 pub(super) use containers::containers_of;
@@ -91,6 +95,16 @@ const EXAMINED_KINDS: [Kind; 16] = [
 
 impl Explainer<'_> {
     pub(super) fn diagnose(&self, subject: &Subject) -> Vec<Finding> {
+        let mut findings = self.direct_findings(subject);
+        findings.extend(self.further_problems(&findings));
+        if *subject == Subject::Cluster {
+            findings.extend(self.blocked_pod());
+        }
+        findings
+    }
+
+    /// The first problem of each object, and the remarks.
+    pub(super) fn direct_findings(&self, subject: &Subject) -> Vec<Finding> {
         match subject {
             Subject::Cluster if self.is_starting() => {
                 vec![self.in_progress(ObjectDiagnosis::Starting, &[])]
@@ -236,6 +250,7 @@ impl Explainer<'_> {
                 );
                 Some(Finding::new(FindingLevel::Problem, text))
             }
+            _ if matches!(object.kind(), Kind::Custom(_)) => self.custom_resource_finding(object),
             _ => None,
         });
         let mut path = self.path.take();

@@ -3,11 +3,16 @@
 use serde_json::Value;
 
 use crate::api::service::dns_service_key;
-use crate::api::{ConfigMap, Kind, ObjectKey};
-use crate::simulation_texts::diagnosis::ReferenceDiagnosis;
+use crate::api::{ConfigMap, Kind, ObjectKey, Pod, Service};
+use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis, ReferenceDiagnosis};
+use crate::wire::Note;
+use crate::wire::network_policy_table::PolicyDenial;
 
 use super::containers::PodContainer;
-use super::{Explainer, Finding, list, name};
+use super::{Args, Explainer, Finding, containers_of, list, name};
+
+/// The diagnosis of the cluster examines this many ready pods that have failed to reach a Service.
+const MAX_WAITING_PODS: usize = 16;
 
 /// The text that wget, nc, curl, nslookup, nginx and Go programs print before a name that does not resolve.
 const LOOKUP_ERRORS: [&str; 6] = [
@@ -72,14 +77,71 @@ impl Explainer<'_> {
                 ),
             );
         }
-        let reason =
-            self.service_problem(&key).or_else(|| self.service_problem(&dns_service_key()))?;
+        let denial = self.denials(pod, &key).into_iter().find(|denial| denial.by_name);
+        let reason = denial
+            .map(|denial| self.policy_denial(&denial, None, &key))
+            .or_else(|| self.service_problem(&key))
+            .or_else(|| self.service_problem(&dns_service_key()))?;
         let finding = match self.source_of_value(id, host) {
             Some(source) => self
                 .problem(ReferenceDiagnosis::LooksUpFrom, &[("host", &host), ("source", &source)]),
             None => self.problem(ReferenceDiagnosis::LooksUp, &[("host", &host)]),
         };
         Some(finding.because([reason]))
+    }
+
+    /// The policies that now keep a pod from reaching the ports of a Service.
+    fn denials(&self, pod: &Pod, key: &ObjectKey) -> Vec<PolicyDenial> {
+        let runtime = self.run.sim().world().runtime(&pod.spec.node_name);
+        let ports = self
+            .get::<Service>(&key.namespace, &key.name)
+            .into_iter()
+            .flat_map(|service| &service.spec.ports);
+        ports.filter_map(|port| runtime?.service_denial(pod, (key, port.port))).collect()
+    }
+
+    /// Reports a Service that a running container has failed to reach, for as long as the obstacle stays.
+    /// Only a container's first failure is recorded.
+    pub(super) fn lasting_dependency(&self, pod: &Pod) -> Option<Finding> {
+        let starts = containers_of(pod).filter_map(|(_, status)| status.state.running.as_ref());
+        let (since, key) = (starts.map(|running| running.started_at.0).min()?, pod.metadata.key());
+        let mut notes = self.notes(self.end()).take_while(|(id, _)| self.time_of(*id) >= since);
+        notes.find_map(|(id, note)| {
+            let Note::Waits { pod: waiting, container, service, barred } = note else {
+                return None;
+            };
+            // An init container that has finished did reach what it waited for.
+            containers_of(pod).find(|(_, status)| {
+                *waiting == key && status.name == *container && status.state.running.is_some()
+            })?;
+            let reason = if barred.is_some() {
+                let denial = self.denials(pod, service).into_iter().next()?;
+                self.policy_denial(&denial, Some(pod), service)
+            } else {
+                // If the Service had endpoints in between, the recorded failure says nothing about the present.
+                self.service_problem(service)
+                    .filter(|_| self.last_endpoint_loss(service) < Some(id))?
+            };
+            let args: Args<'_> = &[("service", &name(Kind::Service, service))];
+            Some(self.in_progress(PodDiagnosis::AwaitsService, args).because([reason]))
+        })
+    }
+
+    /// A remark on the latest pod that is ready although it cannot reach a Service.
+    pub(super) fn blocked_pod(&self) -> Option<Finding> {
+        let waiting = self.notes(self.end()).filter_map(|(_, note)| {
+            let Note::Waits { pod, .. } = note else { return None };
+            self.get::<Pod>(&pod.namespace, &pod.name).filter(|pod| pod.is_ready())
+        });
+        waiting.take(MAX_WAITING_PODS).find_map(|pod| {
+            let (key, reason) = (pod.metadata.key(), self.lasting_dependency(pod)?);
+            let args: Args<'_> = &[("pod", &name(Kind::Pod, &key)), ("problem", &reason.text)];
+            Some(
+                self.remark(ObjectDiagnosis::ReadyButBlocked, args)
+                    .about(Kind::Pod, &key)
+                    .because(reason.reasons),
+            )
+        })
     }
 
     /// The environment variable or ConfigMap key from which a container gets `text`.

@@ -44,7 +44,7 @@ impl Explainer<'_> {
     }
 
     /// Whether a node's kubelet cannot manage its pods, or cannot report their status.
-    fn is_unattended(&self, node: &str) -> bool {
+    pub(super) fn is_unattended(&self, node: &str) -> bool {
         machine_fault(self.run, node).is_some_and(|fault| fault != MachineFault::ProxyDead)
             || self
                 .get::<Node>("", node)

@@ -16,7 +16,7 @@ use super::{
 
 /// Scores how well labels match a selector. A nearly equal value adds to the score, because it suggests a
 /// typo.
-fn resemblance(selector: &Labels, labels: &Labels) -> usize {
+pub(super) fn resemblance(selector: &Labels, labels: &Labels) -> usize {
     let score = |(key, wanted): (&Str, &Str)| match labels.get(key) {
         Some(value) if value == wanted => 4,
         Some(value) if !find_similar_words(wanted, [value.as_str()]).is_empty() => 3,
@@ -138,7 +138,7 @@ impl Explainer<'_> {
         Some(finding.field("metadata.labels").because(problem))
     }
 
-    fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
+    pub(super) fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
         service.spec.ports.iter().filter(|port| port.protocol != "UDP").find_map(|port| {
             let target = port.target_port.clone().unwrap_or(IntOrString::Int(port.port));
             let args: Args<'_> = &[

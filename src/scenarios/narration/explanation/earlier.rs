@@ -1,0 +1,250 @@
+//! Finds the problems that a subject had before the end of a run, by diagnosing it while the run advances.
+//!
+//! A diagnosis is taken at a whole second, after new facts. The events of the run pay for it, so that all
+//! diagnoses together cost a fraction of the run, and the result stays deterministic.
+
+use std::cmp::Reverse;
+
+use crate::api::{Kind, ObjectKey, Str};
+use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
+use crate::observe::FactId;
+use crate::runner::Run;
+use crate::simulation_texts::Lang;
+use crate::story::format_range;
+use crate::wire::Note;
+
+use super::episode::{Episode, Impact};
+use super::explainer::Explainer;
+use super::{Condition, Explanation, Link, Subject, SubjectName};
+
+const TICK: Span = Span::secs(1);
+/// While a problem is open, the subject is diagnosed this often even without new facts.
+pub(super) const RECHECK: Span = Span::secs(10);
+/// The price of one diagnosis in steps of the run: a fixed part, and a part for each pod and node.
+const PRICE: u64 = 200;
+const PRICE_PER_OBJECT: u64 = 20;
+/// The number of diagnoses that can be saved up. As many can be borrowed after a fault or a command.
+const BURST: u64 = 12;
+
+/// A problem that has ended.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct EarlierProblem {
+    pub since: SimTime,
+    pub until: SimTime,
+    /// The symptom and its deepest reason.
+    pub text: String,
+}
+
+impl EarlierProblem {
+    pub fn period(&self, lang: Lang) -> String {
+        format_range(lang, self.since.since(SimTime::ZERO), self.until.since(SimTime::ZERO))
+    }
+}
+
+/// The earlier problems of a subject.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Past {
+    /// The most serious problem first.
+    pub problems: Vec<EarlierProblem>,
+    /// The failed expectation or command, or else the most serious problem, at its time.
+    pub worst: Option<Explanation>,
+    /// Whether `worst` is the reason why the run failed.
+    pub is_failure: bool,
+    /// The last step between the time of `worst` and its end.
+    pub last_step: Option<Link>,
+}
+
+/// Advances a run, and collects the problems of a subject.
+#[derive(Debug)]
+pub struct ProblemRecorder<'a> {
+    /// `None` stands for the cluster.
+    name: Option<SubjectName<'a>>,
+    lang: Lang,
+    episodes: Vec<Episode>,
+    /// The first fact that has not been read.
+    next_fact: FactId,
+    has_news: bool,
+    last_diagnosis: SimTime,
+    /// The step of the run at which the diagnoses so far are paid for.
+    paid_at: u64,
+    /// Each client's lost requests at the last diagnosis, and the time of its first loss since then.
+    clients: OrderedMap<Str, (u64, Option<SimTime>)>,
+}
+
+impl<'a> ProblemRecorder<'a> {
+    pub fn new(name: Option<SubjectName<'a>>, lang: Lang) -> Self {
+        ProblemRecorder {
+            name,
+            lang,
+            episodes: Vec::new(),
+            next_fact: FactId(0),
+            has_news: false,
+            last_diagnosis: SimTime::ZERO,
+            paid_at: 0,
+            clients: OrderedMap::new(),
+        }
+    }
+
+    /// Runs to the end of the plan. `on_tick` receives the time, for a progress indicator.
+    pub fn play(&mut self, run: &mut Run, on_tick: &dyn Fn(SimTime)) {
+        let mut at = SimTime::ZERO;
+        while !run.is_over() {
+            at += TICK;
+            run.play_until(at);
+            on_tick(at);
+            let Some(explainer) = Explainer::new(run, self.lang) else { continue };
+            let is_urgent = self.read_facts(&explainer);
+            let is_open = || self.episodes.iter().any(|episode| episode.until.is_none());
+            let is_due = self.has_news || at.since(self.last_diagnosis) >= RECHECK && is_open();
+            if run.is_over() || is_due && self.pay(&explainer, is_urgent) {
+                self.diagnose(&explainer);
+            }
+        }
+        run.play_until(run.plan().until);
+    }
+
+    /// Reads the new facts. Returns whether one is a step or the first loss of a client in a while.
+    fn read_facts(&mut self, explainer: &Explainer<'_>) -> bool {
+        let mut is_urgent = false;
+        for id in (self.next_fact.0..explainer.end().0).map(FactId) {
+            self.has_news = true;
+            is_urgent |= explainer.observation.facts.is_beginning(id);
+            if let Some(Note::Request(request)) = explainer.note(id) {
+                let is_known = self.recent_losses(&request.client, explainer.now).is_some();
+                let first = &mut self.clients.entry(request.client.clone()).or_default().1;
+                is_urgent |= first.is_none() && !is_known;
+                first.get_or_insert(explainer.time_of(id));
+            } else if let Some(finding) =
+                self.name.is_none().then(|| explainer.failed_command(id)).flatten()
+            {
+                let mut episode = Episode::new(explainer, &Subject::Cluster, finding);
+                (episode.since, episode.impact) = (explainer.time_of(id), Impact::RefusedCommand);
+                (episode.at, episode.until) = (episode.since, Some(episode.since));
+                self.episodes.push(episode);
+            }
+        }
+        self.next_fact = explainer.end();
+        is_urgent
+    }
+
+    /// The index of the episode that a client's loss at this time would continue.
+    fn recent_losses(&self, client: &Str, at: SimTime) -> Option<usize> {
+        let index = self.episodes.iter().rposition(|episode| episode.client() == Some(client))?;
+        self.episodes[index].is_recent(at).then_some(index)
+    }
+
+    fn pay(&mut self, explainer: &Explainer<'_>, is_urgent: bool) -> bool {
+        let objects = explainer.model.count(Kind::Pod) + explainer.run.plan().cluster.nodes.len();
+        let (price, steps) = (PRICE + PRICE_PER_OBJECT * objects as u64, explainer.run.steps());
+        let can_pay = self.paid_at <= steps + price * BURST * (1 + u64::from(is_urgent));
+        if can_pay {
+            self.paid_at = self.paid_at.max(steps) + price;
+        }
+        can_pay
+    }
+
+    fn diagnose(&mut self, explainer: &Explainer<'_>) {
+        let subject = match self.name {
+            Some(name) => name.find(explainer.run).into_iter().next(),
+            None => Some(Subject::Cluster),
+        };
+        if let Some(subject) = subject {
+            // Lost requests are counted for each client, and for exactly the period of the losses.
+            let findings = explainer.direct_findings(&subject).into_iter().filter(|finding| {
+                finding.root().is_some() && finding.condition != Condition::RequestsLost
+            });
+            for finding in findings.filter(|_| !matches!(subject, Subject::Client(_))) {
+                self.add_problem(Episode::new(explainer, &subject, finding));
+            }
+            for client in explainer.observation.metrics.clients.keys() {
+                self.add_losses(explainer, &subject, client);
+            }
+        }
+        for episode in self.episodes.iter_mut().filter(|episode| episode.at < explainer.now) {
+            episode.until.get_or_insert(explainer.now);
+        }
+        (self.has_news, self.last_diagnosis) = (false, explainer.now);
+    }
+
+    fn add_problem(&mut self, new: Episode) {
+        let mut episodes = self.episodes.iter_mut().rev();
+        let same = episodes
+            .find(|old| old.impact.is_state() && old.ids == new.ids && old.is_recent(new.at));
+        match same {
+            Some(old) if old.at == new.at => {}
+            Some(old) => {
+                *old = Episode { since: old.since, impact: old.impact.max(new.impact), ..new }
+            }
+            None => self.episodes.push(new),
+        }
+    }
+
+    fn add_losses(
+        &mut self,
+        explainer: &Explainer<'_>,
+        subject: &Subject,
+        client: &Str,
+    ) -> Option<()> {
+        let counts = explainer.observation.metrics.clients.get(client)?;
+        let (before, since) = self.clients.insert(client.clone(), (counts.lost(), None))?;
+        let (since, count) = (since?, counts.lost() - before);
+        let finding = explainer.losses_concerning(subject, client)?;
+        let mut new = Episode::new(explainer, subject, finding);
+        (new.since, new.until) = (since, counts.lost_between.map(|(_, last)| last));
+        (new.losses, new.impact) = (Some((client.clone(), count)), Impact::LostRequests);
+        // A request that times out is often reported when its reason is gone.
+        let is_unexplained = new.finding.reasons.is_empty();
+        let old = self.recent_losses(client, since).map(|index| &mut self.episodes[index]);
+        match old
+            .filter(|old| is_unexplained || old.finding.reasons.is_empty() || old.ids == new.ids)
+        {
+            Some(old) => {
+                let losses = Some((client.clone(), old.lost() + count));
+                if is_unexplained && !old.finding.reasons.is_empty() {
+                    (old.losses, old.until) = (losses, new.until);
+                } else {
+                    *old = Episode { since: old.since, losses, ..new };
+                }
+            }
+            None => self.episodes.push(new),
+        }
+        Some(())
+    }
+
+    /// Summarizes what has ended. `subject` is what the name stands for at the end of the run.
+    pub fn finish(mut self, run: &Run, subject: &Subject) -> Past {
+        let Some(explainer) = Explainer::new(run, self.lang) else { return Past::default() };
+        // Before an object existed, its name may have been the prefix of another one's.
+        let is_prefix = |kind: &Kind, key: &ObjectKey, other: &Subject| {
+            let target = self.name.and_then(|name| name.object(run));
+            matches!(other, Subject::Object(other, _) if other == kind)
+                && target.is_some_and(|target| key.name != target.name)
+        };
+        self.episodes.retain(|episode| {
+            episode.subject == *subject || matches!(subject, Subject::Object(kind, key) if is_prefix(kind, key, &episode.subject))
+        });
+        let failure =
+            (*subject == Subject::Cluster).then(|| explainer.failure(&self.episodes)).flatten();
+        let goes_on = |episode: &Episode| {
+            let last_loss = episode.client().and_then(|client| explainer.ongoing_loss(client));
+            episode.until.is_none() || episode.until == last_loss
+        };
+        self.episodes.retain(|episode| !goes_on(episode) && !episode.is_routine());
+        self.episodes.stable_sort_by_key(|episode| {
+            Reverse((episode.impact, episode.lost(), episode.length()))
+        });
+        let mut listed: Vec<&Episode> = Vec::new();
+        for episode in &self.episodes {
+            if !listed.iter().any(|worse| worse.covers(episode)) {
+                listed.push(episode);
+            }
+        }
+        let is_failure = failure.is_some();
+        let worst = listed.first().map(|episode| episode.explain(&explainer));
+        let (worst, last_step) = failure.or(worst).unzip();
+        let problems = listed.iter().map(|episode| episode.summary(&explainer)).collect();
+        Past { problems, worst, is_failure, last_step: last_step.flatten() }
+    }
+}

@@ -1,0 +1,217 @@
+//! `prova explain` without `--at`: earlier problems, further problems, and the question that a run suggests.
+
+use std::path::PathBuf;
+
+use serde_json::Value;
+
+use super::{assert_contains_all, dir_with_file, folder, prova, run_ok, stdout_text};
+
+/// One replica behind a Service. The words in capitals are placeholders.
+const SHOP: &str = r#"
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: shop}, spec: {selector: {matchLabels: {app: shop}},
+ template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: c, image: "nginx:1.27", CONTAINER}], POD}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {selector: {app: shop}, ports: [{port: 80}]}}"#;
+const BUYERS: &str =
+    r#"traffic: [(name: "buyers", service: "shop", rate: constant(5), start: "30s")],"#;
+const OUTAGE: &str = r#"steps: [(at: "60s", do: crash(node("n1"), for: "30s"))],"#;
+
+fn shop(container: &str, pod: &str) -> String {
+    SHOP.replace("CONTAINER", container).replace("POD", pod)
+}
+
+fn scenario(name: &str, manifest: &str, fields: &str) -> PathBuf {
+    let text = format!(
+        r##"(title: "t", until: "4m", cluster: (nodes: [(name: "n1")]), apply: [inline(r#"{manifest}"#)], {fields})"##
+    );
+    dir_with_file(&format!("earlier-{name}"), "a.ron", &text)
+}
+
+fn explain(dir: &PathBuf, args: &[&str]) -> String {
+    run_ok(&[&["explain", "a.ron"], args].concat(), dir)
+}
+
+/// The output of `prova run`, and the answer to the question that it suggests.
+fn run_and_ask(name: &str, dir: &PathBuf) -> (String, Option<String>) {
+    let story = stdout_text(&prova(&["run", name, "--lang", "en", "--plain"], dir));
+    let question = story.split_once("Ask why").and_then(|(_, rest)| rest.split_once("prova "));
+    let question = question.and_then(|(_, rest)| rest.split(['#', '\n']).next());
+    let answer = question.map(|words| run_ok(&words.split_whitespace().collect::<Vec<_>>(), dir));
+    (story, answer)
+}
+
+#[test]
+fn outage_that_has_ended_is_explained_for_everything_that_it_hit() {
+    let dir = scenario("outage", &shop("", ""), &[BUYERS, OUTAGE].concat());
+    for subject in
+        [&[][..], &["buyers"], &["service/shop"], &["deployment/shop"], &["pod/shop"], &["node/n1"]]
+    {
+        let text = explain(&dir, subject);
+        let (end, past) = text.split_once("Earlier problems:").expect(&text);
+        assert!(end.contains("at 240.000 s") && !text.contains("as wanted"), "{text}");
+        assert_contains_all(
+            past,
+            &["the machine n1 is down", "The worst, at", "before it ended, at 90 s"],
+        );
+        assert_contains_all(&text, &["node n1 crashed"]);
+    }
+    assert!(!explain(&dir, &["etcd"]).contains("Earlier problems"));
+    assert!(!explain(&dir, &["--at", "4m"]).contains("Earlier problems"));
+}
+
+#[test]
+fn earlier_problems_account_for_every_lost_request() {
+    let dir = scenario("json", &shop("", ""), &[BUYERS, OUTAGE].concat());
+    let document: Value = serde_json::from_str(&explain(&dir, &["buyers", "--json"])).unwrap();
+    let problems = document["earlier"].as_array().unwrap();
+    let number_after = |text: &Value, word: &str| -> u64 {
+        let (_, rest) = text.as_str().unwrap().split_once(word).unwrap();
+        rest.split(' ').next().unwrap().parse().unwrap()
+    };
+    let lost: u64 = problems.iter().map(|problem| number_after(&problem["text"], " lost ")).sum();
+    assert_eq!(lost, number_after(&document["remarks"][0]["text"], " lost "), "{document}");
+    assert!(lost > 100 && document["diagnosis"] == serde_json::json!([]), "{document}");
+    let seconds = |time: &Value| time.as_u64().unwrap() / 1_000_000_000;
+    assert!((60..66).contains(&seconds(&problems[0]["since_ns"])), "{document}");
+    assert!((60..=90).contains(&seconds(&document["worst"]["at_ns"])), "{document}");
+    assert_eq!(document["worst"]["failed_run"], false);
+}
+
+#[test]
+fn run_without_problems_is_as_wanted() {
+    let steps = r#"steps: [(at: "60s", do: scale("deployment/shop", 3))],"#;
+    let text = explain(&scenario("well", &shop("", ""), &[BUYERS, steps].concat()), &[]);
+    assert!(text.ends_with("Everything is as wanted."), "{text}");
+}
+
+#[test]
+fn question_of_a_failed_run_explains_the_expectation_or_command() {
+    let ready = r#"expect: [always(that: ready("deployment/shop", 1), from: "30s")],"#;
+    let image = r#"steps: [(at: "60s", do: container_crash(of: "deployment/shop"))],"#;
+    let probe = "readinessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 5}";
+    let lost = [BUYERS, OUTAGE, "expect: [requests(lost_at_most: 0)],"].concat();
+    let command = r#"steps: [(at: "40s", do: crash(apiserver(1), for: "40s")), (at: "50s", do: scale("deployment/shop", 2))],"#;
+    let too_many = r#"expect: [eventually(that: ready("deployment/shop", 2), within: "1m")],"#;
+    for (fields, parts) in [
+        ([image, ready].concat(), ["an expectation was not met", "container c"]),
+        (lost, ["an expectation was not met", "the machine n1 is down"]),
+        (command.to_owned(), ["the command failed (kubectl scale", "no API server runs"]),
+        (too_many.to_owned(), ["an expectation was not met", "deployment/shop"]),
+    ] {
+        let (story, answer) = run_and_ask("a.ron", &scenario("failed", &shop(probe, ""), &fields));
+        let answer = answer.expect(&story);
+        assert!(!answer.contains("as wanted"), "{answer}");
+        assert_contains_all(answer.split_once("What failed the run").expect(&answer).1, &parts);
+    }
+}
+
+#[test]
+fn question_of_a_built_in_scenario_leads_to_its_point() {
+    let dir = folder("earlier-built-in");
+    let points = [
+        ("stale-candidate", "etcd at"),
+        ("etcd-member", "etcd-1 is down"),
+        ("node-failure", "database"),
+        ("api-server-down", "crashed"),
+    ];
+    for (name, point) in points {
+        let (story, answer) = run_and_ask(name, &dir);
+        assert_contains_all(&answer.expect(&story), &[point]);
+    }
+    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios")).unwrap();
+    let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
+    let names = names.filter_map(|name| Some(name.strip_suffix(".ron")?.to_owned()));
+    for name in crate::size::sample(names.collect::<std::collections::BTreeSet<_>>(), 8) {
+        let Some(answer) = run_and_ask(&name, &dir).1 else { continue };
+        let is_empty =
+            answer.contains("Everything is as wanted") || answer.starts_with("endpointslice/");
+        assert!(
+            !is_empty && (answer.contains("Why?") || answer.contains(" because ")),
+            "{name}: {answer}"
+        );
+    }
+}
+
+#[test]
+fn blocked_connection_is_reported_until_the_policy_goes() {
+    let manifest = shop("", "")
+        + r#"
+---
+{apiVersion: v1, kind: Pod, metadata: {name: caller, labels: {app: caller}}, spec: {containers: [{name: c, image: busybox,
+ command: [sh, -c, "sleep 15; while true; do wget -q -T 2 -O- http://shop >/dev/null 2>&1; sleep 10; done"]}]}}
+---
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: only-http},
+ spec: {podSelector: {matchLabels: {app: caller}}, policyTypes: [Egress], egress: [{ports: [{port: 80}]}]}}"#;
+    let dir = scenario(
+        "policy",
+        &manifest,
+        r#"steps: [(at: "200s", do: delete("networkpolicy/only-http"))],"#,
+    );
+    for subject in ["pod/caller", "cluster"] {
+        let text = explain(&dir, &[subject, "--at", "190s"]);
+        assert_contains_all(&text, &["cannot reach service/shop", "networkpolicy/only-http", "53"]);
+        assert!(!text.contains("as wanted"), "{text}");
+        assert!(!explain(&dir, &[subject, "--at", "210s"]).contains("only-http"));
+        assert_contains_all(&explain(&dir, &[subject]), &["Earlier problems", "only-http"]);
+    }
+}
+
+#[test]
+fn second_independent_problem_is_listed_too() {
+    let missing = "envFrom: [{configMapRef: {name: shop-settings}}]";
+    let probe = "readinessProbe: {httpGet: {path: /ready, port: 80}}";
+    let other_port =
+        |manifest: String| manifest.replace("[{port: 80}]", "[{port: 80, targetPort: 3000}]");
+    for (manifest, subject, parts) in [
+        (
+            shop(missing, "").replace("selector: {app: shop}", "selector: {app: shops}"),
+            "service/shop",
+            ["app=shops", "shop-settings"],
+        ),
+        (other_port(shop(probe, "")), "service/shop", ["/ready", "3000"]),
+        (other_port(shop(probe, "")), "cluster", ["/ready", "3000"]),
+        (
+            shop(missing, "nodeSelector: {disk: fast}"),
+            "deployment/shop",
+            ["disk=fast", "shop-settings"],
+        ),
+    ] {
+        assert_contains_all(&explain(&scenario("second", &manifest, ""), &[subject]), &parts);
+    }
+    let single = explain(&scenario("second", &shop(missing, ""), ""), &["service/shop"]);
+    assert_eq!(single.matches("shop-settings does not exist").count(), 1, "{single}");
+}
+
+#[test]
+fn custom_resource_is_explained_through_its_operator() {
+    let dir = folder("earlier-operator");
+    let explain = |subject, at| run_ok(&["explain", "operator", subject, "--at", at], &dir);
+    assert_contains_all(
+        &explain("prometheus/ana", "50s"),
+        &["no operator for the kind Prometheus"],
+    );
+    for subject in ["prometheus/ana", "prometheuses.monitoring.coreos.com/default/an"] {
+        let parts = ["wants 3 replicas", "still has 2", "prometheus-operator is scaled to zero"];
+        assert_contains_all(&explain(subject, "220s"), &parts);
+    }
+    assert!(!explain("prometheus/ana", "290s").contains("wants"));
+}
+
+#[test]
+fn story_folds_pods_that_are_evicted_in_turn() {
+    let taint = r#"steps: [(at: "STEP", do: taint("n1", key: "a", effect: NoExecute))],"#;
+    let toleration =
+        "tolerations: [{key: a, operator: Exists, effect: NoExecute, tolerationSeconds: 20}]";
+    for (pod, at, max) in [("nodeName: n1", "210s", 1), (toleration, "30s", 3)] {
+        let dir = scenario("evicted", &shop("", pod), &taint.replace("STEP", at));
+        let story = stdout_text(&prova(&["run", "a.ron", "--lang", "en"], &dir));
+        assert!((1..=max).contains(&story.matches("pods are evicted").count()), "{story}");
+        assert!(story.matches("1 pod replaced").count() <= max, "{story}");
+    }
+}
+
+#[test]
+fn healed_partition_is_named_by_its_sides() {
+    let story = run_ok(&["run", "stale-candidate"], &folder("earlier-heal"));
+    assert!(story.contains("healed: member etcd-1 ✂") && !story.contains("yalnız"), "{story}");
+}
