@@ -413,8 +413,8 @@ fn election_is_traced_back_to_the_leader_crash() {
     keys(&mut app, "w");
     let text = screen_text(&mut app);
     let (_, chain) = text.split_once("Neden?").expect("the chain, below its headline");
-    let positions = ["lideri seçildi", "seçim süresi ilk dolan", "arıza: etcd lideri"]
-        .map(|part| chain.find(part));
+    let positions =
+        ["lideri seçildi", "şu üyelerin oyunu", "arıza: etcd lideri"].map(|part| chain.find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
 }
 

@@ -157,7 +157,7 @@ pub mod image_facts {
             variables: impl Iterator<Item = (&'a str, &'a str)>,
             options: impl Iterator<Item = &'a str>,
         ) -> bool {
-            self.program.has_rejected_settings(image, variables, options)
+            self.program.rejected_setting(image, variables, options).is_some()
         }
 
         pub fn lacks(&self, image: &str, program: &str) -> bool {
@@ -176,7 +176,8 @@ pub mod image_options {
     }
 
     pub fn refused(image: &str, words: &[&str]) -> Option<i32> {
-        unknown_options::bad_option_exit_code(Catalog::built_in(), image, words)
+        unknown_options::bad_option_failure(Catalog::built_in(), image, words)
+            .map(|crash| crash.code)
     }
 
     pub fn is_misnamed(image: &str, variable: &str) -> bool {
@@ -213,6 +214,13 @@ pub(crate) mod reference {
     pub use crate::reference::parse_tag_version as version;
     pub use crate::reference::{
         ALL_VERSIONS as EVER, contains_word as is_in, is_suspicious_image_name as is_doubtful,
-        permanent_pull_error as unfetchable, public_pull_error as absent,
     };
+
+    pub fn unfetchable(image: &str) -> Option<String> {
+        crate::reference::permanent_pull_error(image).map(|error| error.message)
+    }
+
+    pub fn absent(image: &str) -> Option<String> {
+        crate::reference::public_pull_error(image).map(|error| error.message)
+    }
 }

@@ -14,6 +14,7 @@
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `servers` | what known servers answer and log |
 //! | `commands` | the behavior of a container's command, and of the programs that a script starts |
+//! | `crash` | modeled crashes and their reasons |
 //! | `sidecar_injectors` | the conventions of common sidecar injectors |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 
@@ -25,6 +26,8 @@ mod catalog_lookup;
 mod catalog_rule_types;
 pub mod commands;
 pub mod container_index;
+#[doc(hidden)]
+pub mod crash;
 mod custom_resource_effects;
 pub mod models;
 mod parse_catalog_entry;

@@ -44,6 +44,7 @@ use crate::wire::etcd::{
     Command, EtcdIn, EtcdReply, EtcdResult, EtcdTimer, MemberInfo, PeerMessage,
     RaftSnapshotPayload, member_number,
 };
+use crate::wire::observer_notes::{Note, RaftNote};
 
 use bugs::BugState;
 use deadline_timer::{RaftDeadlineTimer, election_timeout_jitter};
@@ -266,8 +267,10 @@ impl Member {
                 // host.
                 if !self.reject_peer_if_removed(cx, (from, message.from)) && message.to == self.id {
                     self.connections.record_activity(message.from, self.now(cx));
-                    if !self.is_rejection_of_acknowledged_entry(&message) {
-                        self.node.step(*message);
+                    if !self.is_rejection_of_acknowledged_entry(&message)
+                        && let Some(vote) = self.node.step_and_report_vote(*message)
+                    {
+                        cx.note(|| Note::Raft(RaftNote::VoteDecided(Box::new(vote))));
                     }
                 }
             }

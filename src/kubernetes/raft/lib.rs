@@ -52,6 +52,7 @@ mod options;
 mod persistent_state;
 mod quorum;
 mod ready;
+mod vote_decision;
 
 pub use bugs::InjectedRaftBug;
 pub use conf_change::{ConfChange, ConfChangeTransition, MembershipChange};
@@ -69,6 +70,8 @@ pub use options::{ElectionTimerResetPolicy, Options, ReadConfirmationMode};
 pub use persistent_state::Storage;
 pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{NodeStateChange, ReadState, Ready, Role, Write, WriteNumber};
+#[doc(hidden)]
+pub use vote_decision::{VoteDecision, VoteRefusal};
 
 #[doc(hidden)]
 pub use crate::aliases::raft::*;

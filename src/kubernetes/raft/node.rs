@@ -23,6 +23,7 @@ use super::options::{ElectionTimerResetPolicy, Options};
 use super::persistent_state::Storage;
 use super::quorum::{VoterSet, Votes};
 use super::ready::{NodeStateChange, ReadState, Role};
+use super::vote_decision::VoteDecision;
 
 use leader::LeaderState;
 use ready_output::WriteTracker;
@@ -193,20 +194,37 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
 
     /// Handles a message from another member.
     pub fn step(&mut self, message: Message<D, S>) {
+        self.step_and_report_vote(message);
+    }
+
+    /// Like [`Node::step`], and returns the decision if the message requests a vote or pre-vote.
+    #[doc(hidden)]
+    pub fn step_and_report_vote(&mut self, message: Message<D, S>) -> Option<VoteDecision> {
         let Message { from, term, body, .. } = message;
         // A delayed response from a removed member must not make the leader step down, even if it has a
         // higher term.
         // Source: etcd-io/raft:rawnode.go `ErrStepPeerNotFound`.
         let is_stray = body.is_response() && !self.voters.is_member(from);
-        if self.failure.is_some() || is_stray || self.breaks_read_lease(&body) {
-            return;
+        if self.failure.is_some() || is_stray {
+            return None;
         }
-        if !body.is_request_to_leader() && !self.check_term(from, term, &body) {
-            return;
+        let is_vote_request = matches!(body, MessageBody::Vote { .. });
+        if !is_vote_request && !body.is_request_to_leader() && !self.check_term(from, term, &body) {
+            return None;
         }
         match body {
-            MessageBody::Vote { kind, last, .. } => {
-                self.handle_vote_request(from, (kind, term), last)
+            MessageBody::Vote { kind, last, transfer } => {
+                let (voter, is_transfer) = (self.config.id, transfer);
+                let request = VoteDecision {
+                    voter,
+                    candidate: from,
+                    kind,
+                    term,
+                    is_transfer,
+                    is_answered: true,
+                    refusal: None,
+                };
+                return Some(self.handle_vote_request(request, last));
             }
             MessageBody::VoteResponse { kind, granted } => self.count_vote(from, kind, granted),
             MessageBody::Append { prev, entries, commit } => {
@@ -243,6 +261,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
                 self.push_read_state(context, index)
             }
         }
+        None
     }
 
     /// Compares the message's term with the local one. Returns whether to process the message.
@@ -255,9 +274,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         if term == self.term {
             return true;
         }
-        if let MessageBody::Vote { kind: VoteKind::PreVote, .. } = body {
-            self.send(from, MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: false });
-        } else if (self.config.check_quorum || self.config.pre_vote)
+        if (self.config.check_quorum || self.config.pre_vote)
             && matches!(body, MessageBody::Append { .. } | MessageBody::Heartbeat { .. })
         {
             // This member cannot depose the old leader by campaigning, since the others ignore it while that
@@ -268,15 +285,6 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     }
 
     fn handle_higher_term(&mut self, from: NodeId, term: Term, body: &MessageBody<D, S>) -> bool {
-        if let MessageBody::Vote { kind, transfer, .. } = body {
-            if !transfer && self.is_in_lease() {
-                return false;
-            }
-            // A pre-vote never changes the recipient's term.
-            if *kind == VoteKind::PreVote {
-                return true;
-            }
-        }
         if matches!(body, MessageBody::VoteResponse { kind: VoteKind::PreVote, granted: true }) {
             return true;
         }

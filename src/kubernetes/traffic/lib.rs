@@ -26,6 +26,7 @@ use crate::wire::ingress_routing_table::{MatchedRoute, Url};
 use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, RuntimeIn};
 use crate::wire::observer_notes::{Note, RequestLossReason, RequestNote};
+use crate::wire::request_failure::RequestFailure;
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 
 pub use config::{Config, SETTINGS};
@@ -102,6 +103,7 @@ struct PendingRequest {
     route: Option<Box<MatchedRoute>>,
     /// The NetworkPolicy that dropped the request's packets, if any.
     denial: Option<Box<PolicyDenial>>,
+    failure: Option<Arc<RequestFailure>>,
     /// The machine of the DNS pod whose answer is pending.
     name_server: Option<Slot>,
     /// The number of Services in the chain that have responded.
@@ -152,10 +154,9 @@ impl TrafficGenerator {
                     self.finish_request(cx, request, None);
                 }
             }
-            TrafficIn::Refused { request, why: reason, led: route } => {
-                if let Some(pending) = self.pending_request_mut(request).filter(|_| route.is_some())
-                {
-                    pending.route = route;
+            TrafficIn::Refused { request, why: reason, led: route, failure } => {
+                if let Some(pending) = self.pending_request_mut(request) {
+                    (pending.route, pending.failure) = (route.or(pending.route.take()), failure);
                 }
                 self.finish_request(cx, request, Some(reason));
             }
@@ -285,6 +286,7 @@ impl TrafficGenerator {
             pod: None,
             route: None,
             denial: None,
+            failure: None,
             name_server: None,
             passed: 0,
             finished: false,
@@ -375,7 +377,8 @@ impl TrafficGenerator {
         let latency = now.since(request.sent);
         let entry = Some(request.machine).filter(|machine| *machine != Slot::OUTSIDE);
         let (pod, passed) = (request.pod.take(), request.passed);
-        let (route, denial) = (request.route.take(), request.denial.take());
+        let (route, denial, failure) =
+            (request.route.take(), request.denial.take(), request.failure.take());
         let name_server = request.name_server.filter(|_| lost == Some(RequestLossReason::TimedOut));
         let lost = if name_server.is_some() { Some(RequestLossReason::NoDns) } else { lost };
         match lost {
@@ -401,6 +404,7 @@ impl TrafficGenerator {
                 name_server,
                 took: latency,
                 lost,
+                failure,
                 barred: denial,
                 keeps: lost.is_none() && !through.is_empty(),
             }))

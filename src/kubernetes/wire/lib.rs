@@ -18,6 +18,7 @@
 //! | `credentials` | credentials and impersonation |
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` `decision_reasons` | facts for the observers; why a component decided as it did |
+//! | `request_failure` | why a pod refused a connection or answered with an error |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `setting_definition` `setting_values` | named settings that override defaults; the syntax of their values |
 //! | `admission_webhook_messages` | admission webhook calls and responses |
@@ -53,6 +54,8 @@ pub mod observer_notes;
 pub mod pod_api_calls;
 #[doc(hidden)]
 pub mod process_messages;
+#[doc(hidden)]
+pub mod request_failure;
 pub mod setting_definition;
 pub mod setting_values;
 pub mod stats_summary;

@@ -15,7 +15,10 @@ use super::etcd_restore_losses::EtcdRestoreReport;
 use super::ingress_routing_table::MatchedRoute;
 use super::manual_deployment_messages::ManualActionNote;
 use super::network_policy_table::PolicyDenial;
+use super::request_failure::RequestFailure;
 use super::request_hop::ConnectionHop;
+
+pub use crate::raft::{VoteDecision, VoteKind, VoteRefusal};
 
 #[doc(hidden)]
 pub use crate::aliases::wire_observer_notes::*;
@@ -164,6 +167,8 @@ pub enum RaftNote {
         term: u64,
         candidate: u64,
     },
+    /// A member granted or refused a vote or pre-vote.
+    VoteDecided(Box<VoteDecision>),
     /// Entries were written into a member's log.
     Appended {
         member: u64,
@@ -264,6 +269,8 @@ pub struct AuthFailureDetails {
     /// The command that creates a role with the minimum permissions needed for the request. Set for 403
     /// responses.
     pub enough: Str,
+    /// The options of that command that state the permission.
+    pub needed: Str,
 }
 
 /// The effect of one admission plugin on a write.
@@ -332,6 +339,8 @@ pub struct RequestNote {
     pub took: Span,
     /// The failure reason; `None` on success.
     pub lost: Option<RequestLossReason>,
+    /// Why the pod refused the connection or answered with an error status.
+    pub failure: Option<Arc<RequestFailure>>,
     /// The route that an ingress controller matched.
     pub led: Option<Box<MatchedRoute>>,
     /// The NetworkPolicy that dropped the request's packets, if any.

@@ -320,6 +320,8 @@ crate::texts! {
         NoRule { tr: "404, bu adres için bir kural yok", en: "404, no rule for this address" },
         Unavailable { tr: "503, kuralın gösterdiği serviste hazır pod yok", en: "503, no ready pod behind the rule" },
         BadBackend { tr: "500, kuralın gösterdiği yere istek gönderilemiyor", en: "500, the rule names an invalid backend" },
+        ErrorStatus { tr: "pod hata koduyla yanıt verdi", en: "the pod answered with an error status" },
+        Status { tr: "pod {status} koduyla yanıt verdi", en: "the pod answered with {status}" },
         NoDns { tr: "küme DNS'i yanıt vermiyor", en: "the cluster's DNS does not answer" },
         AllWorkloads { tr: "bütün iş yükleri", en: "all workloads" },
         AndMore { tr: "ve {count} tane daha", en: "and {count} more" },

@@ -120,6 +120,7 @@ crate::texts! {
         DialLate { tr: "{address} zamanında yanıt vermedi", en: "dial tcp {address}: i/o timeout" },
         Error { tr: "{why}", en: "Error: {why}" },
         Pull { tr: "{image} imajı çekilemedi: {why}", en: "Failed to pull image \"{image}\": {why}" },
+        NotServed { tr: "imaj deposu bu imajı vermiyor", en: "the registry does not serve this image" },
         Registry { tr: "imaj deposu yanıt vermiyor", en: "the registry does not answer" },
         NoServer { tr: "hiçbir API sunucusuna ulaşılamıyor", en: "no API server can be reached" },
         Mount { tr: "{volume} birimi bağlanamadı: {why}", en: "MountVolume.SetUp failed for volume \"{volume}\" : {why}" },

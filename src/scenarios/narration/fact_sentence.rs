@@ -223,7 +223,10 @@ pub fn describe_target(target: &str, lang: Lang) -> String {
 
 /// Describes why a request was lost, including any NetworkPolicy that blocked it.
 pub fn describe_lost_request(fact: &FactFields, lang: Lang) -> String {
-    let lost = loss_reason_text(field(fact, "reason"), lang).to_owned();
+    let lost = match fact.field("status") {
+        Some(status) => NarrationMessage::Status.fill(lang, &[("status", status)]),
+        None => loss_reason_text(field(fact, "reason"), lang).to_owned(),
+    };
     match describe_blocking_policy(fact, lang) {
         Some(barred) => format!("{lost}; {barred}"),
         None => lost,
@@ -255,6 +258,7 @@ pub fn loss_reason_text(name: &str, lang: Lang) -> &'static str {
         "unavailable" => NarrationMessage::Unavailable,
         "bad-backend" => NarrationMessage::BadBackend,
         "no-dns" => NarrationMessage::NoDns,
+        "error-status" => NarrationMessage::ErrorStatus,
         _ => NarrationMessage::TimedOut,
     }
     .text(lang)

@@ -118,12 +118,15 @@ use crate::kernel::{
     ChunkedList, Event, KernelNote, NoteDetailLevel, NoteRecord, Observer, Sim, SimTime, Slot,
 };
 use crate::wire::audit_event::AuditEvent;
-use crate::wire::observer_notes::{AppliedRevision, RaftNote};
+use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
 use crate::wire::{Msg, Note};
 use invalidation_journal::{FinishedRequest, InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
+
+/// The number of Raft votes and pre-votes that are kept.
+const MAX_VOTES: usize = 4_096;
 
 /// All observations of one run. Cloneable, like the run itself.
 #[derive(Clone, Debug)]
@@ -161,6 +164,7 @@ pub struct Observation {
     pub trail: ChunkedList<(SimTime, Arc<AuditEvent>)>,
     /// The number of notes that may have changed a predicate's result.
     changes: u64,
+    votes: ChunkedList<NoteRecord<VoteDecision>>,
     journal: InvalidationJournal,
     pending_commands: Vec<(SimTime, Str)>,
     alarm: etcd_nospace_alarm::NoSpaceAlarm,
@@ -192,6 +196,7 @@ impl Observation {
             history: EtcdctlHistory::default(),
             trail: ChunkedList::default(),
             changes: 0,
+            votes: ChunkedList::default(),
             journal: InvalidationJournal::default(),
             pending_commands: Vec::new(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
@@ -215,6 +220,13 @@ impl Observation {
         self.facts.prune(now);
         self.reasons = ReasonLog::default();
         self.metrics.drops_events = !counts_events;
+    }
+
+    /// The latest decisions of etcd members about votes and pre-votes, oldest first. Each has the event that
+    /// delivered the request.
+    #[doc(hidden)]
+    pub fn votes(&self) -> impl DoubleEndedIterator<Item = &NoteRecord<VoteDecision>> {
+        self.votes.iter()
     }
 
     /// The latest changes.
@@ -342,6 +354,13 @@ impl Observation {
         }
         if matches!(record.note, Note::Leading { .. } | Note::Raft(RaftNote::Role { .. })) {
             self.journal.push(JournalEntry::Leaders);
+        }
+        if let Note::Raft(RaftNote::VoteDecided(vote)) = &record.note {
+            let NoteRecord { at, event, actor, .. } = *record;
+            self.votes.push(NoteRecord { at, event, actor, note: **vote });
+            if self.votes.len() > MAX_VOTES {
+                self.votes.drop_first();
+            }
         }
         if let Note::Audited(event) = &record.note {
             self.journal.push(JournalEntry::Audit(event.clone()));

@@ -1,12 +1,13 @@
 //! Predicts the behavior of a container whose command runs without a shell, and applies the catalogue's
 //! startup failure rules to any program.
 
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
 
 use super::command_duration_models::Argument;
 use super::environment::Environment;
 use super::exits_without_command::{
-    behavior_with_end, default_command_exit, invalid_settings_failure,
+    default_command_exit, endless_behavior, invalid_settings_failure,
 };
 use super::failures::{
     failures_after_startup, new_volume_failures, required_privileges, required_startup_files,
@@ -31,7 +32,7 @@ pub(super) fn catalog_failure(
     fs: ContainerFs<'_>,
     environment: &Environment,
     is_prepared: bool,
-) -> Option<CommandBehavior> {
+) -> Option<Crash> {
     let (catalog, container) = (fs.catalog, fs.container);
     let unprepared = || {
         let failure = new_volume_failures::new_volume_failure(fs)
@@ -59,10 +60,11 @@ pub(super) fn direct_behavior(
 ) -> Option<CommandBehavior> {
     let (catalog, container) = (fs.catalog, fs.container);
     if let Some(failure) = catalog_failure(fs, environment, false) {
-        return Some(failure);
+        return Some(failure.into_behavior(fs));
     }
     let Some(words) = effective_command(catalog, container) else {
-        return failures_after_startup::dependency_failure(catalog, container, lookup);
+        let failure = failures_after_startup::dependency_failure(catalog, container, lookup);
+        return failure.map(|failure| failure.into_behavior(fs));
     };
     let words: Vec<Argument> = environment.expand_command(&words);
     let path = words.first().cloned().flatten().unwrap_or_else(|| "…".to_owned());
@@ -70,8 +72,9 @@ pub(super) fn direct_behavior(
         // If the image has an entrypoint script, the container starts and the script exits with "command not
         // found". Otherwise the container fails to start.
         let starts = container.command.is_empty() && has_entrypoint_script(catalog, container);
-        let end = ProcessEnd::Exits(Span::ZERO, if starts { NOT_FOUND } else { NOT_STARTED });
-        return Some(CommandBehavior { starts, ..behavior_with_end(end, true) });
+        let code = if starts { NOT_FOUND } else { NOT_STARTED };
+        let crash = CrashKind::NoExecutable.about(path).exits(code, Span::ZERO);
+        return Some(CommandBehavior { starts, ..crash.into_behavior(fs) });
     }
     let has_file = |file: &str| {
         let directory = if file.starts_with('/') { String::new() } else { fs.working_dir()? };
@@ -95,7 +98,7 @@ fn to_behavior(fs: ContainerFs<'_>, process: &Process<'_>) -> CommandBehavior {
         serves: port.map(|_| Span::ZERO),
         ports: port.flatten().map(|port| vec![port]),
         term: response_without_handler(fs),
-        ..behavior_with_end(ProcessEnd::Never, true)
+        ..endless_behavior()
     };
     match lifetime {
         Lifetime::Exits(duration, code) => {
@@ -103,7 +106,10 @@ fn to_behavior(fs: ContainerFs<'_>, process: &Process<'_>) -> CommandBehavior {
             let is_open = code.is_none() && !is_always_restarted(fs.spec, fs.index);
             behavior.hangs_on = is_open.then(|| process.path.to_owned());
         }
-        Lifetime::Fails(code, _) => behavior.end = ProcessEnd::Exits(Span::ZERO, code),
+        Lifetime::Fails(crash) => {
+            (behavior.end, behavior.crash) =
+                (ProcessEnd::Exits(crash.after, crash.code), Some(crash));
+        }
         Lifetime::Daemonizes => behavior.end = ProcessEnd::Exits(Span::ZERO, 0),
         Lifetime::Forever(load) => behavior.load = load,
         Lifetime::Unknown | Lifetime::MayDaemonize => {

@@ -16,7 +16,7 @@ use crate::kernel::{SimTime, Span};
 
 use super::contacted_hosts::classify_host;
 use super::direct_start::response_without_handler;
-use super::exits_without_command::behavior_with_end;
+use super::exits_without_command::endless_behavior;
 use super::filesystem::container_image::{ContainerImage, Launch};
 use super::image_defaults::is_always_restarted;
 use super::script_programs::{MAIN, ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
@@ -132,8 +132,7 @@ impl<'a> DryRun<'a> {
         let stdin = if table.process_count() == 0 { launch.spawn.stdin } else { Stdin::Closed };
         let session = launch.start(&mut table, Spawn { stdin, ..launch.spawn.clone() });
         let (volumes, mounts) = create_files(image);
-        let behavior =
-            CommandBehavior { serves: None, ..behavior_with_end(ProcessEnd::Never, true) };
+        let behavior = endless_behavior();
         DryRun {
             image,
             spawn: &launch.spawn,
@@ -201,6 +200,7 @@ impl<'a> DryRun<'a> {
             is_probe: &|_| false,
             history: Cell::new(self.history),
             started: Cell::default(),
+            crash: Cell::default(),
         };
         // The date on which the real container runs is unknown, but elapsed time is known. So detect whether
         // the script measures elapsed time with `date +%s`.

@@ -3,6 +3,7 @@
 
 use crate::ProgramModel;
 use crate::api::Container;
+use crate::crash::{Crash, CrashCertainty, CrashKind};
 use crate::kernel::Span;
 use crate::reference::{official_name, tag};
 
@@ -18,21 +19,21 @@ use super::{CommandBehavior, FileChanges, ProcessEnd, SigtermResponse, StressLoa
 const POSTGRES_DATA_DIR_ERROR: &str =
     "Error: in 18+, these Docker images are configured to store database data in a";
 
+const LEGACY_POSTGRES_DIR: &str = "/var/lib/postgresql/data";
+const GHOST_SETTINGS: [&str; 4] =
+    ["database__connection__host", "database__client", "url__database", "NODE_ENV"];
+
 /// Servers whose options are also checked in unofficial images.
 const KNOWN_SERVERS: [&str; 2] = ["postgres", "prometheus"];
 /// The time until a misconfigured program exits. Simplified: one typical value is used for all programs.
 const TIME_TO_EXIT: Span = Span::secs(1);
 
 /// Predicts how a server fails when one of its settings is invalid or missing.
-pub(super) fn invalid_settings_failure(
-    fs: ContainerFs<'_>,
-    env: &Environment,
-) -> Option<CommandBehavior> {
+pub(super) fn invalid_settings_failure(fs: ContainerFs<'_>, env: &Environment) -> Option<Crash> {
     let container = fs.container;
     let variables = env.variables.iter();
     let variables = variables.filter_map(|(name, value)| Some((name.as_str(), value.as_deref()?)));
     let options = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
-    let refuses = || fs.program().has_rejected_settings(&container.image, variables, options);
     let first = container.command.iter().chain(&container.args).next();
     // Without an entrypoint script, all options go directly to the program.
     let passes_options = official_name(&container.image).is_none()
@@ -40,8 +41,10 @@ pub(super) fn invalid_settings_failure(
             arg.starts_with('-')
                 || KNOWN_SERVERS.contains(&arg.rsplit('/').next().unwrap_or_default())
         });
-    if (is_server(fs.catalog, container) || passes_options) && refuses() {
-        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true));
+    if (is_server(fs.catalog, container) || passes_options)
+        && let Some(reason) = fs.program().rejected_setting(&container.image, variables, options)
+    {
+        return Some(reason.exits(1, TIME_TO_EXIT));
     }
     let command = env.expand_command(&container.command);
     let program = command.first().map(|arg| arg.as_deref().unwrap_or_default());
@@ -50,43 +53,38 @@ pub(super) fn invalid_settings_failure(
     let mut words: Vec<Argument> = command.iter().skip(1).cloned().collect();
     words.extend(env.expand_command(&container.args));
     let (variables, has_more) = (&env.variables, env.has_more);
-    let (code, is_certain) =
+    let crash =
         argument_failure(fs, ProgramInvocation { name, words: &words, variables, has_more })?;
-    let end = if is_certain {
-        ProcessEnd::Exits(TIME_TO_EXIT, code)
-    } else {
-        ProcessEnd::Unknown(Span::ZERO)
-    };
-    Some(behavior_with_end(end, is_certain))
+    Some(Crash { after: TIME_TO_EXIT, ..crash })
 }
 
-/// The behavior of a container that runs its image's default command, if that command is known to exit.
+/// The exit of a container that runs its image's default command, if that command is known to exit.
 ///
 /// Simplified: in reality, an already initialized database volume needs no password.
-pub(super) fn default_command_exit(
-    fs: ContainerFs<'_>,
-    env: &Environment,
-) -> Option<CommandBehavior> {
+pub(super) fn default_command_exit(fs: ContainerFs<'_>, env: &Environment) -> Option<Crash> {
     let (container, program) = (fs.container, fs.program());
     // Arguments such as `server /data` or `start-dev` override the default behavior.
     let has_no_args = container.args.is_empty();
     if let Some(code) = program.exit_code.filter(|_| has_no_args) {
-        return Some(behavior_with_end(ProcessEnd::Exits(Span::ZERO, code.into()), true));
+        return Some(CrashKind::NoArguments.about(&container.image).exits(code.into(), Span::ZERO));
     }
     let is_set = |variable: &str| {
         env.variables.get(variable).is_some_and(|value| value.as_deref() != Some(""))
     };
     if program.is(ProgramModel::Ghost) && is_ghost_database_missing(container, &is_set) {
-        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 2), !env.has_more));
+        let crash =
+            CrashKind::MissingSetting.about(GHOST_SETTINGS.join(" | ")).exits(2, TIME_TO_EXIT);
+        let certainty = if env.has_more { CrashCertainty::Likely } else { CrashCertainty::Certain };
+        return Some(Crash { certainty, ..crash });
     }
     if program.is(ProgramModel::PostgresImage)
         && mounts_legacy_postgres_dir(container)
         && !is_set("PGDATA")
     {
-        return Some(
-            behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true)
-                .with_error_message(POSTGRES_DATA_DIR_ERROR, fs),
-        );
+        let reason = CrashKind::OldDataDirectory
+            .about(LEGACY_POSTGRES_DIR)
+            .with_value("/var/lib/postgresql");
+        return Some(reason.exits(1, TIME_TO_EXIT).printing(POSTGRES_DATA_DIR_ERROR));
     }
     let setup =
         program.setup.as_ref().filter(|setup| setup.versions.matches_image(&container.image))?;
@@ -97,25 +95,19 @@ pub(super) fn default_command_exit(
     let lacks_file =
         has_no_args && !setup.directory.is_empty() && !fs.has_files_at(&setup.directory);
     if lacks_file {
-        return Some(behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true));
+        return Some(
+            CrashKind::MissingConfiguration.about(&setup.directory).exits(1, TIME_TO_EXIT),
+        );
     }
-    if setup.variables.iter().all(|any| any.iter().any(|name| is_set(name))) {
-        return None;
-    }
-    let is_certain = !env.has_more;
-    let end = if is_certain {
-        ProcessEnd::Exits(TIME_TO_EXIT, 1)
-    } else {
-        ProcessEnd::Unknown(Span::ZERO)
-    };
-    Some(behavior_with_end(end, is_certain).with_error_message(&setup.message, fs))
+    let unset = setup.variables.iter().find(|any| !any.iter().any(|name| is_set(name)))?;
+    let crash = CrashKind::MissingSetting.about(unset.join(" | ")).exits(1, TIME_TO_EXIT);
+    Some(crash.printing(&setup.message).possible_if(env.has_more))
 }
 
 /// Since version 5, Ghost requires an external database unless it runs in development mode.
 fn is_ghost_database_missing(container: &Container, is_set: &dyn Fn(&str) -> bool) -> bool {
     let first = tag(&container.image).split(['.', '-']).next().unwrap_or_default();
-    let names = ["NODE_ENV", "database__client", "database__connection__host", "url__database"];
-    !contains_word("1 2 3 4", first) && !names.into_iter().any(is_set)
+    !contains_word("1 2 3 4", first) && !GHOST_SETTINGS.into_iter().any(is_set)
 }
 
 /// PostgreSQL 18 moved its data directory, and exits if a volume is mounted at the old path.
@@ -128,33 +120,50 @@ fn mounts_legacy_postgres_dir(container: &Container) -> bool {
     let is_newest = || ["latest", "alpine"].contains(&tag) || tag.contains(':');
     let is_new = version.map_or_else(|_| is_newest(), |version| version >= 18);
     let mut mounts = container.volume_mounts.iter();
-    is_new
-        && mounts.any(|mount| mount.mount_path.trim_end_matches('/') == "/var/lib/postgresql/data")
+    is_new && mounts.any(|mount| mount.mount_path.trim_end_matches('/') == LEGACY_POSTGRES_DIR)
 }
 
-impl CommandBehavior {
-    /// Sets the log line that explains the failure as the termination message.
-    fn with_error_message(self, line: &str, fs: ContainerFs<'_>) -> CommandBehavior {
-        let is_read = self.is_sure && !line.is_empty() && fs.reads_message_from_log();
-        CommandBehavior { last_words: is_read.then(|| format!("{line}\n…").into()), ..self }
+impl Crash {
+    /// The termination message: the program's own error, if the policy takes the message from the log.
+    pub(super) fn termination_message(&self, fs: ContainerFs<'_>) -> Option<&str> {
+        let is_read = self.is_certain() && !self.message.is_empty() && fs.reads_message_from_log();
+        is_read.then_some(&self.message)
+    }
+
+    pub(super) fn into_behavior(self, fs: ContainerFs<'_>) -> CommandBehavior {
+        let (is_sure, is_open) = (self.is_certain(), self.certainty == CrashCertainty::Possible);
+        CommandBehavior {
+            end: if is_open {
+                ProcessEnd::Unknown(Span::ZERO)
+            } else {
+                ProcessEnd::Exits(self.after, self.code)
+            },
+            is_sure,
+            serves: (!is_sure).then_some(Span::ZERO),
+            last_words: self.termination_message(fs).map(|line| format!("{line}\n…").into()),
+            crash: (!is_open).then_some(self),
+            ..endless_behavior()
+        }
     }
 }
 
-pub(super) fn behavior_with_end(end: ProcessEnd, is_certain: bool) -> CommandBehavior {
+/// The behavior of a process that never exits and listens on no port.
+pub(super) fn endless_behavior() -> CommandBehavior {
     CommandBehavior {
         starts: true,
         ports: None,
-        end,
-        is_sure: is_certain,
+        end: ProcessEnd::Never,
+        is_sure: true,
         hangs_on: None,
         term: SigtermResponse::Unknown,
-        serves: (!is_certain).then_some(Span::ZERO),
+        serves: None,
         load: StressLoad::default(),
         in_vain: None,
         asks: None,
         heard: Vec::new(),
         files: FileChanges::default(),
         last_words: None,
+        crash: None,
     }
 }
 

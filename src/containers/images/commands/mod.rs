@@ -43,6 +43,7 @@ mod tests;
 use crate::Catalog;
 use crate::api::{ObjectMeta, Pod, PodSpec, Str};
 use crate::container_index::ContainerIndex;
+use crate::crash::Crash;
 use crate::kernel::Span;
 
 #[doc(hidden)]
@@ -145,6 +146,8 @@ pub struct CommandBehavior {
     pub files: FileChanges,
     /// The termination message.
     pub last_words: Option<Str>,
+    /// The modeled crash that decides `end`. A script's crashes are reported by [`ScriptPrograms`].
+    pub crash: Option<Crash>,
 }
 
 /// A timestamped log of the files that a command creates and removes.
@@ -246,7 +249,7 @@ impl CommandBehavior {
     /// its exit.
     #[doc(hidden)]
     pub fn of_script() -> Self {
-        exits_without_command::behavior_with_end(ProcessEnd::Never, true)
+        exits_without_command::endless_behavior()
     }
 }
 

@@ -7,20 +7,19 @@ use prova_shell::{
 };
 
 use crate::kernel::Span;
-use crate::models::nginx::startup;
+use crate::models::nginx::startup::{self, StartupError};
 use crate::servers::version_suffix;
 
-use super::failures::required_privileges::lacks_capability;
+use super::failures::required_privileges::dropped_capability;
 use super::filesystem::container_filesystem::ContainerFs;
 use super::script_programs::{MAIN, ScriptPrograms, StartedProgram};
 
 /// The time until nginx exits if it fails to start.
 const TIME_TO_EXIT: Span = Span::millis(500);
 
-fn exit(exit_code: i32, error: String) -> ProgramBehavior {
+fn succeed(error: String) -> ProgramBehavior {
     ProgramBehavior {
         duration: Some(0),
-        exit_code,
         error,
         output: Some(String::new()),
         ..ProgramBehavior::default()
@@ -37,30 +36,30 @@ impl ScriptPrograms<'_> {
         let has = |options: &[&str]| call.argv.iter().any(|word| options.contains(&word.as_str()));
         let signal = call.argv.iter().skip_while(|word| *word != "-s").nth(1).map(String::as_str);
         if has(&["-v", "-V"]) {
-            return Some(exit(
-                0,
-                format!("nginx version: nginx{}\n", version_suffix(&fs.container.image)),
-            ));
+            return Some(succeed(format!(
+                "nginx version: nginx{}\n",
+                version_suffix(&fs.container.image)
+            )));
         } else if matches!(signal, Some("quit" | "stop")) {
             return Some(ProgramBehavior {
                 signal: Some(("nginx".to_owned(), signals::QUIT)),
-                ..exit(0, String::new())
+                ..succeed(String::new())
             });
         }
         let is_start = signal.is_none() && !has(&["-t", "-T"]);
         let loaded = startup::load(call, files, uses_entrypoint && is_start, self.unix_time()).and_then(|startup| {
-            let is_denied = is_start && !call.is_user_changed && lacks_capability(fs);
-            let error = "chown(\"/var/cache/nginx/client_temp\", 101) failed (1: Operation not permitted)";
-            if is_denied { Err(error.to_owned()) } else { Ok(startup) }
+            let dropped = dropped_capability(fs).filter(|_| is_start && !call.is_user_changed);
+            let message = "chown(\"/var/cache/nginx/client_temp\", 101) failed (1: Operation not permitted)";
+            dropped.map_or(Ok(startup), |reason| Err(StartupError { message: message.to_owned(), reason }))
         });
         let startup = match loaded {
             Ok(startup) => startup,
-            Err(error) => {
-                let duration = Some(if call.session == MAIN { TIME_TO_EXIT.as_nanos() } else { 0 });
-                return Some(ProgramBehavior {
-                    duration,
-                    ..exit(1, format!("nginx: [emerg] {error}\n"))
-                });
+            Err(StartupError { message, reason }) => {
+                let after = if call.session == MAIN { TIME_TO_EXIT } else { Span::ZERO };
+                let line = format!("nginx: [emerg] {message}");
+                let failure =
+                    self.fail(call, reason.exits(1, after).printing(&line), Some(line + "\n"));
+                return Some(ProgramBehavior { output: Some(String::new()), ..failure });
             }
         };
         let certainty = match startup.unknown {
@@ -75,11 +74,11 @@ impl ScriptPrograms<'_> {
         let (behavior, mut started) = match signal {
             None if is_start => self.server(fs, startup.is_daemon),
             None => (
-                exit(0, "nginx: configuration file test is successful\n".to_owned()),
+                succeed("nginx: configuration file test is successful\n".to_owned()),
                 StartedProgram::default(),
             ),
             Some(_) => (
-                exit(0, String::new()),
+                succeed(String::new()),
                 StartedProgram { is_reload: true, ..StartedProgram::default() },
             ),
         };

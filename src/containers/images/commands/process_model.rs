@@ -1,5 +1,6 @@
 //! Predicts the behavior of one process from the tables of well-known commands.
 
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::{OrderedMap, Span};
 
 use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
@@ -31,8 +32,7 @@ pub(super) enum Lifetime {
     /// The process exits after this duration. The exit code is `None` if it depends on a condition that the
     /// command tests.
     Exits(Span, Option<i32>),
-    /// The process exits immediately with this exit code and error message.
-    Fails(i32, String),
+    Fails(Crash),
     /// The process runs forever, and has no SIGTERM handler.
     Forever(StressLoad),
     /// The process exits immediately and leaves a server running in the background.
@@ -65,16 +65,19 @@ impl Process<'_> {
             variables: self.variables,
             has_more: self.has_more,
         };
-        if let Some((code, true)) = argument_failure(fs, invocation) {
-            return Lifetime::Fails(code, format!("{name} rejects its options or variables"));
+        if let Some(crash) = argument_failure(fs, invocation).filter(Crash::is_certain) {
+            return Lifetime::Fails(crash);
         } else if contains_word(INSTALLERS, name) && fs.is_not_root() {
-            return Lifetime::Fails(1, format!("{name} needs root"));
+            return Lifetime::Fails(CrashKind::NeedsRoot.about(name).exits(1, Span::ZERO));
         }
         let known: Vec<Option<&str>> = words.iter().map(Option::as_deref).collect();
         let required = find_missing_file(fs, self.path, &known)
             .filter(|(file, _)| (self.has_file)(file) != Some(true));
-        let missing =
-            |file: &str, code| Lifetime::Fails(code, format!("{name} cannot find {file}"));
+        let missing = |file: &str, code| {
+            Lifetime::Fails(
+                CrashKind::MissingFile.about(file).with_value(name).exits(code, Span::ZERO),
+            )
+        };
         if let Some((file, code)) = required {
             return missing(file, code);
         }

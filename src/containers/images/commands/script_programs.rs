@@ -15,6 +15,7 @@ use prova_shell::{
 
 use crate::api::pod_env::{EnvVar, REDACTED_VALUE};
 use crate::api::{Container, PodSpec, Str};
+use crate::crash::Crash;
 use crate::kernel::{SimTime, Span};
 use crate::models::nginx::NginxConfig;
 use crate::servers::ServerProcess;
@@ -32,7 +33,7 @@ use super::filesystem::container_image::ContainerImage;
 use super::filesystem::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_server};
 use super::process_model::{Lifetime, Process};
-use super::{ProcessEnd, StressLoad, has_shared_pid_namespace, service_env_vars};
+use super::{StressLoad, has_shared_pid_namespace, service_env_vars};
 
 /// The ID of the shell session that runs the container's command.
 pub(super) const MAIN: Pid = 1;
@@ -90,6 +91,8 @@ pub struct ScriptPrograms<'a> {
     pub history: Cell<ProgramHistory>,
     /// The programs whose start the shell will report with `Event::ProgramStarted`.
     pub started: Cell<Vec<StartedProgram>>,
+    /// The latest crash of a program that the container's command has started.
+    pub crash: Cell<Option<Crash>>,
 }
 
 fn base_name(path: &str) -> &str {
@@ -147,8 +150,12 @@ impl ScriptPrograms<'_> {
         };
         let failure = (is_program && !call.is_user_changed)
             .then(|| self.catalog_failure(effective, &environment));
-        if let Some(failure) = failure.flatten() {
-            return Some(failure);
+        if let Some(crash) = failure.flatten() {
+            let line = crash.termination_message(effective).map(|line| format!("{line}\n"));
+            return Some(ProgramBehavior {
+                output: Some(String::new()),
+                ..self.fail(call, crash, line)
+            });
         }
         let lifetime = process.lifetime(effective);
         let (mut behavior, started) = self.model_lifetime(call, (effective, &process), &lifetime);
@@ -190,32 +197,33 @@ impl ScriptPrograms<'_> {
         fs.spec.with_container(usize::from(fs.index.0), container)
     }
 
-    fn catalog_failure(
-        &self,
-        fs: ContainerFs<'_>,
-        environment: &Environment,
-    ) -> Option<ProgramBehavior> {
+    fn catalog_failure(&self, fs: ContainerFs<'_>, environment: &Environment) -> Option<Crash> {
         // Skip failures caused by the initial files of a new volume, such as `lost+found`, if the script may
         // have removed them. These files are not simulated, so their removal cannot be observed.
         let may_remove =
             self.launch.argv.iter().any(|word| word.contains("rm ") || word.ends_with(".sh"));
         let is_prepared =
             self.history.get().has_prepared || may_remove && fs.container.command.is_empty();
-        let failure =
-            catalog_failure(fs, environment, is_prepared).filter(|failure| failure.is_sure)?;
-        let ProcessEnd::Exits(after, exit_code) = failure.end else { return None };
-        let name = fs.container.command.iter().chain(&fs.container.args).next()?;
-        let error = failure.last_words.map_or_else(
-            || format!("[prova] {name} cannot start with these options, variables, volumes and privileges\n"),
-            |line| format!("{}\n", line.trim_end_matches(['…', '\n'])),
-        );
-        Some(ProgramBehavior {
-            duration: Some(after.as_nanos()),
-            exit_code,
-            error,
-            output: Some(String::new()),
+        catalog_failure(fs, environment, is_prepared).filter(Crash::is_certain)
+    }
+
+    /// Records a crash. The program prints `error`, or else the reason.
+    pub(super) fn fail(
+        &self,
+        call: &ProgramCall<'_>,
+        crash: Crash,
+        error: Option<String>,
+    ) -> ProgramBehavior {
+        let behavior = ProgramBehavior {
+            duration: Some(crash.after.as_nanos()),
+            exit_code: crash.code,
+            error: error.unwrap_or_else(|| format!("[prova] {}\n", crash.reason)),
             ..ProgramBehavior::default()
-        })
+        };
+        if call.session == MAIN {
+            self.crash.set(Some(crash));
+        }
+        behavior
     }
 
     /// The behavior of a server that runs until it gets a signal.
@@ -280,15 +288,7 @@ impl ScriptPrograms<'_> {
                 };
                 behavior.signal = signal_by_name(process);
             }
-            Lifetime::Fails(code, message) => {
-                let error = format!("[prova] {message}\n");
-                behavior = ProgramBehavior {
-                    duration: Some(0),
-                    exit_code: *code,
-                    error,
-                    ..ProgramBehavior::default()
-                };
-            }
+            Lifetime::Fails(crash) => behavior = self.fail(call, crash.clone(), None),
             Lifetime::Forever(load) => {
                 (behavior.certainty, started.load, started.ports) = (Certainty::Known, *load, ports)
             }

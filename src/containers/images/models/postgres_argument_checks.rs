@@ -40,12 +40,12 @@ const UNITS: [&[(&str, f64)]; 2] = [
     &[("us", 1.0), ("ms", 1e3), ("s", 1e6), ("min", 6e7), ("h", 3.6e9), ("d", 8.64e10)],
 ];
 
-/// Whether a `-c NAME=VALUE` or `--NAME=VALUE` argument has a setting unknown to this version or an invalid
-/// value. `settings` lists all names.
-pub(crate) fn has_bad_setting(settings: &WordList, tag: &str, args: &[&str]) -> bool {
+/// The first setting of a `-c NAME=VALUE` or `--NAME=VALUE` argument that is unknown to this version or has an
+/// invalid value. `settings` lists all names.
+pub(crate) fn bad_setting(settings: &WordList, tag: &str, args: &[&str]) -> Option<String> {
     let version = major_version(tag);
     if version.is_some_and(|major| major < FIRST_KNOWN_VERSION) {
-        return false;
+        return None;
     }
     let is_bad = |setting: &str| match setting.split_once('=') {
         _ if setting.contains('$') => false,
@@ -55,25 +55,25 @@ pub(crate) fn has_bad_setting(settings: &WordList, tag: &str, args: &[&str]) -> 
     let mut args = args.iter();
     while let Some(arg) = args.next() {
         let short = SHORT_OPTIONS.iter().find(|(flag, _)| flag == arg);
-        let is_wrong = if let Some((_, name)) = short {
-            args.next().is_some_and(|value| is_bad(&format!("{name}={value}")))
+        let setting = if let Some((_, name)) = short {
+            args.next().map(|value| format!("{name}={value}"))
         } else if *arg == "-c" {
-            args.next().is_some_and(|setting| is_bad(setting))
+            args.next().map(|setting| (*setting).to_owned())
         } else if let Some(attached) = arg.strip_prefix("-c") {
             // If `"-c fsync=off"` is a single argument, the space becomes part of the name, which is then
             // unknown.
-            is_bad(attached)
+            Some(attached.to_owned())
         } else {
             let long = arg
                 .strip_prefix("--")
                 .filter(|option| !option.is_empty() && !contains_word(MODE_OPTIONS, option));
-            long.is_some_and(is_bad)
+            long.map(str::to_owned)
         };
-        if is_wrong {
-            return true;
+        if let Some(setting) = setting.filter(|setting| is_bad(setting)) {
+            return Some(format!("\"{setting}\""));
         }
     }
-    false
+    None
 }
 
 /// Parses the major version from a tag such as `16`, `16-3.4` or `2.14.2-pg16`. Returns the maximum value for
@@ -247,7 +247,11 @@ mod tests {
     #[test]
     fn setting_validation_matches_real_postgres() {
         for (tag, args, bad) in CASES {
-            assert_eq!(has_bad_setting(postgres_settings(), tag, args), *bad, "{tag} {args:?}");
+            assert_eq!(
+                bad_setting(postgres_settings(), tag, args).is_some(),
+                *bad,
+                "{tag} {args:?}"
+            );
         }
     }
 

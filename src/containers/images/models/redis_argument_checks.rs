@@ -19,13 +19,13 @@ const UNITS: [&str; 8] = ["", "b", "k", "kb", "m", "mb", "g", "gb"];
 /// Source: redis/redis:redis-full.conf.
 const MODULE_PREFIXES: [&str; 4] = ["bf-", "cf-", "search-", "ts-"];
 
-/// Whether an option is not in `settings`, or a size has an invalid unit.
-pub(crate) fn has_bad_setting(
+/// The first option that is not in `settings`, or the first size that has an invalid unit.
+pub(crate) fn bad_setting(
     settings: &WordList,
     version: ImageVersion,
     options: &[&str],
-) -> bool {
-    let is_bad = |option: &str, next: Option<&&str>| {
+) -> Option<String> {
+    let check = |option: &str, next: Option<&&str>| {
         let word = option.strip_prefix("--").unwrap_or_default().to_ascii_lowercase();
         let name = word.split(' ').next().unwrap_or_default();
         let may_be_new = || {
@@ -40,7 +40,12 @@ pub(crate) fn has_bad_setting(
         let unit = value.trim_start_matches(|ch: char| ch.is_ascii_digit());
         let has_bad_unit =
             contains_word(SIZE_SETTINGS, name) && unit != value && !UNITS.contains(&unit);
-        !name.is_empty() && (!is_known() || has_bad_unit)
+        if has_bad_unit {
+            return Some(format!("--{name} {value}"));
+        }
+        // The value is left out, because it may be a password.
+        (!name.is_empty() && !is_known())
+            .then(|| format!("--{}", name.split('=').next().unwrap_or(name)))
     };
-    options.iter().enumerate().any(|(index, option)| is_bad(option, options.get(index + 1)))
+    options.iter().enumerate().find_map(|(index, option)| check(option, options.get(index + 1)))
 }

@@ -12,6 +12,39 @@ pub use validate_image_reference::validate_reference;
 #[doc(hidden)]
 pub use crate::aliases::reference::*;
 
+/// Why an image cannot be pulled.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PullErrorKind {
+    NoRepository,
+    NoTag,
+    NoHost,
+    /// The registry is `localhost`, which is the node itself.
+    LocalRegistry,
+    WrongPlatform,
+    ObsoleteFormat,
+    /// A fault makes all pulls fail, or those of whole repositories.
+    RegistryDown,
+    /// A fault makes the pulls of one tag fail.
+    NotServed,
+    /// The pull was failing when the cluster dump was taken.
+    FailedInDump,
+}
+
+/// A failed pull, with containerd's error message.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PullError {
+    pub kind: PullErrorKind,
+    pub message: String,
+}
+
+impl PullErrorKind {
+    pub fn with_message(self, message: impl Into<String>) -> PullError {
+        PullError { kind: self, message: message.into() }
+    }
+}
+
 /// The version of the `latest` tag, greater than all others.
 pub const LATEST: (u32, u32) = (u32::MAX, u32::MAX);
 /// The inclusive range of all versions.
@@ -93,6 +126,9 @@ const DOCKER_HUB_HOSTS: [&str; 4] = ["", "docker.io", "index.docker.io", "regist
 const ACCESS_DENIED: &str = "pull access denied, repository does not exist or may require authorization: \
     server message: insufficient_scope: authorization failed";
 
+#[doc(hidden)]
+pub const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
+
 /// Tags that most official images have.
 const COMMON_TAGS: [&str; 5] = ["alpine", "bookworm", "latest", "slim", "stable"];
 /// The minimum name length for typo detection. Shorter names are too similar to each other.
@@ -161,8 +197,8 @@ pub fn may_be_private(image: &str) -> bool {
         })
 }
 
-/// Returns containerd's error message if no Linux node can ever pull the image.
-pub fn permanent_pull_error(image: &str) -> Option<String> {
+/// Returns the error if no Linux node can ever pull the image.
+pub fn permanent_pull_error(image: &str) -> Option<PullError> {
     let (host, repository, tag) = split_reference(image);
     let server = host.split(':').next().unwrap_or(host);
     let is_reserved = |domain: &&str| {
@@ -171,13 +207,13 @@ pub fn permanent_pull_error(image: &str) -> Option<String> {
     let tagged_name = format!("{repository}:{tag}");
     if !server.is_empty() && RESERVED_DOMAINS.iter().any(is_reserved) {
         let url = format!("https://{host}/v2/{repository}/manifests/{tag}");
-        return Some(format!(
+        return Some(PullErrorKind::NoHost.with_message(format!(
             "failed to do request: Head \"{url}\": dial tcp: lookup {server}: no such host"
-        ));
+        )));
     }
     let is_windows = host == "mcr.microsoft.com" && repository.starts_with("windows")
         || WINDOWS_MARKERS.iter().any(|marker| tagged_name.contains(marker));
-    is_windows.then(|| "no match for platform in manifest: not found".to_owned())
+    is_windows.then(|| PullErrorKind::WrongPlatform.with_message(WRONG_PLATFORM))
 }
 
 /// Parses a tag into (major, minor). `latest` sorts after all versions, and `8` after every `8.x`.
@@ -188,27 +224,26 @@ pub fn parse_tag_version(tag: &str) -> (u32, u32) {
     if first == u32::MAX { LATEST } else { (first, next()) }
 }
 
-/// Returns containerd's error message if the image is known to be unavailable from public registries.
+/// Returns the error if the image is known to be unavailable from public registries.
 ///
 /// Simplified: assumes that the image was not manually loaded onto the nodes.
-pub fn public_pull_error(image: &str) -> Option<String> {
+pub fn public_pull_error(image: &str) -> Option<PullError> {
     let (host, repository, tag) = split_reference(image);
     let (server, port) = host.split_once(':').unwrap_or((host, "80"));
     if ["localhost", "127.0.0.1"].contains(&server) {
         // `localhost` resolves to the node itself.
         let url = format!("http://{host}/v2/{repository}/manifests/{tag}");
-        return Some(format!(
+        return Some(PullErrorKind::LocalRegistry.with_message(format!(
             "failed to do request: Head \"{url}\": dial tcp 127.0.0.1:{port}: connect: connection refused"
-        ));
+        )));
     }
     if has_schema1_manifest(host, repository, tag) {
-        return Some(
+        return Some(PullErrorKind::ObsoleteFormat.with_message(
             "media type \"application/vnd.docker.distribution.manifest.v1+prettyjws\" is no longer \
              supported since containerd v2.1, please rebuild the image as \
              \"application/vnd.docker.distribution.manifest.v2+json\" or \
-             \"application/vnd.oci.image.manifest.v1+json\""
-                .to_owned(),
-        );
+             \"application/vnd.oci.image.manifest.v1+json\"",
+        ));
     }
     let is_docker_hub = DOCKER_HUB_HOSTS.contains(&host);
     // Versioned tags of these images were removed in 2025 (bitnami/containers issue 83267).
@@ -217,10 +252,10 @@ pub fn public_pull_error(image: &str) -> Option<String> {
         || tag.len() >= MIN_TYPO_LENGTH && COMMON_TAGS.iter().any(|common| is_typo_of(tag, common));
     let is_official = contains_word(OFFICIAL_IMAGES, repository);
     if is_docker_hub && (is_removed || is_official && has_tag_typo()) {
-        return Some(format!(
+        return Some(PullErrorKind::NoTag.with_message(format!(
             "docker.io/{}:{tag}: not found",
             qualify_with_library_owner(repository)
-        ));
+        )));
     }
     // Other images without an owner may be preloaded on the nodes, unless the name is a typo of an official
     // image.
@@ -234,7 +269,8 @@ pub fn public_pull_error(image: &str) -> Option<String> {
         !repository.contains('/') && !is_official && !is_preloaded && has_name_typo();
     let is_marked_nonexistent =
         NONEXISTENT_MARKERS.iter().any(|marker| repository.contains(marker));
-    (is_marked_nonexistent || is_docker_hub && is_misspelled).then(|| ACCESS_DENIED.to_owned())
+    (is_marked_nonexistent || is_docker_hub && is_misspelled)
+        .then(|| PullErrorKind::NoRepository.with_message(ACCESS_DENIED))
 }
 
 /// Adds the implicit `library/` owner to official images.
@@ -365,7 +401,7 @@ mod tests {
             ("registry.k8s.io/redis:e2e", "no longer supported"),
             ("gcr.io/google_containers/redis:e2e", "no longer supported"),
         ] {
-            let error = public_pull_error(image).unwrap_or_default();
+            let error = public_pull_error(image).map(|error| error.message).unwrap_or_default();
             assert!(error.contains(expected), "{image}: {error}");
         }
         for image in [

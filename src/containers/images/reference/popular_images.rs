@@ -4,8 +4,8 @@
 //! to exist.
 
 use super::{
-    ACCESS_DENIED, DOCKER_HUB_HOSTS, MIN_TYPO_LENGTH, OFFICIAL_IMAGES, contains_word, is_typo_of,
-    split_reference,
+    ACCESS_DENIED, DOCKER_HUB_HOSTS, MIN_TYPO_LENGTH, OFFICIAL_IMAGES, PullError, PullErrorKind,
+    contains_word, is_typo_of, split_reference,
 };
 
 /// Each popular image's name, its newest known major version, and the tag variants that are specific to it.
@@ -59,11 +59,11 @@ const CALENDAR_YEARS: std::ops::RangeInclusive<u32> = 2025..=2036;
 /// Snapshots are tagged with their date, such as `alpine:20250108`.
 const SNAPSHOT_DATES: std::ops::Range<u32> = 20_130_101..20_500_101;
 
-/// Returns containerd's error message if the reference misspells a popular image or has an implausible tag.
+/// Returns the error if the reference misspells a popular image or has an implausible tag.
 #[doc(hidden)]
-pub fn nonexistent_image_error(image: &str) -> Option<String> {
+pub fn nonexistent_image_error(image: &str) -> Option<PullError> {
     if image == MISSING_TUTORIAL_IMAGE {
-        return Some(format!("{image}: not found"));
+        return Some(PullErrorKind::NoTag.with_message(format!("{image}: not found")));
     }
     let (host, repository, tag) = split_reference(image);
     if repository.contains('/') || !DOCKER_HUB_HOSTS.contains(&host) {
@@ -71,11 +71,15 @@ pub fn nonexistent_image_error(image: &str) -> Option<String> {
     }
     let Some((_, newest, variants)) = POPULAR_IMAGES.iter().find(|(name, ..)| *name == repository)
     else {
-        return is_misspelled(repository).then(|| ACCESS_DENIED.to_owned());
+        return is_misspelled(repository)
+            .then(|| PullErrorKind::NoRepository.with_message(ACCESS_DENIED));
     };
     // With a digest, the tag is ignored.
     let exists = image.contains('@') || is_plausible_tag(tag, *newest, variants);
-    (!exists).then(|| format!("docker.io/library/{repository}:{tag}: not found"))
+    (!exists).then(|| {
+        PullErrorKind::NoTag
+            .with_message(format!("docker.io/library/{repository}:{tag}: not found"))
+    })
 }
 
 fn is_misspelled(repository: &str) -> bool {

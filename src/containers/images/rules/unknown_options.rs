@@ -3,6 +3,8 @@
 use crate::Catalog;
 use crate::ProgramModel;
 use crate::catalog_rule_types::{OptionStyle, OptionsRule};
+use crate::crash::{Crash, CrashKind};
+use crate::kernel::Span;
 use crate::models::traefik_known_settings;
 use crate::reference::{is_typo_of, parse_tag_version, tag};
 use crate::word_list::ContainsName as _;
@@ -41,23 +43,25 @@ pub(crate) fn main_args_offset(
     }
 }
 
-/// The exit code if the image's main program rejects these arguments. `None` if they are accepted or the
+/// The crash if the image's main program rejects these arguments. `None` if they are accepted or the
 /// result is unknown.
-pub(crate) fn bad_option_exit_code(catalog: &Catalog, image: &str, words: &[&str]) -> Option<i32> {
+pub(crate) fn bad_option_failure(catalog: &Catalog, image: &str, words: &[&str]) -> Option<Crash> {
     let program = catalog.program(image).options.as_ref()?;
     let version = parse_tag_version(tag(image));
     let is_unknown = |word: &&&str| !word.starts_with('-') && !program.subcommands.has(word);
-    let has_bad_subcommand =
-        !program.subcommands.is_empty() && words.first().filter(is_unknown).is_some();
+    let bad_subcommand =
+        words.first().filter(|_| !program.subcommands.is_empty()).filter(is_unknown);
     // Another subcommand, such as `vault status`, has different options.
-    if has_bad_subcommand && !program.no_other_subcommands {
+    if bad_subcommand.is_some() && !program.no_other_subcommands || version < program.versions.since
+    {
         return None;
     }
-    let refuses = version >= program.versions.since
-        && (has_bad_subcommand
-            || words.iter().any(|word| program.is_unknown_option(version, word)))
-        && !words.iter().any(|word| program.loads_more_options(word));
-    refuses.then_some(program.exit_code.into())
+    let word = bad_subcommand
+        .or_else(|| words.iter().find(|word| program.is_unknown_option(version, word)))?;
+    // The value is left out, because it may be a password.
+    let reason = CrashKind::RejectedArgument.about(word.split('=').next()?);
+    let is_final = !words.iter().any(|word| program.loads_more_options(word));
+    is_final.then(|| reason.exits(program.exit_code.into(), Span::ZERO))
 }
 
 /// Whether the program exits because of an invalid environment variable name.
@@ -213,7 +217,8 @@ mod tests {
             let offset = main_args_offset(Catalog::built_in(), image, None, words.first().copied())
                 .expect("its own program");
             assert_eq!(
-                bad_option_exit_code(Catalog::built_in(), image, &words[offset..]),
+                bad_option_failure(Catalog::built_in(), image, &words[offset..])
+                    .map(|crash| crash.code),
                 *code,
                 "{image} {words:?}"
             );
@@ -231,7 +236,7 @@ mod tests {
             ("ingress-nginx/controller:v1.11.2", "--profiler-address=0.0.0.0", None),
         ] {
             assert_eq!(
-                bad_option_exit_code(Catalog::built_in(), image, &[word]),
+                bad_option_failure(Catalog::built_in(), image, &[word]).map(|crash| crash.code),
                 code,
                 "{image} {word}"
             );

@@ -59,6 +59,7 @@ fn new_denial(user: &Str, status: &Status, log: Str) -> AuthFailureDetails {
         asked: decisions,
         rules,
         enough: suggestion,
+        needed: Str::new(),
     }
 }
 

@@ -16,6 +16,7 @@ use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
 use crate::images::commands::CommandBehavior;
+use crate::images::crash::Crash;
 use crate::images::{Catalog, rules};
 
 #[derive(Clone, Debug)]
@@ -27,6 +28,8 @@ pub(crate) struct ContainerProcess {
     pub(super) model: Arc<AppModel>,
     /// The behavior derived from the container's command.
     pub(super) behavior: Option<Box<CommandBehavior>>,
+    /// The crash that awaits the program. After the exit, it is kept only if it was the reason.
+    pub(super) crash: Option<Arc<Crash>>,
     pub(super) mode: CommandMode,
     /// Whether the container's script is in a busy loop.
     pub(super) is_busy: bool,
@@ -138,6 +141,7 @@ impl ContainerProcess {
             attempt,
             model,
             behavior: None,
+            crash: None,
             mode: CommandMode::Opaque,
             is_busy: false,
             has_error_statuses: false,
@@ -186,14 +190,6 @@ impl ContainerProcess {
     /// the limit applies to the whole pod, the real failure occurs earlier, at sandbox creation.
     pub(super) const fn is_memory_limit_too_low(&self) -> bool {
         self.memory_limit < 1 << 20 && !self.known_healthy
-    }
-
-    /// Makes the container end with `StartError` before its program runs.
-    pub(super) fn fail_at_start(&mut self) {
-        let (runs_for, model) = (Some(Span::ZERO), AppModel::clone(&self.model));
-        self.model =
-            Arc::new(AppModel { runs_for, exit_code: 128, ports: Some(Arc::new([])), ..model });
-        self.memory = 0;
     }
 
     /// Returns the container's memory limit in bytes, or `u64::MAX` if it has none.

@@ -9,14 +9,16 @@ use crate::wire::cri::{
     ContainerId, ContainerIndex, ContainerInfo, CriCall, RunState, RuntimeReply, SandboxId,
     SandboxInfo,
 };
-use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
+use crate::wire::node_machine_messages::{AppModel, RuntimeIn, RuntimeTimer};
 use crate::wire::observer_notes::RequestLossReason;
+use crate::wire::request_failure::FailureReason;
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
 use super::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use super::processes::HandlerKind;
 use crate::images::commands;
+use crate::images::crash::CrashKind;
 
 /// The exit code after SIGKILL: 128 + 9.
 pub(super) const SIGKILLED: i32 = 137;
@@ -166,7 +168,16 @@ impl Runtime {
             process.mark_known_healthy();
         }
         let behavior = if process.is_memory_limit_too_low() {
-            process.fail_at_start();
+            // The container ends with `StartError` before its program runs.
+            let (runs_for, ports) = (Some(Span::ZERO), Some(Arc::from([])));
+            let exit_code = commands::NOT_STARTED;
+            process.model = Arc::new(AppModel {
+                runs_for,
+                exit_code,
+                ports,
+                ..AppModel::clone(&process.model)
+            });
+            process.memory = 0;
             None
         } else {
             behavior
@@ -174,6 +185,7 @@ impl Runtime {
         let left = self.sandboxes.get(&id).map_or(0, |sandbox| sandbox.tmpfs_bytes_of(index));
         process.memory = process.memory.saturating_add(left);
         process.has_error_statuses = !is_healthy && self.has_error_statuses(&pod, spec);
+        process.crash = behavior.as_ref().and_then(|behavior| behavior.crash.clone()).map(Arc::new);
         process.behavior = behavior;
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {
@@ -201,10 +213,10 @@ impl Runtime {
     }
 
     /// Returns containerd's error message if the container's process cannot be started, or else an empty
-    /// string.
+    /// string. Records the reason.
     ///
     /// Source: opencontainers/runc:libcontainer/{process_linux,standard_init_linux}.go.
-    fn container_start_error(&self, id: ContainerId) -> Str {
+    fn container_start_error(&mut self, id: ContainerId) -> Str {
         let Some(process) = self.containers.get(&id) else { return Str::new() };
         if process.is_memory_limit_too_low() {
             return arcstr::format!(
@@ -221,16 +233,20 @@ impl Runtime {
         let is_denied = pod.is_some_and(|spec| {
             commands::is_non_executable_mount(&self.config.catalog, (spec, process.index), &program)
         });
-        let reason = if is_denied && self.is_missing_from_volume(id, &program) != Some(true) {
-            "permission denied".to_owned()
+        let (kind, reason) = if is_denied && self.is_missing_from_volume(id, &program) != Some(true)
+        {
+            (CrashKind::NotExecutable, "permission denied".to_owned())
         } else if program.contains('/') {
-            format!("stat {program}: no such file or directory")
+            (CrashKind::NoExecutable, format!("stat {program}: no such file or directory"))
         } else {
-            "executable file not found in $PATH".to_owned()
+            (CrashKind::NoExecutable, "executable file not found in $PATH".to_owned())
         };
-        Str::from(format!(
-            "{START_FAILED}: error during container init: exec: \"{program}\": {reason}"
-        ))
+        let error = format!("\"{program}\": {reason}");
+        if let Some(process) = self.containers.get_mut(&id) {
+            let crash = kind.about(program).exits(commands::NOT_STARTED, Span::ZERO);
+            process.crash = Some(Arc::new(crash.printing(&error)));
+        }
+        Str::from(format!("{START_FAILED}: error during container init: exec: {error}"))
     }
 
     fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
@@ -284,6 +300,7 @@ impl Runtime {
     /// Marks a process as exited, resets its connections and notifies the kubelet.
     pub(super) fn end_process(&mut self, cx: &mut Cx<'_>, id: ContainerId, end: PlannedExit) {
         self.wake_pod_probes(cx, id);
+        let in_script = self.script_crash(id, end.at);
         let Some(process) = self.containers.get_mut(&id) else { return };
         let since = match process.state {
             RunState::Exited { .. } => return,
@@ -292,6 +309,9 @@ impl Runtime {
         };
         let state = RunState::Exited { since, at: end.at.max(since), code: end.code, oom: end.oom };
         process.state = state;
+        let crash = process.crash.take().or(in_script);
+        process.crash =
+            crash.filter(|crash| crash.code == end.code && !end.oom && !process.terminating);
         process.exit.stop();
         process.done.stop();
         let pod = process.pod;
@@ -301,9 +321,10 @@ impl Runtime {
         let message = message.and_then(|behavior| behavior.last_words.clone());
         for request in std::mem::take(&mut process.queue) {
             let (request, client) = (request.number, request.client);
+            let failure = self.failure_in(id, FailureReason::Reset);
             cx.send(
                 client,
-                TrafficIn::Refused { request, why: RequestLossReason::Refused, led: None },
+                TrafficIn::Refused { request, why: RequestLossReason::Refused, led: None, failure },
             );
         }
         self.notify_proxy(cx, id, false);

@@ -23,6 +23,7 @@ use super::network::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
 use super::sandbox::Sandbox;
 use crate::images::commands::{self, CommandBehavior, ServiceDependency, SigtermResponse};
+use crate::images::crash::{CrashKind, CrashReason};
 use crate::images::rules::extra_startup_time;
 
 /// Returns a copy of `base` that is updated with the command's predicted behavior, such as when it exits.
@@ -321,11 +322,11 @@ impl Runtime {
         Some(targets.any(|target| self.is_allowed_by_policies(pod, &target)))
     }
 
-    /// Whether one of a container's ports is in use by another container in the same pod, or by a host-network
+    /// Reports a port of a container that is in use by another container in the same pod, or by a host-network
     /// pod with the same address.
-    pub(super) fn has_port_conflict(&self, id: ContainerId) -> bool {
-        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return false };
-        let Some(ports) = &process.model.ports else { return false };
+    pub(super) fn port_conflict(&self, id: ContainerId) -> Option<CrashReason> {
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        let ports = process.model.ports.as_ref()?;
         let shares_network = |other: &&Shared<Sandbox>| {
             let on_host = sandbox.pod.spec.host_network && other.pod.spec.host_network;
             on_host && other.ready || std::ptr::eq::<Sandbox>(&***other, sandbox)
@@ -333,23 +334,35 @@ impl Runtime {
         let sandboxes = self.sandboxes.values().filter(shares_network);
         let others =
             sandboxes.flat_map(|sandbox| &sandbox.containers).filter(|other| **other != id);
-        let mut others = others.filter_map(|other| self.containers.get(other));
-        others.any(|other| {
-            let bound = other.model.ports.as_ref().filter(|_| other.is_running());
-            bound.is_some_and(|bound| bound.iter().any(|port| ports.contains(port)))
+        others.copied().find_map(|other| {
+            let (other, host) = self.process_and_sandbox(other)?;
+            let bound = other.model.ports.as_ref().filter(|_| other.is_running())?;
+            let port = bound.iter().find(|port| ports.contains(port))?;
+            let (name, pod) = (&other.index.of(&host.pod.spec)?.name, &host.pod.metadata);
+            let name = if other.pod == process.pod {
+                name.to_string()
+            } else {
+                format!("{name} (pod/{}, hostNetwork)", pod.name)
+            };
+            Some(CrashKind::PortInUse.about(port).with_value(name))
         })
     }
 
     /// Source: nginx/nginx:src/core/ngx_connection.c `ngx_open_listening_sockets`: five tries, half a
     /// second apart. Simplified: others try once.
     pub(super) fn fail_on_port_conflict(&mut self, id: ContainerId) {
-        if self.has_port_conflict(id)
+        if let Some(reason) = self.port_conflict(id)
             && let Some(process) = self.containers.get_mut(&id)
         {
-            let runs_for = Some(Span::millis(2500));
+            let crash = reason.exits(1, Span::millis(2500));
             let ports = Some(Arc::new([]) as Arc<[i32]>);
-            let model = AppModel { runs_for, exit_code: 1, ports, ..(*process.model).clone() };
-            process.model = Arc::new(model);
+            let model = AppModel {
+                runs_for: Some(crash.after),
+                exit_code: crash.code,
+                ports,
+                ..(*process.model).clone()
+            };
+            (process.model, process.crash) = (Arc::new(model), Some(Arc::new(crash)));
         }
     }
 

@@ -2,16 +2,18 @@
 //! supports the operating system of the pod's node.
 
 use crate::api::{Labels, Node, Object, Pod, PodPhase, Resource as _, Str};
-use crate::images::reference::{nonexistent_image_error, permanent_pull_error};
-use crate::kernel::OrderedSet;
-
-const WRONG_PLATFORM: &str = "no match for platform in manifest: not found";
+use crate::images::reference::{
+    PullError, PullErrorKind, WRONG_PLATFORM, nonexistent_image_error, permanent_pull_error,
+};
+use crate::kernel::{OrderedMap, OrderedSet};
 
 #[derive(Debug, Default)]
 pub struct DumpedImages {
     registries: OrderedSet<String>,
     /// Each image in the dump, paired with whether it ran on Windows.
     platforms: OrderedSet<(Str, bool)>,
+    /// The status message of a container that was waiting for each image.
+    pull_messages: OrderedMap<Str, Str>,
     /// Whether the scenario declares a private mirror, from which nodes can pull images that no public
     /// registry has.
     has_private_mirror: bool,
@@ -42,27 +44,53 @@ impl DumpedImages {
                 }
             }
         }
+        for pod in objects.iter().filter_map(Pod::of) {
+            for status in
+                pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses)
+            {
+                let mut containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+                let waiting = status.state.waiting.as_ref().filter(|waiting| {
+                    ["ErrImagePull", "ImagePullBackOff"].contains(&waiting.reason.as_str())
+                });
+                if let Some(waiting) = waiting
+                    && let Some(container) =
+                        containers.find(|container| container.name == status.name)
+                {
+                    // The longest message is the most likely to include the registry's response.
+                    let message = images.pull_messages.entry(container.image.clone()).or_default();
+                    if message.len() < waiting.message.len() {
+                        message.clone_from(&waiting.message);
+                    }
+                }
+            }
+        }
         images
+    }
+
+    /// Returns the error if the pull of this image was failing in the dump.
+    pub(super) fn observed_error(&self, image: &str) -> Option<PullError> {
+        Some(PullErrorKind::FailedInDump.with_message(self.pull_messages.get(image)?.as_str()))
     }
 
     /// Returns the error if pulling this image always fails on the node.
     ///
     /// Simplified: an image that ran on only one operating system is assumed to be unavailable for the other.
-    pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<String> {
+    pub(super) fn pull_error(&self, image: &str, is_on_windows: bool) -> Option<PullError> {
         if self.platforms.contains(&(Str::from(image), is_on_windows)) {
             return None;
         }
         if self.platforms.contains(&(Str::from(image), !is_on_windows)) {
-            return Some(WRONG_PLATFORM.to_owned());
+            return Some(PullErrorKind::WrongPlatform.with_message(WRONG_PLATFORM));
         }
         if let Some(error) = nonexistent_image_error(image).filter(|_| !self.has_private_mirror) {
-            return Some(format!(
-                "{error} [prova] If this image exists, declare it in the scenario's cluster with \
-                 images: {{\"{image}\": ()}}, or pass --set image-registry-public=false"
-            ));
+            return Some(error.kind.with_message(format!(
+                "{} [prova] If this image exists, declare it in the scenario's cluster with \
+                 images: {{\"{image}\": ()}}, or pass --set image-registry-public=false",
+                error.message
+            )));
         }
         permanent_pull_error(image).filter(|error| {
-            if error == WRONG_PLATFORM {
+            if error.kind == PullErrorKind::WrongPlatform {
                 !is_on_windows
             } else {
                 !self.registries.contains(registry(image))

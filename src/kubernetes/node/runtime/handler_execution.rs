@@ -70,7 +70,7 @@ impl Runtime {
         {
             let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
             match get.and_then(|get| self.serve_probe(cx, (id, kind), (get, port))) {
-                Some(Served::Response((status, ..))) => result = outcome_of(status),
+                Some(Served::Response((status, ..), _)) => result = outcome_of(status),
                 Some(Served::WrongProtocol) if self.nginx_of(id).is_some() => {
                     result = Ok(ProbeOutcome::Misunderstood)
                 }
@@ -148,7 +148,7 @@ impl Runtime {
                 ..HttpRequest::default()
             };
             served = self.serve(cx.now(), listener, (&request, port), get.scheme == "HTTPS");
-            let Served::Response((300..400, headers, _)) = &served else { break };
+            let Served::Response((300..400, headers, _), _) = &served else { break };
             let Some((_, location)) = headers.iter().find(|(name, _)| name == "Location") else {
                 break;
             };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::api::{Labels, Str, Uid};
-use crate::images::reference::public_pull_error;
+use crate::images::reference::{PullError, PullErrorKind, public_pull_error};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
@@ -23,6 +23,8 @@ pub(super) struct ImageStore {
     all_failing: bool,
     /// Pulls in progress, by ID.
     pulls: OrderedMap<u32, ImagePull>,
+    /// The time and the error of the latest pull of each image, if it failed.
+    errors: OrderedMap<Str, (SimTime, PullError)>,
     dumped: Arc<DumpedImages>,
     is_on_windows: bool,
 }
@@ -91,10 +93,21 @@ impl ImageStore {
         }
     }
 
-    fn should_fail_pull(&self, image: &str) -> bool {
+    /// The error with which a fault or the dump makes a pull fail.
+    fn injected_error(&self, image: &str) -> Option<PullError> {
         let names = [image, crate::images::reference::familiar_name(image)];
-        let matches = |pattern: &Str| names.iter().any(|name| matches_image(pattern, name));
-        self.all_failing || self.failing.iter().any(matches)
+        let matches = |pattern: &&Str| names.iter().any(|name| matches_image(pattern, name));
+        let down = || PullErrorKind::RegistryDown.with_message("the registry does not answer");
+        if self.all_failing {
+            return Some(down());
+        }
+        let pattern = self.failing.iter().find(matches)?;
+        let is_one_tag = strip_tag(pattern) != pattern.as_str() && !pattern.ends_with('*');
+        let not_served =
+            || PullErrorKind::NotServed.with_message("the registry does not serve this image");
+        self.dumped
+            .observed_error(image)
+            .or_else(|| Some(if is_one_tag { not_served() } else { down() }))
     }
 
     /// The start time and duration of this pod's current pull.
@@ -116,7 +129,7 @@ impl Runtime {
 
     /// Returns the reason why an image can never be pulled, if any. Images that the scenario configures are
     /// exempt from this check.
-    fn permanent_pull_error(&self, image: &str) -> Option<String> {
+    fn permanent_pull_error(&self, image: &str) -> Option<PullError> {
         let is_configured = lookup_by_image(&self.config.images.by_name, image).is_some()
             || lookup_by_image(&self.config.apps.by_image, image).is_some();
         if is_configured {
@@ -126,6 +139,19 @@ impl Runtime {
         let absent = || needs_registry.then_some(image).and_then(public_pull_error);
         let error = self.images.dumped.pull_error(image, self.images.is_on_windows);
         error.or_else(absent)
+    }
+
+    /// The time and the error of the latest pull of an image on this node, if it failed.
+    #[doc(hidden)]
+    pub fn last_pull_error(&self, image: &str) -> Option<&(SimTime, PullError)> {
+        self.images.errors.get(image)
+    }
+
+    /// The start of the pull of an image for a pod, if it is in progress.
+    #[doc(hidden)]
+    pub fn pull_start(&self, pod: Uid, image: &str) -> Option<SimTime> {
+        let pull = self.images.pulls.values().find(|pull| pull.pod == pod && pull.image == image);
+        pull.map(|pull| pull.started_at)
     }
 
     pub(super) fn send_image_status(
@@ -145,8 +171,8 @@ impl Runtime {
         image: Str,
     ) {
         // For a cached image, only the manifest is fetched.
-        let fails =
-            self.images.should_fail_pull(&image) || self.permanent_pull_error(&image).is_some();
+        let fails = self.images.injected_error(&image).is_some()
+            || self.permanent_pull_error(&image).is_some();
         let duration = match (fails, self.images.contains(&image)) {
             (true, _) => self.config.images.failure,
             (false, true) => self.config.images.registry,
@@ -164,17 +190,29 @@ impl Runtime {
         else {
             return;
         };
-        let result = if let Some(reason) = self.permanent_pull_error(&image) {
-            Err(Str::from(format!(
-                "failed to pull and unpack image \"{image}\": failed to resolve reference \
-                 \"{image}\": {reason}"
-            )))
-        } else if self.images.should_fail_pull(&image) {
-            Err(Str::from(format!(
-                "rpc error: code = Unavailable desc = failed to pull and unpack image \"{image}\": \
-                 failed to resolve reference \"{image}\": the registry does not answer"
-            )))
+        let error =
+            self.permanent_pull_error(&image).or_else(|| self.images.injected_error(&image));
+        let result = if let Some(error) = error {
+            let code = if error.kind == PullErrorKind::RegistryDown {
+                "rpc error: code = Unavailable desc = "
+            } else {
+                ""
+            };
+            let message = if error.kind == PullErrorKind::FailedInDump {
+                arcstr::format!(
+                    "[prova] the pull was failing in the cluster dump: {}",
+                    error.message
+                )
+            } else {
+                arcstr::format!(
+                    "{code}failed to pull and unpack image \"{image}\": failed to resolve reference \"{image}\": {}",
+                    error.message
+                )
+            };
+            self.images.errors.insert(image, (cx.now(), error));
+            Err(message)
         } else {
+            self.images.errors.remove(&image);
             let size = self.config.images.size(&image);
             self.images.present.insert(image);
             self.check_disk_pressure(cx);
@@ -192,8 +230,11 @@ mod tests {
     fn trailing_star_matches_images_by_prefix() {
         let mut images = ImageStore::default();
         images.set_failing(Some("shop/w*".into()), true);
-        assert!(images.should_fail_pull("shop/web:1") && !images.should_fail_pull("shop/api:1"));
+        assert!(
+            images.injected_error("shop/web:1").is_some()
+                && images.injected_error("shop/api:1").is_none()
+        );
         images.set_failing(Some("shop/w*".into()), false);
-        assert!(!images.should_fail_pull("shop/web:1"));
+        assert!(images.injected_error("shop/web:1").is_none());
     }
 }

@@ -18,6 +18,9 @@ impl Runtime {
                 let code = if oom { SIGKILLED } else { code };
                 let end = PlannedExit { at: cx.now(), code, oom };
                 for id in self.find_running_containers(&pod, container.as_ref()) {
+                    if let Some(process) = self.containers.get_mut(&id) {
+                        process.crash = None;
+                    }
                     self.end_process(cx, id, end);
                 }
             }

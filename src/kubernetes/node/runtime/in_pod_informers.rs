@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Kind, ObjectKey, Pod, Str};
+use crate::images::crash::CrashKind;
 use crate::images::reference::repository;
 use crate::kernel::{Purpose, Span, Timer, TimerToken};
 use crate::wire::Cx;
@@ -205,15 +206,14 @@ impl Runtime {
             return self.wake_pod_probes(cx, id);
         }
         self.wake_pod_probes(cx, id);
-        let began = self
-            .containers
-            .get(&id)
-            .and_then(|process| process.running_since())
-            .unwrap_or_default();
-        self.schedule_exit(
-            cx,
-            id,
-            PlannedExit { at: cx.now().max(began) + backoff, code: FATAL_EXIT_CODE, oom: false },
-        );
+        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return };
+        let at = cx.now().max(process.running_since().unwrap_or_default()) + backoff;
+        let crash = CrashKind::OwnPodUnreadable
+            .about(&sandbox.pod.metadata.name)
+            .exits(FATAL_EXIT_CODE, backoff);
+        if let Some(process) = self.containers.get_mut(&id) {
+            process.crash = Some(Arc::new(crash));
+        }
+        self.schedule_exit(cx, id, PlannedExit { at, code: FATAL_EXIT_CODE, oom: false });
     }
 }

@@ -3,6 +3,7 @@
 
 use crate::api::service::dns_service_key;
 use crate::api::{Pod, Str};
+use crate::images::crash::Crash;
 use crate::kernel::SimTime;
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::node_machine_messages::{AppModel, ProxyRules, ServiceRules, TargetEndpoint};
@@ -25,6 +26,8 @@ pub struct ContainerRun<'r> {
     pub state: RunState,
     /// How the program behaves.
     pub model: &'r AppModel,
+    /// The modeled crash with which the run ended, if any.
+    pub crash: Option<&'r Crash>,
 }
 
 impl Runtime {
@@ -49,6 +52,10 @@ impl Runtime {
                     attempt: process.attempt,
                     state: process.state,
                     model: &process.model,
+                    crash: process
+                        .crash
+                        .as_deref()
+                        .filter(|_| matches!(process.state, RunState::Exited { .. })),
                 });
             }
         }

@@ -7,6 +7,7 @@ use crate::log_value_types::{Entries, Index, LogCommand, NodeId, Position, Snaps
 use crate::message::{MessageBody, VoteKind};
 use crate::options::ReadConfirmationMode;
 use crate::ready::NodeStateChange;
+use crate::vote_decision::{VoteDecision, VoteRefusal};
 
 impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Accepts `from` as this term's leader. Returns whether to process its message.
@@ -114,20 +115,40 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     /// term.
     pub(super) fn handle_vote_request(
         &mut self,
-        from: NodeId,
-        (kind, term): (VoteKind, Term),
+        request: VoteDecision,
         last: Position,
-    ) {
-        let free = match self.vote {
-            Some(candidate) => candidate == from,
-            None => self.leader().is_none(),
+    ) -> VoteDecision {
+        let VoteDecision { candidate: from, kind, term, is_transfer, .. } = request;
+        let refuse =
+            |refusal, is_answered| VoteDecision { refusal: Some(refusal), is_answered, ..request };
+        let rejection = MessageBody::VoteResponse { kind, granted: false };
+        if !is_transfer && self.is_bound_by_read_lease() {
+            return refuse(VoteRefusal::ReadLease, false);
+        } else if term < self.term {
+            if kind == VoteKind::PreVote {
+                self.send(from, rejection);
+            }
+            return refuse(VoteRefusal::StaleTerm(self.term), kind == VoteKind::PreVote);
+        } else if term > self.term {
+            if let Some(leader) = self.leader().filter(|_| !is_transfer && self.is_in_lease()) {
+                return refuse(VoteRefusal::HasLeader(leader), false);
+            }
+            // A pre-vote never changes the recipient's term.
+            if kind == VoteKind::Vote {
+                self.become_follower(term, None);
+            }
+        }
+        let commitment = match self.vote {
+            _ if term > self.term => None,
+            Some(candidate) => (candidate != from).then_some(VoteRefusal::AlreadyVoted(candidate)),
+            None => self.leader().map(VoteRefusal::HasLeader),
         };
-        let can_vote = free || (kind == VoteKind::PreVote && term > self.term);
         let up_to_date = self.log.is_up_to_date(last) || self.has_bug(InjectedRaftBug::NoLogCheck);
-        if !(can_vote && up_to_date) {
+        let behind = VoteRefusal::LogBehind { candidate: last, voter: self.log.last_position() };
+        if let Some(refusal) = (!up_to_date).then_some(behind).or(commitment) {
             self.apply_timer_reset_bug();
-            self.send(from, MessageBody::VoteResponse { kind, granted: false });
-            return;
+            self.send(from, rejection);
+            return refuse(refusal, true);
         }
         self.send_with_term(term, from, MessageBody::VoteResponse { kind, granted: true });
         if kind == VoteKind::Vote {
@@ -136,6 +157,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
                 self.record_fact(NodeStateChange::Voted { candidate: from, term });
             }
         }
+        request
     }
 
     /// Forgets the current leader, so that votes can be granted before the timeout.

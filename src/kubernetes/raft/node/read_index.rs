@@ -178,12 +178,9 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         }
     }
 
-    /// Returns whether the message is a vote request that arrived while a leader may still hold a read lease
-    /// granted by this member.
-    pub(super) fn breaks_read_lease(&self, body: &MessageBody<D, S>) -> bool {
-        self.options.read_only == ReadConfirmationMode::Lease
-            && self.lease_promised > 0
-            && matches!(body, MessageBody::Vote { transfer: false, .. })
+    /// Returns whether a leader may still hold a read lease granted by this member.
+    pub(super) fn is_bound_by_read_lease(&self) -> bool {
+        self.options.read_only == ReadConfirmationMode::Lease && self.lease_promised > 0
     }
 
     pub(super) fn release_confirmed_reads(&mut self) {

@@ -1,11 +1,14 @@
 //! Messages to a Service client.
 
+use std::sync::Arc;
+
 use crate::kernel::{Digest, Slot, Span, TimerToken};
 use prova_api::ObjectKey;
 
 use crate::ingress_routing_table::MatchedRoute;
 use crate::network_policy_table::PolicyDenial;
 use crate::observer_notes::RequestLossReason;
+use crate::request_failure::RequestFailure;
 
 /// A message to a client of Services.
 #[derive(Clone, Debug)]
@@ -25,6 +28,8 @@ pub enum TrafficIn {
         why: RequestLossReason,
         /// The matched Ingress rule, if any.
         led: Option<Box<MatchedRoute>>,
+        /// The reason, if the request reached a pod's address.
+        failure: Option<Arc<RequestFailure>>,
     },
     /// A NetworkPolicy dropped the request's packets. The client keeps waiting, as a real client would, and
     /// records the reason only to report it to observers.

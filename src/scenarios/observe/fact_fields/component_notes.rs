@@ -57,6 +57,10 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
                 .with_field("pod", pod)
                 .with_field("node", entry_node_name(request, directory))
                 .with_field("reason", request.lost.map_or("", loss_reason_name));
+            let fields = match request.lost {
+                Some(RequestLossReason::ErrorStatus(status)) => fields.with_field("status", status),
+                Some(_) | None => fields,
+            };
             let fields = network_rules::with_routing_rule(fields, request.led.as_deref());
             network_rules::with_blocking_policy(fields, request.barred.as_deref())
         }

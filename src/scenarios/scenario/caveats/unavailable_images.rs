@@ -8,7 +8,7 @@ use crate::api::{Kind, Object, Str};
 use crate::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::expect::Expectation;
 use crate::expect::predicate::Predicate;
-use crate::images::reference::public_pull_error;
+use crate::images::reference::{PullErrorKind, public_pull_error};
 use crate::kernel::OrderedSet;
 use crate::plan::Plan;
 use crate::simulation_texts::diagnostics::charts::ChartText;
@@ -40,7 +40,7 @@ pub(super) fn unavailable_image_caveats(plan: &Plan) -> Vec<Caveat> {
     // since been removed.
     images.retain(|image| {
         public_pull_error(image)
-            .is_some_and(|error| !in_use.contains(image) || error.ends_with("not found"))
+            .is_some_and(|error| !in_use.contains(image) || error.kind == PullErrorKind::NoTag)
     });
     let affected =
         workloads().filter(|object| images_of(object).any(|image| images.contains(image)));

@@ -6,14 +6,13 @@ use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::Probe;
 use crate::catalog_rule_types::Dependency;
+use crate::crash::{Crash, CrashKind, CrashReason};
 use crate::kernel::Span;
 use crate::probe_outcome::ProbeOutcome;
 use crate::word_list::ContainsName as _;
 
 use crate::commands::contacted_hosts::classify_url;
-use crate::commands::{
-    CommandBehavior, ProcessEnd, ServiceDependency, ServiceLookup, exits_without_command,
-};
+use crate::commands::{ServiceDependency, ServiceLookup};
 
 /// How long a program keeps trying to connect to its database before it exits.
 const CONNECT_TIMEOUT: Span = Span::secs(20);
@@ -21,12 +20,12 @@ const CONNECT_TIMEOUT: Span = Span::secs(20);
 /// Source: kubernetes/kubernetes:test/images/agnhost/liveness/server.go.
 const LIVENESS_HEALTHY_PERIOD: Span = Span::secs(10);
 
-/// Whether the container's configured database is known to be unreachable.
-fn is_dependency_unreachable(
+/// Names the container's configured database, if it is known to be unreachable.
+fn unreachable_dependency(
     container: &Container,
     server: &Dependency,
     lookup: ServiceLookup<'_>,
-) -> bool {
+) -> Option<CrashReason> {
     let value = |name: &str| {
         let mut env = container.env.iter().rev();
         env.find(|var| var.name == name && !(var.value.is_empty() && var.value_from.is_none()))
@@ -34,7 +33,7 @@ fn is_dependency_unreachable(
     let is_exempt =
         |(name, word): &(String, String)| value(name).is_some_and(|var| var.value == *word);
     if server.unless.iter().any(is_exempt) {
-        return false;
+        return None;
     }
     let host = server.variables.iter().find_map(|name| value(name));
     // `envFrom` or a mounted file (other than the service account token) may also set the host.
@@ -43,11 +42,12 @@ fn is_dependency_unreachable(
         path.starts_with("/var/run/secrets/") || server.data_mounts.has(path.trim_end_matches('/'))
     };
     if host.is_none() && (!container.env_from.is_empty() || mounts.any(|path| !is_data(path))) {
-        return false;
+        return None;
     }
+    let source = host.map(|var| var.name.as_str()).or(server.variables.first().map(String::as_str));
     let host = host.map_or(server.host.as_str(), |var| var.value.as_str());
     if host.is_empty() || host == REDACTED_VALUE || host.contains("$(") {
-        return false;
+        return None;
     }
     // If the port is unknown (0), only check that the name resolves.
     let custom_port = value(&server.port_variable).map(|var| var.value.parse::<i32>().unwrap_or(0));
@@ -57,26 +57,27 @@ fn is_dependency_unreachable(
     let address = address.split(['/', '?']).next().unwrap_or_default();
     let address = address.rsplit('@').next().unwrap_or_default();
     let port = if address.contains(':') { String::new() } else { format!(":{default_port}") };
-    match classify_url(&format!("tcp://{address}{port}")) {
-        Some(need) if default_port == 0 => {
-            lookup(&ServiceDependency { port: None, answers: false, ..need }) == Some(false)
-        }
-        Some(need) => lookup(&need) == Some(false),
-        None => false,
-    }
+    let need = classify_url(&format!("tcp://{address}{port}"))?;
+    let need = if default_port == 0 {
+        ServiceDependency { port: None, answers: false, ..need }
+    } else {
+        need
+    };
+    let address = if default_port == 0 { address.to_owned() } else { format!("{address}{port}") };
+    (lookup(&need) == Some(false)).then(|| {
+        CrashKind::UnreachableServer.about(address).with_value(source.unwrap_or(&container.image))
+    })
 }
 
-/// The behavior of a program that exits when its database is unreachable.
+/// The crash of a program that exits when its database is unreachable.
 pub(crate) fn dependency_failure(
     catalog: &Catalog,
     container: &Container,
     lookup: ServiceLookup<'_>,
-) -> Option<CommandBehavior> {
+) -> Option<Crash> {
     let server = catalog.program(&container.image).depends_on.as_ref()?;
     let code = server.exit_code?.into();
-    is_dependency_unreachable(container, server, lookup).then(|| {
-        exits_without_command::behavior_with_end(ProcessEnd::Exits(CONNECT_TIMEOUT, code), true)
-    })
+    Some(unreachable_dependency(container, server, lookup)?.exits(code, CONNECT_TIMEOUT))
 }
 
 /// The probe failure of a program that has run for `age`. `None` if the probe succeeds or the result is
@@ -99,7 +100,7 @@ pub fn runtime_probe_failure(
     // Static files are served without a database.
     let is_page = !get.path.contains('.') || get.path.contains(".php");
     let is_default = container.command.is_empty();
-    (is_default && is_page && is_dependency_unreachable(container, server, lookup))
+    (is_default && is_page && unreachable_dependency(container, server, lookup).is_some())
         .then_some(ProbeOutcome::Unhealthy)
 }
 
@@ -157,12 +158,8 @@ mod tests {
                 serde_json::json!({"image": image, "env": variables, "volumeMounts": mounts});
             let container: Container = serde_json::from_value(json).expect("a container");
             let found = dependency_failure(Catalog::built_in(), &container, &|_| Some(false))
-                .map(|behavior| behavior.end);
-            assert_eq!(
-                found,
-                code.map(|code| ProcessEnd::Exits(CONNECT_TIMEOUT, code)),
-                "{image} {env} {mounts}"
-            );
+                .map(|crash| (crash.after, crash.code));
+            assert_eq!(found, code.map(|code| (CONNECT_TIMEOUT, code)), "{image} {env} {mounts}");
             assert!(
                 dependency_failure(Catalog::built_in(), &container, &|_| Some(true)).is_none(),
                 "{image} {env}"

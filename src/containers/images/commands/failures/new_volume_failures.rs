@@ -6,12 +6,12 @@
 
 use crate::ProgramModel;
 use crate::api::{Container, Str};
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
 use crate::reference::{parse_tag_version, tag};
 
 use crate::commands::filesystem::container_filesystem::ContainerFs;
 use crate::commands::listeners::known_health_ports::setting_value;
-use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// The option that makes MySQL ignore `lost+found`.
 const MYSQL_IGNORE_OPTION: &str = "ignore-db-dir";
@@ -20,40 +20,41 @@ const ENTRYPOINT_SCRIPT: &str = "docker-entrypoint.sh";
 /// The time until the program exits. Simplified: one typical value is used for all programs.
 const TIME_TO_EXIT: Span = Span::secs(1);
 
-/// The behavior of a program whose new volume is not writable or not empty.
-pub(crate) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+/// The crash of a program whose new volume is not writable or not empty.
+pub(crate) fn new_volume_failure(fs: ContainerFs<'_>) -> Option<Crash> {
     let container = fs.container;
-    let data_dir = fs.program().data_directory.as_ref();
-    let unwritable = data_dir.filter(|dir| {
+    let unwritable = fs.program().data_directory.as_ref().and_then(|dir| {
         let folder = setting_value(container, &dir.moved_by).unwrap_or(&dir.path);
-        is_running_main_program(container, &dir.executable)
+        let fails = is_running_main_program(container, &dir.executable)
             && fs.is_not_root()
-            && fs.is_root_only_volume(folder)
+            && fs.is_root_only_volume(folder);
+        fails.then(|| {
+            CrashKind::RootOnlyVolume.about(folder).exits(dir.exit_code.into(), TIME_TO_EXIT)
+        })
     });
-    let code = unwritable
-        .map(|dir| dir.exit_code.into())
-        .or_else(|| fails_on_lost_and_found(fs).then_some(1))?;
-    Some(exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, code), true))
+    unwritable.or_else(|| lost_and_found_failure(fs))
 }
 
-/// Whether a database that needs an empty directory is initialized at the root of a new disk.
-fn fails_on_lost_and_found(fs: ContainerFs<'_>) -> bool {
+/// The crash of a database that needs an empty directory and is initialized at the root of a new disk.
+fn lost_and_found_failure(fs: ContainerFs<'_>) -> Option<Crash> {
     let container = fs.container;
     let program = fs.program();
     let rule = program.empty_directory.as_ref();
-    let Some(rule) =
-        rule.filter(|rule| rule.versions.contains(database_version(tag(&container.image))))
-    else {
-        return false;
-    };
+    let rule =
+        rule.filter(|rule| rule.versions.contains(database_version(tag(&container.image))))?;
     let mut words = container.command.iter().chain(&container.args);
     // Simplified: mounted configuration files are not read.
     let may_ignore = program.is(ProgramModel::Mysql)
         && MYSQL_CONFIG_PATHS.iter().any(|path| fs.is_mounted(path));
-    is_running_main_program(container, &rule.executable)
+    let folder = setting_value(container, &rule.moved_by).unwrap_or(&rule.path);
+    let fails = is_running_main_program(container, &rule.executable)
         && !may_ignore
         && !words.any(|arg| arg.contains(MYSQL_IGNORE_OPTION))
-        && fs.is_new_disk(setting_value(container, &rule.moved_by).unwrap_or(&rule.path))
+        && fs.is_new_disk(folder);
+    let setting = if rule.moved_by.is_empty() { "subPath" } else { &rule.moved_by };
+    fails.then(|| {
+        CrashKind::DirectoryNotEmpty.about(folder).with_value(setting).exits(1, TIME_TO_EXIT)
+    })
 }
 
 /// Parses the database version from an image tag. For example, `latest-pg16` means PostgreSQL 16.
@@ -100,12 +101,12 @@ mod tests {
         let pod = Object::from_json(Kind::Pod, json!({"spec": spec})).expect("a pod");
         let spec = pod.pod_spec().expect("a pod's spec");
         let first = u16::try_from(spec.init_containers.len()).expect("few containers");
-        let behavior = new_volume_failure(ContainerFs::new(
+        let crash = new_volume_failure(ContainerFs::new(
             crate::Catalog::built_in(),
             spec,
             ContainerIndex(first),
         )?)?;
-        if let ProcessEnd::Exits(_, code) = behavior.end { Some(code) } else { None }
+        Some(crash.code)
     }
 
     #[test]

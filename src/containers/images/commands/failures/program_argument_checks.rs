@@ -4,7 +4,8 @@
 
 use crate::ProgramModel;
 use crate::catalog_rule_types::{Password, RequirementRule};
-use crate::kernel::OrderedMap;
+use crate::crash::{Crash, CrashKind, CrashReason};
+use crate::kernel::{OrderedMap, Span};
 use crate::rules::unknown_options;
 use crate::word_list::ContainsName as _;
 
@@ -26,13 +27,13 @@ pub(crate) struct ProgramInvocation<'t> {
 /// Options that take no value, for programs that require an operand.
 const BOOLEAN_FLAGS: &str = "--anonymous --json --quiet";
 
-/// Returns the exit code caused by bad settings and whether it is certain, or `None` if the program starts.
+/// Returns the immediate crash that bad settings cause, or `None` if the program starts.
 pub(crate) fn argument_failure(
     fs: ContainerFs<'_>,
     invocation: ProgramInvocation<'_>,
-) -> Option<(i32, bool)> {
-    if let Some(code) = service_env_conflicts::conflict_exit_code(fs, &invocation) {
-        return Some((code, true));
+) -> Option<Crash> {
+    if let Some(crash) = service_env_conflicts::conflict_failure(fs, &invocation) {
+        return Some(crash);
     }
     let image = fs.container.image.as_str();
     let first = match invocation.words.first() {
@@ -44,27 +45,26 @@ pub(crate) fn argument_failure(
     let words: Vec<&str> = invocation.words.iter().flatten().map(String::as_str).collect();
     // With a configuration file, Traefik ignores options and variables.
     let reads_file = fs.program().is(ProgramModel::Traefik) && fs.is_mounted("/etc/traefik");
-    let code =
-        unknown_options::bad_option_exit_code(fs.catalog, image, &words).filter(|_| !reads_file);
-    if code.is_some() {
-        return code.map(|code| (code, true));
-    }
-    if let Some(code) = invocation.weak_password_exit_code(fs) {
-        return Some((code, true));
-    }
-    let mut names = invocation.variables.keys();
     let reads_env = !reads_file && !words.iter().any(|arg| arg.starts_with('-'));
-    let is_wrong = reads_env
-        && names.any(|key| unknown_options::is_invalid_variable(fs.catalog, image, key))
-        || invocation.name.is_none()
-            && fs.program().file_variables
-            && invocation.has_file_variable_conflict();
-    if is_wrong { Some((1, true)) } else { invocation.missing_setting_failure(fs) }
+    let bad_variable = || {
+        let mut names = invocation.variables.keys();
+        let invalid = names
+            .find(|key| reads_env && unknown_options::is_invalid_variable(fs.catalog, image, key));
+        let reads_files = invocation.name.is_none() && fs.program().file_variables;
+        let conflict = || reads_files.then(|| invocation.file_variable_conflict())?;
+        let reason =
+            invalid.map(|name| CrashKind::RejectedVariable.about(name)).or_else(conflict)?;
+        Some(reason.exits(1, Span::ZERO))
+    };
+    unknown_options::bad_option_failure(fs.catalog, image, &words)
+        .filter(|_| !reads_file)
+        .or_else(|| invocation.weak_password_failure(fs))
+        .or_else(bad_variable)
+        .or_else(|| invocation.missing_setting_failure(fs))
 }
 
 impl ProgramInvocation<'_> {
-    /// Returns the exit code caused by a missing setting, and whether it is certain.
-    fn missing_setting_failure(&self, fs: ContainerFs<'_>) -> Option<(i32, bool)> {
+    fn missing_setting_failure(&self, fs: ContainerFs<'_>) -> Option<Crash> {
         // An unknown argument, such as `--hostname=$(HOST)`, may supply the setting.
         let has_unknown_arg = self.words.iter().any(Option::is_none);
         let may_be_set = |setting: &str| has_unknown_arg && setting.starts_with(['-', '*']);
@@ -82,7 +82,17 @@ impl ProgramInvocation<'_> {
                     .any(|setting| may_be_set(setting) || self.has_setting(setting) == Some(true))
         });
         let is_sure = |rule: &RequirementRule| self.meets_conditions((&[], &rule.one_of));
-        unmet.map(|rule| (rule.exit_code.into(), is_sure(rule))).max_by_key(|(_, is_sure)| *is_sure)
+        let rule = unmet.max_by_key(|rule| is_sure(rule))?;
+        let kind = if rule.when.is_empty() {
+            CrashKind::MissingSetting
+        } else {
+            CrashKind::MissingCompanion
+        };
+        // `*` stands for any further argument.
+        let names = rule.one_of.iter().map(|name| if name == "*" { "<argument>" } else { name });
+        let reason =
+            kind.about(names.collect::<Vec<_>>().join(" | ")).with_value(rule.when.join(", "));
+        Some(reason.exits(rule.exit_code.into(), Span::ZERO).possible_if(!is_sure(rule)))
     }
 
     /// Whether all of `when` are known to be true and all of `unless` are known to be false.
@@ -156,18 +166,20 @@ impl ProgramInvocation<'_> {
         Some(false)
     }
 
-    fn weak_password_exit_code(&self, fs: ContainerFs<'_>) -> Option<i32> {
+    fn weak_password_failure(&self, fs: ContainerFs<'_>) -> Option<Crash> {
         let mut rules = fs.program().passwords.iter().filter(|rule| {
             rule.versions.matches_image(&fs.container.image)
                 && !rule.unless_mounted.iter().any(|path| fs.is_mounted(path))
                 && self.meets_conditions((&rule.when, &rule.unless))
         });
-        rules.find(|rule| self.is_weak_password(rule)).map(|rule| rule.exit_code.into())
+        rules.find_map(|rule| {
+            Some(self.password_weakness(rule)?.exits(rule.exit_code.into(), Span::ZERO))
+        })
     }
 
-    /// Whether a password is too short or has too few character classes.
-    fn is_weak_password(&self, rule: &Password) -> bool {
-        let Some(Some(value)) = self.variables.get(&rule.variable) else { return false };
+    /// Reports a password that is too short or has too few character classes.
+    fn password_weakness(&self, rule: &Password) -> Option<CrashReason> {
+        let value = self.variables.get(&rule.variable)?.as_ref()?;
         // The format is `neo4j/secret`, or `none` to disable authentication.
         let value = if rule.after_slash {
             value.split('/').nth(1).unwrap_or_default()
@@ -179,16 +191,26 @@ impl ProgramInvocation<'_> {
             + has_class(char::is_ascii_uppercase)
             + has_class(char::is_ascii_digit);
         let all = plain + has_class(|ch| !ch.is_ascii_alphanumeric());
-        let is_short = value.chars().count() < rule.min_length;
-        !value.is_empty() && (is_short || plain < rule.min_kinds.0 || all < rule.min_kinds.1)
+        let (kind, minimum) = match rule.min_kinds {
+            _ if value.is_empty() => return None,
+            _ if value.chars().count() < rule.min_length => {
+                (CrashKind::ShortPassword, rule.min_length)
+            }
+            (minimum, _) if plain < minimum => (CrashKind::PlainPassword, minimum),
+            (_, minimum) if all < minimum => (CrashKind::SimplePassword, minimum),
+            _ => return None,
+        };
+        Some(kind.about(&rule.variable).with_value(minimum))
     }
 
-    /// Whether both `NAME` and `NAME_FILE` are set.
-    fn has_file_variable_conflict(&self) -> bool {
+    /// Reports that both `NAME` and `NAME_FILE` are set.
+    fn file_variable_conflict(&self) -> Option<CrashReason> {
         let is_set =
             |name: &str| self.variables.get(name).is_some_and(|value| value.as_deref() != Some(""));
         let mut files = self.variables.keys().filter_map(|key| key.strip_suffix("_FILE"));
-        files.any(|key| is_set(key) && is_set(&format!("{key}_FILE")))
+        files
+            .find(|key| is_set(key) && is_set(&format!("{key}_FILE")))
+            .map(|key| CrashKind::VariableAndFile.about(key))
     }
 }
 

@@ -9,11 +9,12 @@ use crate::ProgramModel;
 use crate::api::{Container, PodSpec};
 use crate::catalog_rule_types::StartupWrites;
 use crate::container_index::ContainerIndex;
+use crate::crash::{Crash, CrashKind, CrashReason};
 use crate::kernel::Span;
 use crate::reference::{parse_tag_version, tag};
 
 use crate::commands::filesystem::container_filesystem::ContainerFs;
-use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command, image_defaults};
+use crate::commands::image_defaults;
 
 const TIME_TO_EXIT: Span = Span::millis(500);
 
@@ -37,12 +38,12 @@ fn is_capability_dropped(capabilities: Option<&Value>, capability: &str) -> bool
         && !is_listed("add", "ALL")
 }
 
-/// The behavior of a container that is known to lack a required privilege.
+/// The crash of a container that is known to lack a required privilege.
 pub(crate) fn privilege_failure(
     catalog: &Catalog,
     spec: &PodSpec,
     index: ContainerIndex,
-) -> Option<CommandBehavior> {
+) -> Option<Crash> {
     let container = index.of(spec)?;
     let security = |field: &str| index.secured(spec, field);
     let user = security("runAsUser").and_then(Value::as_i64).unwrap_or(0);
@@ -57,10 +58,7 @@ pub(crate) fn privilege_failure(
         && container.command.is_empty()
         && is_capability_dropped(capabilities, "NET_BIND_SERVICE")
     {
-        return Some(exits_without_command::behavior_with_end(
-            ProcessEnd::Exits(Span::ZERO, 1),
-            true,
-        ));
+        return Some(CrashKind::DroppedCapability.about("NET_BIND_SERVICE").exits(1, Span::ZERO));
     }
     if user == 0 && !is_read_only && capabilities.is_none()
         || !image_defaults::is_server(catalog, container)
@@ -73,55 +71,64 @@ pub(crate) fn privilege_failure(
         return None;
     }
     let fs = ContainerFs::new(catalog, spec, index)?;
-    let cannot_write = program.writes.as_ref().is_some_and(|rule| {
-        (is_read_only || user != 0 && rule.root_only) && !has_writable_mounts(rule, fs)
-    });
-    let lacks_ownership =
-        program.is(ProgramModel::PostgresImage) && user != 0 && is_pgdata_root_owned(container, fs);
-    (cannot_write || lacks_capability(fs) || lacks_ownership)
-        .then(|| exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, 1), true))
+    let writes = program.writes.as_ref().filter(|rule| is_read_only || user != 0 && rule.root_only);
+    let kind = if is_read_only { CrashKind::ReadOnlyRoot } else { CrashKind::PermissionDenied };
+    let unwritable = writes
+        .and_then(|rule| unmounted_paths(rule, fs))
+        .map(|paths| kind.about(paths).with_value(user));
+    let not_owner = || {
+        let folder = root_owned_pgdata(container, fs)
+            .filter(|_| program.is(ProgramModel::PostgresImage) && user != 0)?;
+        Some(CrashKind::NotOwner.about(folder).with_value(user))
+    };
+    Some(unwritable.or_else(|| dropped_capability(fs)).or_else(not_owner)?.exits(1, TIME_TO_EXIT))
 }
 
-/// Whether volumes cover every path that the program writes, or a mounted file may configure other paths.
-fn has_writable_mounts(writes: &StartupWrites, fs: ContainerFs<'_>) -> bool {
+/// Lists the paths that the program writes and that no volume covers. Returns `None` if there are none, or if
+/// a mounted file may configure other paths.
+fn unmounted_paths(writes: &StartupWrites, fs: ContainerFs<'_>) -> Option<String> {
     // `/var/run` is a symlink to `/run`.
-    let is_covered = |path: &String| {
-        let path = path_with_override(fs.container, (path, &writes.moved_by));
+    let is_covered = |path: &str| {
         let other = path.strip_prefix("/var").unwrap_or(path);
         fs.is_mounted(path) || fs.is_mounted(other) || fs.is_mounted(&format!("/var{other}"))
     };
-    !writes.unless_mounted.is_empty() && fs.is_mounted(&writes.unless_mounted)
-        || writes.paths.iter().all(is_covered)
+    let paths =
+        writes.paths.iter().map(|path| path_with_override(fs.container, (path, &writes.moved_by)));
+    let paths: Vec<&str> = paths.filter(|path| !is_covered(path)).collect();
+    let is_exempt = !writes.unless_mounted.is_empty() && fs.is_mounted(&writes.unless_mounted);
+    (!is_exempt && !paths.is_empty()).then(|| paths.join(", "))
 }
 
-/// Whether PostgreSQL's data directory is the root of a new, root-owned volume. `initdb` must `chmod` the
+/// PostgreSQL's data directory, if it is the root of a new, root-owned volume. `initdb` must `chmod` the
 /// directory, which only its owner can do.
 ///
 /// Source: postgres/postgres:src/bin/initdb/initdb.c `create_data_directory`;
 /// kubernetes/kubernetes:pkg/volume/volume_linux.go `changeFilePermission` (the group alone changes);
 /// goharbor/harbor-helm issue 330, docker-library/postgres issue 1270.
-fn is_pgdata_root_owned(container: &Container, fs: ContainerFs<'_>) -> bool {
+fn root_owned_pgdata<'c>(container: &'c Container, fs: ContainerFs<'_>) -> Option<&'c str> {
     let mut env = container.env.iter().rev();
     let configured = env.find(|var| var.name == "PGDATA").map(|var| var.value.as_str());
     let has_legacy_path = parse_tag_version(tag(&container.image)) < (18, 0);
-    let Some(folder) = configured.or(has_legacy_path.then_some("/var/lib/postgresql/data")) else {
-        return false;
-    };
+    let folder = configured.or(has_legacy_path.then_some("/var/lib/postgresql/data"))?;
     let mut mounts = container.volume_mounts.iter();
     let is_volume =
         mounts.any(|mount| mount.mount_path.trim_end_matches('/') == folder.trim_end_matches('/'));
-    is_volume && (fs.is_in_empty_volume(folder) || fs.is_in_provisioned_dir(folder))
+    (is_volume && (fs.is_in_empty_volume(folder) || fs.is_in_provisioned_dir(folder)))
+        .then_some(folder)
 }
 
-/// Whether the container runs as root without a capability that its program needs.
-pub(crate) fn lacks_capability(fs: ContainerFs<'_>) -> bool {
+/// Names the capabilities that the program needs as root and that the container drops, if there are any.
+pub(crate) fn dropped_capability(fs: ContainerFs<'_>) -> Option<CrashReason> {
     let (container, capabilities) = (fs.container, fs.security_context_field("capabilities"));
-    fs.program_or_mirror().capabilities.as_ref().is_some_and(|rule| {
+    let rule = fs.program_or_mirror().capabilities.as_ref().filter(|rule| {
         fs.security_context_field("runAsUser").and_then(Value::as_i64).unwrap_or(0) == 0
             && rule.versions.matches_image(&container.image)
             && (rule.with_command || container.command.is_empty())
-            && rule.names.iter().any(|capability| is_capability_dropped(capabilities, capability))
-    })
+    })?;
+    let names = rule.names.iter().map(String::as_str);
+    let dropped: Vec<&str> =
+        names.filter(|name| is_capability_dropped(capabilities, name)).collect();
+    (!dropped.is_empty()).then(|| CrashKind::DroppedCapability.about(dropped.join(", ")))
 }
 
 /// Whether the container lacks the `CHOWN` capability, so that even root cannot change a file's owner.

@@ -3,13 +3,13 @@
 use crate::ProgramModel;
 use crate::api::Container;
 use crate::catalog_rule_types::ConfigFile;
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
 use crate::reference::official_name;
 
 use crate::commands::command_duration_models::{Argument, contains_word};
 use crate::commands::filesystem::container_filesystem::ContainerFs;
 use crate::commands::image_defaults::first_arg_is_operand;
-use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// Server modules that are not in Python's standard library.
 const PYTHON_SERVER_MODULES: &str =
@@ -81,27 +81,30 @@ pub(crate) fn find_missing_file<'w>(
     (is_plain && !is_in_image && !is_mounted).then_some((file, config.exit_code.into()))
 }
 
-/// The behavior of an image's main program when its `args` refer to a missing file.
-pub(crate) fn missing_file_failure(
-    fs: ContainerFs<'_>,
-    words: &[Argument],
-) -> Option<CommandBehavior> {
+/// The crash of an image's main program when its `args` refer to a missing file.
+pub(crate) fn missing_file_failure(fs: ContainerFs<'_>, words: &[Argument]) -> Option<Crash> {
     let Container { image, command, args, .. } = fs.container;
     let first = args.first().filter(|_| command.is_empty())?;
     let is_unknown =
         official_name(image).is_none() && first_arg_is_operand(fs.catalog, fs.container);
     if is_unknown && fs.has_file(first) == Some(false) {
         // An unknown image could read, create or execute the missing file.
-        return Some(exits_without_command::behavior_with_end(
-            ProcessEnd::Unknown(Span::ZERO),
-            false,
-        ));
+        return Some(
+            CrashKind::MissingFile
+                .about(first)
+                .with_value(image)
+                .exits(1, TIME_TO_EXIT)
+                .possible_if(true),
+        );
     }
     let is_config_arg = first.starts_with('-') || first.ends_with(".conf");
     let config = fs.program().reads.as_ref()?;
     let words: Vec<Option<&str>> = words.iter().map(Option::as_deref).collect();
-    let (_, code) = find_missing_file(fs, &config.executable, &words).filter(|_| is_config_arg)?;
-    Some(exits_without_command::behavior_with_end(ProcessEnd::Exits(TIME_TO_EXIT, code), true))
+    let (file, code) =
+        find_missing_file(fs, &config.executable, &words).filter(|_| is_config_arg)?;
+    Some(
+        CrashKind::MissingFile.about(file).with_value(&config.executable).exits(code, TIME_TO_EXIT),
+    )
 }
 
 #[cfg(test)]

@@ -6,6 +6,8 @@ use std::sync::LazyLock;
 
 use crate::Program;
 use crate::catalog_rule_types::ServiceConflict;
+use crate::crash::{Crash, CrashKind};
+use crate::kernel::Span;
 use crate::word_list::ContainsName as _;
 
 use super::program_argument_checks::ProgramInvocation;
@@ -37,14 +39,21 @@ pub(crate) fn conflicting_variables(program: &Program) -> impl Iterator<Item = &
         .map(String::as_str)
 }
 
-/// The exit code if the program misreads a Service variable as one of its settings.
-pub(crate) fn conflict_exit_code(
+/// The crash of a program that misreads a Service variable as one of its settings.
+pub(crate) fn conflict_failure(
     fs: ContainerFs<'_>,
     invocation: &ProgramInvocation<'_>,
-) -> Option<i32> {
+) -> Option<Crash> {
     let found = service_conflicts(fs.program())
-        .find(|conflict| conflict.applies_to(&fs.container.image, invocation));
-    found.map(|conflict| conflict.exit_code.into())
+        .find(|conflict| conflict.applies_to(&fs.container.image, invocation))?;
+    let value = invocation.variables.get(&found.variable)?.as_deref()?;
+    // Any other value is the manifest's own, and may be a secret.
+    let reason = if value.starts_with("tcp://") || value.starts_with("udp://") {
+        CrashKind::ServiceVariable.about(&found.variable).with_value(value)
+    } else {
+        CrashKind::RejectedVariable.about(&found.variable)
+    };
+    Some(reason.exits(found.exit_code.into(), Span::ZERO))
 }
 
 impl ServiceConflict {

@@ -1,19 +1,19 @@
 //! Servers that a manifest starts without their image's entrypoint, which would have initialized
 //! their data and switched the user.
 
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
 use crate::word_list::ContainsName as _;
 
 use crate::commands::filesystem::container_filesystem::ContainerFs;
-use crate::commands::{CommandBehavior, ProcessEnd, exits_without_command};
 
 /// Command-line options that let the server start even if its default data directory has not been
 /// initialized.
 const EXEMPT_OPTIONS: [&str; 5] = ["--initialize", "--datadir", "--help", "--version", "-D"];
 const TIME_TO_EXIT: Span = Span::millis(500);
 
-/// The behavior of a server that fails without its entrypoint, or `None` if it starts.
-pub(crate) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<CommandBehavior> {
+/// The crash of a server that fails without its entrypoint, or `None` if it starts.
+pub(crate) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<Crash> {
     let container = fs.container;
     let (rule, command) = (fs.program().direct_start.as_ref()?, &container.command);
     let program = command.first().map(|path| path.rsplit('/').next().unwrap_or(path));
@@ -31,13 +31,12 @@ pub(crate) fn direct_start_failure(fs: ContainerFs<'_>) -> Option<CommandBehavio
     let has_data = rule.data.is_empty()
         || fs.is_mounted(&rule.data) && !fs.is_in_empty_volume(&rule.data)
         || container.env.iter().any(|var| var.name == "PGDATA");
-    let fails = is_root || is_direct && !has_data && !EXEMPT_OPTIONS.into_iter().any(has_option);
-    fails.then(|| {
-        exits_without_command::behavior_with_end(
-            ProcessEnd::Exits(TIME_TO_EXIT, rule.exit_code.into()),
-            true,
-        )
-    })
+    let reason = if is_direct && !has_data && !EXEMPT_OPTIONS.into_iter().any(has_option) {
+        CrashKind::Uninitialized.about(&rule.data)
+    } else {
+        is_root.then(|| CrashKind::RefusesRoot.about(program.unwrap_or(&container.image)))?
+    };
+    Some(reason.exits(rule.exit_code.into(), TIME_TO_EXIT))
 }
 
 #[cfg(test)]

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use prova_shell::files::{Content, Inode};
 use prova_shell::{Dialect, Flavour, Lookup, Mount, Pid, ProcessTable, Spawn, Stdin, User, Volume};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::Catalog;
 use crate::ImageUserSpec;
-use crate::api::{Container, Pod, PodSpec, Service, Str};
+use crate::api::{Container, Pod, Service, Str};
 use crate::catalog_rule_types::BaseImage;
 use crate::container_index::ContainerIndex;
 use crate::kernel::SimTime;
@@ -427,19 +427,9 @@ impl<'p> ContainerImage<'p> {
         }
     }
 
-    /// The log lines that a known server prints at startup, unless it is predicted to fail.
+    /// The log lines that a known server prints when it starts successfully.
     pub fn startup_log(&self, catalog: &Catalog, now: SimTime) -> Option<String> {
-        let lines = ServerProcess { catalog, pod: self.pod, container: self.container(), now }
-            .startup_log()?;
-        let behavior = crate::commands::predict_behavior(
-            catalog,
-            (&self.pod.spec, self.index),
-            &self.pod.metadata,
-            &|_| None,
-        );
-        behavior
-            .is_none_or(|behavior| !matches!(behavior.end, crate::commands::ProcessEnd::Exits(..)))
-            .then_some(lines)
+        ServerProcess { catalog, pod: self.pod, container: self.container(), now }.startup_log()
     }
 
     /// Whether the image's known server may write to a volume that is mounted at `path`.
@@ -459,27 +449,6 @@ impl<'p> ContainerImage<'p> {
                 .iter()
                 .any(|directory| is_within_dir(path, directory));
         !is_document_root && !is_unused && (is_data || is_shared && is_configured)
-    }
-
-    /// The log lines that a known program prints when it fails as predicted.
-    pub fn failure_lines(&self) -> Option<String> {
-        // The prediction produces these lines only as a termination message, so set `FallbackToLogsOnError`
-        // on a copy of the spec.
-        let (mut spec, (list, index)) = (PodSpec::clone(&self.pod.spec), self.position());
-        let mut containers =
-            spec.rest.get(list).and_then(Value::as_array).cloned().unwrap_or_default();
-        containers.resize(containers.len().max(index + 1), Value::Null);
-        let mut fields = containers[index].as_object().cloned().unwrap_or_default();
-        fields.insert("terminationMessagePolicy".to_owned(), json!("FallbackToLogsOnError"));
-        containers[index] = fields.into();
-        spec.rest.set(list, Some(containers.into()));
-        let again = crate::commands::predict_behavior(
-            self.fs.catalog,
-            (&spec, self.index),
-            &self.pod.metadata,
-            &|_| None,
-        )?;
-        Some(again.last_words?.trim_matches(['…', '\n']).to_owned())
     }
 }
 

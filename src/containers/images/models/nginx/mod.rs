@@ -21,4 +21,4 @@ mod syntax;
 mod tests;
 
 pub use config::NginxConfig;
-pub use routing::{NginxAction, Upstream};
+pub use routing::{NginxAction, StatusSource, Upstream};

@@ -20,6 +20,17 @@ pub enum NginxAction {
     Proxy(Upstream),
 }
 
+/// What decided an error status that nginx did not get from an upstream server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StatusSource {
+    /// A directive of the configuration, such as `return`.
+    Directive(&'static str),
+    /// The path of a file that does not exist.
+    MissingFile(String),
+    /// The path of a directory that has no index file.
+    NoIndex(String),
+}
+
 /// One request for each upstream server, in the order in which nginx tries them.
 pub type Upstream = Vec<NetworkRequest>;
 
@@ -40,6 +51,7 @@ struct Routing<'a> {
     blocks: Vec<&'a Block>,
     /// The length of the innermost location's prefix.
     prefix_length: usize,
+    source: &'a mut Option<StatusSource>,
 }
 
 fn host<'a>(request: &HttpRequest<'a>) -> &'a str {
@@ -136,11 +148,13 @@ impl NginxConfig {
     }
 
     /// Returns the action that nginx takes for a request to a port, or `None` if the action is unknown.
+    /// Sets `source` to what decided the status.
     pub fn route(
         &self,
         (request, port): (&HttpRequest<'_>, i32),
         hostname: &str,
         read: &dyn Fn(&str) -> Page,
+        source: &mut Option<StatusSource>,
     ) -> Option<NginxAction> {
         let server = self.find_server(port, host(request)).filter(|_| self.unknown.is_none())?;
         let mut target = request.path().replace("%20", " ");
@@ -155,6 +169,7 @@ impl NginxConfig {
             path: String::new(),
             blocks: Vec::new(),
             prefix_length: 0,
+            source,
         };
         for _ in 0..=MAX_INTERNAL_REDIRECTS {
             routing.blocks = vec![&self.http, &server.block];
@@ -206,10 +221,14 @@ impl<'a> Routing<'a> {
         })
     }
 
-    fn page(&self, path: &str) -> Option<Page> {
+    fn file_path(&self, path: &str) -> String {
         let root =
             self.inherited("root").and_then(<[String]>::first).map_or("html", String::as_str);
-        let page = (self.read)(&absolute_path(CONFIG_DIRECTORY, &format!("{root}/{path}")));
+        absolute_path(CONFIG_DIRECTORY, &format!("{root}/{path}"))
+    }
+
+    fn page(&self, path: &str) -> Option<Page> {
+        let page = (self.read)(&self.file_path(path));
         (!matches!(page, Page::Unknown)).then_some(page)
     }
 
@@ -221,6 +240,7 @@ impl<'a> Routing<'a> {
             matches!(matcher, Matcher::Prefix(prefix, _) if prefix.strip_suffix('/') == Some(&self.path)) && block.get("proxy_pass").is_some()
         });
         if let Some(args) = server.get("return").or(block.get("return")) {
+            *self.source = Some(StatusSource::Directive("return"));
             return respond(self.returned(args)?);
         } else if is_proxied_directory && self.prefix_length < self.path.len() {
             return respond(redirect(self.request, &self.path));
@@ -231,6 +251,7 @@ impl<'a> Routing<'a> {
             match self.find_file(candidates)? {
                 Some(path) => self.path = path,
                 None if fallback.starts_with('=') => {
+                    *self.source = Some(StatusSource::Directive("try_files"));
                     return respond(status_page(fallback[1..].parse().ok()?));
                 }
                 None => return self.expand(fallback).map(Step::Redirect),
@@ -239,7 +260,10 @@ impl<'a> Routing<'a> {
         if let Some([url]) = block.get("proxy_pass") {
             return Some(Step::Done(NginxAction::Proxy(self.upstream(url)?)));
         } else if !self.path.ends_with('/') {
-            return respond(file_response(self.request, &self.path, self.page(&self.path)?));
+            let page = self.page(&self.path)?;
+            *self.source = matches!(page, Page::Missing)
+                .then(|| StatusSource::MissingFile(self.file_path(&self.path)));
+            return respond(file_response(self.request, &self.path, page));
         }
         let default = ["index.html".to_owned()];
         for name in self.inherited("index").unwrap_or(&default) {
@@ -248,11 +272,14 @@ impl<'a> Routing<'a> {
                 return Some(Step::Redirect(path));
             }
         }
-        respond(status_page(if matches!(self.page(&self.path)?, Page::Directory(_)) {
-            403
+        let path = self.file_path(&self.path);
+        let (status, source) = if matches!(self.page(&self.path)?, Page::Directory(_)) {
+            (403, StatusSource::NoIndex(path))
         } else {
-            404
-        }))
+            (404, StatusSource::MissingFile(path))
+        };
+        *self.source = Some(source);
+        respond(status_page(status))
     }
 
     /// Returns the first path in `try_files` that exists. Returns `Some(None)` if no path exists, and `None`

@@ -6,6 +6,7 @@ use prova_shell::{Files, NetworkRequest, NotSimulated, ProgramCall, RequiredRequ
 use super::config::{CONFIG_DIRECTORY, Listen, NginxConfig, VirtualServer};
 use super::image_files::{self, HARMLESS_FILES, TEMPORARY_PATHS};
 use super::syntax::{self, Directive};
+use crate::crash::{CrashKind, CrashReason};
 
 /// The maximum number of included files. The limit prevents endless recursion if a file includes itself.
 const MAX_FILES: usize = 200;
@@ -18,6 +19,18 @@ pub(crate) struct Startup {
     pub(crate) requests: Vec<RequiredRequest>,
     pub(crate) unknown: Option<NotSimulated>,
     pub(crate) is_daemon: bool,
+}
+
+/// The error that nginx prints, and its reason.
+pub(crate) struct StartupError {
+    pub(crate) message: String,
+    pub(crate) reason: CrashReason,
+}
+
+impl From<String> for StartupError {
+    fn from(message: String) -> Self {
+        StartupError { message, reason: CrashKind::InvalidConfiguration.about("nginx") }
+    }
 }
 
 struct Reader<'r, 'f> {
@@ -102,14 +115,13 @@ impl Reader<'_, '_> {
     }
 }
 
-/// Loads the configuration that this nginx process would read. Fails with the error message that nginx would
-/// print.
+/// Loads the configuration that this nginx process would read.
 pub(crate) fn load(
     call: &ProgramCall<'_>,
     files: &mut Files<'_>,
     uses_entrypoint: bool,
     now: i64,
-) -> Result<Startup, String> {
+) -> Result<Startup, StartupError> {
     let option = |name: &str| call.argv.iter().skip_while(|word| *word != name).nth(1);
     let unknown = uses_entrypoint.then(|| image_files::run_entrypoint(call, files, now)).flatten();
     let mut reader = Reader { files, unknown: unknown.map(NotSimulated::File), count: 0 };
@@ -177,7 +189,7 @@ fn check_sections(config: &NginxConfig) -> Result<(), String> {
     Ok(())
 }
 
-fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(), String> {
+fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(), StartupError> {
     let has_http = config.sections.iter().any(|name| name == "http");
     let temporary = TEMPORARY_PATHS.iter().filter(|_| has_http);
     let defaults =
@@ -218,7 +230,20 @@ fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(
             ("open()", files.append(&path, &[], now))
         };
         if let Some(error) = result.err().filter(|error| *error != FileError::Unknown) {
-            return Err(format!("{action} \"{path}\" failed {}", errno(error)));
+            let failure =
+                StartupError::from(format!("{action} \"{path}\" failed {}", errno(error)));
+            let reason = match files.mount_point(&path) {
+                _ if directive.starts_with("ssl_") => failure.reason,
+                _ if error == FileError::Denied => {
+                    CrashKind::PermissionDenied.about(&path).with_value(files.user.uid)
+                }
+                Some("/") if error == FileError::ReadOnly => CrashKind::ReadOnlyRoot.about(&path),
+                Some(mount) if error == FileError::ReadOnly => {
+                    CrashKind::ReadOnlyMount.about(&path).with_value(mount)
+                }
+                Some(_) | None => failure.reason,
+            };
+            return Err(StartupError { reason, ..failure });
         }
     }
     Ok(())

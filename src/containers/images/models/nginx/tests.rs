@@ -43,7 +43,7 @@ fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
         mounts: &mounts,
         user: &User { uid, gid: uid, ..User::default() },
     };
-    let startup = load(&call, &mut files, true, 0);
+    let startup = load(&call, &mut files, true, 0).map_err(|error| error.message);
     let [root] = volumes;
     (startup, root)
 }
@@ -61,7 +61,12 @@ fn get(text: &str, host: &str, target: &str) -> String {
     let headers = [("Host".to_owned(), host.to_owned())];
     let request =
         HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
-    match startup.expect("a valid configuration").config.route((&request, 80), "web", &read) {
+    match startup.expect("a valid configuration").config.route(
+        (&request, 80),
+        "web",
+        &read,
+        &mut None,
+    ) {
         Some(NginxAction::Respond((200, _, body))) => {
             format!("200 {}", String::from_utf8_lossy(&body))
         }

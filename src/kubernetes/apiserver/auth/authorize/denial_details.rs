@@ -28,19 +28,17 @@ pub(crate) fn add_denial_details(
         denial.rules = rules.collect();
     }
     if identity.class != UserClass::Node {
-        denial.enough = minimal_role_command(attrs);
+        let kind = if attrs.namespace.is_empty() { "clusterrole" } else { "role" };
+        denial.needed = minimal_role_options(attrs);
+        denial.enough = arcstr::format!("kubectl create {kind} NAME {}", denial.needed);
     }
 }
 
-/// The command that creates the minimal role, such as `kubectl create role … --verb=patch
+/// The options of `kubectl create role` for the minimal role, such as `--verb=patch
 /// --resource=deployments.apps/scale --resource-name=web -n shop`.
-fn minimal_role_command(attrs: &AuthzAttributes<'_>) -> Str {
+fn minimal_role_options(attrs: &AuthzAttributes<'_>) -> Str {
     let AuthzAttributes { verb, resource, subresource, namespace, name, .. } = *attrs;
-    let (kind, scope) = if namespace.is_empty() {
-        ("clusterrole", String::new())
-    } else {
-        ("role", format!(" -n {namespace}"))
-    };
+    let scope = if namespace.is_empty() { String::new() } else { format!(" -n {namespace}") };
     let dot = if resource.group.is_empty() { "" } else { "." };
     let slash = if subresource.is_empty() { "" } else { "/" };
     let resource = format!("{}{dot}{}{slash}{subresource}", resource.plural, resource.group);
@@ -49,5 +47,5 @@ fn minimal_role_command(attrs: &AuthzAttributes<'_>) -> Str {
     } else {
         format!(" --resource-name={name}")
     };
-    arcstr::format!("kubectl create {kind} NAME --verb={verb} --resource={resource}{name}{scope}")
+    arcstr::format!("--verb={verb} --resource={resource}{name}{scope}")
 }

@@ -12,6 +12,7 @@ use crate::wire::node_machine_messages::{
     DialRequest, ProxyRules, RuntimeIn, RuntimeTimer, ServeRequest, TargetEndpoint,
 };
 use crate::wire::observer_notes::RequestLossReason;
+use crate::wire::request_failure::FailureReason;
 use crate::wire::request_hop::{ConnectionHop, EndpointChoice};
 use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
@@ -40,7 +41,10 @@ impl Runtime {
                 }
                 IngressRouting::Error(route, reason) => {
                     let route = route.map(Box::new);
-                    cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
+                    cx.send(
+                        client,
+                        TrafficIn::Refused { request, why: reason, led: route, failure: None },
+                    );
                 }
                 IngressRouting::Forward(route, choice, rewritten) => {
                     cx.note_in_detail(|| {
@@ -97,7 +101,12 @@ impl Runtime {
             ConnectionRoute::Rejected(reason) => {
                 cx.send(
                     dial.client,
-                    TrafficIn::Refused { request: dial.request, why: reason, led: None },
+                    TrafficIn::Refused {
+                        request: dial.request,
+                        why: reason,
+                        led: None,
+                        failure: None,
+                    },
                 );
             }
             ConnectionRoute::Dropped => {}
@@ -164,9 +173,7 @@ impl Runtime {
         let container = found.and_then(|sandbox| self.find_listener(sandbox, serve.target.port));
         let process = container.and_then(|id| self.containers.get_mut(&id));
         let Some(process) = process.filter(|process| process.is_listening(now)) else {
-            let (reason, route) = (RequestLossReason::Refused, None);
-            cx.send(client, TrafficIn::Refused { request, why: reason, led: route });
-            return;
+            return self.refuse_connection(cx, (client, request), &serve.target);
         };
         let Some(id) = container else { return };
         let is_first_url =
@@ -197,8 +204,8 @@ impl Runtime {
             HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
         // A scenario's client is assumed to use TLS if and only if the port expects it.
         let tls = self.nginx_of(id).and_then(|nginx| nginx.is_tls(serve.target.port)) == Some(true);
-        let status = match self.serve(cx.now(), id, (&request, serve.target.port), tls) {
-            Served::Response((status, ..)) => status,
+        let (status, source) = match self.serve(cx.now(), id, (&request, serve.target.port), tls) {
+            Served::Response((status, ..), source) => (status, source),
             Served::Proxy(upstream) => {
                 return self.call_upstream(
                     cx,
@@ -220,34 +227,43 @@ impl Runtime {
                         &format!("GET {target}"),
                     );
                 }
-                200
+                (200, None)
             }
         };
-        self.answer_traffic(cx, id, (serve.client, serve.request), status);
+        let error = (status >= 400)
+            .then(|| (status, FailureReason::Status { path: target.to_owned(), source }));
+        self.answer_traffic(cx, id, (serve.client, serve.request), error);
     }
 
-    /// Responds to a request from a scenario's traffic client. A status of 400 or higher is recorded as a
-    /// lost request.
+    /// Responds to a request from a scenario's traffic client. `error` is a status of 400 or higher with its
+    /// reason, and is recorded as a lost request.
     pub(crate) fn answer_traffic(
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
         (client, request): (Slot, u64),
-        status: u16,
+        error: Option<(u16, FailureReason)>,
     ) {
         let slow = self
             .process_and_sandbox(id)
             .map(|(_, sandbox)| sandbox.extra_latency)
             .unwrap_or_default();
         let Some(process) =
-            self.containers.get_mut(&id).filter(|process| status < 400 && process.is_running())
+            self.containers.get_mut(&id).filter(|process| error.is_none() && process.is_running())
         else {
-            let why = if status < 400 {
-                RequestLossReason::Refused
-            } else {
-                RequestLossReason::ErrorStatus(status)
+            let (why, reason) = match error {
+                Some((status, reason)) => (RequestLossReason::ErrorStatus(status), reason),
+                None => (RequestLossReason::Refused, FailureReason::Reset),
             };
-            cx.send(client, TrafficIn::Refused { request, why, led: None });
+            cx.send(
+                client,
+                TrafficIn::Refused {
+                    request,
+                    why,
+                    led: None,
+                    failure: self.failure_in(id, reason),
+                },
+            );
             return;
         };
         if enqueue(cx, (id, process), (client, request), slow) {

@@ -5,12 +5,13 @@ use prova_shell::GuessKind;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::{Container, Pod};
-use crate::images::models::nginx::{NginxAction, Upstream};
+use crate::images::models::nginx::{NginxAction, StatusSource, Upstream};
 use crate::images::servers::{HttpRequest, HttpResponse, ServerProcess, status_page};
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ProbeKind, ProbeOutcome};
 use crate::wire::network_messages::{Exchange, NetworkMessage, Requester};
+use crate::wire::request_failure::FailureReason;
 
 use super::pod_requests::{http_reply, http_request};
 use crate::runtime::Runtime;
@@ -22,7 +23,7 @@ pub(crate) const PROXY_TIMEOUT: Span = Span::secs(60);
 const MAX_PROXY_HOPS: u8 = 8;
 
 pub(crate) enum Served {
-    Response(HttpResponse),
+    Response(HttpResponse, Option<StatusSource>),
     Proxy(Upstream),
     /// The server does not support the request's protocol.
     WrongProtocol,
@@ -45,6 +46,8 @@ struct UpstreamCall {
     client: ProxyClient,
     /// The upstream servers that the proxy has not tried yet.
     remaining: Upstream,
+    /// The host and port of the upstream server that the proxy tried last.
+    tried: String,
     deadline: SimTime,
 }
 
@@ -86,17 +89,22 @@ impl Runtime {
             if server.rejects_protocol(tls) {
                 return Served::WrongProtocol;
             }
-            return server.respond(request, &read).map_or(Served::Unknown, Served::Response);
+            return server
+                .respond(request, &read)
+                .map_or(Served::Unknown, |response| Served::Response(response, None));
         };
+        let mut source = None;
         let action = match nginx.is_tls(port) {
             Some(false) if tls => return Served::WrongProtocol,
             Some(true) if !tls => Some(NginxAction::Respond(status_page(400))),
-            Some(_) | None => nginx.route((request, port), &server.pod.metadata.name, &read),
+            Some(_) | None => {
+                nginx.route((request, port), &server.pod.metadata.name, &read, &mut source)
+            }
         };
         match action {
             Some(NginxAction::Respond(mut response)) => {
                 response.1.insert(0, nginx.server_header((request, port), server.name()));
-                Served::Response(response)
+                Served::Response(response, source)
             }
             Some(NginxAction::Proxy(upstream)) => Served::Proxy(upstream),
             None => Served::Unknown,
@@ -137,7 +145,13 @@ impl Runtime {
             usize::try_from(self.upstream_calls.last_id / 1000 % remaining.len().max(1) as u64)
                 .unwrap_or(0);
         remaining.rotate_left(first);
-        let call = UpstreamCall { container, client, remaining, deadline: cx.now() + timeout };
+        let call = UpstreamCall {
+            container,
+            client,
+            remaining,
+            tried: String::new(),
+            deadline: cx.now() + timeout,
+        };
         self.upstream_calls.calls.insert(id, call);
         self.upstream_calls.last_id = id;
         cx.after(
@@ -157,6 +171,7 @@ impl Runtime {
         reply: NetworkReply,
     ) -> Option<()> {
         let mut call = self.upstream_calls.calls.remove(&id)?;
+        let has_answered = matches!(reply, NetworkReply::Http { .. });
         let response = match reply {
             NetworkReply::TimedOut { .. } | NetworkReply::NoServer if cx.now() >= call.deadline => {
                 Some(status_page(504))
@@ -177,10 +192,12 @@ impl Runtime {
             | NetworkReply::Refused { .. }
             | NetworkReply::Records(_)
             | NetworkReply::Connected { .. } => {
-                if let Some(exchange) = call
-                    .remaining
-                    .pop()
-                    .and_then(|request| self.upstream_exchange((cx.me(), id), &call, request))
+                let next = call.remaining.pop();
+                if let Some((host, port)) = next.as_ref().map(NetworkRequest::destination) {
+                    call.tried = format!("{host}:{port}");
+                }
+                if let Some(exchange) =
+                    next.and_then(|request| self.upstream_exchange((cx.me(), id), &call, request))
                 {
                     cx.after(Span::ZERO, NetworkMessage::Route(exchange));
                     self.upstream_calls.calls.insert(id, call);
@@ -189,7 +206,7 @@ impl Runtime {
                 Some(status_page(502))
             }
         };
-        self.answer_proxy_client(cx, call, response)
+        self.answer_proxy_client(cx, call, response, has_answered)
     }
 
     fn upstream_exchange(
@@ -215,6 +232,7 @@ impl Runtime {
         cx: &mut Cx<'_>,
         call: UpstreamCall,
         response: Option<HttpResponse>,
+        has_answered: bool,
     ) -> Option<()> {
         let status = response.as_ref().map_or(200, |(status, ..)| *status);
         match call.client {
@@ -248,7 +266,13 @@ impl Runtime {
             ),
             ProxyClient::Traffic(..) if cx.now() >= call.deadline => {}
             ProxyClient::Traffic(client, request) => {
-                self.answer_traffic(cx, call.container, (client, request), status)
+                let reason = FailureReason::Upstream { host: call.tried, has_answered };
+                self.answer_traffic(
+                    cx,
+                    call.container,
+                    (client, request),
+                    (status >= 400).then_some((status, reason)),
+                )
             }
         }
         Some(())

@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `pod_requests` | network requests of the shell's commands |
+//! | `refused_requests` | why a connection is refused |
 //! | `http_responses` | a server's response to a command, a probe or a client; proxies |
 //! | `data_plane` | rules, connections, requests |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
@@ -21,4 +22,5 @@ pub(super) mod ingress_forwarding;
 pub(super) mod kube_proxy_lifetime;
 pub(super) mod network_policy_enforcement;
 pub(super) mod pod_requests;
+mod refused_requests;
 pub(super) mod service_routing;

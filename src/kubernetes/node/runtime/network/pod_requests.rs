@@ -297,7 +297,7 @@ impl Runtime {
         let (now, (request, tls)) = (cx.now(), http_request(exchange)?);
         let request = HttpRequest { address: &target.address, ..request };
         let known = match self.serve(now, id, (&request, target.port), tls) {
-            Served::Response(response) => Some(response),
+            Served::Response(response, _) => Some(response),
             Served::Proxy(upstream) => {
                 let client = ProxyClient::Command(Box::new(exchange.clone()), target.port);
                 self.call_upstream(cx, id, (client, PROXY_TIMEOUT), upstream);

@@ -173,7 +173,7 @@ impl Runtime {
         let shell = ContainerShell {
             setup,
             table,
-            log: Shared::new(Log::new(since, (&config.catalog, image), program)),
+            log: Shared::new(Log::new(since, (&config.catalog, image), &process)),
             schedule,
             handlers: Vec::new(),
             history,
@@ -181,6 +181,7 @@ impl Runtime {
             is_signalled: false,
             last_request: None,
             failed_hosts: Vec::new(),
+            crash: None,
         };
         pod.containers.insert(id, shell);
         self.processes.pods.insert(process.sandbox, pod);

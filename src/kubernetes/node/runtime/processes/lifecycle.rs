@@ -1,9 +1,12 @@
 //! Starts, signals and ends a container's command.
 
+use std::sync::Arc;
+
 use prova_shell::{ProcessTable, signals};
 
 use crate::api::{ObjectKey, Pod, Str};
 use crate::images::commands::{self, ContainerImage, MainProgram, SigtermResponse};
+use crate::images::crash::Crash;
 use crate::kernel::{SimTime, Span};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
@@ -65,6 +68,17 @@ impl Runtime {
 
     pub(super) fn shell_decides(&self, id: ContainerId) -> bool {
         self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Evaluated)
+    }
+
+    /// The crash of a program with which a container's script ends at `at`. A crash that the script has
+    /// outlived is not the reason for its exit.
+    pub(in crate::runtime) fn script_crash(
+        &self,
+        id: ContainerId,
+        at: SimTime,
+    ) -> Option<Arc<Crash>> {
+        let (crashed, crash) = self.shell(id)?.crash.as_ref()?;
+        (*crashed == at).then(|| crash.clone())
     }
 
     /// Schedules a container's script to start at `since`. If the command is not a script, only its possible

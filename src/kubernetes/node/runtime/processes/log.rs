@@ -5,10 +5,10 @@
 use prova_shell::{Event, GuessKind, NotSimulated};
 
 use crate::images::Catalog;
-use crate::images::commands::{ContainerImage, MainProgram, ProcessEnd};
+use crate::images::commands::{ContainerImage, MainProgram};
 use crate::kernel::{OrderedSet, Shared, SimTime};
 use crate::runtime::Runtime;
-use crate::runtime::container_process::ContainerProcess;
+use crate::runtime::container_process::{CommandMode, ContainerProcess};
 use crate::runtime::cri_calls::SIGKILLED;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RunState};
@@ -64,9 +64,9 @@ impl Log {
     pub(super) fn new(
         at: SimTime,
         source: (&Catalog, ContainerImage<'_>),
-        program: MainProgram,
+        process: &ContainerProcess,
     ) -> Log {
-        let mut log = Log::default();
+        let (mut log, program) = (Log::default(), process.main_program(source.1));
         // Add no notices at the start of a script's log, because users pipe it into other commands and count
         // its lines.
         if program == MainProgram::Script {
@@ -75,7 +75,7 @@ impl Log {
         }
         log.notice(at, "container started");
         if matches!(program, MainProgram::KnownServer | MainProgram::Unknown) {
-            match source.1.startup_log(source.0, at) {
+            match source.1.startup_log(source.0, at).filter(|_| process.crash.is_none()) {
                 Some(lines) => log.write(at, lines.as_bytes()),
                 None => log.notice(at, "output that is not simulated"),
             }
@@ -188,15 +188,21 @@ impl Log {
     }
 
     /// Appends the lines that describe how the container terminated.
-    fn close(&mut self, process: &ContainerProcess, image: ContainerImage<'_>) {
+    fn close(&mut self, process: &ContainerProcess) {
         let RunState::Exited { at, code, oom, .. } = process.state else { return };
-        let failure = process.behavior.as_deref().filter(|behavior| {
-            behavior.starts
-                && matches!(behavior.end, ProcessEnd::Exits(_, predicted) if predicted == code)
-                && image.main_program() != MainProgram::Script
-        });
-        if let Some(lines) = failure.and_then(|_| image.failure_lines()) {
-            self.write(at, lines.as_bytes());
+        if let Some(crash) = &process.crash {
+            // A script's programs write their own errors, and a container that cannot start has no output.
+            if process.mode == CommandMode::Opaque
+                && process.can_start()
+                && !crash.message.is_empty()
+            {
+                self.write_lines(at, &crash.message);
+            }
+            let line = format!("[prova] {}\n", crash.reason);
+            if !self.bytes.windows(line.len()).any(|bytes| bytes == line.as_bytes()) {
+                self.complete_line(at);
+                self.write(at, line.as_bytes());
+            }
         }
         let end = match code {
             _ if !process.can_start() => "could not start its command",
@@ -238,13 +244,11 @@ impl Runtime {
         }
         let mut log = match cursor.pod.as_ref().and_then(|pod| pod.containers.get(&id)) {
             Some(shell) => shell.log.clone(),
-            None if process.can_start() => {
-                Shared::new(Log::new(since, (catalog, image), process.main_program(image)))
-            }
+            None if process.can_start() => Shared::new(Log::new(since, (catalog, image), process)),
             None => Shared::new(Log::default()),
         };
         if !process.is_running() {
-            log.close(process, image);
+            log.close(process);
         }
         Some(log.read(&mut cursor.next_line))
     }

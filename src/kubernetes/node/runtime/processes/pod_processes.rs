@@ -14,6 +14,7 @@ use crate::images::Catalog;
 use crate::images::commands::{
     ContainerImage, Launch, ProgramHistory, ProgramRole, ScriptPrograms,
 };
+use crate::images::crash::Crash;
 use crate::kernel::{OrderedMap, Shared, SimTime, Span, Timer};
 use crate::wire::cri::{ContainerId, ContainerIndex};
 
@@ -66,6 +67,8 @@ pub(super) struct ContainerShell {
     pub(super) last_request: Option<(u64, String, u16)>,
     /// The hosts that the script has failed to reach.
     pub(super) failed_hosts: Vec<String>,
+    /// The latest crash of a program that the script started, with the time of the exit.
+    pub(super) crash: Option<(SimTime, Arc<Crash>)>,
 }
 
 /// The properties of a container that do not change after it starts.
@@ -156,6 +159,7 @@ impl ContainerShell {
             },
             history: Cell::new(self.history),
             started: Cell::default(),
+            crash: Cell::default(),
         };
         // Treat `ps` as not simulated during a probe or hook if the container runs an unknown program,
         // because the process list would omit the processes that this program starts.
@@ -184,6 +188,9 @@ impl ContainerShell {
         });
         self.history = programs.history.get();
         self.servers.announced.extend(programs.started.take());
+        if let Some(crash) = programs.crash.take() {
+            self.crash = Some((at + crash.after, Arc::new(crash)));
+        }
         progress
     }
 }

@@ -7,7 +7,7 @@ use prova_shell::Pid;
 use crate::api::Container;
 use crate::images::commands::{MainProgram, StartedProgram, StressLoad};
 use crate::images::models::nginx::NginxConfig;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, Span};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::PlannedExit;
 use crate::runtime::cri_calls::SIGKILLED;
@@ -148,13 +148,11 @@ impl Runtime {
             self.check_memory_pressure(cx);
         }
         self.wake_pod_probes(cx, id);
-        if let Some(program) = newest.filter(|_| self.has_port_conflict(id)) {
+        if let Some((program, reason)) = newest.zip(self.port_conflict(id)) {
             let now = cx.now();
             self.with_shell(cx, id, |shell| {
-                shell.log.notice_once(
-                    now,
-                    "another container of the pod listens on the same port".to_owned(),
-                );
+                shell.log.notice_once(now, reason.to_string());
+                shell.crash = Some((now, Arc::new(reason.exits(1, Span::ZERO))));
                 shell.table.end_program(program, 1);
             });
         }

@@ -1,21 +1,34 @@
 //! Explains the periods in which etcd, the schedulers or the controller managers have no leader.
 
+use std::collections::BTreeSet;
+use std::mem::discriminant;
+
 use crate::api::Lease;
 use crate::cluster::ElectionGroup;
+use crate::kernel::{NoteRecord, SimTime};
 use crate::observe::{FactId, FactKind};
 use crate::simulation_texts::waits::ChainText;
-use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::etcd::member_number;
+use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, VoteRefusal};
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::group_of_lease;
 use super::{Args, Explainer, Step};
+
+/// An election's chain lists at most this many kinds of refusal.
+const MAX_REFUSALS: usize = 6;
+
+fn member_name(id: u64) -> String {
+    format!("etcd-{}", member_number(id))
+}
 
 impl Explainer<'_> {
     /// Explains a change of an etcd member's Raft role. A member becomes a candidate when its election
     /// timeout expires, and the leader when a majority has voted for it.
     pub(super) fn raft_election(&self, id: FactId) -> Option<Step> {
         let fact = self.fact(id)?;
-        let FactKind::Noted(Note::Raft(RaftNote::Role { role, .. })) = fact.what else {
+        let FactKind::Noted(Note::Raft(RaftNote::Role { role, member, term, .. })) = fact.what
+        else {
             return None;
         };
         let is_win =
@@ -46,15 +59,115 @@ impl Explainer<'_> {
             let cause = campaign.max(recovery).max(fault)?;
             return Some(Step::to(cause));
         }
-        let cause = recovery.filter(|recovery| *recovery > previous).max(fault)?;
-        let wait = self.election_wait(self.time_of(cause)).ended(fact.at);
+        let cause = recovery.filter(|recovery| *recovery > previous).max(fault);
+        let wait = cause.map(|cause| self.election_wait(self.time_of(cause)).ended(fact.at));
         if role != RaftRole::Leader {
-            return Some(Step::to(cause).after([wait]));
+            return Some(Step::to(cause?).after(wait));
         }
-        let (voters, process) = (self.voters().len(), self.observation.directory.name(fact.actor));
-        let args: Args<'_> =
-            &[("process", &process), ("votes", &(voters / 2 + 1)), ("all", &voters)];
-        Some(Step::to(cause).reason(fact.at, self.text(ChainText::Votes, args), Some(wait)))
+        let since = self.time_of(fault.or(cause).map_or(previous, |start| start.max(previous)));
+        let granted = self
+            .votes_between(self.time_of(previous), fact.at)
+            .map(|record| &record.note)
+            .filter(|vote| {
+                (vote.candidate.0, vote.term, vote.kind, vote.refusal)
+                    == (member, term, VoteKind::Vote, None)
+            });
+        let (mut voters, mut is_transfer) = (BTreeSet::from([member_name(member)]), false);
+        for vote in granted {
+            voters.insert(member_name(vote.voter.0));
+            is_transfer |= vote.is_transfer;
+        }
+        let args: Args<'_> = &[
+            ("process", &member_name(member)),
+            ("term", &term),
+            ("votes", &voters.len()),
+            ("voters", &Vec::from_iter(voters.iter().map(String::as_str)).join(", ")),
+            ("all", &self.voters().len().max(voters.len())),
+        ];
+        let recorded =
+            || self.graph_step(id).cause.filter(|cause| self.is_direct_cause(*cause, id));
+        let mut step = if is_transfer {
+            Step::to(recorded().or(cause))
+                .reason(fact.at, self.text(ChainText::Votes, args), None)
+                .reason(fact.at, self.text(ChainText::Transfer, args), None)
+        } else {
+            Step::to(cause.or_else(recorded)).reason(
+                fact.at,
+                self.text(ChainText::Votes, args),
+                wait,
+            )
+        };
+        step.remarks = self.refusals(since, fact.at);
+        Some(step)
+    }
+
+    /// The decisions about votes in a period, latest first.
+    fn votes_between(
+        &self,
+        from: SimTime,
+        to: SimTime,
+    ) -> impl Iterator<Item = &NoteRecord<VoteDecision>> {
+        let votes = self.observation.votes().rev().skip_while(move |record| record.at > to);
+        votes.take_while(move |record| record.at > from)
+    }
+
+    /// Describes the votes and pre-votes that were refused in a period, latest first. A refusal that a voter
+    /// repeats is described once.
+    fn refusals(&self, from: SimTime, to: SimTime) -> Vec<(SimTime, String)> {
+        let key = |vote: &VoteDecision| {
+            (vote.voter, vote.candidate, vote.kind, vote.refusal.as_ref().map(discriminant))
+        };
+        let mut groups: Vec<(&NoteRecord<VoteDecision>, usize)> = Vec::new();
+        for record in self.votes_between(from, to) {
+            match groups.iter_mut().find(|(other, _)| key(&other.note) == key(&record.note)) {
+                Some((_, count)) => *count += 1,
+                None => groups.push((record, 1)),
+            }
+        }
+        let lines = groups.into_iter().filter_map(|(record, count)| {
+            let text = self.refusal(&record.note)?;
+            let repeated =
+                self.text(ChainText::RepeatedRefusal, &[("text", &text), ("count", &count)]);
+            Some((record.at, if count > 1 { repeated } else { text }))
+        });
+        lines.take(MAX_REFUSALS).collect()
+    }
+
+    fn refusal(&self, vote: &VoteDecision) -> Option<String> {
+        let reason = match vote.refusal? {
+            VoteRefusal::LogBehind { candidate, voter } => self.text(
+                ChainText::LogBehind,
+                &[
+                    ("index", &candidate.index),
+                    ("term", &candidate.term),
+                    ("voter_index", &voter.index),
+                    ("voter_term", &voter.term),
+                ],
+            ),
+            VoteRefusal::AlreadyVoted(member) => {
+                self.text(ChainText::AlreadyVoted, &[("member", &member_name(member.0))])
+            }
+            VoteRefusal::HasLeader(member) => {
+                self.text(ChainText::HasLeader, &[("member", &member_name(member.0))])
+            }
+            VoteRefusal::ReadLease => self.text(ChainText::ReadLease, &[]),
+            VoteRefusal::StaleTerm(term) => self.text(ChainText::StaleTerm, &[("term", &term)]),
+        };
+        let key = if vote.kind == VoteKind::PreVote {
+            ChainText::RefusedPreVote
+        } else {
+            ChainText::RefusedVote
+        };
+        let (voter, candidate) = (member_name(vote.voter.0), member_name(vote.candidate.0));
+        Some(self.text(
+            key,
+            &[
+                ("voter", &voter),
+                ("candidate", &candidate),
+                ("term", &vote.term),
+                ("reason", &reason),
+            ],
+        ))
     }
 
     /// Explains a leader election in which a standby takes over after the previous leader's Lease has

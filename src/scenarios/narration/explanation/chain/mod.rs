@@ -82,6 +82,8 @@ pub(super) struct Step {
     pub(super) waits: Vec<Wait>,
     /// Causes that are not facts, such as a calculation or the exit of a process, latest first.
     reasons: Vec<(SimTime, String, Option<Wait>)>,
+    /// Further statements that accompany the reasons, latest first.
+    remarks: Vec<(SimTime, String)>,
     pub(super) cause: Option<FactId>,
     /// A second cause, which the chain does not follow.
     other_cause: Option<FactId>,
@@ -133,10 +135,14 @@ impl Explainer<'_> {
             } else if is_shown {
                 self.push_fact(&mut links, (id, relation), step.waits);
             }
-            for (at, text, wait) in step.reasons {
+            let reasons = step.reasons.into_iter().map(|reason| (Relation::Because, reason));
+            let remarks =
+                step.remarks.into_iter().map(|(at, text)| (Relation::Besides, (at, text, None)));
+            for (relation, (at, text, wait)) in reasons.chain(remarks) {
+                let previous = links.iter().rfind(|link| link.relation != Relation::Besides);
                 let (depth, waits) =
-                    (links.last().map_or(0, |last| last.depth + 1), Vec::from_iter(wait));
-                let (relation, severity) = (Relation::Because, LineSeverity::Neutral);
+                    (previous.map_or(0, |last| last.depth + 1), Vec::from_iter(wait));
+                let severity = LineSeverity::Neutral;
                 links.push(Link {
                     fact: id,
                     is_fact: false,

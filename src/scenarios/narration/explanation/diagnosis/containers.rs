@@ -2,10 +2,13 @@
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Container, Pod};
+use crate::images::ImageUserSpec;
+use crate::images::container_index::ContainerIndex;
+use crate::images::reference::{PullErrorKind, familiar_name};
+use crate::images::rules::default_user;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
-use crate::runtime::{ContainerRun, LogCursor, PodActivity};
-use crate::simulation_texts::Key as _;
+use crate::runtime::{ContainerRun, LogCursor, matches_image};
 use crate::simulation_texts::diagnosis::ContainerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 use crate::wire::Note;
@@ -48,6 +51,19 @@ pub(super) fn quote(text: &str) -> String {
     if start.len() < line.len() { format!("{start}…") } else { start }
 }
 
+/// Like `quote`, but keeps the end, where a chain of wrapped errors has its cause.
+pub(super) fn quote_end(text: &str) -> String {
+    let skipped = text.chars().count().saturating_sub(MAX_QUOTED_CHARS);
+    let end = quote(&text.chars().skip(skipped).collect::<String>());
+    if skipped > 0 { format!("…{end}") } else { end }
+}
+
+pub(super) fn index_of((pod, container): PodContainer<'_>) -> Option<ContainerIndex> {
+    let mut containers = pod.spec.init_containers.iter().chain(pod.spec.containers.iter());
+    let index = containers.position(|other| other.name == container.name)?;
+    u16::try_from(index).ok().map(ContainerIndex)
+}
+
 impl<'r> Explainer<'r> {
     /// The instances of a container that the container runtime on its node still keeps, oldest first.
     pub(super) fn runs(&self, (pod, container): PodContainer<'_>) -> Vec<ContainerRun<'r>> {
@@ -64,14 +80,23 @@ impl<'r> Explainer<'r> {
         self.last_log_lines(id, started)?.into_iter().next()
     }
 
-    /// The last few log lines of the container instance that started at `started`, latest first.
-    fn last_log_lines(&self, id: PodContainer<'_>, started: SimTime) -> Option<Vec<String>> {
-        let run = self.runs(id).into_iter().rfind(|run| match run.state {
+    /// The container instance that started at `started`, compared to the second.
+    pub(super) fn run_since(
+        &self,
+        id: PodContainer<'_>,
+        started: SimTime,
+    ) -> Option<ContainerRun<'r>> {
+        self.runs(id).into_iter().rfind(|run| match run.state {
             RunState::Running { since } | RunState::Exited { since, .. } => {
                 since.as_secs() == started.as_secs()
             }
             RunState::Created => false,
-        })?;
+        })
+    }
+
+    /// The last few log lines of the container instance that started at `started`, latest first.
+    fn last_log_lines(&self, id: PodContainer<'_>, started: SimTime) -> Option<Vec<String>> {
+        let run = self.run_since(id, started)?;
         let runtime = self.run.sim().world().runtime(&id.0.spec.node_name)?;
         let lines = runtime.read_log(self.now, run.id, &mut LogCursor::default())?;
         let lines = lines.iter().rev().map(|(_, line)| quote(&String::from_utf8_lossy(line)));
@@ -125,14 +150,10 @@ impl<'r> Explainer<'r> {
                     Some(self.image_problem(id, &waiting.message))
                 }
                 "" | "ContainerCreating" | "PodInitializing" => self.image_pull(id),
-                _ if waiting.message.contains("runAsNonRoot")
-                    || waiting.message.contains("non-root policy") =>
-                {
-                    Some(
-                        self.problem(ContainerDiagnosis::RunsAsRoot, args)
-                            .field("securityContext.runAsUser"),
-                    )
-                }
+                "CreateContainerConfigError" if self.breaks_non_root_policy(id) => Some(
+                    self.problem(ContainerDiagnosis::RunsAsRoot, args)
+                        .field("securityContext.runAsUser"),
+                ),
                 _ => Some(
                     self.missing_reference(id)
                         .unwrap_or_else(|| self.problem(ContainerDiagnosis::CannotStart, args)),
@@ -154,6 +175,14 @@ impl<'r> Explainer<'r> {
         } else {
             (!status.ready).then(|| self.unready_container(id, status, started)).flatten()
         }
+    }
+
+    fn breaks_non_root_policy(&self, id: PodContainer<'_>) -> bool {
+        let user = index_of(id).and_then(|index| index.must_not_be_root(&id.0.spec));
+        let image_user = default_user(&self.run.plan().cluster.catalog, &id.1.image);
+        let may_be_root = image_user.is_some_and(|user| !matches!(user, ImageUserSpec::Uid(1..)));
+        self.missing_reference(id).is_none()
+            && user.is_some_and(|user| user.map_or(may_be_root, |user| user == 0))
     }
 
     fn running_init_container(&self, id: PodContainer<'_>, started: SimTime) -> Finding {
@@ -205,44 +234,57 @@ impl<'r> Explainer<'r> {
     }
 
     fn image_pull(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
-        let is_pulling = matches!(self.activity(pod), Some(PodActivity::Fetches(_)));
-        let event = self.event(&pod.metadata, |event| is_pulling && event.reason == "Pulling")?;
-        let wait = self.image_pull_wait(&container.image, event.last_timestamp?.0);
-        let finding = self
-            .in_progress(ContainerDiagnosis::Pulling, &[("name", &container.name)])
-            .waiting(Some(wait));
-        event.message.contains(container.image.as_str()).then_some(finding)
+        let since = self
+            .run
+            .sim()
+            .world()
+            .runtime(&pod.spec.node_name)?
+            .pull_start(pod.metadata.uid, &container.image)?;
+        let finding = self.in_progress(ContainerDiagnosis::Pulling, &[("name", &container.name)]);
+        Some(finding.waiting(Some(self.image_pull_wait(&container.image, since))))
     }
 
+    /// Explains an image that cannot be pulled. `message` is the container's status message, which is quoted
+    /// if the node has not tried the pull.
     fn image_problem(&self, (pod, container): PodContainer<'_>, message: &str) -> Finding {
-        let prefix = format!("Failed to pull image \"{}\"", container.image);
-        let failure = self.event(&pod.metadata, |event| event.message.starts_with(&prefix));
-        // Extract the registry's response, which is the last part of a long chain of wrapped errors.
-        let answer = failure.and_then(|event| event.message.split(" [prova]").next());
-        let error = answer.and_then(|answer| answer.rsplit(": ").next()).unwrap_or(message);
-        let error = if answer.is_some_and(|answer| answer.contains("repository does not exist")) {
-            self.text(ContainerDiagnosis::NoRepository, &[])
-        } else {
-            error.replace(
-                ContainerDiagnosis::NoRegistry.pair().en,
-                &self.text(ContainerDiagnosis::NoRegistry, &[]),
-            )
-        };
-        let args: Args<'_> =
-            &[("name", &container.name), ("image", &container.image), ("error", &error)];
+        let image = container.image.as_str();
+        let runtime = self.run.sim().world().runtime(&pod.spec.node_name);
+        let failure = runtime.and_then(|runtime| runtime.last_pull_error(image));
+        let error = failure.map_or_else(
+            || quote_end(message),
+            |(_, error)| {
+                let key = match error.kind {
+                    PullErrorKind::NoRepository => ContainerDiagnosis::NoRepository,
+                    PullErrorKind::NoTag => ContainerDiagnosis::NoTag,
+                    PullErrorKind::NoHost => ContainerDiagnosis::NoRegistryHost,
+                    PullErrorKind::LocalRegistry => ContainerDiagnosis::LocalRegistry,
+                    PullErrorKind::WrongPlatform => ContainerDiagnosis::WrongPlatform,
+                    PullErrorKind::ObsoleteFormat => ContainerDiagnosis::ObsoleteFormat,
+                    PullErrorKind::RegistryDown => ContainerDiagnosis::NoRegistry,
+                    PullErrorKind::NotServed => ContainerDiagnosis::NotServed,
+                    PullErrorKind::FailedInDump => ContainerDiagnosis::FailedInDump,
+                };
+                self.text(key, &[("message", &quote_end(&error.message))])
+            },
+        );
+        let args: Args<'_> = &[("name", &container.name), ("image", &image), ("error", &error)];
         if container.image_pull_policy == "Never" {
             return self.problem(ContainerDiagnosis::NeverPulled, args).field("imagePullPolicy");
         }
-        let wait = failure.and_then(|event| event.last_timestamp).map(|at| {
+        let wait = failure.map(|(at, _)| {
             let wait = self.timer(
                 (WaitKind::ImageBackOff, WaitText::ImageBackOff),
-                at.0,
+                *at,
                 "kubelet.imageBackOffPeriod",
             );
             Wait { until: None, ..wait }
         });
+        let is_injected = failure.is_some_and(|(_, error)| {
+            matches!(error.kind, PullErrorKind::RegistryDown | PullErrorKind::NotServed)
+        });
         let fault = self.latest_note(self.end(), |note| {
-            matches!(note, Note::Fault { name: "image_pull_failure", target, .. } if target.contains(container.image.as_str()))
+            matches!(note, Note::Fault { name: "image_pull_failure", target, .. }
+                if is_injected && (matches_image(target, image) || matches_image(target, familiar_name(image))))
         });
         self.problem(ContainerDiagnosis::PullFails, args)
             .field("image")
@@ -307,8 +349,10 @@ impl<'r> Explainer<'r> {
             .at_level(FindingLevel::Remark)
             .caused_by(restart);
         // If the run recorded the restart, its causal chain is printed too. Drop the reasons in that case, so
-        // that they do not appear twice.
-        remark.reasons.retain(|_| restart.is_none());
+        // that they do not appear twice, unless the exit has a reason of its own that the chain omits.
+        remark
+            .reasons
+            .retain(|exit| restart.is_none() || exit.wait.is_none() && !exit.reasons.is_empty());
         Some(remark.about(crate::api::Kind::Pod, &pod.metadata.key()))
     }
 }

@@ -250,18 +250,13 @@ impl Explainer<'_> {
                 self.named_fault(self.end(), "renew_certificates") > Some(id),
             )
         };
-        let key = if denial.enough.is_empty() && key == ControlPlaneDiagnosis::Forbidden {
+        let key = if denial.needed.is_empty() && key == ControlPlaneDiagnosis::Forbidden {
             ControlPlaneDiagnosis::ForbiddenSaying
         } else {
             key
         };
-        let needed = denial
-            .enough
-            .split_once("--verb")
-            .map(|(_, rest)| format!("--verb{rest}"))
-            .unwrap_or_default();
         let args: Args<'_> =
-            &[("user", &denial.user), ("message", &denial.log), ("needed", &needed)];
+            &[("user", &denial.user), ("message", &denial.log), ("needed", &denial.needed)];
         (!is_mended).then(|| self.problem(key, args).caused_by(Some(id)))
     }
 
@@ -372,6 +367,25 @@ impl Explainer<'_> {
             }
             _ => self.group_of(slot).map(|group| self.group_findings(group)).unwrap_or_default(),
         };
-        [self.stopped_processes(&[slot]), related].concat()
+        [self.stopped_processes(&[slot]), related, Vec::from_iter(self.stale_copy(slot))].concat()
+    }
+
+    /// Reports that an isolated etcd member has missed writes.
+    fn stale_copy(&self, slot: Slot) -> Option<Finding> {
+        self.member_problems()
+            .iter()
+            .find(|problem| problem.condition == Condition::MemberIsolated(slot))?;
+        let revisions = || self.run.sim().world().etcd().map(|member| member.store().revision());
+        let (_, revision) = self
+            .members(ElectionGroup::Etcd)
+            .into_iter()
+            .zip(revisions())
+            .find(|(other, _)| *other == slot)?;
+        let latest = revisions().max().filter(|latest| *latest > revision)?;
+        let process = self.observation.directory.name(slot);
+        Some(self.remark(
+            ControlPlaneDiagnosis::StaleCopy,
+            &[("process", &process), ("revision", &revision), ("latest", &latest)],
+        ))
     }
 }

@@ -1,17 +1,20 @@
 //! Diagnoses why a container terminated.
 
 use crate::api::pod::ContainerStateTerminated;
-use crate::api::{Kind, Pod, well_known_constants as names};
+use crate::api::{Container, Kind, ObjectKey, Pod, well_known_constants as names};
+use crate::images::commands::{LOCALHOST, classify_host, predict_behavior};
+use crate::images::crash::{CrashKind, CrashReason};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
-use crate::runtime::FileContent;
+use crate::runtime::{ContainerRun, FileContent};
+use crate::simulation_texts::LocalizedText;
 use crate::simulation_texts::diagnosis::ContainerDiagnosis;
 use crate::wire::{FaultEffect, Note};
 
-use super::containers::{PodContainer, quote};
+use super::containers::{PodContainer, index_of, quote, quote_end};
 use super::explainer::versions;
 use super::waits::seconds;
-use super::{Args, Explainer, Finding};
+use super::{Args, Explainer, Finding, FindingLevel};
 
 impl Explainer<'_> {
     /// Explains why a container terminated. The finding's cause is the injected fault, if there is one.
@@ -23,7 +26,12 @@ impl Explainer<'_> {
         let (pod, container) = id;
         let (key, started) = (pod.metadata.key(), exit.started_at.0);
         let period = (started, exit.finished_at.0 + Span::secs(1));
-        let line = self.last_log_line(id, started).unwrap_or_else(|| quote(&exit.message));
+        let crash = self.run_since(id, started).and_then(|run| run.crash);
+        // The log of a crashed program may end with a line that is not about the crash.
+        let line =
+            crash.map(|crash| quote(&crash.message)).or_else(|| self.last_log_line(id, started));
+        let line = line.unwrap_or_else(|| quote(&exit.message));
+        let crash = crash.map(|crash| &crash.reason);
         // Container status timestamps have a resolution of one second, so show a lifetime of zero as less
         // than one second.
         let lifetime = match exit.finished_at.0.since(started) {
@@ -40,20 +48,11 @@ impl Explainer<'_> {
         let memory_limit = container.resources.limits.get(&names::MEMORY);
         if exit.reason == "OOMKilled" {
             self.out_of_memory(id, period.1)
-        } else if let Some(crash) = self.pod_fault(&key, &["container_crash"], period) {
-            self.problem(ContainerDiagnosis::Exited, args).caused_by(Some(crash))
+        } else if let Some(fault) = self.pod_fault(&key, &["container_crash"], period) {
+            self.problem(ContainerDiagnosis::Exited, args).caused_by(Some(fault))
         } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
-            let crash = self.latest_note(self.end(), |note| {
-                matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
-            });
-            let text = if crash.is_some() {
-                ContainerDiagnosis::LostWithMachine
-            } else {
-                ContainerDiagnosis::Exited
-            };
-            self.problem(text, args)
-                .caused_by(crash.filter(|id| (period.0..=period.1).contains(&self.time_of(*id))))
-        } else if let Some(probe) = self.fatal_probe(id, exit) {
+            self.lost_container(pod, period, args)
+        } else if let Some(probe) = self.fatal_probe(id, exit).filter(|_| crash.is_none()) {
             probe
         } else if let Some(limit) =
             memory_limit.filter(|limit| exit.reason == "StartError" && limit.value() < 1 << 20)
@@ -61,23 +60,35 @@ impl Explainer<'_> {
             let args = [args, &[("limit", limit)]].concat();
             self.problem(ContainerDiagnosis::LimitTooLow, &args).field("resources.limits.memory")
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
-            let error = exit.message.split_once("exec: ").map_or(line.as_str(), |(_, error)| error);
+            let error = if crash.is_some() || exit.message.is_empty() {
+                line.clone()
+            } else {
+                quote_end(&exit.message)
+            };
             let text = if error.is_empty() {
                 ContainerDiagnosis::CommandNotFound
             } else {
                 ContainerDiagnosis::StartError
             };
-            self.problem(text, &[&args[..3], &[("line", &quote(error)), args[4]]].concat())
+            self.problem(text, &[&args[..3], &[("line", &error), args[4]]].concat())
                 .field("command")
-        } else if let Some(kill) = self.kill_by_kubelet(id, exit, args) {
+                .because(crash.map(|reason| self.crash_finding(pod, reason)))
+        } else if let Some(kill) = self.kill_by_kubelet(id, exit, args).filter(|_| crash.is_none())
+        {
             kill
         } else {
-            let reason = self
-                .windows_line_ends(id)
-                .or_else(|| self.mount_problem(id, &line))
-                .or_else(|| Some(self.failed_lookup(id, started)?.1))
-                .or_else(|| self.failed_dependency(pod, started))
-                .filter(|_| exit.exit_code != 0);
+            let recorded = |reason| self.crash_finding(pod, reason);
+            // An invalid configuration may have a more specific reason, such as a missing key.
+            let reason =
+                crash.filter(|reason| reason.kind != CrashKind::InvalidConfiguration).map(recorded);
+            let inferred = || {
+                self.windows_line_ends(id)
+                    .or_else(|| self.mount_problem(id, &line))
+                    .or_else(|| Some(self.failed_lookup(id, started)?.1))
+                    .or_else(|| self.failed_dependency(pod, started))
+                    .filter(|_| exit.exit_code != 0)
+            };
+            let reason = reason.or_else(inferred).or_else(|| crash.map(recorded));
             let command = (!container.command.is_empty() && (exit.exit_code == 0))
                 .then(|| self.remark(ContainerDiagnosis::Command, args));
             let text = if line.is_empty() {
@@ -90,6 +101,57 @@ impl Explainer<'_> {
                 .caused_by(self.lease_loss(id, period))
                 .because(reason.or(command))
         }
+    }
+
+    fn lost_container(&self, pod: &Pod, (from, to): (SimTime, SimTime), args: Args<'_>) -> Finding {
+        let crash = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Silences, machines, pods, .. } if pods.is_empty() && machines.contains(&pod.spec.node_name))
+        });
+        let text = if crash.is_some() {
+            ContainerDiagnosis::LostWithMachine
+        } else {
+            ContainerDiagnosis::Exited
+        };
+        self.problem(text, args)
+            .caused_by(crash.filter(|id| (from..=to).contains(&self.time_of(*id))))
+    }
+
+    /// States the reason that the container runtime recorded for a crash.
+    fn crash_finding(&self, pod: &Pod, reason: &CrashReason) -> Finding {
+        let (tr, en) = reason.kind.templates();
+        let args = [("subject", quote(&reason.subject)), ("value", quote(&reason.value))];
+        let finding =
+            Finding::new(FindingLevel::Problem, LocalizedText { tr, en }.fill(self.lang, &args));
+        let server = (reason.kind == CrashKind::UnreachableServer)
+            .then(|| self.server_problem(&pod.metadata.namespace, &reason.subject));
+        let denial = (reason.kind == CrashKind::OwnPodUnreadable).then(|| self.account_denial(pod));
+        finding.field(reason.kind.field()).because(server.or(denial).flatten())
+    }
+
+    /// Diagnoses the Service that `HOST` or `HOST:PORT` names for a pod in `namespace`.
+    pub(super) fn server_problem(&self, namespace: &str, address: &str) -> Option<Finding> {
+        let need = classify_host(address.split(':').next()?, None, true)
+            .filter(|need| need.service != LOCALHOST)?;
+        self.service_problem(&ObjectKey::new(
+            need.namespace.as_deref().unwrap_or(namespace),
+            need.service,
+        ))
+    }
+
+    /// The time that a container's script needs before it listens on `port`, if that is longer than `ran`.
+    pub(super) fn script_startup_time(
+        &self,
+        id: PodContainer<'_>,
+        port: i32,
+        ran: Span,
+    ) -> Option<Span> {
+        let ContainerRun { pod, index, .. } = self.runs(id).pop()?;
+        let catalog = &self.run.plan().cluster.catalog;
+        let behavior =
+            predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true))?;
+        behavior.serves.filter(|needed| {
+            *needed > ran && behavior.ports.is_none_or(|ports| ports.contains(&port))
+        })
     }
 
     /// Reports that the container's script has Windows (CRLF) line endings.
@@ -134,17 +196,30 @@ impl Explainer<'_> {
                     .field("lifecycle.postStart"),
             );
         }
-        let message = format!("Container {} resize requires restart", container.name);
-        self.event(&pod.metadata, |event| {
-            event.message == message && event.last_timestamp >= Some(exit.started_at)
-        })?;
-        let resize = self.latest_change(self.end(), (Kind::Pod, &pod.metadata.key()), |change| {
-            let (old, new) = versions::<Pod>(change);
-            old.zip(new).is_some_and(|(old, new)| old.spec.containers != new.spec.containers)
-        });
-        Some(
-            self.problem(ContainerDiagnosis::Resized, args).field("resizePolicy").caused_by(resize),
-        )
+        let index = index_of((pod, container))?;
+        let resize =
+            self.latest_change(self.end(), (Kind::Pod, &pod.metadata.key()), |change| {
+                let (old, new) = versions::<Pod>(change);
+                let Some((old, new)) = old
+                    .and_then(|old| index.of(&old.spec))
+                    .zip(new.and_then(|new| index.of(&new.spec)))
+                else {
+                    return false;
+                };
+                [names::CPU, names::MEMORY].iter().any(|resource| {
+                    let amounts = |spec: &Container| {
+                        (
+                            spec.resources.requests.get(resource).copied(),
+                            spec.resources.limits.get(resource).copied(),
+                        )
+                    };
+                    amounts(old) != amounts(new)
+                        && Container::restarts_for(&pod.spec, usize::from(index.0), resource)
+                })
+            })?;
+        let period = exit.started_at.0..=exit.finished_at.0 + Span::secs(1);
+        let finding = self.problem(ContainerDiagnosis::Resized, args).field("resizePolicy");
+        period.contains(&self.time_of(resize)).then(|| finding.caused_by(Some(resize)))
     }
 
     /// Finds the fact that records the loss of the leader Lease by the scheduler or controller manager in

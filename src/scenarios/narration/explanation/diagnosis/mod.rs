@@ -3,7 +3,7 @@
 //!
 //! | File | Subject |
 //! |---|---|
-//! | `requests` | a client and its lost requests; NetworkPolicies |
+//! | `requests` `request_failures` | a client and its lost requests; NetworkPolicies |
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
 //! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
@@ -38,6 +38,7 @@ mod pod_creation;
 mod pods;
 mod probes;
 mod references;
+mod request_failures;
 mod requests;
 mod rollouts;
 mod scheduling;

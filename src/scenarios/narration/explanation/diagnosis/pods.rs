@@ -351,7 +351,7 @@ impl Explainer<'_> {
     }
 
     /// A request of the pod's ServiceAccount that the API server rejects.
-    fn account_denial(&self, pod: &Pod) -> Option<Finding> {
+    pub(super) fn account_denial(&self, pod: &Pod) -> Option<Finding> {
         let account = pod_user_name(&pod.metadata.namespace, &pod.spec);
         self.denial(|user| account == user)
     }

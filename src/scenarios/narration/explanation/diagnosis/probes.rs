@@ -106,7 +106,13 @@ impl Explainer<'_> {
         let faults = faults.filter_map(|(name, key)| {
             Some((self.pod_fault(&pod.metadata.key(), &[name], period)?, key))
         });
-        if let Some(problem) = self.probe_port_problem(id, probe) {
+        let late = probed_port(probe).and_then(|port| id.1.resolve_port(&port));
+        let late =
+            late.and_then(|port| self.script_startup_time(id, port, period.1.since(period.0)));
+        if let Some(needed) = late {
+            let args: Args<'_> = &[("needed", &self.span(needed))];
+            return Some(self.problem(ProbeDiagnosis::ScriptStarting, args).field(field));
+        } else if let Some(problem) = self.probe_port_problem(id, probe) {
             return Some(problem.field(field));
         } else if let Some((fault, key)) = faults.max() {
             return Some(

@@ -8,10 +8,11 @@ use crate::api::service::dns_service_key;
 use crate::api::{Kind, LabelSelector, Object, ObjectKey, Pod, Service, Str};
 use crate::client_names::client_name;
 use crate::fact_sentence::loss_reason_text;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::number_format::format_count;
 use crate::observe::{FactId, loss_reason_name};
 use crate::simulation_texts::diagnosis::RequestDiagnosis;
+use crate::simulation_texts::narration::NarrationMessage;
 use crate::traffic::TrafficClient;
 use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
@@ -22,10 +23,12 @@ use super::services::{ingress_rules, own_labels};
 use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
 /// A client is reported as losing requests for this long after its last lost request.
-const RECENT_LOSS: Span = Span::secs(5);
+pub(super) const RECENT_LOSS: Span = Span::secs(5);
 /// A client with a low request rate is reported as losing requests for this long, if one of its last ten
 /// requests was lost.
 const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
+/// The reasons for current losses are counted over this period.
+const RECENT_FAILURES: Span = Span::secs(60);
 
 fn parse_selector(json: &Value) -> Option<LabelSelector> {
     serde_json::from_value(json.clone()).ok().filter(|_| json.is_object())
@@ -64,17 +67,21 @@ impl<'r> Explainer<'r> {
     fn loss_count(&self, client: &Str, key: RequestDiagnosis) -> Finding {
         let counts = self.observation.metrics.clients.get(client).cloned().unwrap_or_default();
         let (first, last) = counts.lost_between.unwrap_or_default();
-        let reason = self.last_loss(client).and_then(|(_, request)| request.lost);
+        let reason = match self.last_loss(client).and_then(|(_, request)| request.lost) {
+            Some(RequestLossReason::ErrorStatus(status)) => {
+                self.text(NarrationMessage::Status, &[("status", &status)])
+            }
+            reason => reason
+                .map_or("", |reason| loss_reason_text(loss_reason_name(reason), self.lang))
+                .to_owned(),
+        };
         let args: Args<'_> = &[
             ("client", &client_name(self.lang, client)),
             ("lost", &format_count(self.lang, counts.lost())),
             ("all", &format_count(self.lang, counts.lost() + counts.served)),
             ("first", &self.time(first)),
             ("last", &self.time(last)),
-            (
-                "why",
-                &reason.map_or("", |reason| loss_reason_text(loss_reason_name(reason), self.lang)),
-            ),
+            ("why", &reason),
         ];
         self.remark(if counts.lost() == 0 { RequestDiagnosis::NoneLost } else { key }, args)
     }
@@ -86,41 +93,27 @@ impl<'r> Explainer<'r> {
             return None;
         }
         let (id, request) = self.last_loss(client)?;
-        let reason = self.loss_reason(request).or_else(|| self.stopping_pod(id, request));
+        let reasons = self.loss_reasons(id, request);
         let finding = self
             .loss_count(client, RequestDiagnosis::Losing)
             .at_level(FindingLevel::Problem)
             .classified(Condition::RequestsLost);
-        Some(finding.caused_by(reason.is_none().then_some(id)).because(reason))
+        Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
-    /// Finds a request that a node's proxy rules sent to a pod that had just begun to terminate.
-    fn stopping_pod(&self, loss: FactId, request: &RequestNote) -> Option<Finding> {
-        let service =
-            Some(request.told_of()).filter(|_| request.lost == Some(RequestLossReason::Refused))?;
-        let selector = &self.get::<Service>(&service.namespace, &service.name)?.spec.selector;
-        // A refused connection does not identify the pod, so use the Service's most recently deleted pod.
-        let mut recent = self
-            .changes(loss)
-            .take_while(|(id, _)| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS);
-        let (marked, key, pod) = recent.find_map(|(id, change)| {
-            let (old, pod) =
-                self.updated::<Pod>(id).filter(|_| change.key.namespace == service.namespace)?;
-            let is_deletion =
-                old.is_ready() && !old.metadata.is_terminating() && pod.metadata.is_terminating();
-            (is_deletion && pod.metadata.labels.contains_all(selector)).then_some((
-                id,
-                &change.key,
-                pod,
-            ))
-        })?;
-        let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
-        let hook = lacks_hook
-            .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
-        let finding = self
-            .problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))])
-            .about(Kind::Pod, key);
-        Some(finding.caused_by(Some(marked)).because(hook))
+    /// Explains a client's latest losses. The recorded reasons come first, unless the Service still has a
+    /// problem, which names the field to change.
+    fn loss_reasons(&self, id: FactId, request: &RequestNote) -> Vec<Finding> {
+        let current = self.loss_reason(request);
+        let is_lasting =
+            current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
+        let is_lasting = is_lasting && self.service_problem(request.told_of()).is_some();
+        let recorded = if is_lasting {
+            Vec::new()
+        } else {
+            self.pod_failures(id, request, self.now.saturating_sub(RECENT_FAILURES))
+        };
+        if recorded.is_empty() { Vec::from_iter(current) } else { recorded }
     }
 
     fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
@@ -159,17 +152,7 @@ impl<'r> Explainer<'r> {
             RequestLossReason::Pending => {
                 self.object_finding(self.model.get(Kind::Service, service)?)
             }
-            RequestLossReason::Leaves => None,
-            RequestLossReason::ErrorStatus(status) => {
-                let pod = request.pod.as_ref()?;
-                Some(
-                    self.problem(
-                        RequestDiagnosis::ErrorStatus,
-                        &[("pod", &name(Kind::Pod, pod)), ("status", &status)],
-                    )
-                    .about(Kind::Pod, pod),
-                )
-            }
+            RequestLossReason::Leaves | RequestLossReason::ErrorStatus(_) => None,
             RequestLossReason::Unavailable | RequestLossReason::BadBackend => {
                 let route = request
                     .led
@@ -327,10 +310,13 @@ impl<'r> Explainer<'r> {
         if let Some(problem) = self.client_problem(client) {
             return vec![problem];
         }
-        let stopping =
-            self.last_loss(client).and_then(|(id, request)| self.stopping_pod(id, request));
-        let mut remarks =
-            vec![self.loss_count(client, RequestDiagnosis::LostEarlier).because(stopping)];
+        let failures = self
+            .last_loss(client)
+            .map(|(id, request)| self.pod_failures(id, request, SimTime::ZERO));
+        let mut remarks = vec![
+            self.loss_count(client, RequestDiagnosis::LostEarlier)
+                .because(failures.unwrap_or_default()),
+        ];
         // Look for the delay in detecting a node failure, because requests to a failed node are lost until
         // the node controller marks it as not ready.
         let detection = self.last_loss(client).and_then(|(loss, _)| {

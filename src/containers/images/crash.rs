@@ -1,0 +1,142 @@
+//! Modeled crashes and their reasons.
+//!
+//! Invariant: a rule can make a program fail only with a [`Crash`], and a `Crash` always has a reason.
+//!
+//! The texts are kept here, because the container's log needs them inside the simulation.
+
+use std::fmt::Display;
+
+use crate::kernel::Span;
+
+macro_rules! crash_kinds {
+    ($($kind:ident $field:literal { tr: $tr:literal, en: $en:literal })+) => {
+        /// The rule by which a program exits.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum CrashKind {
+            $(#[doc = $en] $kind,)+
+        }
+
+        impl CrashKind {
+            /// The field of the container or pod that decides, or an empty string.
+            pub const fn field(self) -> &'static str {
+                match self { $(Self::$kind => $field,)+ }
+            }
+
+            /// The Turkish and the English clause, with the placeholders `{subject}` and `{value}`.
+            pub const fn templates(self) -> (&'static str, &'static str) {
+                match self { $(Self::$kind => ($tr, $en),)+ }
+            }
+        }
+    };
+}
+
+crash_kinds! {
+    ReadOnlyRoot "securityContext.readOnlyRootFilesystem" { tr: "program şuraya yazmak zorunda: {subject}; ama readOnlyRootFilesystem: true verilmiş ve oraya bir birim bağlanmamış", en: "the program must write to {subject}, but readOnlyRootFilesystem is true and no volume is mounted there" }
+    ReadOnlyMount "volumeMounts" { tr: "program {subject} yoluna yazmak zorunda, ama {value} salt okunur bağlanmış (volumeMounts)", en: "the program must write to {subject}, but {value} is mounted read-only (volumeMounts)" }
+    PermissionDenied "securityContext.runAsUser" { tr: "program {value} numaralı kullanıcıyla çalışıyor (runAsUser) ve şuraya yazma izni yok: {subject}", en: "the program runs as user {value} (runAsUser), and has no permission to write to {subject}" }
+    DroppedCapability "securityContext.capabilities" { tr: "program {subject} yetkisine gerek duyuyor, ama securityContext.capabilities.drop bunu kaldırıyor", en: "the program needs the capability {subject}, which securityContext.capabilities.drop removes" }
+    NeedsRoot "securityContext.runAsUser" { tr: "{subject} root yetkisi istiyor, konteyner ise başka bir kullanıcıyla çalışıyor (runAsUser)", en: "{subject} needs root, and the container runs as another user (runAsUser)" }
+    RefusesRoot "securityContext.runAsUser" { tr: "{subject} root olarak çalışmayı reddediyor; başka bir kullanıcı da seçilmemiş (runAsUser)", en: "{subject} refuses to run as root, and no other user is set (runAsUser)" }
+    NotOwner "securityContext.runAsUser" { tr: "veri dizininin ({subject}) sahibi {value} numaralı kullanıcı olmalı (runAsUser), ama birimin kökü root kullanıcısına ait; PGDATA ile bir alt dizin seçin", en: "user {value} (runAsUser) must own the data directory {subject}, but root owns the top of the volume; set PGDATA to a subdirectory" }
+    RootOnlyVolume "volumeMounts" { tr: "program root olarak çalışmıyor, {subject} yolundaki yeni birime ise yalnızca root yazabiliyor (fsGroup hostPath dışındaki birimlerde bunu değiştirir)", en: "the program does not run as root, and only root has permission to write to the new volume at {subject} (fsGroup changes that, except for a hostPath)" }
+    DirectoryNotEmpty "volumeMounts" { tr: "veri dizini ({subject}) boş değil: yeni diskin kökünde lost+found var; {value} ile bir alt dizin seçin", en: "the data directory {subject} is not empty: the top of a new disk has lost+found; choose a subdirectory with {value}" }
+    OldDataDirectory "volumeMounts" { tr: "18. sürümden beri veriler {value} altında tutuluyor, birim ise eski yol olan {subject} yoluna bağlanmış (volumeMounts)", en: "since version 18 the data belongs in {value}, but a volume is mounted at the old path {subject} (volumeMounts)" }
+    Uninitialized "command" { tr: "command, {subject} dizinini hazırlayan giriş betiğini (entrypoint) atlıyor; onun yerine args kullanın", en: "command bypasses the image's entrypoint, which would initialize {subject}; use args instead" }
+    NoExecutable "command" { tr: "{subject} ne imajda ne de birimlerde var", en: "neither the image nor a volume has the executable {subject}" }
+    NotExecutable "command" { tr: "birimdeki {subject} dosyasının çalıştırma izni yok (defaultMode)", en: "the mounted file {subject} has no execute permission (defaultMode)" }
+    MissingFile "volumeMounts" { tr: "{value}, {subject} adlı dosyayı ya da modülü bulamıyor; ne imajda ne de birimlerde var", en: "{value} cannot find {subject}, which is neither in the image nor in a volume" }
+    MissingConfiguration "volumeMounts" { tr: "imaj, yapılandırmasını {subject} yolunda bekliyor; oraya bir şey bağlanmamış (volumeMounts)", en: "the image needs its configuration in {subject}, and nothing is mounted there (volumeMounts)" }
+    InvalidConfiguration "" { tr: "{subject} bu yapılandırmayla başlayamıyor", en: "{subject} cannot start with its configuration" }
+    NoArguments "args" { tr: "{subject} imajı sunucu başlatmıyor: args verilmezse hemen çıkıyor", en: "the image {subject} starts no server: without args it exits at once" }
+    MissingSetting "env" { tr: "program şunu istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "the program requires {subject}, which env and args do not set" }
+    MissingCompanion "env" { tr: "{value} verildiğinde program şunu da istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "with {value}, the program also requires {subject}, which env and args do not set" }
+    RejectedArgument "args" { tr: "programın bu sürümü şu argümanı kabul etmiyor: {subject}", en: "this version of the program rejects the argument {subject}" }
+    RejectedVariable "env" { tr: "programın bu sürümü şu değişkeni kabul etmiyor (env): {subject}", en: "this version of the program rejects the variable {subject} (env)" }
+    VariableAndFile "env" { tr: "{subject} ve {subject}_FILE birlikte verilemez (env)", en: "{subject} and {subject}_FILE must not both be set (env)" }
+    ShortPassword "env" { tr: "{subject} değeri çok kısa: en az {value} karakter olmalı (env)", en: "the value of {subject} is too short: it needs at least {value} characters (env)" }
+    PlainPassword "env" { tr: "{subject} değerinde küçük harf, büyük harf ve rakam türlerinden en az {value} tanesi bulunmalı (env)", en: "the value of {subject} needs at least {value} of: lowercase letters, uppercase letters, digits (env)" }
+    SimplePassword "env" { tr: "{subject} değerinde küçük harf, büyük harf, rakam ve simge türlerinden en az {value} tanesi bulunmalı (env)", en: "the value of {subject} needs at least {value} of: lowercase letters, uppercase letters, digits, symbols (env)" }
+    ServiceVariable "enableServiceLinks" { tr: "program {subject}={value} değişkenini kendi ayarı sanıyor; enableServiceLinks: false verilmedikçe kubelet her servis için böyle değişkenler ekler", en: "the program takes {subject}={value} for a setting of its own; the kubelet adds such variables for each Service unless enableServiceLinks is false" }
+    UnreachableServer "env" { tr: "program, gerek duyduğu {subject} sunucusuna ulaşamıyor ({value})", en: "the program cannot reach {subject}, the server that it needs ({value})" }
+    PortInUse "ports" { tr: "{subject} portu kullanımda: aynı ağı paylaşan {value} konteyneri onu dinliyor", en: "port {subject} is already in use: container {value}, which shares its network, listens on it" }
+    OwnPodUnreadable "serviceAccountName" { tr: "program kendi podunu ({subject}) API sunucusundan okuyamıyor", en: "the program cannot read its own pod {subject} from the API server" }
+}
+
+impl CrashKind {
+    /// The reason of this kind that is about `subject`, such as a path or a variable.
+    pub fn about(self, subject: impl Display) -> CrashReason {
+        CrashReason { kind: self, subject: subject.to_string(), value: String::new() }
+    }
+}
+
+/// Why a program exits, with the names and values that the rule compared. It never holds a password.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CrashReason {
+    pub kind: CrashKind,
+    pub subject: String,
+    pub value: String,
+}
+
+impl CrashReason {
+    #[must_use]
+    pub fn with_value(self, value: impl Display) -> CrashReason {
+        CrashReason { value: value.to_string(), ..self }
+    }
+
+    /// The crash in which the program exits with `code`, `after` its start.
+    pub const fn exits(self, code: i32, after: Span) -> Crash {
+        Crash {
+            reason: self,
+            code,
+            after,
+            certainty: CrashCertainty::Certain,
+            message: String::new(),
+        }
+    }
+}
+
+/// Formats the reason as one line for the container's log.
+impl Display for CrashReason {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let parts = self.kind.templates().1.split("{subject}");
+        let parts: Vec<String> = parts.map(|part| part.replace("{value}", &self.value)).collect();
+        formatter.write_str(&parts.join(&self.subject).replace(char::is_control, " "))
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CrashCertainty {
+    Certain,
+    /// The program exits in the simulation, although an unknown setting could prevent it.
+    Likely,
+    /// An unknown setting decides, so the program is simulated as an unknown one.
+    Possible,
+}
+
+/// An exit that a catalogue entry or a model decides.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Crash {
+    pub reason: CrashReason,
+    pub code: i32,
+    /// The time from the program's start to its exit.
+    pub after: Span,
+    pub(crate) certainty: CrashCertainty,
+    /// The error that the real program or runtime prints, or an empty string if it is unknown.
+    pub message: String,
+}
+
+impl Crash {
+    #[must_use]
+    pub fn printing(self, message: &str) -> Crash {
+        Crash { message: message.to_owned(), ..self }
+    }
+
+    /// Lowers the certainty to `Possible` if `is_open` is true.
+    pub(crate) fn possible_if(self, is_open: bool) -> Crash {
+        Crash { certainty: if is_open { CrashCertainty::Possible } else { self.certainty }, ..self }
+    }
+
+    pub(crate) fn is_certain(&self) -> bool {
+        self.certainty == CrashCertainty::Certain
+    }
+}

@@ -1,0 +1,147 @@
+//! Diagnoses refused connections and error statuses from the reasons that the pods' machines recorded.
+
+use std::mem::discriminant;
+
+use crate::api::{Kind, ObjectKey, Pod};
+use crate::images::models::nginx::StatusSource;
+use crate::kernel::{SimTime, StableSort as _};
+use crate::number_format::format_count;
+use crate::observe::FactId;
+use crate::simulation_texts::diagnosis::RequestDiagnosis;
+use crate::wire::Note;
+use crate::wire::observer_notes::{RequestLossReason, RequestNote};
+use crate::wire::request_failure::{FailureReason, RequestFailure};
+
+use super::containers::quote;
+use super::requests::RECENT_LOSS;
+use super::{Args, Explainer, Finding, name};
+
+/// At most this many reasons are given for the losses of one client.
+const MAX_REASONS: usize = 2;
+
+/// The requests that were lost for one kind of reason, represented by the latest.
+struct FailureGroup<'r> {
+    loss: FactId,
+    lost: Option<RequestLossReason>,
+    failure: &'r RequestFailure,
+    count: u64,
+}
+
+impl Explainer<'_> {
+    /// Explains the requests of a client that failed at a pod from `since` to the loss `last`, the most
+    /// frequent reason first. Returns nothing if that last request was lost elsewhere.
+    pub(super) fn pod_failures(
+        &self,
+        last: FactId,
+        request: &RequestNote,
+        since: SimTime,
+    ) -> Vec<Finding> {
+        let mut groups: Vec<FailureGroup<'_>> = Vec::new();
+        let notes = self.notes(FactId(last.0 + 1));
+        for (loss, note) in
+            notes.take_while(|(id, _)| request.failure.is_some() && self.time_of(*id) >= since)
+        {
+            let Note::Request(other) = note else { continue };
+            let Some(failure) = other.failure.as_deref().filter(|_| other.client == request.client)
+            else {
+                continue;
+            };
+            let kind = (other.lost, discriminant(&failure.reason));
+            match groups
+                .iter_mut()
+                .find(|group| (group.lost, discriminant(&group.failure.reason)) == kind)
+            {
+                Some(group) => group.count += 1,
+                None => groups.push(FailureGroup { loss, lost: other.lost, failure, count: 1 }),
+            }
+        }
+        groups.stable_sort_by_key(|group| std::cmp::Reverse(group.count));
+        let findings = groups.iter().filter_map(|group| {
+            let finding = self.pod_failure(group)?.about(Kind::Pod, &group.failure.pod);
+            let args: Args<'_> =
+                &[("text", &finding.text), ("count", &format_count(self.lang, group.count))];
+            let text = (groups.len() > 1).then(|| self.text(RequestDiagnosis::Share, args));
+            Some(Finding { text: text.unwrap_or(finding.text), ..finding })
+        });
+        findings.take(MAX_REASONS).collect()
+    }
+
+    fn pod_failure(&self, group: &FailureGroup<'_>) -> Option<Finding> {
+        let RequestFailure { pod, container, reason } = group.failure;
+        let status =
+            if let Some(RequestLossReason::ErrorStatus(status)) = group.lost { status } else { 0 };
+        let common: Args<'_> =
+            &[("pod", &name(Kind::Pod, pod)), ("name", container), ("status", &status)];
+        let problem = |key, args: Args<'_>| self.problem(key, &[common, args].concat());
+        let stopping = || self.stopping_pod(group.loss, pod);
+        Some(match reason {
+            FailureReason::NoPod => stopping()?,
+            FailureReason::Stopping => stopping().unwrap_or_else(|| {
+                problem(RequestDiagnosis::Stopping, &[])
+                    .because(self.object_problem(Kind::Pod, pod))
+            }),
+            FailureReason::NotRunning | FailureReason::Reset => {
+                let key = if *reason == FailureReason::Reset {
+                    RequestDiagnosis::Reset
+                } else {
+                    RequestDiagnosis::NotRunning
+                };
+                problem(key, &[])
+                    .caused_by(Some(group.loss))
+                    .because(self.object_problem(Kind::Pod, pod))
+            }
+            FailureReason::ClosedPort(port) => {
+                problem(RequestDiagnosis::ClosedPort, &[("port", port)])
+            }
+            FailureReason::Starting { needs, has_readiness_probe } => {
+                let finding = match needs {
+                    Some(needs) => {
+                        problem(RequestDiagnosis::NotListening, &[("needed", &self.span(*needs))])
+                    }
+                    None => problem(RequestDiagnosis::NoServerYet, &[]),
+                };
+                let probe = (!has_readiness_probe).then(|| {
+                    problem(RequestDiagnosis::NoReadinessProbe, &[]).field("readinessProbe")
+                });
+                finding.caused_by(self.transition(group.loss, pod, Pod::is_ready)).because(probe)
+            }
+            FailureReason::Status { path, source } => {
+                let source = source.as_ref().map(|source| match source {
+                    StatusSource::Directive(name) => {
+                        problem(RequestDiagnosis::ByDirective, &[("subject", name)])
+                    }
+                    StatusSource::MissingFile(path) => {
+                        problem(RequestDiagnosis::MissingPage, &[("subject", &quote(path))])
+                    }
+                    StatusSource::NoIndex(path) => {
+                        problem(RequestDiagnosis::NoIndex, &[("subject", &quote(path))])
+                    }
+                });
+                problem(RequestDiagnosis::ErrorStatus, &[("path", &quote(path))]).because(source)
+            }
+            FailureReason::Upstream { host, has_answered } => {
+                let key = if *has_answered {
+                    RequestDiagnosis::UpstreamStatus
+                } else {
+                    RequestDiagnosis::UpstreamDown
+                };
+                problem(key, &[("host", &quote(host))])
+                    .because(self.server_problem(&pod.namespace, host))
+            }
+        })
+    }
+
+    /// Reports that a pod was deleted just before a request to it was lost.
+    fn stopping_pod(&self, loss: FactId, key: &ObjectKey) -> Option<Finding> {
+        let marked = self.transition(loss, key, |pod: &Pod| pod.metadata.is_terminating());
+        let marked =
+            marked.filter(|id| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS)?;
+        let (_, pod) = self.updated::<Pod>(marked)?;
+        let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
+        let hook = lacks_hook
+            .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
+        let finding =
+            self.problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))]);
+        Some(finding.caused_by(Some(marked)).because(hook))
+    }
+}
