@@ -87,14 +87,22 @@ impl Shell {
 
     /// Whether the shell is in an infinite loop, which only a signal can end.
     pub(crate) fn is_in_endless_loop(&self) -> bool {
-        !self.has_option('e')
-            && self.stack.iter().any(|(frame, _)| {
-                let Frame::While(running) = frame else { return false };
-                let definition = &running.definition;
-                !definition.until
-                    && always_succeeds(&definition.test)
-                    && !self.may_leave(&definition.body)
-            })
+        !self.has_option('e') && self.is_in_unconditional_loop()
+    }
+
+    pub(crate) fn is_in_while_loop(&self) -> bool {
+        self.stack.iter().any(|(frame, _)| matches!(frame, Frame::While(_)))
+    }
+
+    /// Whether the shell is in a loop that only a signal or, with `set -e`, a failure can end.
+    pub(crate) fn is_in_unconditional_loop(&self) -> bool {
+        self.stack.iter().any(|(frame, _)| {
+            let Frame::While(running) = frame else { return false };
+            let definition = &running.definition;
+            !definition.until
+                && always_succeeds(&definition.test)
+                && !self.may_leave(&definition.body)
+        })
     }
 
     fn may_leave(&self, node: &Node) -> bool {

@@ -14,7 +14,38 @@ const HARMLESS_SIGNALS: [u8; 5] = [0, 17, CONT, 23, 28];
 const NOT_SIMULATED_STATUS: i32 = 126;
 const KILLED_STATUS: i32 = 137;
 
+/// A process that waits until this time or later sleeps forever. It is 100 years, in nanoseconds.
+const NEVER: u64 = 100 * 365 * 86_400 * 1_000_000_000;
+
 impl ProcessTable {
+    /// Whether a process of the session is in a `while` or `until` loop.
+    pub fn is_in_while_loop(&self, session: Pid) -> bool {
+        self.live().any(|process| {
+            process.session == session
+                && matches!(&process.body, Body::Shell(shell) if shell.is_in_while_loop())
+        })
+    }
+
+    /// Whether a session cannot succeed by itself: it is in a loop without an exit, or it is in no loop and none
+    /// of its processes waits for a time, a reply or an external program.
+    pub fn never_completes(&self, session: Pid) -> bool {
+        let processes = || self.live().filter(|process| process.session == session);
+        let is_looping = |process: &Process| {
+            matches!(&process.body, Body::Shell(shell) if shell.is_in_unconditional_loop())
+                && !self.is_background(process.pid)
+        };
+        let is_blocked = |process: &Process| {
+            process.wait.is_blocked
+                && process.wait.until.is_none_or(|at| at >= NEVER)
+                && process.request.is_none()
+                && !matches!(process.body, Body::External(_))
+        };
+        processes().any(is_looping)
+            || self.has_processes(session)
+                && !self.is_in_while_loop(session)
+                && processes().all(is_blocked)
+    }
+
     /// Delivers a signal. `sender` is the sending session, or `None` if the signal comes from outside the
     /// container.
     pub(crate) fn deliver(&mut self, pid: Pid, signal: u8, sender: Option<Pid>) {

@@ -81,8 +81,8 @@ pub use network::kube_proxy_lifetime::is_kube_proxy;
 pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
 pub use processes::{
-    ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS, MAX_LOG_BYTES,
-    ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
+    CommandProgress, ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS,
+    MAX_LOG_BYTES, ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
 };
 pub use resource_usage::node_usage::NodeResourceLimits;
 use sandbox::Sandbox;

@@ -4,7 +4,7 @@
 use prova_shell::{Event, Guess, GuessKind};
 
 use crate::api::{Kind, ObjectKey, Str};
-use crate::images::commands::MainProgram;
+use crate::images::commands::{MainProgram, is_server};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::CommandMode;
 use crate::wire::cri::ContainerId;
@@ -25,7 +25,34 @@ pub enum ProgramFinding {
 /// Identifies a pod's controller, or the pod itself if it has no controller.
 pub type WorkloadId = (Kind, ObjectKey);
 
+/// What the current state of a container's command says about its exit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommandProgress {
+    /// It is a known server, sleeps forever or is in a loop without an exit.
+    Endless,
+    /// It is in a loop that ends on a condition.
+    InLoop,
+}
+
 impl Runtime {
+    /// Returns `None` if the container does not run, or if nothing suggests that it will not exit.
+    #[doc(hidden)]
+    pub fn command_progress(&self, id: ContainerId) -> Option<CommandProgress> {
+        let process = self.containers.get(&id).filter(|process| process.is_running())?;
+        let (catalog, image) = (&self.config.catalog, self.image_of(id)?);
+        let Some(shell) = self.shell(id).filter(|_| process.mode == CommandMode::Evaluated) else {
+            let is_known = image.main_program() != MainProgram::Unknown
+                || is_server(catalog, image.container());
+            return (is_known && process.model.runs_for.is_none())
+                .then_some(CommandProgress::Endless);
+        };
+        let is_known = self.server_container(id).is_none_or(|program| is_server(catalog, program));
+        if is_known && shell.table.never_completes(MAIN) {
+            return Some(CommandProgress::Endless);
+        }
+        shell.table.is_in_while_loop(MAIN).then_some(CommandProgress::InLoop)
+    }
+
     pub(in crate::runtime) fn record_finding(
         &mut self,
         id: ContainerId,

@@ -37,7 +37,7 @@ use crate::kernel::{OrderedMap, Shared};
 use crate::wire::cri::SandboxId;
 use crate::wire::process_messages::{ProcessId, SessionId};
 
-pub use findings::{ProgramFinding, WorkloadId};
+pub use findings::{CommandProgress, ProgramFinding, WorkloadId};
 pub(super) use handlers::HandlerKind;
 pub use log::{LogCursor, LogLine, MAX_LOG_BYTES};
 pub use pod_processes::MAX_CATCH_UP_ROUNDS;
