@@ -392,6 +392,33 @@ fn core_layers_do_not_use_io_threads_or_system_clock() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
+/// The verdict reads what ran. A prediction cannot see mounted files or other pods, so it could contradict the run.
+#[test]
+fn runner_makes_no_dry_run() {
+    let sources = read_source_files();
+    let in_package =
+        |name: &'static str| sources.iter().filter(move |source| source.package == name);
+    let mut predictions =
+        vec!["dry_run", "known_ports", "known_probe_failure", "find_object_caveats"];
+    // Every function with which `images` starts a dry run counts, so that a new one needs no entry here.
+    for source in in_package("images").filter(|source| source.path == "images/commands/mod.rs") {
+        let functions = source.text.split("\npub fn ").skip(1);
+        let predicting =
+            functions.filter(|text| text.starts_with("predict") || text.contains("dry_run::"));
+        predictions.extend(predicting.filter_map(|text| text.split(['(', '<']).next()));
+    }
+    assert!(predictions.contains(&"predict_behavior"), "{predictions:?}");
+    let mut violations = Vec::new();
+    for source in in_package("runner") {
+        for (number, line) in code_lines(&source.text) {
+            let mut words = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
+            let call = words.find(|word| predictions.contains(word));
+            violations.extend(call.map(|name| format!("{}:{number}: {name}", source.path)));
+        }
+    }
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
+}
+
 #[test]
 fn only_exempt_files_disable_lints() {
     let mut violations = Vec::new();

@@ -85,6 +85,13 @@ crate::texts! {
             en: "At the end no scheduler works: new pods wait without a node.",
         },
         NobodyListens { tr: "podlarında {port} numaralı portu dinleyen yok, bağlantılar reddedilir", en: "nothing in its pods listens on port {port}: connections are refused" },
+        SomePodRefuses { tr: "seçtiği podlardan {pod}, {port} numaralı portu dinlemiyor; bağlantıların bir kısmı reddedilir", en: "it selects {pod}, which does not listen on port {port}: some connections are refused" },
+        Slow { tr: "program yavaş yanıt veriyor", en: "the program answers slowly" },
+        Overloaded { tr: "pod aşırı yüklü; istekler sırada bekliyor", en: "it is overloaded, and requests queue" },
+        ResizePending { tr: "istenen kaynak değişikliği uygulanmadı", en: "its resize is not applied" },
+        NeverExits { tr: "{name} konteyneri kendiliğinden hiç bitmez; bu yüzden Job tamamlanamaz", en: "container {name} never exits by itself, so the Job cannot complete" },
+        AwaitsMissing { tr: "betiği, var olmayan {object} servisini bekliyor", en: "its script waits for {object}, which does not exist" },
+        NoIngressClass { tr: "{name} adında bir IngressClass yok (spec.ingressClassName); kümede de yoksa istekler yönlendirilmez", en: "the IngressClass {name} does not exist (spec.ingressClassName); unless the cluster has it, no request is routed" },
         GaveUp { tr: "Job başarısız oldu ({why})", en: "the Job failed ({why})" },
         NoNode {
             tr: "podları {count} düğümün hiçbirine uygun değil; hiç podu yok",

@@ -20,7 +20,7 @@ use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
-pub(super) use unhealthy_objects::describe_unhealthy;
+pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
 
 use super::client_names::client_name;
 use super::{expectations, failure_cause, number_format, object_state, observed_values};
@@ -184,15 +184,10 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         }
         VerdictCause::Drain(drain) => drain.text(lang),
         VerdictCause::Object(kind, key, detail) => {
-            let text = run.seen().map(|observation| {
-                unhealthy_objects::describe_unhealthy(
-                    (*kind, key),
-                    detail,
-                    &observation.model,
-                    lang,
-                )
-            });
-            text.unwrap_or_default()
+            let status =
+                || Some(describe_unhealthy((*kind, key), detail, &run.seen()?.model, lang));
+            let processes = unhealthy_objects::describe_processes((*kind, key), detail, run, lang);
+            processes.or_else(status).unwrap_or_default()
         }
         VerdictCause::DownInDump(objects) => {
             let names: Vec<String> =

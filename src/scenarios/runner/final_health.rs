@@ -8,31 +8,35 @@ mod dump_baseline;
 mod failed_commands;
 mod jobs;
 mod object_index;
+#[doc(hidden)]
+pub(crate) mod pod_faults;
+#[doc(hidden)]
+pub(crate) mod ports;
+mod services;
 mod stale_status;
 mod unbound_claims;
 
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
-    ConditionStatus, Container, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Pod, PodPhase,
-    Resource as _, Service, Str, prometheus_operator, well_known_constants,
+    ConditionStatus, HorizontalPodAutoscaler, IntOrString, Kind, Object, ObjectKey, ObjectMeta,
+    Pod, PodPhase, Str, prometheus_operator, well_known_constants,
 };
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
 };
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
-use crate::images::{Catalog, shell};
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::CommittedState;
-use crate::scenario::default_scenario::should_have_pods;
-use crate::scenario::steps::Action;
-use crate::wire::cri::ContainerIndex;
 
 use super::Run;
 pub use broken_routes::check_http_route;
+pub(super) use broken_routes::missing_ingress_classes;
+pub(super) use dump_baseline::is_unchanged_since_dump;
 pub use failed_commands::{CommandFailure, failed_commands};
 use jobs::{check_cron_job, check_job};
 use object_index::FinalStateIndex;
+use ports::PortEvidence;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
 
 type ObjectId = (Kind, ObjectKey);
@@ -46,7 +50,7 @@ const JOB_START_TIMEOUT: Span = Span::secs(60);
 /// The reason an object is unhealthy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum UnhealthyReason {
-    /// This pod is unhealthy; its status has the reason.
+    /// This pod is unhealthy; its status or its processes have the reason.
     Pod(ObjectKey),
     /// A container of this pod has restarted and has not yet run for longer than it did before the restart.
     Again(ObjectKey),
@@ -65,11 +69,11 @@ pub enum UnhealthyReason {
     GaveUp(Str),
     /// A Service has no ready endpoints.
     Nobody,
-    /// A Service's pods are ready, but none listens on this port.
+    /// A Service's pods are ready, but one of them does not listen on this port.
     Closed(i32),
     /// A DaemonSet has no eligible node.
     NoNode,
-    /// The scale target does not exist.
+    /// The scale target or the IngressClass does not exist.
     NoTarget(MissingReference),
     /// The autoscaler is inactive. Holds its status message.
     NotScaling(Str),
@@ -153,30 +157,39 @@ impl UnhealthyReason {
     }
 }
 
+/// The health of a run's objects at its end.
+#[derive(Default)]
+pub(super) struct FinalHealth {
+    /// The unhealthy objects, keyed by top-level owner.
+    pub(super) unhealthy: OrderedMap<ObjectId, UnhealthyReason>,
+    /// The objects that are exempt, because they were already unhealthy in the initial cluster dump.
+    pub(super) exempt: Vec<ObjectId>,
+    pub(super) uncertain_ports: Vec<UncertainPort>,
+}
+
+/// A port of a Service that is closed in the simulation, but may work in a real cluster.
+pub(super) struct UncertainPort {
+    pub(super) service: ObjectKey,
+    pub(super) port: i32,
+    pub(super) target: IntOrString,
+    pub(super) evidence: PortEvidence,
+}
+
 /// The unhealthy objects at the end of a run, keyed by top-level owner.
 ///
 /// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
 pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
-    find_unhealthy_and_exempt(run).0
+    final_health(run).unhealthy
 }
 
-/// Returns the unhealthy objects, and separately those that are exempt because they were already unhealthy in
-/// the initial cluster dump.
-pub(super) fn find_unhealthy_and_exempt(
-    run: &Run,
-) -> (OrderedMap<ObjectId, UnhealthyReason>, Vec<ObjectId>) {
-    let Some(observation) = run.seen() else { return Default::default() };
+pub(super) fn final_health(run: &Run) -> FinalHealth {
+    let Some(observation) = run.seen() else { return FinalHealth::default() };
     let (plan, model, now) = (run.plan(), &observation.model, run.now());
-    let is_harmless = |step: &Action| matches!(step, Action::CreateJob(_) | Action::Apply(_));
-    let manual = run.actions().iter().map(|(_, entry)| &entry.action);
-    let mut steps = plan.steps.iter().map(|step| &step.action.value).chain(manual);
-    let has_faults = steps.any(|step| !is_harmless(step));
     let index = FinalStateIndex::new(model);
-    let min_restarts = if has_faults { 2 } else { 1 };
     let mut found = OrderedMap::new();
     for pod in model.of::<Pod>() {
         let root = root_owner(pod, model);
-        if let Some(reason) = check_pod(pod, &root, (now, min_restarts)) {
+        if let Some(reason) = check_pod(run, pod, &root) {
             found.entry(root).or_insert(reason);
         }
     }
@@ -190,25 +203,29 @@ pub(super) fn find_unhealthy_and_exempt(
                 .flatten()
         };
         if let Some(reason) = check_stuck_deletion(object, now)
-            .or_else(|| check_object(&plan.cluster.catalog, object, &index, now))
+            .or_else(|| check_object(run, object, &index))
             .or_else(counted)
         {
             found.entry(id).or_insert(reason);
         }
     }
-    let unresponsive = stale_status::unresponsive_pods(run, model);
+    let uncertain_ports = services::check_services(run, &index, &mut found);
+    let (unresponsive, degraded) = stale_status::unresponsive_and_degraded_pods(run, model);
     for pod in &unresponsive {
         found
             .entry(root_owner(pod, model))
             .or_insert(UnhealthyReason::Unnoticed(pod.metadata.key()));
     }
+    for pod in degraded {
+        found.entry(root_owner(pod, model)).or_insert(UnhealthyReason::Pod(pod.metadata.key()));
+    }
     let exempt =
         dump_baseline::remove_preexisting_failures(&mut found, plan, (model, &unresponsive));
-    (found, exempt)
+    FinalHealth { unhealthy: found, exempt, uncertain_ports }
 }
 
 /// Follows controller references to the pod's top-level owner.
-fn root_owner(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
+pub(super) fn root_owner(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
     let mut id = (Kind::Pod, pod.metadata.key());
     let mut owner = pod.metadata.controller();
     while let Some(next) = owner {
@@ -221,11 +238,7 @@ fn root_owner(pod: &Pod, model: &CommittedState) -> (Kind, ObjectKey) {
 }
 
 /// Finds pod problems that the workload's status does not show. Job pods are checked with their Job.
-fn check_pod(
-    pod: &Pod,
-    root: &(Kind, ObjectKey),
-    (now, min_restarts): (SimTime, i32),
-) -> Option<UnhealthyReason> {
+fn check_pod(run: &Run, pod: &Pod, root: &ObjectId) -> Option<UnhealthyReason> {
     let key = pod.metadata.key();
     if matches!(root.0, Kind::Job | Kind::CronJob) {
         return None;
@@ -236,11 +249,7 @@ fn check_pod(
         // Ignore terminating pods; stuck deletions are checked separately.
         return (!pod.metadata.is_terminating()).then_some(UnhealthyReason::Pod(key));
     }
-    let all = &pod.status.container_statuses;
-    let restarted = all.iter().any(|container| {
-        container.restart_count >= min_restarts && has_restarted_recently(container, now)
-    });
-    (restarted || ended && is_replacement_too_young(pod, now))
+    (pod_faults::has_recent_restart(run, pod) || has_failed_recently(pod, run.now()))
         .then_some(UnhealthyReason::Again(key))
 }
 
@@ -267,8 +276,12 @@ fn has_restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
     now.since(runs.started_at.0) <= add_run_time_margin(before)
 }
 
-/// Whether the replacement for a terminated pod has not yet run for longer than the terminated pod did.
-fn is_replacement_too_young(pod: &Pod, now: SimTime) -> bool {
+/// Whether a pod has failed, and its replacement has not yet run for longer than it did.
+#[doc(hidden)]
+pub fn has_failed_recently(pod: &Pod, now: SimTime) -> bool {
+    if pod.status.phase != PodPhase::Failed {
+        return false;
+    }
     let ends = pod
         .status
         .container_statuses
@@ -293,33 +306,31 @@ fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason
         .then(|| UnhealthyReason::Stuck(meta.finalizers.to_vec()))
 }
 
-/// Checks the overall health of a workload, Service or similar object.
+/// Whether an object is checked by itself, and not with its controller. The health of a custom resource is
+/// unknown, so the objects that its operator created are checked.
+fn is_top_level(meta: &ObjectMeta) -> bool {
+    !meta.is_terminating()
+        && meta.controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
+}
+
+/// Checks the overall health of a workload or similar object.
 fn check_object<'m>(
-    catalog: &Catalog,
+    run: &Run,
     object: &'m Object,
     index: &FinalStateIndex<'m>,
-    now: SimTime,
 ) -> Option<UnhealthyReason> {
-    let model = index.model;
-    // The health of a custom resource is unknown, so check the objects that its operator created.
-    let is_part =
-        object.meta().controller().is_some_and(|owner| !matches!(owner.kind, Kind::Custom(_)));
-    if object.meta().is_terminating() || is_part {
+    let (model, now) = (index.model, run.now());
+    if !is_top_level(object.meta()) {
         return None;
     }
-    if let Object::Service(service) = object {
-        let no_endpoints = has_no_endpoints(service, index).then_some(UnhealthyReason::Nobody);
-        return no_endpoints
-            .or_else(|| find_closed_port(catalog, service, index).map(UnhealthyReason::Closed));
-    }
     if let Object::Job(job) = object {
-        return check_job(job, model, now)?.err();
+        return check_job(run, job, model)?.err();
     }
     if let Object::PersistentVolumeClaim(claim) = object {
         return unbound_claims::check_claim(claim, index, now);
     }
     if object.kind() == Kind::CronJob {
-        return check_cron_job(object, index, now);
+        return check_cron_job(run, object, index);
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object {
         return check_autoscaler(scaler, object, model);
@@ -351,14 +362,17 @@ fn check_object<'m>(
     } else {
         object.progress().map(|progress| (progress.ready, progress.wanted))?
     };
-    if ready >= desired {
+    // In a stuck rollout, the old pods can make up the desired number while the new ones are not ready.
+    let is_short = ready < desired;
+    let has_unready = || model.count_pods_of(object, |_, is_ready| !is_ready) > Some(0);
+    if !is_short && !has_unready() {
         return None;
     }
     let pods = model.pods_of(object.kind(), &object.key());
-    let unhealthy = pods.into_iter().find(|pod| !pod.is_well() && !pod.is_terminal());
-    Some(unhealthy.map_or(UnhealthyReason::TooFew { ready, wanted: desired }, |pod| {
-        UnhealthyReason::Pod(pod.metadata.key())
-    }))
+    let mut active = pods.into_iter().filter(|pod| is_short || !pod.metadata.is_terminating());
+    let unhealthy = active.find(|pod| !pod.is_well() && !pod.is_terminal());
+    let too_few = is_short.then_some(UnhealthyReason::TooFew { ready, wanted: desired });
+    unhealthy.map(|pod| UnhealthyReason::Pod(pod.metadata.key())).or(too_few)
 }
 
 /// Reports a Prometheus or Alertmanager whose installed operator has not created a StatefulSet of the desired
@@ -409,57 +423,4 @@ fn check_autoscaler(
     } else {
         UnhealthyReason::NotScaling(reason)
     })
-}
-
-/// Whether a Service that should have pods has no ready endpoints. Scaling to zero is not a failure.
-fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bool {
-    let model = index.model;
-    let selects = !service.spec.selector.is_empty()
-        && service.spec.kind != crate::api::service::ServiceType::ExternalName;
-    if !selects || model.ready_endpoints(&service.metadata.key()) > 0 {
-        return false;
-    }
-    let mut backends = index.objects_selected_by(service).peekable();
-    backends.peek().is_none() || backends.any(should_have_pods)
-}
-
-/// Finds a target port on which no pod listens, judging by image and command.
-fn find_closed_port<'m>(
-    catalog: &Catalog,
-    service: &'m Service,
-    index: &FinalStateIndex<'m>,
-) -> Option<i32> {
-    let pods = index.objects_selected_by(service).filter_map(Pod::of).map(AsRef::as_ref);
-    let mut pods = pods.filter(|pod: &&Pod| pod.is_ready());
-    let first = pods.next()?;
-    let pods: Vec<&Pod> = std::iter::once(first).chain(pods).collect();
-    let targets = service.spec.ports.iter().filter(|port| port.protocol != "UDP");
-    // An unresolved port name is already reported as missing endpoints.
-    let numbers = targets.map(|port| match &port.target_port {
-        Some(target) => first.spec.resolve_port(target, &port.protocol),
-        None => Some(port.port),
-    });
-    let opens = |port| {
-        pods.iter()
-            .any(|pod| listening_ports(catalog, pod).is_none_or(|ports| ports.contains(&port)))
-    };
-    numbers.flatten().find(|port| !opens(*port))
-}
-
-/// The ports that a pod listens on, or `None` if unknown for any container.
-fn listening_ports(catalog: &Catalog, pod: &Pod) -> Option<Vec<i32>> {
-    let spec = &pod.spec;
-    let first = spec.init_containers.len();
-    let ports_of = |(container, position): (&Container, usize)| {
-        let index = ContainerIndex(u16::try_from(position).ok()?);
-        let behavior =
-            shell::predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true));
-        behavior
-            .and_then(|behavior| behavior.ports)
-            .or_else(|| shell::known_ports(catalog, container))
-    };
-    let has_sidecars =
-        spec.init_containers.iter().any(|container| container.restart_policy.is_some());
-    let ports: Option<Vec<Vec<i32>>> = spec.containers.iter().zip(first..).map(ports_of).collect();
-    ports.filter(|_| !has_sidecars).map(|ports| ports.concat())
 }

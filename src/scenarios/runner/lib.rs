@@ -9,7 +9,7 @@
 //! | `verdict` | passed, failed or inconclusive, with reasons and assumptions |
 //! | `missed_steps` | steps that reached no target or could have no effect |
 //! | `unfinished_drains` | drains that have not finished |
-//! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations |
+//! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations; the facts that the diagnosis shares with them |
 //! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
 //! | `etcd_properties` | etcd's safety properties and their effect on the verdict |
 //! | `digest_recording` | digest recordings and divergence detection |
@@ -86,11 +86,18 @@ pub use digest_recording::{
 pub use etcd_properties::LeaderStability;
 #[doc(hidden)]
 pub use etcd_properties::describe_violation as etcd_evidence;
-#[doc(hidden)]
-pub use final_health::check_http_route;
 pub use final_health::{
     CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
     failed_commands, unhealthy_objects,
+};
+#[doc(hidden)]
+pub use final_health::{
+    check_http_route, has_failed_recently,
+    pod_faults::{
+        JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,
+        job_obstacle,
+    },
+    ports::{BrokenTargetPort, ClosedPort, PortEvidence, broken_target_port, closed_port},
 };
 pub use final_health_without_kubernetes::{
     HostContainers, HostFailure, failing_clients, host_containers, host_failures,

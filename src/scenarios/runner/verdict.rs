@@ -6,6 +6,7 @@
 mod assumptions;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
+mod open_questions;
 mod pending_requests;
 mod program_findings;
 mod relevant_caveats;
@@ -21,7 +22,7 @@ use crate::scenario::expect::Expectation;
 
 use super::final_health::{
     CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
-    find_unhealthy_and_exempt,
+    final_health, missing_ingress_classes,
 };
 use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
 use super::judge::ExpectationOutcome;
@@ -222,8 +223,7 @@ impl Verdict {
         }
     }
 
-    /// Makes the verdict inconclusive for each step or expectation that tested nothing. This is the only
-    /// place that applies this rule.
+    /// Makes the verdict inconclusive for each step or expectation that tested nothing.
     fn add_untested(&mut self, steps: StepFindings, expectations: Vec<Untested>) {
         for found in steps.reasons.into_iter().chain(expectations) {
             self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
@@ -260,11 +260,13 @@ impl Verdict {
         let reported: OrderedSet<(Kind, ObjectKey)> = broken
             .filter_map(|(expected, _)| expectation_subject::subject_of(&expected.value))
             .collect();
-        let (down, exempt) = find_unhealthy_and_exempt(run);
-        if !exempt.is_empty() {
-            self.remarks.push(VerdictCause::DownInDump(exempt));
+        let health = final_health(run);
+        self.add_uncertain_ports(&health);
+        if !health.exempt.is_empty() {
+            self.remarks.push(VerdictCause::DownInDump(health.exempt));
         }
-        for (id, reason) in down.into_iter().filter(|(id, _)| !reported.contains(id)) {
+        let down = health.unhealthy.into_iter().filter(|(id, _)| !reported.contains(id));
+        for (id, reason) in down.chain(missing_ingress_classes(run)) {
             let is_up: Expectation = expectation_subject::build_ready_expectation(&id);
             let (is_fault, cause) = (reason.is_fault(), VerdictCause::Object(id.0, id.1, reason));
             if is_fault {
@@ -279,5 +281,6 @@ impl Verdict {
         if run.plan().by_hand.is_none() {
             self.remarks.extend(failing_clients(run).map(VerdictCause::Host));
         }
+        self.add_unfinished_workloads(run);
     }
 }

@@ -56,6 +56,8 @@ pub use crate::aliases::scenario_caveats::*;
 pub use custom_resources::find_unsimulated_scaler;
 #[doc(hidden)]
 pub use predict_generated_secrets::missing_generated_secrets;
+#[doc(hidden)]
+pub use service_target_ports::seems_closed;
 
 /// How unsimulated behavior could change a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -331,6 +333,12 @@ impl Caveat {
     #[doc(hidden)]
     pub fn subject(&self) -> &ObjectRef {
         &self.subject
+    }
+
+    /// Whether the caveat predicts a closed port or an endless Job, which a run shows once it has the pods.
+    #[doc(hidden)]
+    pub fn is_prediction(&self) -> bool {
+        self.turn == CaveatKind::Closed || self.field.ends_with("(∞)")
     }
 
     pub(super) fn can_block_pods(&self) -> bool {

@@ -3,8 +3,7 @@
 use crate::api::job::COMPLETE;
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::pod_probes::Probe;
-use crate::api::{ConditionStatus, Job, Kind, Object, ObjectMeta, PodPhase};
-use crate::caveats::container_commands::is_built_in_name;
+use crate::api::{ConditionStatus, Kind, Object, ObjectMeta, PodPhase};
 use crate::caveats::object_index::ObjectIndex;
 use crate::dump::ClusterDump;
 use crate::expect::Expectation;
@@ -74,7 +73,7 @@ pub(crate) fn default_scenario(
     let expect = unique
         .iter()
         .filter(|item| !idle(&item.object))
-        .filter_map(|item| default_expectation(catalog, &item.object, Some(&all)));
+        .filter_map(|item| default_expectation(&item.object));
     let expect = expect.map(Spanned::bare).collect();
     Scenario {
         title: title_from_file_names(names),
@@ -206,11 +205,7 @@ fn title_from_file_names(names: &[&str]) -> String {
 }
 
 /// Expects workloads to become ready and Services to have endpoints.
-fn default_expectation(
-    catalog: &Catalog,
-    object: &Object,
-    all: Option<&ObjectIndex<'_>>,
-) -> Option<Expectation> {
+fn default_expectation(object: &Object) -> Option<Expectation> {
     let meta = object.meta();
     let (namespace, name) = (meta.namespace.to_string(), meta.name.to_string());
     let predicate = if let Object::Service(service) = object {
@@ -231,7 +226,7 @@ fn default_expectation(
     } else if let Object::Job(job) = object {
         let has_ttl = job.spec.ttl_seconds_after_finished.is_some();
         let of = Spanned::bare(ObjectRef { kind: Kind::Job, namespace, name });
-        job_complete_or_running(of, has_ttl, job_can_finish(catalog, job, all))
+        job_complete_or_running(of, has_ttl)
     } else {
         let of = ObjectRef { kind: object.kind(), namespace, name };
         Predicate::Ready(Replicas { of: Spanned::bare(of), replicas: None })
@@ -248,7 +243,6 @@ fn default_expectation(
 
 /// Expects a dump's healthy workloads to stay healthy, unless a manifest changes them.
 pub(crate) fn dump_expectations(
-    catalog: &Catalog,
     dump: &ClusterDump,
     manifests: &[Manifest],
 ) -> Vec<Spanned<Expectation>> {
@@ -269,10 +263,7 @@ pub(crate) fn dump_expectations(
             && !changed(object)
             && !is_deleted(object)
     };
-    let expectations = objects
-        .iter()
-        .filter(was_healthy)
-        .filter_map(|object| default_expectation(catalog, object, None));
+    let expectations = objects.iter().filter(was_healthy).filter_map(default_expectation);
     expectations.map(Spanned::bare).collect()
 }
 
@@ -310,34 +301,6 @@ fn has_idle_pods_only(object: &Object, all: &ObjectIndex<'_>) -> bool {
     !backends.is_empty() && !backends.into_iter().any(should_have_pods)
 }
 
-/// Whether the Job can complete. It cannot if it runs a server or waits for a missing Service. If `all` is
-/// `None`, every Service is assumed to exist.
-fn job_can_finish(catalog: &Catalog, job: &Job, all: Option<&ObjectIndex<'_>>) -> bool {
-    let spec = &job.spec.template.spec;
-    let meta = &job.metadata;
-    let exists = |need: &shell::ServiceDependency| {
-        let namespace = need.namespace.as_deref().unwrap_or(&meta.namespace);
-        let is_defined = |all: &ObjectIndex<'_>| {
-            all.find_by_name(Kind::Service, (namespace, need.service.as_str())).is_some()
-        };
-        Some(is_built_in_name(&need.service) || all.is_none_or(is_defined))
-    };
-    let first = spec.init_containers.len();
-    spec.containers.iter().zip(first..).all(|(container, index)| {
-        let Ok(index) = u16::try_from(index) else { return true };
-        let behavior =
-            shell::predict_behavior(catalog, (spec, ContainerIndex(index)), meta, &exists);
-        let never = behavior.as_ref().is_some_and(|behavior| match behavior.end {
-            shell::ProcessEnd::Never => true,
-            shell::ProcessEnd::Unknown(_) => {
-                shell::waits_for_server(catalog, spec, ContainerIndex(index))
-            }
-            shell::ProcessEnd::Exits(..) => false,
-        });
-        !never && (behavior.is_some() || !shell::is_server(catalog, container))
-    })
-}
-
 /// If `predicate` is the default expectation for a Job, returns that Job.
 #[doc(hidden)]
 pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
@@ -346,14 +309,13 @@ pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
     let Predicate::Pods(PodsPredicate { of: Some(job), .. }) = progressing.first()? else {
         return None;
     };
-    let is_same = |has_ttl| *predicate == job_complete_or_running(job.clone(), has_ttl, true);
+    let is_same = |has_ttl| *predicate == job_complete_or_running(job.clone(), has_ttl);
     (is_same(false) || is_same(true)).then_some(&job.value)
 }
 
-/// Builds a predicate that is true if the Job has completed. If `can_finish` is set, it is also true while
-/// the Job has a running pod and no failed pods. A Job with a TTL may be deleted, so its Event is checked
-/// instead.
-fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bool) -> Predicate {
+/// Builds a predicate that is true if the Job has completed, or has a running pod and no failed pods. A Job with
+/// a TTL may be deleted, so its Event is checked instead.
+fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool) -> Predicate {
     let complete = HasCondition {
         of: of.clone(),
         kind: COMPLETE.to_string(),
@@ -366,9 +328,6 @@ fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool, can_finish: bo
         ..EventFilter::default()
     };
     let done = if has_ttl { Predicate::Event(event) } else { Predicate::Condition(complete) };
-    if !can_finish {
-        return done;
-    }
     let pods = PodsPredicate {
         of: Some(of),
         phase: None,

@@ -266,7 +266,7 @@ impl<'s> ScenarioLoader<'s> {
         let catalog = self.load_catalog(None);
         let mut scenario = default_scenario::default_scenario(&catalog, names, &manifests);
         if let Some((dump, _)) = &self.dump {
-            scenario.expect.extend(default_scenario::dump_expectations(&catalog, dump, &manifests));
+            scenario.expect.extend(default_scenario::dump_expectations(dump, &manifests));
         }
         self.apply_dump_defaults(&mut scenario.cluster);
         let file = self.apply_overrides(&mut scenario, overrides);

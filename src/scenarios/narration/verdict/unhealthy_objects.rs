@@ -3,7 +3,10 @@
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::client_names::client_name;
 use crate::observe::CommittedState;
-use crate::runner::{HostFailure, MissingReference, UnhealthyReason};
+use crate::runner::{
+    HostFailure, JobObstacle, MissingReference, PodDegradation, Run, UnhealthyReason, closed_port,
+    degradation, job_obstacle,
+};
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::{object_state, observed_values};
@@ -28,6 +31,52 @@ pub(super) fn describe_host_failure(failure: &HostFailure, lang: Lang) -> String
             VerdictText::Unanswered.fill(lang, &args)
         }
     }
+}
+
+pub(crate) fn describe_job_obstacle(obstacle: &JobObstacle, lang: Lang) -> String {
+    match obstacle {
+        JobObstacle::NeverExits(name) => VerdictText::NeverExits.fill(lang, &[("name", name)]),
+        JobObstacle::MissingService(service) => VerdictText::AwaitsMissing
+            .fill(lang, &[("object", object_state::name(Kind::Service, service))]),
+    }
+}
+
+/// Describes an unhealthy object whose reason is in the processes of a pod, and not in a status.
+pub(super) fn describe_processes(
+    (kind, key): (Kind, &ObjectKey),
+    reason: &UnhealthyReason,
+    run: &Run,
+    lang: Lang,
+) -> Option<String> {
+    let (model, object) = (&run.seen()?.model, object_state::name(kind, key));
+    let pod_name = |pod: &Pod| object_state::name(Kind::Pod, &pod.metadata.key());
+    if let UnhealthyReason::Closed(port) = reason {
+        let ready = model.pods_of(kind, key).into_iter().filter(|pod| pod.is_ready());
+        let (refusing, others): (Vec<&Pod>, Vec<&Pod>) =
+            ready.partition(|pod| closed_port(run, pod, *port).is_some());
+        let args = [("pod", pod_name(refusing.first()?)), ("port", port.to_string())];
+        return (!others.is_empty())
+            .then(|| format!("{object}: {}", VerdictText::SomePodRefuses.fill(lang, &args)));
+    }
+    let UnhealthyReason::Pod(pod) = reason else { return None };
+    let pod = model.get(Kind::Pod, pod).and_then(Pod::of)?;
+    let degraded = || {
+        let mut hosted = run.sim().world().runtime(&pod.spec.node_name)?.aboard(run.now());
+        let (_, activity) = hosted.find(|(other, _)| other.metadata.uid == pod.metadata.uid)?;
+        let text = match degradation(run, pod, activity).filter(|_| pod.is_ready())? {
+            PodDegradation::Slow => VerdictText::Slow,
+            PodDegradation::Overloaded => VerdictText::Overloaded,
+            PodDegradation::ResizePending => VerdictText::ResizePending,
+        };
+        Some(text.text(lang).to_owned())
+    };
+    let obstacle = job_obstacle(run, pod).map(|obstacle| describe_job_obstacle(&obstacle, lang));
+    let text = obstacle.or_else(degraded)?;
+    Some(if kind == Kind::Pod {
+        format!("{object}: {text}")
+    } else {
+        format!("{object}: {}: {text}", pod_name(pod))
+    })
 }
 
 /// Describes an unhealthy object, for example `deployment/web: pod/web-…: Pending, ImagePullBackOff`.
@@ -76,6 +125,9 @@ pub(crate) fn describe_unhealthy(
             let count = model.count(Kind::Node).to_string();
             VerdictText::NoNode.fill(lang, &[("count", count)])
         }
+        UnhealthyReason::NoTarget(class) if kind == Kind::Ingress => {
+            VerdictText::NoIngressClass.fill(lang, &[("name", &class.name)])
+        }
         UnhealthyReason::NoTarget(target) => {
             VerdictText::NoTarget.fill(lang, &[("object", missing(target))])
         }
@@ -107,7 +159,8 @@ pub(crate) fn describe_unhealthy(
 }
 
 fn describe_restarts(pod: &Pod, model: &CommittedState, lang: Lang) -> String {
-    let status = pod.status.container_statuses.iter().max_by_key(|status| status.restart_count);
+    let statuses = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    let status = statuses.max_by_key(|status| status.restart_count);
     let end = status.and_then(|status| status.last_state.terminated.as_ref());
     let mut reason =
         end.map(|end| format!("{}, {}", end.reason, end.exit_code)).unwrap_or_default();

@@ -3,13 +3,14 @@
 //! Such a route returns errors with any controller, so it is a failure, like a Service without pods. A file
 //! with only routes gets a warning, since the backends may be in another file.
 
+use crate::Run;
 use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
 use crate::observe::CommittedState;
 
-use super::{MissingReference, UnhealthyReason};
+use super::{MissingReference, ObjectId, UnhealthyReason, is_unchanged_since_dump};
 
 /// This port name refers to an action defined in an annotation, not to a Service.
 /// Source: kubernetes-sigs/aws-load-balancer-controller:docs/guide/ingress/annotations.md, `actions`.
@@ -28,6 +29,20 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
             backend.port_of(service).is_some()
         })
     })
+}
+
+/// The Ingresses whose `ingressClassName` names no IngressClass. This is no failure, because the class usually
+/// comes with the controller, which is deployed separately.
+pub(crate) fn missing_ingress_classes(run: &Run) -> Vec<(ObjectId, UnhealthyReason)> {
+    let Some(observation) = run.seen() else { return Vec::new() };
+    let missing = observation.model.all(Kind::Ingress).filter_map(|ingress| {
+        let name = Str::from(ingress.meta().rest.at("/spec/ingressClassName")?.as_str()?);
+        let class = observation.model.get(Kind::IngressClass, &ObjectKey::new("", name.clone()));
+        let reference = MissingReference { kind: Kind::IngressClass, name, alone: true };
+        (class.is_none() && !is_unchanged_since_dump(run, ingress))
+            .then(|| ((Kind::Ingress, ingress.key()), UnhealthyReason::NoTarget(reference)))
+    });
+    missing.collect()
 }
 
 /// Finds why an HTTPRoute returns errors. Services and Gateways in other namespaces may be deployed

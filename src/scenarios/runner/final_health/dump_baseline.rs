@@ -1,6 +1,7 @@
 //! The health baseline of a run started from a dump. Objects that were already unhealthy are exempt unless
 //! they get worse.
 
+use crate::Run;
 use crate::api::{Kind, Object, Pod, Resource as _, Uid};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -14,8 +15,35 @@ fn object_id(object: &Object) -> ObjectId {
     (object.kind(), object.key())
 }
 
+/// Whether the object comes from the cluster dump, and no manifest or command has set its spec since.
+pub(crate) fn is_unchanged_since_dump(run: &Run, object: &Object) -> bool {
+    let plan = run.plan();
+    let Some(snapshot) = &plan.cluster.snapshot else { return false };
+    let is_same = |other: &&Object| {
+        let (meta, other_meta) = (object.meta(), other.meta());
+        other.kind() == object.kind()
+            && other_meta.name == meta.name
+            && other_meta.namespace == meta.namespace
+    };
+    let mut applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    snapshot.objects.iter().find(is_same).is_some_and(|old| old.same_spec(object))
+        && !applied.any(|other| is_same(&other))
+}
+
+/// Whether a Service selects a pod that was ready in the dump.
+fn had_endpoints(object: &Object, snapshot: &InitialSnapshot) -> bool {
+    let Object::Service(service) = object else { return false };
+    let dead: OrderedSet<_> = snapshot.silent().collect();
+    snapshot.objects.iter().filter_map(Pod::of).any(|pod| {
+        pod.metadata.namespace == service.metadata.namespace
+            && pod.metadata.labels.contains_all(&service.spec.selector)
+            && is_serving(pod)
+            && !dead.contains(&pod.spec.node_name)
+    })
+}
+
 /// Removes and returns the objects that were already unhealthy in the cluster dump and were not reapplied,
-/// except for workloads that have since lost working pods. `unresponsive` lists the pods that are reported as
+/// except for workloads and Services that have since lost working pods. `unresponsive` lists the pods that are reported as
 /// ready but do not work.
 pub(super) fn remove_preexisting_failures(
     down: &mut OrderedMap<ObjectId, UnhealthyReason>,
@@ -33,6 +61,13 @@ pub(super) fn remove_preexisting_failures(
         let Some(reason) = down.get_mut(&id).filter(|_| !applied.contains(&id)) else {
             continue;
         };
+        let lost_its_pods = || {
+            had_endpoints(object, snapshot)
+                && !model.pods_of(id.0, &id.1).into_iter().any(is_serving)
+        };
+        if *reason == UnhealthyReason::Nobody && lost_its_pods() {
+            continue;
+        }
         let baseline = baseline.get(&object.meta().uid).copied().unwrap_or(0);
         if let Some(worse) = check_replica_shortfall(&id, baseline, (model, &unresponsive)) {
             *reason = worse;

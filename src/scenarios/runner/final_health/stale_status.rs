@@ -5,12 +5,13 @@ use crate::api::pod::RestartPolicy;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Object, Pod};
 use crate::cluster::{ActorRole, ElectionGroup};
-use crate::kernel::{ActorState, OrderedMap, OrderedSet, Slot};
+use crate::kernel::{ActorState, OrderedMap, Slot};
 use crate::observe::{CommittedState, is_system_pod};
 use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
 use super::UnhealthyReason;
+use super::pod_faults::degradation;
 
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,8 +50,11 @@ pub fn control_plane_outage(run: &Run) -> Option<ControlPlaneOutage> {
     all.into_iter().find(|(_, works)| counts.control_planes > 0 && !works).map(|(halt, _)| halt)
 }
 
-/// Pods that are reported ready but do not respond.
-pub(super) fn unresponsive_pods<'m>(run: &Run, model: &'m CommittedState) -> Vec<&'m Pod> {
+/// Among the pods that are reported ready, those that do not respond and those that are degraded.
+pub(super) fn unresponsive_and_degraded_pods<'m>(
+    run: &Run,
+    model: &'m CommittedState,
+) -> (Vec<&'m Pod>, Vec<&'m Pod>) {
     let (sim, world) = (run.sim(), run.sim().world());
     let mut by_node: OrderedMap<&str, Vec<&Pod>> = OrderedMap::new();
     for pod in model.of::<Pod>() {
@@ -58,28 +62,30 @@ pub(super) fn unresponsive_pods<'m>(run: &Run, model: &'m CommittedState) -> Vec
             by_node.entry(&pod.spec.node_name).or_default().push(pod);
         }
     }
-    let unresponsive = by_node.into_iter().flat_map(|(node, mut pods)| {
-        let Some(machine) = world.runtime_of(node) else { return Vec::new() };
-        if sim.state(machine) == ActorState::Running {
-            // A run-to-completion pod may be starting or already finished.
-            let is_healthy = |pod: &Pod, state: PodActivity| match state {
-                PodActivity::Hangs => false,
-                PodActivity::Works(_) | PodActivity::Lags => true,
-                PodActivity::Fetches(_)
-                | PodActivity::Starts(_)
-                | PodActivity::Ends
-                | PodActivity::Rests => pod.spec.restart_policy != RestartPolicy::Always,
-            };
-            let hosted = world.aboard(node, run.now()).into_iter();
-            let healthy: OrderedSet<_> = hosted
-                .filter(|(pod, state)| is_healthy(pod, *state))
-                .map(|(pod, _)| pod.metadata.uid)
-                .collect();
-            pods.retain(|pod| !healthy.contains(&pod.metadata.uid));
+    // A run-to-completion pod may be starting or already finished.
+    let responds = |pod: &Pod, activity: PodActivity| match activity {
+        PodActivity::Hangs => false,
+        PodActivity::Works(_) | PodActivity::Lags => true,
+        PodActivity::Fetches(_)
+        | PodActivity::Starts(_)
+        | PodActivity::Ends
+        | PodActivity::Rests => pod.spec.restart_policy != RestartPolicy::Always,
+    };
+    let (mut unresponsive, mut degraded) = (Vec::new(), Vec::new());
+    for (node, pods) in by_node {
+        let Some(machine) = world.runtime_of(node) else { continue };
+        let runtime = world.runtime(node).filter(|_| sim.state(machine) == ActorState::Running);
+        let hosted = runtime.into_iter().flat_map(|runtime| runtime.aboard(run.now()));
+        let activities: OrderedMap<_, _> =
+            hosted.map(|(pod, activity)| (pod.metadata.uid, activity)).collect();
+        for pod in pods {
+            match activities.get(&pod.metadata.uid).filter(|activity| responds(pod, **activity)) {
+                Some(activity) => degraded.extend(degradation(run, pod, *activity).map(|_| pod)),
+                None => unresponsive.push(pod),
+            }
         }
-        pods
-    });
-    unresponsive.collect()
+    }
+    (unresponsive, degraded)
 }
 
 /// Checks a workload by counting its pods, for when no controller updates its status.

@@ -2,16 +2,13 @@
 //! for being inconclusive.
 
 use crate::api::ingress::IngressRules;
-use crate::api::pod::{PodPhase, RestartPolicy};
-use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::images::commands::{is_script, predict_behavior};
+use crate::api::{Kind, Object, ObjectKey};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::target::FaultTarget;
-use crate::wire::cri::ContainerIndex;
 use crate::wire::ingress_annotations::unsimulated_annotation;
 
 use super::expectation_subject::{build_ready_expectation, subject_of};
@@ -107,13 +104,6 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         verdict.doubt(|cause| is_about_requests(run, cause));
         verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
     }
-    for caveat in waiting_jobs(run)
-        .into_iter()
-        .filter(|_| run.plan().is_bare && verdict.status == VerdictStatus::Passed)
-        .collect::<Vec<_>>()
-    {
-        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
-    }
 }
 
 fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
@@ -201,48 +191,4 @@ fn routing_caveats(run: &Run) -> Vec<Caveat> {
         ))
     };
     ingresses.filter_map(caveat).collect()
-}
-
-/// Caveats for the Jobs that are still running, and whose scripts wait for a condition that the simulation
-/// cannot predict.
-fn waiting_jobs(run: &Run) -> Vec<Caveat> {
-    let pods = run.seen().into_iter().flat_map(|observation| observation.model.of::<Pod>());
-    let pods = pods.filter(|pod| {
-        pod.spec.restart_policy != RestartPolicy::Always && pod.status.phase == PodPhase::Running
-    });
-    let mut caveats = OrderedSet::new();
-    for pod in pods {
-        let Some(owner) = pod.metadata.controller().filter(|owner| owner.kind == Kind::Job) else {
-            continue;
-        };
-        let job = (Kind::Job, ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone()));
-        let is_running = |name: &str| {
-            pod.status
-                .container_statuses
-                .iter()
-                .any(|status| status.name == name && status.state.running.is_some())
-        };
-        let (catalog, spec) = (&run.plan().cluster.catalog, &*pod.spec);
-        for (container, index) in
-            spec.init_containers.iter().chain(&*spec.containers).zip((0..).map(ContainerIndex))
-        {
-            let may_wait = container
-                .args
-                .iter()
-                .chain(&container.command)
-                .any(|word| word.contains("until ") || word.contains("while "));
-            let behavior = (may_wait
-                && is_running(&container.name)
-                && is_script(catalog, spec, index))
-            .then(|| predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true)));
-            if let Some(subject) = behavior.flatten().and_then(|behavior| behavior.hangs_on) {
-                caveats.insert(Caveat::about(
-                    &top_owner(run, &job),
-                    &format!("spec.containers[{}].command ({subject})", container.name),
-                    CaveatKind::Fails,
-                ));
-            }
-        }
-    }
-    caveats.into_iter().collect()
 }

@@ -94,7 +94,9 @@ impl<'p> CaveatSelector<'p> {
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
             let is_general = self.plan.is_bare && caveat.turn != CaveatKind::Brings;
-            (is_general || self.relevant.contains(number)) && !is_irrelevant(caveat)
+            (is_general || self.relevant.contains(number))
+                && !is_irrelevant(caveat)
+                && !preconditions::is_superseded(caveat, run)
         };
         let mut reported = OrderedSet::new();
         let all = self.plan.doubts.iter().enumerate().filter(counts).map(|(_, caveat)| caveat);
@@ -142,6 +144,7 @@ pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
     plan.doubts
         .iter()
         .filter(|caveat| caveat.turn != CaveatKind::Brings && !caveat.is_about_image_pull())
+        .filter(|caveat| !caveat.is_prediction())
         .find(|caveat| {
             plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
         })

@@ -181,7 +181,7 @@ fn is_job_or_cron_job(object: &Object) -> bool {
 }
 
 /// Whether the name is a built-in Service or refers to the pod itself.
-pub(crate) fn is_built_in_name(name: &str) -> bool {
+fn is_built_in_name(name: &str) -> bool {
     [commands::LOCALHOST, "kubernetes", "kube-dns"].contains(&name)
 }
 

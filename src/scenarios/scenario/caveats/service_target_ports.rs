@@ -1,6 +1,8 @@
 //! Caveats for Service target ports that no container seems to open.
 //!
 //! A program may open undeclared ports, but for an unknown program the declared ones are the best evidence.
+//! The verdict reads these caveats only for a workload without pods. Otherwise it reads the ports from the run,
+//! and asks [`seems_closed`] about unknown programs.
 
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
@@ -12,6 +14,22 @@ use crate::images::{Catalog, ProgramModel, shell};
 const PRIVILEGED_MAX: i32 = 1023;
 
 const LOCAL_HOSTS: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
+
+/// Whether nothing in the spec or the mounted files of an unknown program suggests that it listens on `port`.
+/// `find` looks up a ConfigMap or Secret in the namespace of the workload.
+pub fn seems_closed<'o>(
+    catalog: &Catalog,
+    (workload, container): (&Object, &Container),
+    port: i32,
+    find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
+) -> bool {
+    workload.pod_spec().is_none_or(|spec| {
+        let is_closed =
+            |texts: &[String]| is_port_closed(catalog, (workload, spec), container, port, texts);
+        // Mounted files can only add ports, so they are read last.
+        is_closed(&[]) && is_closed(&mounted_file_contents(spec, find))
+    })
+}
 
 /// Whether a container appears not to listen on `port`, based on its image, its spec and the mounted `texts`.
 fn is_port_closed(
@@ -115,10 +133,9 @@ fn mentions_local_port(text: &str, number: &str, pod_prefix: &str) -> bool {
 }
 
 /// The contents of the ConfigMaps and Secrets that a pod mounts.
-fn mounted_file_contents(
-    object: &Object,
+fn mounted_file_contents<'o>(
     spec: &PodSpec,
-    objects: &ObjectIndex<'_>,
+    find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
 ) -> Vec<String> {
     let mut named: Vec<(Kind, &Str)> = Vec::new();
     for volume in spec.volumes.iter() {
@@ -129,10 +146,7 @@ fn mounted_file_contents(
             named.extend(source.secret.as_ref().map(|source| (Kind::Secret, &source.name)));
         }
     }
-    let namespace = &object.meta().namespace;
-    let found =
-        named.into_iter().filter_map(|(kind, name)| objects.find_by_name(kind, (namespace, name)));
-    found.flat_map(Object::texts).collect()
+    named.into_iter().filter_map(|(kind, name)| find(kind, name)).flat_map(Object::texts).collect()
 }
 
 /// Caveats for Services whose target port appears to be closed.
@@ -157,17 +171,15 @@ pub(super) fn target_port_caveats(
                 let is_name = matches!(target, IntOrString::String(_)) && !typed.spec.is_headless();
                 is_name && typed.spec.ports.len() > 1 && !specs.any(has_port)
             };
-            let all_closed = |port: i32, texts: &[String]| {
-                let mut all = spec.containers.iter();
-                all.all(|container| {
-                    is_port_closed(objects.catalog, (object, spec), container, port, texts)
-                })
+            let find = |kind: Kind, name: &Str| {
+                objects.find_by_name(kind, (&object.meta().namespace, name))
             };
-            // Mounted files can only add ports, so they are read last.
             let is_shut = |port| {
+                let mut all = spec.containers.iter();
                 !is_udp
-                    && all_closed(port, &[])
-                    && all_closed(port, &mounted_file_contents(object, spec, objects))
+                    && all.all(|container| {
+                        seems_closed(objects.catalog, (object, container), port, &find)
+                    })
             };
             if number.map_or_else(is_unresolved, is_shut) {
                 let field = format!("spec.ports[].targetPort ({target})");

@@ -8,7 +8,9 @@ use crate::controllers::job::pod_failure_backoff::{
     BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
 };
 use crate::kernel::{SimTime, StableSort as _};
+use crate::runner::{has_recent_restart, job_obstacle};
 use crate::simulation_texts::diagnosis::JobDiagnosis;
+use crate::verdict::describe_job_obstacle;
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::waits::seconds;
@@ -59,7 +61,8 @@ impl Explainer<'_> {
                 let reason = if active.is_empty() {
                     self.creation_problem(object, false).or_else(failure)
                 } else {
-                    self.worst_pod(active)
+                    let obstacle = active.iter().find_map(|pod| self.job_obstacle_finding(pod));
+                    worst(self.worst_pod(active).into_iter().chain(obstacle).chain(failure()))
                 };
                 // Running pods are normal for a Job, so do not report them as a problem.
                 let level =
@@ -85,6 +88,21 @@ impl Explainer<'_> {
                     .because(reason)
             }
         })
+    }
+
+    /// Why a running pod does not complete, although its status is healthy.
+    fn job_obstacle_finding(&self, pod: &Pod) -> Option<Finding> {
+        let finding = match job_obstacle(self.run, pod) {
+            Some(obstacle) => {
+                Finding::new(FindingLevel::Problem, describe_job_obstacle(&obstacle, self.lang))
+                    .field("command")
+            }
+            None if has_recent_restart(self.run, pod) => {
+                self.past_restart(pod)?.at_level(FindingLevel::Problem)
+            }
+            None => return None,
+        };
+        Some(finding.about(Kind::Pod, &pod.metadata.key()))
     }
 
     /// The next scheduled time of a CronJob, and any earlier time that daylight saving time skips.
@@ -127,6 +145,16 @@ impl Explainer<'_> {
         let latest = jobs.first().map_or("", |job| &job.metadata.name);
         let args: Args<'_> =
             &[("job", &name(Kind::CronJob, &key)), ("schedule", &spec.schedule), ("name", &latest)];
+        // Check back to the latest finished Job, because a newer one may not have run long enough to fail in the
+        // same way.
+        let count =
+            jobs.iter().position(|job| job.is_finished()).map_or(jobs.len(), |index| index + 1);
+        let recent = jobs.iter().take(count);
+        if let Some(problem) =
+            worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))
+        {
+            return Some(self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem]));
+        }
         if spec.suspend {
             return Some(self.remark(JobDiagnosis::Suspended, args).field("spec.suspend"));
         }
@@ -137,14 +165,6 @@ impl Explainer<'_> {
                     .because(self.controller_outage()),
             );
         };
-        // Check the previous Job too, because the newest Job may not have run long enough to fail in the same
-        // way.
-        let recent = jobs.iter().take(if latest.is_finished() { 1 } else { 2 });
-        if let Some(problem) =
-            worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))
-        {
-            return Some(self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem]));
-        }
         let is_skipping =
             spec.concurrency_policy == ConcurrencyPolicy::Forbid && !latest.is_finished();
         is_skipping.then(|| self.remark(JobDiagnosis::Skips, args).field("spec.concurrencyPolicy"))

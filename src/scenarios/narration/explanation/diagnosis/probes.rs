@@ -2,8 +2,8 @@
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
 use crate::api::{Container, IntOrString, Pod};
-use crate::images::{rules, shell};
 use crate::kernel::{SimTime, Span};
+use crate::runner::{ClosedPort, closed_port};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::ProbeDiagnosis;
 
@@ -47,32 +47,11 @@ fn format_handler(probe: &Probe) -> String {
 }
 
 impl Explainer<'_> {
-    /// Names the ports that a pod's programs listen on, if it is known that `port` is not among them.
-    pub(super) fn closed_port(&self, pod: &Pod, port: i32) -> Option<Finding> {
-        let catalog = &self.run.plan().cluster.catalog;
-        let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
-        // If a pod declares no ports, an unknown program in it is assumed to listen on every port.
-        let declares_no_port =
-            pod.spec.containers.iter().all(|container| container.ports.is_empty());
-        let mut ports = Vec::new();
-        for container in pod.spec.containers.iter().chain(sidecars) {
-            let modeled = self.runs((pod, container)).last()?.model.ports.clone();
-            let is_open = |port: &i32| match &modeled {
-                Some(ports) => ports.contains(port),
-                None => rules::is_listening_on(catalog, container, *port).unwrap_or(true),
-            };
-            if is_open(&port) || declares_no_port && modeled.is_none() {
-                return None;
-            }
-            let declared = container.ports.iter().map(|port| port.container_port);
-            let known = modeled
-                .as_deref()
-                .map(<[i32]>::to_vec)
-                .or_else(|| shell::known_ports(catalog, container));
-            ports.extend(known.into_iter().flatten().chain(declared).filter(is_open));
-        }
-        let key = if ports.is_empty() { ProbeDiagnosis::NoPort } else { ProbeDiagnosis::OtherPort };
-        Some(self.problem(key, &[("port", &port), ("ports", &list(ports))]))
+    /// Names the ports that a pod's programs listen on instead of the closed one.
+    pub(super) fn closed_port_finding(&self, closed: &ClosedPort) -> Finding {
+        let key =
+            if closed.open.is_empty() { ProbeDiagnosis::NoPort } else { ProbeDiagnosis::OtherPort };
+        self.problem(key, &[("port", &closed.number), ("ports", &list(&closed.open))])
     }
 
     fn probe_port_problem(
@@ -84,7 +63,7 @@ impl Explainer<'_> {
         let Some(number) = container.resolve_port(&port) else {
             return Some(self.problem(ProbeDiagnosis::UnknownPortName, &[("port", &port)]));
         };
-        self.closed_port(pod, number)
+        Some(self.closed_port_finding(&closed_port(self.run, pod, number)?))
     }
 
     /// Explains why a probe fails in the container instance that was running during `period`.

@@ -1,10 +1,10 @@
 //! Diagnoses Services and Ingresses: from the selector or rule to the port of a pod.
 
-use std::collections::BTreeSet;
-
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
-use crate::api::{IntOrString, Kind, Labels, Object, ObjectKey, Pod, Service, Str};
+use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Service, Str};
+use crate::runner::{PortEvidence, broken_target_port};
+use crate::scenario::default_scenario::should_have_pods;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::simulation_texts::diagnosis::ServiceDiagnosis;
 use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
@@ -13,6 +13,8 @@ use super::explainer::format_labels;
 use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst,
 };
+
+const TARGET_PORT: &str = "spec.ports.targetPort";
 
 /// Scores how well labels match a selector. A nearly equal value adds to the score, because it suggests a
 /// typo.
@@ -45,8 +47,8 @@ pub(super) fn ingress_rules(ingress: &Object) -> Option<IngressRules> {
 }
 
 impl Explainer<'_> {
-    /// Diagnoses a Service that a client depends on. Having no ready endpoints is then always a problem, even
-    /// where it would otherwise be only a remark.
+    /// Diagnoses a Service that a client depends on. Having no ready endpoints or a closed target port is then always a
+    /// problem, even where it would otherwise be only a remark.
     pub(super) fn service_problem(&self, key: &ObjectKey) -> Option<Finding> {
         let Some(object) = self.model.get(Kind::Service, key) else {
             return Some(self.missing(Kind::Service, key));
@@ -55,7 +57,8 @@ impl Explainer<'_> {
         if finding.level != FindingLevel::Remark {
             return Some(finding);
         }
-        (self.model.ready_endpoints(key) == 0).then(|| finding.at_level(FindingLevel::Problem))
+        (self.model.ready_endpoints(key) == 0 || finding.field == TARGET_PORT)
+            .then(|| finding.at_level(FindingLevel::Problem))
     }
 
     pub(super) fn service_finding(&self, service: &Service) -> Option<Finding> {
@@ -76,7 +79,7 @@ impl Explainer<'_> {
             .copied()
             .filter(|pod| pod.is_ready() && !pod.metadata.is_terminating())
             .collect();
-        let port = self.target_port_problem(service, &ready);
+        let port = self.target_port_finding(service, &ready);
         if endpoints == 0 {
             let reason = port
                 .or_else(|| self.no_backend(service, pods))
@@ -98,92 +101,92 @@ impl Explainer<'_> {
                 self.worst_pod(ready).filter(|finding| finding.level == FindingLevel::Problem)?;
             Some(self.problem(ServiceDiagnosis::FailingEndpoint, args).because([pod]))
         };
-        port.or_else(failing).or_else(|| self.load_balancer(service, args))
+        worst(port.into_iter().chain(failing()).chain(self.load_balancer(service, args)))
     }
 
-    /// Examines one ready pod of each controller, because a selector can match the pods of several workloads.
-    fn target_port_problem(&self, service: &Service, ready: &[&Pod]) -> Option<Finding> {
-        let is_endpoint = |pod: &Pod| {
-            service.spec.ports.iter().all(|port| {
-                let target = port.target_port.as_ref();
-                target.is_none_or(|target| pod.spec.resolve_port(target, &port.protocol).is_some())
-            })
-        };
-        let has_endpoint = ready.iter().take(MAX_EXAMINED_PODS).any(|pod| is_endpoint(pod));
-        let mut owners = BTreeSet::new();
-        let pods = ready.iter().take(MAX_EXAMINED_PODS).filter(|pod| {
-            owners.insert(pod.metadata.controller().map_or(&pod.metadata.uid, |owner| &owner.uid))
-        });
-        let (failing, working): (Vec<_>, Vec<_>) = pods
-            // Skip a pod that does not declare the named port. It is not an endpoint, so it receives no
-            // requests.
-            .filter(|pod| is_endpoint(pod) || !has_endpoint)
-            .map(|pod| (*pod, self.pod_port_problem(service, pod)))
-            .partition(|(_, problem)| problem.is_some());
-        let (pod, problem) = failing.into_iter().next()?;
+    /// A port that an unknown program may open is only a remark, because the verdict assumes that it is open.
+    fn target_port_finding(&self, service: &Service, ready: &[&Pod]) -> Option<Finding> {
+        let broken = broken_target_port(self.run, service, ready)?;
+        let (pod, target) = (broken.pod, broken.target());
+        let is_assumed_open = broken.evidence() == PortEvidence::Undeclared;
+        let level = if is_assumed_open { FindingLevel::Remark } else { FindingLevel::Problem };
+        let reason = broken.closed.as_ref().map_or_else(
+            || {
+                let ports = pod.spec.containers.iter().flat_map(|container| &container.ports);
+                let ports = list(ports.map(|port| {
+                    format!("{} {}", port.name, port.container_port).trim().to_owned()
+                }));
+                self.problem(
+                    ServiceDiagnosis::UnknownPortName,
+                    &[("target", &target), ("ports", &ports)],
+                )
+            },
+            |closed| self.closed_port_finding(closed),
+        );
         let labels = own_labels(&pod.metadata.labels);
-        // Pods with the same labels are versions of one workload, so the selector is not at fault.
-        if working.iter().all(|(other, _)| own_labels(&other.metadata.labels) == labels) {
-            return problem;
-        }
         let args: Args<'_> = &[
             ("service", &name(Kind::Service, &service.metadata.key())),
+            ("port", &broken.port.port),
+            ("target", &target),
             ("selector", &format_labels(&service.spec.selector)),
             ("pod", &name(Kind::Pod, &pod.metadata.key())),
             ("labels", &labels),
         ];
-        let finding = self
+        let finding = self.problem(ServiceDiagnosis::TargetPort, args).at_level(level);
+        let finding = finding.field(TARGET_PORT).because([reason.at_level(level)]);
+        // Pods with the same labels are versions of one workload, so the selector is not at fault.
+        let mut others = ready.iter().take(MAX_EXAMINED_PODS).filter(|other| {
+            other.metadata.labels != pod.metadata.labels
+                && own_labels(&other.metadata.labels) != labels
+        });
+        if is_assumed_open || others.all(|other| self.pod_port_problem(service, other).is_some()) {
+            return Some(finding);
+        }
+        let stranger = self
             .problem(ServiceDiagnosis::OtherWorkload, args)
             .about(Kind::Pod, &pod.metadata.key());
-        Some(finding.field("metadata.labels").because(problem))
+        Some(stranger.field("metadata.labels").because([finding]))
     }
 
+    /// The port of a Service that one of its pods refuses.
     pub(super) fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
-        service.spec.ports.iter().filter(|port| port.protocol != "UDP").find_map(|port| {
-            let target = port.target_port.clone().unwrap_or(IntOrString::Int(port.port));
-            let args: Args<'_> = &[
-                ("service", &name(Kind::Service, &service.metadata.key())),
-                ("port", &port.port),
-                ("target", &target),
-            ];
-            let reason = match pod.spec.resolve_port(&target, &port.protocol) {
-                Some(number) => self.closed_port(pod, number)?,
-                None => {
-                    let ports = pod.spec.containers.iter().flat_map(|container| &container.ports);
-                    let ports = list(ports.map(|port| {
-                        format!("{} {}", port.name, port.container_port).trim().to_owned()
-                    }));
-                    self.problem(
-                        ServiceDiagnosis::UnknownPortName,
-                        &[("target", &target), ("ports", &ports)],
-                    )
-                }
-            };
-            Some(
-                self.problem(ServiceDiagnosis::TargetPort, args)
-                    .field("spec.ports.targetPort")
-                    .because([reason]),
-            )
-        })
+        self.target_port_finding(service, &[pod])
     }
 
     /// Explains why a Service selects no pods, or why none of its pods is ready.
     fn no_backend(&self, service: &Service, pods: Vec<&Pod>) -> Option<Finding> {
         let (selector, namespace) = (&service.spec.selector, &service.metadata.namespace);
-        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
-        let mut workloads =
-            kinds.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
-        let workload = workloads.find(|workload| {
-            workload
-                .template()
-                .is_some_and(|template| template.metadata.labels.contains_all(selector))
+        let kinds = [
+            Kind::Deployment,
+            Kind::StatefulSet,
+            Kind::DaemonSet,
+            Kind::ReplicaSet,
+            Kind::ReplicationController,
+            Kind::Job,
+            Kind::CronJob,
+        ];
+        let workloads = kinds.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
+        let selected = workloads.filter(|workload| {
+            workload.meta().controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
+                && workload
+                    .template()
+                    .is_some_and(|template| template.metadata.labels.contains_all(selector))
         });
+        // A Service is idle only if all its workloads are, so prefer one that should have pods.
+        let workload = selected.min_by_key(|workload| !should_have_pods(workload));
         if let Some(workload) =
             workload.filter(|_| pods.iter().all(|pod| pod.metadata.is_terminating()))
         {
             let (kind, key) = (workload.kind(), workload.key());
             if workload.replicas() != Some(0) {
-                return self.object_finding(workload);
+                let idle = || {
+                    self.remark(
+                        ServiceDiagnosis::NoPods,
+                        &[("selector", &format_labels(selector)), ("namespace", namespace)],
+                    )
+                };
+                let is_batch = [Kind::Job, Kind::CronJob].contains(&kind);
+                return self.object_finding(workload).or_else(|| is_batch.then(idle));
             }
             let scaled = self.latest_change(self.end(), (kind, &key), |change| {
                 change.old.as_ref().and_then(Object::replicas) != Some(0)
@@ -258,13 +261,18 @@ impl Explainer<'_> {
         ];
         let remark = (endpoints > 0 && !pods.is_empty())
             .then(|| self.remark(ServiceDiagnosis::Endpoints, args));
-        pods.retain(|pod| !pod.is_ready());
+        // The diagnosis of a crowded cluster skips the ports of Services, unless the user asks about one.
+        let ready: Vec<&Pod>;
+        (ready, pods) = pods.into_iter().partition(|pod| pod.is_ready());
+        let port =
+            (is_well && self.is_crowded()).then(|| self.target_port_finding(service, &ready));
         let mut clients = self.observation.metrics.clients.keys().filter(|client| {
             is_well && self.last_loss(client).is_some_and(|(_, loss)| *loss.told_of() == key)
         });
         let losses = clients.find_map(|client| self.client_problem(client));
-        losses
+        port.flatten()
             .into_iter()
+            .chain(losses)
             .chain(
                 (self.model.get(Kind::Service, &key).is_some_and(|object| {
                     object.to_json()["spec"]["sessionAffinity"] == "ClientIP"

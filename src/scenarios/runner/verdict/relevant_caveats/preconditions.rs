@@ -31,6 +31,14 @@ pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
     pods.is_empty() && subject.kind == Kind::Job || pods.into_iter().any(is_affected)
 }
 
+/// Whether the caveat is a prediction about a workload that has pods, so that the run has the answer.
+pub(super) fn is_superseded(caveat: &Caveat, run: &Run) -> bool {
+    let subject = caveat.subject();
+    let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
+    caveat.is_prediction()
+        && run.seen().is_some_and(|seen| !seen.model.pods_of(subject.kind, &key).is_empty())
+}
+
 fn needs_node(pod: &Pod) -> bool {
     pod.status.conditions.get(&POD_SCHEDULED).is_some_and(|condition| {
         condition.reason == "Unschedulable"

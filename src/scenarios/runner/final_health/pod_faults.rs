@@ -1,0 +1,102 @@
+//! Finds what is wrong with a pod although its status is healthy.
+
+use crate::Run;
+use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
+use crate::kernel::Span;
+use crate::observe::FactKind;
+use crate::runtime::{CommandProgress, PodActivity};
+use crate::scenario::steps::Action;
+use crate::wire::Note;
+
+use super::has_restarted_recently;
+
+/// A pod whose requests queue for longer than this is overloaded. The value is specific to Prova.
+pub const OVERLOAD_LATENCY: Span = Span::millis(250);
+
+const RESIZE_PENDING: &str = "PodResizePending";
+
+/// Why a ready pod does not work as its manifest asks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PodDegradation {
+    Slow,
+    Overloaded,
+    ResizePending,
+}
+
+/// Why a running pod of a Job will not complete.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum JobObstacle {
+    /// The container with this name runs until it is stopped.
+    NeverExits(Str),
+    /// A script is in a loop, and has failed to reach this Service, which does not exist.
+    MissingService(ObjectKey),
+}
+
+/// `activity` is the state of the pod's processes. A resize that was pending in the cluster dump does not count.
+pub fn degradation(run: &Run, pod: &Pod, activity: PodActivity) -> Option<PodDegradation> {
+    let is_pending = |pod: &Pod| pod.status.conditions.get(RESIZE_PENDING).is_some();
+    let was_pending = || {
+        let dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+        dumped
+            .filter_map(Pod::of)
+            .any(|old| old.metadata.uid == pod.metadata.uid && is_pending(old))
+    };
+    if activity == PodActivity::Lags {
+        Some(PodDegradation::Slow)
+    } else if matches!(activity, PodActivity::Works(delay) if delay > OVERLOAD_LATENCY) {
+        Some(PodDegradation::Overloaded)
+    } else {
+        (is_pending(pod) && !was_pending()).then_some(PodDegradation::ResizePending)
+    }
+}
+
+fn is_of_job(pod: &Pod) -> bool {
+    pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Job)
+}
+
+/// Whether a container has restarted and has not yet run for longer than it did before. In a plan with faults, a
+/// server may have been killed once on purpose, so only its second restart counts.
+pub fn has_recent_restart(run: &Run, pod: &Pod) -> bool {
+    let has_faults = || {
+        let manual = run.actions().iter().map(|(_, entry)| &entry.action);
+        let mut steps = run.plan().steps.iter().map(|step| &step.action.value).chain(manual);
+        steps.any(|step| !matches!(step, Action::CreateJob(_) | Action::Apply(_)))
+    };
+    let status = &pod.status;
+    status.init_container_statuses.iter().chain(&status.container_statuses).any(|container| {
+        container.restart_count > 0
+            && has_restarted_recently(container, run.now())
+            && (container.restart_count > 1 || is_of_job(pod) || !has_faults())
+    })
+}
+
+/// The first container of a Job's pod whose command is in this state. Sidecars need not exit.
+pub(crate) fn job_container_with(run: &Run, pod: &Pod, progress: CommandProgress) -> Option<Str> {
+    let runtime = run.sim().world().runtime(&pod.spec.node_name).filter(|_| is_of_job(pod))?;
+    runtime.container_runs(pod).into_iter().find_map(|container| {
+        let spec = container.index.of(&container.pod.spec)?;
+        let is_regular = pod.spec.regular_containers().iter().any(|other| other.name == spec.name);
+        (is_regular && runtime.command_progress(container.id) == Some(progress))
+            .then(|| spec.name.clone())
+    })
+}
+
+pub fn job_obstacle(run: &Run, pod: &Pod) -> Option<JobObstacle> {
+    if let Some(name) = job_container_with(run, pod, CommandProgress::Endless) {
+        return Some(JobObstacle::NeverExits(name));
+    }
+    let name = job_container_with(run, pod, CommandProgress::InLoop)?;
+    let (observation, key) = (run.seen()?, pod.metadata.key());
+    let awaited = observation.facts.iter().filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Waits { pod, container, service, .. }) = &fact.what else {
+            return None;
+        };
+        (*pod == key && *container == name).then_some(service)
+    });
+    let is_missing = |service: &&ObjectKey| {
+        // In `db-0.db`, the second label is a headless Service and not a namespace.
+        let headless = ObjectKey::new(key.namespace.clone(), service.namespace.clone());
+        [*service, &headless].iter().all(|key| observation.model.get(Kind::Service, key).is_none())
+    };
+    awaited.last().filter(is_missing).cloned().map(JobObstacle::MissingService)
+}

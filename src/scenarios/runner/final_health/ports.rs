@@ -1,0 +1,165 @@
+//! Finds the closed ports of pods and Services, from the programs that the container runtimes have run.
+
+use crate::Run;
+use crate::api::service::{ServicePort, ServiceType};
+use crate::api::{Container, IntOrString, Kind, ObjectKey, Pod, Service, Str};
+use crate::images::rules::is_listening_on;
+use crate::kernel::OrderedMap;
+use crate::runtime::{ContainerRun, ProgramFinding};
+use crate::scenario::caveats::seems_closed;
+
+use super::root_owner;
+
+/// The number of pods of one controller whose ports are examined. They nearly always run the same program.
+const MAX_PODS_PER_CONTROLLER: usize = 16;
+
+/// How certain it is that a real cluster would refuse the connection too, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum PortEvidence {
+    /// An unknown program does not declare the port, but its configuration may open it.
+    Undeclared,
+    /// Nothing suggests that the port is open, but the program's ports are not fully simulated.
+    Likely,
+    /// The ports of every program in the pod are simulated.
+    Certain,
+}
+
+/// A port on which a pod refuses connections.
+#[derive(Clone, Debug)]
+pub struct ClosedPort {
+    pub number: i32,
+    /// The ports that the pod listens on instead.
+    pub open: Vec<i32>,
+    pub evidence: PortEvidence,
+}
+
+/// A port of a Service whose connections do not reach a program in one of its ready pods.
+#[derive(Clone, Debug)]
+pub struct BrokenTargetPort<'m> {
+    pub port: &'m ServicePort,
+    pub pod: &'m Pod,
+    /// `None` if no ready pod has a port with the name of the target.
+    pub closed: Option<ClosedPort>,
+}
+
+impl BrokenTargetPort<'_> {
+    pub fn target(&self) -> IntOrString {
+        target_of(self.port)
+    }
+
+    /// A port without endpoints is only likely to matter, because charts leave such ports for optional features.
+    pub fn evidence(&self) -> PortEvidence {
+        self.closed.as_ref().map_or(PortEvidence::Likely, |closed| closed.evidence)
+    }
+}
+
+fn target_of(port: &ServicePort) -> IntOrString {
+    port.target_port.clone().unwrap_or(IntOrString::Int(port.port))
+}
+
+/// Returns the port if the latest runs of the pod's containers do not listen on it. Returns `None` if a
+/// container has not run.
+pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
+    let (catalog, model) = (&run.plan().cluster.catalog, &run.seen()?.model);
+    let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);
+    let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
+    let containers: Vec<&Container> = pod.spec.containers.iter().chain(sidecars).collect();
+    // If a pod declares no ports, the runtime lets an unknown program in it accept every port.
+    let declares_no_port = containers.iter().all(|container| container.ports.is_empty());
+    let mut closed = ClosedPort { number, open: Vec::new(), evidence: PortEvidence::Certain };
+    for container in containers {
+        let (latest, resolved) = runs.iter().rev().find_map(|run: &ContainerRun<'_>| {
+            Some((run, run.index.of(&run.pod.spec).filter(|spec| spec.name == container.name)?))
+        })?;
+        if let Some(ports) = &latest.model.ports {
+            if ports.contains(&number) {
+                return None;
+            }
+            closed.open.extend(ports.iter());
+            continue;
+        }
+        let is_open = |port: &i32| is_listening_on(catalog, resolved, *port).unwrap_or(true);
+        if declares_no_port || is_open(&number) {
+            return None;
+        }
+        closed.open.extend(container.ports.iter().map(|port| port.container_port).filter(is_open));
+        let (kind, key) = root_owner(pod, model);
+        let find = |kind: Kind, name: &Str| {
+            model.get(kind, &ObjectKey::new(key.namespace.clone(), name.clone()))
+        };
+        let is_likely = seems_closed(catalog, (model.get(kind, &key)?, container), number, &find);
+        let evidence = if is_likely { PortEvidence::Likely } else { PortEvidence::Undeclared };
+        closed.evidence = closed.evidence.min(evidence);
+    }
+    if may_have_skipped_a_server(run, pod, closed.open.is_empty()) {
+        closed.evidence = closed.evidence.min(PortEvidence::Likely);
+    }
+    Some(closed)
+}
+
+/// Whether a script of the pod depended on something that is not simulated. If the pod has no open port at
+/// all, any program whose exit was assumed may really be its server.
+fn may_have_skipped_a_server(run: &Run, pod: &Pod, has_no_port: bool) -> bool {
+    let meta = &pod.metadata;
+    let owner =
+        meta.controller().map_or((Kind::Pod, &meta.name), |owner| (owner.kind, &owner.name));
+    let mut workloads = run.sim().world().program_findings();
+    let found = workloads
+        .find(|((kind, key), _)| (*kind, &key.name) == owner && key.namespace == meta.namespace);
+    let is_started = |name: &Str| pod.spec.containers.iter().any(|other| other.name == *name);
+    found.into_iter().flat_map(|(_, findings)| findings).any(|finding| match finding {
+        ProgramFinding::ReliedOn(name, _) | ProgramFinding::NotSimulated(name, _) => {
+            is_started(name)
+        }
+        ProgramFinding::Assumed(guess) => has_no_port && guess.kind == prova_shell::GuessKind::Exit,
+    })
+}
+
+/// Finds the most certain port of a Service at which one of its `ready` pods refuses connections.
+pub fn broken_target_port<'m>(
+    run: &Run,
+    service: &'m Service,
+    ready: &[&'m Pod],
+) -> Option<BrokenTargetPort<'m>> {
+    let mut counts: OrderedMap<_, usize> = OrderedMap::new();
+    let mut pods = ready.to_vec();
+    pods.retain(|pod| {
+        let owner = pod.metadata.controller().map_or(pod.metadata.uid, |owner| owner.uid);
+        let count = counts.entry(owner).or_default();
+        *count += 1;
+        *count <= MAX_PODS_PER_CONTROLLER
+    });
+    let first = *pods.first().filter(|_| service.spec.kind != ServiceType::ExternalName)?;
+    let mut broken = Vec::new();
+    for port in &service.spec.ports {
+        // A pod that does not declare a named port is no endpoint for it.
+        let numbers = pods.iter().filter_map(|pod| {
+            Some((*pod, pod.spec.resolve_port(&target_of(port), &port.protocol)?))
+        });
+        let endpoints: Vec<(&Pod, i32)> = numbers.collect();
+        if endpoints.is_empty() {
+            broken.push(BrokenTargetPort { port, pod: first, closed: None });
+        } else if port.protocol != "UDP" {
+            broken.extend(endpoints.into_iter().filter_map(|(pod, number)| {
+                Some(BrokenTargetPort { port, pod, closed: Some(closed_port(run, pod, number)?) })
+            }));
+        }
+    }
+    // A headless Service often exists only for the DNS names of its pods, and its port is then a placeholder.
+    let is_placeholder = |found: &BrokenTargetPort<'_>| {
+        service.spec.is_headless()
+            && is_only_applied(run)
+            && found.closed.as_ref().is_none_or(|closed| closed.open.is_empty())
+    };
+    broken.retain(|found| !is_placeholder(found));
+    let mut found = broken.into_iter().rev().max_by_key(BrokenTargetPort::evidence)?;
+    if let Some(closed) = found.closed.as_mut().filter(|_| !is_only_applied(run)) {
+        closed.evidence = closed.evidence.max(PortEvidence::Likely);
+    }
+    Some(found)
+}
+
+/// Whether the run has neither expectations nor clients, which would see the refused connections.
+fn is_only_applied(run: &Run) -> bool {
+    run.plan().is_bare && run.plan().traffic.is_empty()
+}
