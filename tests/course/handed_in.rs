@@ -11,7 +11,7 @@ use prova::course::exam::{ExamCode, ExamFile};
 use crate::exams::{file_with, repaired, run_at_prompt};
 use crate::teachers::{run_prova, test_dir, write_file};
 
-fn issue_codes(list: &str, dir: &Path) -> Vec<ExamCode> {
+pub(crate) fn issue_codes(list: &str, dir: &Path) -> Vec<ExamCode> {
     write_file(dir, "class.csv", list);
     assert_eq!(
         run_prova("exam class.csv --secret plum --topics services --out codes.csv", &[], dir).0,
@@ -99,7 +99,7 @@ fn a_zip_is_graded_and_a_bad_entry_costs_only_its_student() {
         "{report}"
     );
     assert!(report.contains("<span class=\"needed\">needed"), "{report}");
-    assert_eq!(run_prova("grade all.zip --exam codes.csv --out codes.csv", &[], &dir).0, 2);
+    assert_eq!(run_prova("grade all.zip --exam codes.csv --out codes.csv", &[], &dir).0, 6);
 }
 
 #[test]

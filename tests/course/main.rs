@@ -4,6 +4,8 @@ mod accidents;
 mod book;
 mod certifications;
 mod class;
+mod class_files;
+mod class_report;
 mod exams;
 mod exercises;
 mod figures;

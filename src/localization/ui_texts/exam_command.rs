@@ -87,9 +87,70 @@ crate::texts! {
         },
         AmbiguousName { tr: "bu ad birden çok öğrenciye uyuyor ({students}); dosyayı kimin teslim ettiğini kontrol edin", en: "this name fits several students ({students}); check who handed in the file" },
         TooLarge { tr: "dosya 8 MiB'den büyük olduğu için okunmadı", en: "the file was not read, because it is larger than 8 MiB" },
-        NotUnpacked {
-            tr: "arşivden çıkarılamadı: bozuk, şifreli, çok büyük ya da bir bağlantı",
-            en: "not unpacked: it is damaged, encrypted, too large or a link",
+        OutIsOther {
+            tr: "{file} zaten var ve bu komutun yazdığı türde bir dosya değil; üzerine yazılmaz, başka bir ad verin",
+            en: "{file} exists and is not the kind of file that this command writes, so it is not overwritten; give another name",
+        },
+        OutIsSpecial {
+            tr: "{file} bir bağlantı, klasör ya da aygıt; üzerine yazılmaz, normal bir dosyanın adını verin",
+            en: "{file} is a link, a folder or a device, so it is not overwritten; give the name of a regular file",
+        },
+        OutHasOtherCodes {
+            tr: "{file} yeni listede bulunmayan kodlar içeriyor ve bunlar notlandırma için gerekli; üzerine yazılmaz, başka bir ad verin",
+            en: "{file} holds codes that the new list lacks, and grading needs them, so it is not overwritten; give another name",
+        },
+        DamagedArchive {
+            tr: "{file} bozuk ya da eksik bir zip arşivi; yeniden indirin",
+            en: "{file} is a damaged or incomplete zip archive; download it again",
+        },
+        EmptyArchive { tr: "{file} arşivinde hiç dosya yok; yeniden indirin", en: "the archive {file} holds no file; download it again" },
+        ArchiveTooLarge {
+            tr: "{file} arşivinin içeriği 2 GiB'den büyük; arşivi kendiniz açıp klasörü notlandırın",
+            en: "the archive {file} holds more than 2 GiB; unpack it yourself and grade the folder",
+        },
+        CannotUnpack {
+            tr: "{file}, {folder} klasörüne açılamadı: {reason}; orada yer açın ya da arşivi kendiniz açıp klasörü notlandırın",
+            en: "{file} cannot be unpacked into {folder}: {reason}; make room there, or unpack it yourself and grade the folder",
+        },
+        EntryDamaged { tr: "arşivden çıkarılamadı, çünkü bozuk; arşivi yeniden indirin", en: "not unpacked, because it is damaged; download the archive again" },
+        EntryEncrypted { tr: "arşivden çıkarılamadı, çünkü şifreli; arşivi kendiniz açın", en: "not unpacked, because it is encrypted; unpack the archive yourself" },
+        EntryCompression {
+            tr: "arşivden çıkarılamadı, çünkü sıkıştırma yöntemi desteklenmiyor; arşivi kendiniz açın",
+            en: "not unpacked, because its compression method is not supported; unpack the archive yourself",
+        },
+        EntryIsLink { tr: "arşivden çıkarılmadı, çünkü bir bağlantı", en: "not unpacked, because it is a link" },
+        EntryOutside {
+            tr: "arşivden çıkarılmadı, çünkü yolu / ile başlıyor ya da .. içeriyor; arşivi kendiniz açın",
+            en: "not unpacked, because its path begins with / or contains ..; unpack the archive yourself",
+        },
+        EntryName {
+            tr: "arşivden çıkarılamadı, çünkü adı bu sistemde geçersiz ya da başka bir dosyanınkiyle çakışıyor",
+            en: "not unpacked, because its name is invalid on this system or conflicts with that of another file",
+        },
+        EntryOverLimit {
+            tr: "arşivden çıkarılmadı, çünkü klasörü 5.000 dosya ya da 64 MiB sınırını aşıyor; arşivi kendiniz açın",
+            en: "not unpacked, because its folder exceeds the limit of 5,000 files or 64 MiB; unpack the archive yourself",
+        },
+        TooDeep {
+            tr: "bu klasör çok derinde olduğu için okunmadı; sınav dosyasını üst klasörlerden birine taşıyın",
+            en: "this folder is nested too deeply and was not read; move the exam file further up",
+        },
+        MayBeUnread {
+            tr: "dosyası bulunamadı, ama sahibi belirlenemeyen şu dosya bu öğrencinin olabilir: {remark}",
+            en: "no file was found, but this file of an unknown owner may be the student's: {remark}",
+        },
+        MoreRemarks { tr: "{count} açıklama daha var", en: "and {count} more remark(s)" },
+        RevealHelp {
+            tr: "sınavın gizli sözcüğü; verilirse --html ve --json arızaların nedenlerini ve örnek çözümleri de içerir",
+            en: "The exam's secret word; with it, --html and --json include the causes and the reference repairs",
+        },
+        WrongSecret {
+            tr: "bu gizli sözcük listedeki hiçbir koda uymuyor; `prova exam` komutuna verdiğiniz sözcüğü yazın ya da --secret seçeneğini kaldırın",
+            en: "this secret word fits no code of the list; give the word that you gave to `prova exam`, or leave out --secret",
+        },
+        SecretFitsOthers {
+            tr: "gizli sözcük bu öğrencinin koduna uymadığı için arızaların nedenleri gösterilmiyor",
+            en: "the secret word does not fit this student's code, so the causes are not shown",
         },
         EmptyList {
             tr: "listede öğrenci yok; her satıra bir öğrenci yazın",

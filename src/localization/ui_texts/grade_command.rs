@@ -62,6 +62,7 @@ crate::texts! {
             tr: "journal.txt içindeki değişiklikler ve zamanları şu öğrencilerinkiyle aynı: {names}",
             en: "journal.txt has the same writes at the same times as that of: {names}",
         },
+        ProcessEnded { tr: "notlandırma süreci sonuç vermeden sonlandı ({status})", en: "the grading process ended without a result ({status})" },
         NotAttempted { tr: "denenmedi", en: "not attempted" },
     }
 }

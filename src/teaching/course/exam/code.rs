@@ -69,8 +69,7 @@ impl ExamSettings {
             | u128::from(self.minutes.unwrap_or(0)) << MINUTES.0
             | u128::from(self.parts) << PARTS.0
             | u128::from(self.level) << LEVEL.0;
-        let hash = hash_fields(&["student", secret, student, &settings.to_string()]);
-        Ok(ExamCode(settings | hash >> (128 - STUDENT.1)))
+        Ok(ExamCode::derive(settings, secret, student))
     }
 }
 
@@ -101,6 +100,16 @@ impl ExamCode {
             return Err(ExamError::MistypedCode);
         }
         if code.field::<u8>(FORMAT) == 0 { Ok(code) } else { Err(ExamError::NewerRelease) }
+    }
+
+    fn derive(settings: u128, secret: &str, student: &str) -> ExamCode {
+        let hash = hash_fields(&["student", secret, student, &settings.to_string()]);
+        ExamCode(settings | hash >> (128 - STUDENT.1))
+    }
+
+    /// Whether [`ExamSettings::issue`] gives this code for the secret word and the student.
+    pub fn is_issued_with(self, secret: &str, student: &str) -> bool {
+        ExamCode::derive(self.0 >> STUDENT.1 << STUDENT.1, secret, student) == self
     }
 
     fn checksum(self) -> u128 {

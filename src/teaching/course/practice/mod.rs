@@ -90,6 +90,13 @@ pub fn cause_names(request: &Request) -> Vec<String> {
     causes.map(|cause| cause.template.name.clone()).collect()
 }
 
+/// The name and the explanation of each of an incident's causes. This also works for exam incidents.
+pub fn explain_causes(request: &Request, lang: Lang) -> Vec<(String, String)> {
+    let Ok(parts) = Parts::draw(request) else { return Vec::new() };
+    let causes = parts.causes.iter();
+    causes.map(|cause| (cause.name.to_owned(), cause.body.why.text(lang).to_owned())).collect()
+}
+
 /// Returns a journal that repairs the incident. This also works for exam incidents.
 ///
 /// Errors: the same as for [`generate`].

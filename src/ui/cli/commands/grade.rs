@@ -5,8 +5,11 @@ mod copied_journals;
 mod exam_files;
 mod exams;
 mod html_report;
+mod student_names;
 mod students;
 pub(super) mod table;
+
+use std::path::Path;
 
 use clap::{ArgAction, ArgMatches};
 use indicatif::ProgressBar;
@@ -18,12 +21,13 @@ use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::{SubcommandSpec, table_file};
+use super::SubcommandSpec;
+use super::table_file::{self, Graded, OutputKind};
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::exercises::{grade_workspace, learn_subcommands};
 use crate::cli::exit_codes::CliExit;
+use crate::cli::output::atomic_write::resolve_symlinks;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages;
 use crate::cli::shared_options;
 use archive::Submissions;
@@ -42,6 +46,7 @@ struct StudentGrades {
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let exercises = positional_arg(lang, "exercises", "ALIŞTIRMA", GradeCommandText::Exercises);
+    let word = if lang == Lang::En { "WORD" } else { "SÖZCÜK" };
     subcommand(lang, names, GradeCommandText::About, "KLASÖR [ALIŞTIRMA]...")
         .arg(positional_arg(lang, "folder", "KLASÖR", GradeCommandText::Folder).required(true))
         .arg(exercises.action(ArgAction::Append))
@@ -63,6 +68,10 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
                 .value_parser(clap::value_parser!(u16))
                 .requires("exam"),
         )
+        .arg(option(lang, ("secret", "gizli"), word, ExamText::RevealHelp))
+        // A grading process gets this option if it is to report the failures in detail. The value is the
+        // identifier that `--secret` is checked with.
+        .arg(clap::Arg::new("details-for").long("details-for").hide(true))
         .arg(flag(lang, "csv", None, GradeCommandText::Csv).conflicts_with("json"))
         .arg(flag(lang, "json", None, HelpText::Json))
         .args([
@@ -74,39 +83,69 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let resolve =
+        |name: &str| matches.get_one::<String>(name).map(|file| resolve_symlinks(Path::new(file)));
     if let Some(file) =
-        matches.get_one::<String>("html").filter(|file| matches.get_one("out") == Some(*file))
+        matches.get_one::<String>("html").filter(|_| resolve("html") == resolve("out"))
     {
-        return report_error(
-            &ExamText::OutIsInput.fill(screen.lang, &[("file", file)]),
-            CliExit::Usage,
-            screen,
-        );
+        let text = ExamText::OutIsInput.fill(screen.lang, &[("file", file)]);
+        return report_error(&text, CliExit::Usage, screen);
     }
     grade_submissions(matches, screen).unwrap_or_else(|exit| exit)
+}
+
+/// Refuses `--out` and `--html` before grading, which may take minutes, and before either file is written.
+fn check_outputs(
+    graded: Graded,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<(), CliExit> {
+    let value = |name| matches.get_one::<String>(name).map(String::as_str);
+    let inputs: Vec<&str> = ["folder", "exam"].into_iter().filter_map(value).collect();
+    let out =
+        if matches.get_flag("json") { OutputKind::Json(graded) } else { OutputKind::Table(graded) };
+    for (file, kind) in [(value("out"), out), (value("html"), OutputKind::Page(graded))] {
+        file.map(|file| table_file::check_target(file, Some(kind), &inputs, screen)).transpose()?;
+    }
+    Ok(())
 }
 
 /// The exit code reflects whether the table was produced, not the students' results.
 fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let submissions = Submissions::open(&folder)
-        .map_err(|error| wrap_read_error(&folder, error).report(screen))?;
-    let is_one_file = submissions.root().is_file();
-    if is_one_file && matches.contains_id("exercises") {
+    let submissions = Submissions::open(&folder, lang)
+        .map_err(|error| report_error(&error, CliExit::Io, screen))?;
+    let is_exam = submissions.root().is_file() || matches.contains_id("exam");
+    if matches.contains_id(if is_exam { "exercises" } else { "secret" }) {
         return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
     }
-    if is_one_file || matches.contains_id("exam") {
-        return exams::grade_exams(&submissions, matches, screen);
+    check_outputs(if is_exam { Graded::Exam } else { Graded::Exercises }, matches, screen)?;
+    for remark in table::limit_remarks(&submissions.skipped_remarks(lang), lang) {
+        screen.error(&remark);
     }
-    let students = students::find_students(submissions.root()).map_err(|error| {
+    if is_exam {
+        exams::grade_exams(&submissions, matches, screen)
+    } else {
+        grade_exercises(&submissions, matches, screen)
+    }
+}
+
+fn grade_exercises(
+    submissions: &Submissions,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let lang = screen.lang;
+    let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
+    let students = students::find_students(submissions).map_err(|error| {
         report_error(
             &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
             CliExit::Io,
             screen,
         )
     })?;
-    if students.iter().all(|student| student.workspace.is_none()) {
+    if students.iter().all(|student| student.workspace.is_none() && student.unread.is_empty()) {
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
@@ -145,12 +184,7 @@ fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Cli
             .chain(other_workspaces)
             .for_each(|path| *path = submissions.shown_path(path));
     }
-    for name in &submissions.skipped {
-        screen.error(&table::replace_control_chars(&format!(
-            "{name}: {}",
-            ExamText::NotUnpacked.text(lang)
-        )));
-    }
+    submissions.exit_if_interrupted();
     write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
 }
 
@@ -165,7 +199,7 @@ fn write_grades(
     if matches.get_flag("json") {
         table_file::write_text(
             value("out"),
-            &format!("{}\n", table::to_json(ids, rows, has_class_seeds)),
+            &table::json_line(&table::to_json(ids, rows, has_class_seeds)),
             &[&folder],
             screen,
         )?;

@@ -1,20 +1,26 @@
 //! The option `--out` of the teacher's commands. It exists because Windows PowerShell changes the encoding of
 //! output that `>` redirects.
+//!
+//! Invariant: only an empty file, or an earlier output of the same kind, is replaced.
 
+use std::io::ErrorKind;
 use std::path::Path;
 
 use clap::{Arg, ArgMatches};
 
+use crate::course::embedded_assets;
 use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::exam::class_list::split_rows;
+use super::exam::class_list::{STUDENT_COLUMNS, split_rows};
 use super::grade::table::escape_csv_cell;
 use crate::cli::clap_command_tree::{flag, option};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::file_error::write_error_mapper;
+use crate::cli::output::file_error::{wrap_read_error, write_error_mapper};
+use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::string_value;
 
@@ -39,6 +45,78 @@ const TURKISH: [(&str, &str); 16] = [
     ("not-graded", "notlandırılmadı"),
 ];
 
+/// What a file that these commands write holds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum OutputKind {
+    Codes,
+    Questions,
+    Table(Graded),
+    Json(Graded),
+    Page(Graded),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Graded {
+    Exam,
+    Exercises,
+}
+
+impl OutputKind {
+    /// Recognizes an output of this or an earlier release by its headings, in either language.
+    fn of(text: &str) -> Option<OutputKind> {
+        let has = |tag: &str, heading: &dyn Fn(Lang) -> &'static str| {
+            [Lang::Tr, Lang::En]
+                .iter()
+                .any(|lang| text.contains(&format!("{tag}{}", heading(*lang))))
+        };
+        if text.starts_with("$CATEGORY: Prova/") {
+            Some(OutputKind::Questions)
+        } else if text.starts_with("<!doctype html>\n") {
+            let is_exam = has("<th>", &|lang| ExamText::Total.text(lang));
+            let is_report = has("<h1>", &|lang| GradeCommandText::ReportTitle.text(lang))
+                && has("<th>", &|lang| GradeCommandText::Student.text(lang));
+            is_report.then_some(OutputKind::Page(if is_exam {
+                Graded::Exam
+            } else {
+                Graded::Exercises
+            }))
+        } else if text.starts_with('{') {
+            match serde_json::from_str::<serde_json::Value>(text).ok()?["schema"].as_str()? {
+                "prova.exam-grades/1" => Some(OutputKind::Json(Graded::Exam)),
+                "prova.class/1" => Some(OutputKind::Json(Graded::Exercises)),
+                _ => None,
+            }
+        } else {
+            OutputKind::of_table(text.trim_start_matches('\u{feff}').lines().next()?)
+        }
+    }
+
+    fn of_table(headings: &str) -> Option<OutputKind> {
+        let headings = headings.split([',', ';']).map(|cell| cell.trim_matches('"')).map(|cell| {
+            TURKISH
+                .iter()
+                .find(|(_, turkish)| *turkish == cell)
+                .map_or(cell, |(english, _)| *english)
+        });
+        let headings: Vec<&str> = headings.collect();
+        let is_part = |cell: &&str| cell.starts_with("part ") || cell.starts_with("Soru ");
+        // A column that the teacher has added makes the table another kind of file.
+        match (headings.strip_prefix(&STUDENT_COLUMNS[..]), &headings[..]) {
+            (Some(["code"]), _) => Some(OutputKind::Codes),
+            (Some(["total", parts @ .., "result", "remarks"]), _) => {
+                parts.iter().all(is_part).then_some(OutputKind::Table(Graded::Exam))
+            }
+            (_, ["student", "passed", "of", ids @ ..]) => {
+                let known = embedded_assets::exercise_ids();
+                ids.iter()
+                    .all(|id| known.contains(id))
+                    .then_some(OutputKind::Table(Graded::Exercises))
+            }
+            _ => None,
+        }
+    }
+}
+
 pub(super) fn out_arg(lang: Lang) -> Arg {
     option(lang, ("out", "cikti"), "DOSYA", ExamText::OutHelp)
 }
@@ -55,7 +133,43 @@ pub(super) fn translate(word: &str, lang: Lang) -> String {
     }
 }
 
-/// Writes to the file that an option names, or else to standard output. It never replaces one of `inputs`.
+/// Checks that an output of this kind may be written to `file`, and returns the text that it would replace.
+///
+/// Errors: the exit code, after reporting the refusal.
+pub(super) fn check_target(
+    file: &str,
+    kind: Option<OutputKind>,
+    inputs: &[&str],
+    screen: &mut CliScreen,
+) -> Result<String, CliExit> {
+    let metadata = match std::fs::symlink_metadata(file) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(String::new()),
+        result => result.map_err(|error| write_error_mapper(file)(error).report(screen))?,
+    };
+    if !metadata.is_file() {
+        return Err(refuse(ExamText::OutIsSpecial, file, screen));
+    }
+    let target = atomic_write::resolve_symlinks(Path::new(file));
+    // Everything in a graded folder is an input, except for an earlier output at its top.
+    let is_input = |input: &Path| {
+        target.starts_with(input) && (target.parent() != Some(input) || metadata.len() == 0)
+    };
+    if inputs.iter().flat_map(std::fs::canonicalize).any(|input| is_input(&input)) {
+        return Err(refuse(ExamText::OutIsInput, file, screen));
+    }
+    let old =
+        read_text_file::read(file).map_err(|error| wrap_read_error(file, error).report(screen))?;
+    if metadata.len() > 0 && (kind.is_none() || OutputKind::of(&old) != kind) {
+        return Err(refuse(ExamText::OutIsOther, file, screen));
+    }
+    Ok(old)
+}
+
+fn refuse(reason: ExamText, file: &str, screen: &mut CliScreen) -> CliExit {
+    report_failure(screen, &reason.fill(screen.lang, &[("file", file)]), CliExit::Io)
+}
+
+/// Writes to the file that an option names, if [`check_target`] allows it, or else to standard output.
 pub(super) fn write_text(
     file: Option<String>,
     text: &str,
@@ -66,15 +180,14 @@ pub(super) fn write_text(
         screen.write(text);
         return Ok(());
     };
-    let resolve = |name: &str| std::fs::canonicalize(name).ok();
-    if resolve(&file)
-        .is_some_and(|target| inputs.iter().any(|input| resolve(input).as_ref() == Some(&target)))
+    let kind = OutputKind::of(text);
+    let old = check_target(&file, kind, inputs, screen)?;
+    // A list of codes may be issued again with more students, but it never loses a code.
+    let mut old_codes = old.lines().skip(1).filter_map(|row| row.rsplit([',', ';']).next());
+    if kind == Some(OutputKind::Codes)
+        && old_codes.any(|code| !text.contains(code.trim_matches('"')))
     {
-        return Err(report_failure(
-            screen,
-            &ExamText::OutIsInput.fill(screen.lang, &[("file", &file)]),
-            CliExit::Usage,
-        ));
+        return Err(refuse(ExamText::OutHasOtherCodes, &file, screen));
     }
     atomic_write::replace_file(Path::new(&file), text.as_bytes())
         .map_err(|error| write_error_mapper(&file)(error).report(screen))?;
@@ -97,9 +210,7 @@ pub(super) fn write_table(
     let mut text = String::from('\u{feff}');
     let rows = split_rows(csv, b',');
     let is_students_text = |column: usize| {
-        rows[0].1.get(column).is_some_and(|heading| {
-            super::exam::class_list::STUDENT_COLUMNS.contains(&heading.as_str())
-        })
+        rows[0].1.get(column).is_some_and(|heading| STUDENT_COLUMNS.contains(&heading.as_str()))
     };
     for (row, (_, cells)) in rows.iter().enumerate() {
         let cell = |(column, cell): (usize, &String)| {

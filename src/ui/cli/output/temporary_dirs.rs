@@ -8,7 +8,7 @@
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, Once, PoisonError};
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
 use super::termination_signals::termination_signals;
@@ -20,8 +20,7 @@ const MAX_REMOVALS: usize = 100;
 /// Runs `work`, which may register directories to remove on a signal. A signal is handled only after `work`
 /// has finished, and `work` does not start after a signal.
 pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
-    static WATCHER: Once = Once::new();
-    WATCHER.call_once(|| {
+    static RECEIVED: LazyLock<Arc<AtomicUsize>> = LazyLock::new(|| {
         let received = Arc::new(AtomicUsize::new(0));
         let watched = received.clone();
         if std::thread::Builder::new().spawn(move || clean_up_on_signal(&watched)).is_ok() {
@@ -30,7 +29,12 @@ pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
                 let _ = signal_hook::flag::register_usize(signal, received.clone(), number);
             }
         }
+        received
     });
+    // The watching thread may not have noticed the signal yet.
+    if RECEIVED.load(Ordering::SeqCst) != 0 {
+        clean_up_on_signal(&RECEIVED);
+    }
     work(&mut DIRS.lock().unwrap_or_else(PoisonError::into_inner))
 }
 

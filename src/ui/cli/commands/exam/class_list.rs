@@ -2,6 +2,8 @@
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
+use crate::kernel::OrderedMap;
+use crate::ui_texts::escaping::unescape_printable_json;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
@@ -103,6 +105,13 @@ impl ListedStudent {
             .map(|cell| fold_case_and_diacritics(cell))
             .unwrap_or_default()
     }
+
+    /// The values that [`ListedStudent::key`] may have had when the code was issued. The teacher may have
+    /// filled a column since, and a list of codes has a `'` before a cell that looks like a formula.
+    pub(crate) fn possible_keys(&self) -> impl Iterator<Item = String> {
+        let cells = self.cells().into_iter().flat_map(|cell| [cell, cell.trim_start_matches('\'')]);
+        cells.filter(|cell| !cell.is_empty()).map(fold_case_and_diacritics)
+    }
 }
 
 /// Splits a text into words, normalizing case and removing diacritics.
@@ -134,6 +143,8 @@ pub(crate) fn read_class_list(
 
 fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
     let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
+    // A list of codes has the bidirectional controls of the class list as escapes.
+    let text = &unescape_printable_json(text);
     let tables = b"|,;\t".map(|delimiter| split_rows(text, delimiter)).into_iter();
     let rows = tables.max_by_key(|rows| {
         let headings = find_header(rows).map(|(_, columns)| columns.iter().flatten().count());
@@ -147,6 +158,7 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         return error(rows[index].0, ExamText::RepeatedHeading);
     }
     let mut students: Vec<ListedStudent> = Vec::new();
+    let mut indexes = OrderedMap::<String, usize>::new();
     for row in rows.iter().skip(header.map_or(0, |(index, _)| index + 1)) {
         let mut student = match header {
             // Skip repeated headings, which occur when several lists were concatenated.
@@ -175,9 +187,12 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
             return error(row.0, ExamText::RoundedId);
         }
         let key = student.key();
-        match students.iter().find(|other| other.key() == key) {
+        match indexes.get(&key).map(|index| &students[*index]) {
             _ if student.is_decoration(&row.1) => {}
-            None => students.push(student),
+            None => {
+                indexes.insert(key, students.len());
+                students.push(student);
+            }
             // Skip an identical row, because a student in two groups is listed twice. If the rows have only a
             // name, report an error instead, because they could be two different students.
             Some(other)

@@ -49,7 +49,7 @@ pub(super) fn find_missed_column<'r>(
     let ((_, headings), rows) = table.split_first()?;
     let rows: Vec<&Row> = rows
         .iter()
-        .filter(|(line, _)| students.iter().any(|student| student.line == *line))
+        .filter(|(line, _)| students.binary_search_by_key(line, |student| student.line).is_ok())
         .collect();
     let lacks_names = students.iter().all(|student| student.cells()[0].is_empty());
     let has_counter =

@@ -1,44 +1,83 @@
 //! Unpacks a zip of submissions, such as Moodle's, into a temporary folder.
 //!
-//! An entry that cannot be unpacked is replaced by an empty marker file, so that it affects only that
-//! student's grade.
+//! An entry that cannot be unpacked is recorded with its cause, so that it affects only that student's
+//! grade. A failure that is not caused by one entry refuses the whole archive.
 
 use std::fs::File;
-use std::io::{self, Read as _};
+use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use crate::kernel::OrderedMap;
+use zip::result::ZipError;
+
+use crate::course::embedded_assets::WORKSPACE_DIR;
+use crate::kernel::{OrderedMap, StableSort as _};
+use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::exam_files::MAX_FILE_BYTES;
+use super::student_names::shared_depth;
 use crate::cli::output::atomic_write::is_contained_path;
+use crate::cli::output::file_error::wrap_read_error;
+use crate::cli::output::io_error_messages::describe_io_error;
+use crate::cli::output::temporary_dirs::uninterrupted;
 use crate::cli::windows_support::display_path;
 
-/// The extension of the empty marker file that replaces an entry that could not be unpacked.
-pub(super) const NOT_UNPACKED: &str = "not-unpacked";
-/// The size limit for each top-level folder of the archive.
+/// The size limit for each top-level folder of the archive, below any folders that all entries share.
 const MAX_FOLDER_BYTES: u64 = 64 << 20;
 const MAX_FOLDER_FILES: u64 = 5_000;
 const MAX_TOTAL_BYTES: u64 = 2 << 30;
+/// The errors of a write that the entry's name causes. Any other is the fault of the disk.
+const NAME_ERRORS: [ErrorKind; 5] = [
+    ErrorKind::AlreadyExists,
+    ErrorKind::InvalidFilename,
+    ErrorKind::InvalidInput,
+    ErrorKind::IsADirectory,
+    ErrorKind::NotADirectory,
+];
+
+type Archive = zip::ZipArchive<io::BufReader<File>>;
 
 /// The submitted work: a folder, one file, or the contents of an archive.
 pub(super) struct Submissions {
     name: String,
     unpacked: Option<tempfile::TempDir>,
-    /// The entries of the zip file that were not extracted.
-    pub(super) skipped: Vec<String>,
+    /// The entries of the zip file that were not unpacked, by their relative paths, with the causes.
+    pub(super) skipped: Vec<(PathBuf, ExamText)>,
 }
 
 impl Submissions {
-    pub(super) fn open(name: &str) -> io::Result<Submissions> {
+    /// Errors: why the archive cannot be read or unpacked.
+    pub(super) fn open(name: &str, lang: Lang) -> Result<Submissions, String> {
         let mut submissions =
             Submissions { name: name.to_owned(), unpacked: None, skipped: Vec::new() };
         let path = Path::new(name);
-        if path.is_file()
-            && path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"))
+        if !path.is_file()
+            || !path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"))
         {
-            let folder = tempfile::Builder::new().prefix("prova-grade-").tempdir()?;
-            submissions.skipped = unpack(File::open(path)?, folder.path())?;
-            submissions.unpacked = Some(folder);
+            return Ok(submissions);
+        }
+        let refusal = |cause: ExamText| cause.fill(lang, &[("file", name)]);
+        let file = File::open(path).map_err(|error| wrap_read_error(name, error).text(lang))?;
+        // In an archive that is cut off, the library may find a student's own zip, at an offset.
+        let archive =
+            Archive::new(io::BufReader::new(file)).ok().filter(|archive| archive.offset() == 0);
+        let mut archive = archive.ok_or_else(|| refusal(ExamText::DamagedArchive))?;
+        if archive.is_empty() {
+            return Err(refusal(ExamText::EmptyArchive));
+        }
+        let write_failure = |error: io::Error| {
+            let (folder, reason) =
+                (display_path(&std::env::temp_dir()), describe_io_error(&error, lang));
+            ExamText::CannotUnpack
+                .fill(lang, &[("file", name), ("folder", &folder), ("reason", &reason)])
+        };
+        let folder = uninterrupted(|dirs| {
+            let folder = tempfile::Builder::new().prefix("prova-grade-").tempdir();
+            folder.inspect(|folder| dirs.push(folder.path().to_owned()))
+        });
+        submissions.unpacked = Some(folder.map_err(write_failure)?);
+        if submissions.unpack(&mut archive).map_err(write_failure)? > MAX_TOTAL_BYTES {
+            return Err(refusal(ExamText::ArchiveTooLarge));
         }
         Ok(submissions)
     }
@@ -47,102 +86,117 @@ impl Submissions {
         self.unpacked.as_ref().map_or(Path::new(&self.name), tempfile::TempDir::path)
     }
 
+    /// Ends the process if a signal has arrived. The grades are then incomplete, because the signal also
+    /// ends the grading processes or removes their files, so they must not be written.
+    pub(super) fn exit_if_interrupted(&self) {
+        if self.unpacked.is_some() {
+            uninterrupted(|_| ());
+        }
+    }
+
     /// Replaces the temporary folder in a text with the name of the archive.
     pub(super) fn shown(&self, text: &str) -> String {
-        let text = text.replace(&display_path(self.root()), &display_path(Path::new(&self.name)));
-        text.replace(&format!(".{NOT_UNPACKED}"), "")
+        text.replace(&display_path(self.root()), &display_path(Path::new(&self.name)))
     }
 
     pub(super) fn shown_path(&self, path: &Path) -> PathBuf {
         self.shown(&display_path(path)).into()
     }
-}
 
-fn unpack(file: File, root: &Path) -> io::Result<Vec<String>> {
-    let mut archive = zip::ZipArchive::new(io::BufReader::new(file))?;
-    let (mut skipped, mut usage, mut total) =
-        (Vec::new(), OrderedMap::<String, (u64, u64)>::new(), 0);
-    for index in 0..archive.len() {
-        // Try to decode the name as UTF-8 first, because many programs write UTF-8 without setting the zip
-        // flag.
-        let raw = archive
-            .by_index_raw(index)
-            .ok()
-            .and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
-        let name = raw
-            .or_else(|| archive.name_for_index(index).map(from_turkish_code_page))
-            .unwrap_or_default()
-            .replace('\\', "/");
-        let (bytes, files) =
-            usage.entry(name.split('/').next().unwrap_or_default().to_owned()).or_default();
-        *files += 1;
-        if *files > MAX_FOLDER_FILES || !is_contained_path(&name) {
-            skipped.extend((*files <= MAX_FOLDER_FILES + 1).then_some(name));
-            continue;
-        }
-        let path = root.join(&name);
-        let folder = if name.ends_with('/') { &path } else { path.parent().unwrap_or(root) };
-        if std::fs::create_dir_all(folder).is_ok() && name.ends_with('/') {
-            continue;
-        }
-        let content =
-            read_entry(&mut archive, index, MAX_FILE_BYTES.min(MAX_FOLDER_BYTES - *bytes));
-        let size = content.as_ref().map_or(0, |content| content.len() as u64);
-        (*bytes, total) = (*bytes + size, total + size);
-        if total > MAX_TOTAL_BYTES {
-            return Err(io::ErrorKind::FileTooLarge.into());
-        }
-        if content.is_none_or(|content| std::fs::write(&path, content).is_err()) {
-            // The error is ignored, because the name is reported even if the marker cannot be created.
-            let _ = File::create(root.join(format!("{name}.{NOT_UNPACKED}")));
-            skipped.push(name);
-        }
+    /// A remark for each entry that was not unpacked.
+    pub(super) fn skipped_remarks(&self, lang: Lang) -> Vec<String> {
+        let remark = |(path, cause): &(PathBuf, ExamText)| {
+            format!("{}: {}", display_path(&Path::new(&self.name).join(path)), cause.text(lang))
+        };
+        self.skipped.iter().map(remark).collect()
     }
-    Ok(skipped)
+
+    /// Returns the number of unpacked bytes, and stops as soon as that exceeds the limit.
+    fn unpack(&mut self, archive: &mut Archive) -> io::Result<u64> {
+        let mut entries: Vec<(usize, String)> =
+            (0..archive.len()).map(|index| (index, entry_name(archive, index))).collect();
+        entries.retain(|(_, name)| !name.starts_with("__MACOSX/"));
+        // Unpack the work first, so that a project that is uploaded beside it does not use up the limits.
+        entries.stable_sort_by_key(|(_, name)| {
+            let is_work =
+                name.contains("exam-") && name.ends_with(".json") || name.contains(WORKSPACE_DIR);
+            (!is_work, name.matches('/').count())
+        });
+        let files = entries.iter().filter(|(_, name)| !name.ends_with('/'));
+        let depth = shared_depth(files.map(|(_, name)| Path::new(name)));
+        let (mut usage, mut total) = (OrderedMap::<Option<&str>, (u64, u64)>::new(), 0);
+        for (index, name) in &entries {
+            let (bytes, files) = usage.entry(name.split('/').nth(depth)).or_default();
+            *files += 1;
+            let content = match () {
+                () if !is_contained_path(name) => Err(ExamText::EntryOutside),
+                () if *files > MAX_FOLDER_FILES => Err(ExamText::EntryOverLimit),
+                () => read_entry(archive, *index, MAX_FOLDER_BYTES - *bytes),
+            };
+            let size = content.as_ref().map_or(0, |content| content.len() as u64);
+            (*bytes, total) = (*bytes + size, total + size);
+            if total > MAX_TOTAL_BYTES {
+                break;
+            }
+            let cause = match content.map(|content| write_entry(self.root(), name, &content)) {
+                Ok(Err(error)) if NAME_ERRORS.contains(&error.kind()) => Some(ExamText::EntryName),
+                Ok(written) => written.map(|()| None)?,
+                Err(cause) => Some(cause),
+            };
+            let cause = cause.filter(|_| !name.ends_with('/'));
+            self.skipped.extend(cause.map(|cause| (name.trim_start_matches('/').into(), cause)));
+        }
+        Ok(total)
+    }
 }
 
-/// Corrects a file name that was encoded in code page 857, as on Turkish Windows. The zip library decodes
-/// non-UTF-8 names as code page 437, which gets six Turkish letters wrong.
+fn entry_name(archive: &mut Archive, index: usize) -> String {
+    // Try to decode the name as UTF-8 first, because many programs write UTF-8 without setting the zip flag.
+    let entry = archive.by_index_raw(index).ok();
+    let raw = entry.and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
+    let name = raw.or_else(|| archive.name_for_index(index).map(from_turkish_code_page));
+    name.unwrap_or_default().replace('\\', "/")
+}
+
+/// Corrects the Turkish letters of a name in code page 857, 850 or 1254, which the zip library has decoded as
+/// code page 437. One table serves all three, because no byte is a different Turkish letter in two of them.
 fn from_turkish_code_page(name: &str) -> String {
-    let pairs = [('ì', 'ı'), ('ÿ', 'İ'), ('₧', 'Ş'), ('ƒ', 'ş'), ('ª', 'Ğ'), ('º', 'ğ')];
-    name.chars()
-        .map(|ch| pairs.iter().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1))
-        .collect()
+    let pairs = || "ìÿ₧ƒªº╒τ╟≡╨²▌÷╓■▐ⁿ▄Γε√".chars().zip("ıİŞşĞğıçÇğĞıİöÖşŞüÜâîû".chars());
+    name.chars().map(|ch| pairs().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1)).collect()
 }
 
-fn read_entry(
-    archive: &mut zip::ZipArchive<io::BufReader<File>>,
-    index: usize,
-    max_bytes: u64,
-) -> Option<Vec<u8>> {
-    let entry = archive
-        .by_index(index)
-        .ok()
-        .filter(|entry| !entry.is_symlink() && entry.size() <= max_bytes)?;
-    let mut content = Vec::new();
-    // Limit the number of bytes read, because the size declared in the archive may be false.
-    entry.take(max_bytes + 1).read_to_end(&mut content).ok()?;
-    (content.len() as u64 <= max_bytes).then_some(content)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_from_turkish_windows_keep_their_letters() -> io::Result<()> {
-        let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
-        writer.start_file("1234/a.json", zip::write::SimpleFileOptions::default())?;
-        let mut bytes = writer.finish()?.into_inner();
-        // The zip writer accepts only UTF-8 names, so patch a code page 857 name into both headers of the
-        // entry.
-        while let Some(start) = bytes.windows(5).position(|window| window == b"1234/") {
-            bytes[start..start + 4].copy_from_slice(b"I\x9f\x8dk");
+/// Errors: the cause for which the entry is not unpacked. `room` is what its folder may still hold.
+fn read_entry(archive: &mut Archive, index: usize, room: u64) -> Result<Vec<u8>, ExamText> {
+    let entry = match archive.by_index(index) {
+        Ok(entry) if entry.is_symlink() => return Err(ExamText::EntryIsLink),
+        Ok(entry) => entry,
+        Err(ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED)) => {
+            return Err(ExamText::EntryEncrypted);
         }
-        let folder = tempfile::tempdir()?;
-        std::fs::write(folder.path().join("all.zip"), bytes)?;
-        unpack(File::open(folder.path().join("all.zip"))?, folder.path())?;
-        assert!(folder.path().join("Işık/a.json").is_file());
-        Ok(())
+        Err(ZipError::UnsupportedArchive(_)) => return Err(ExamText::EntryCompression),
+        Err(_) => return Err(ExamText::EntryDamaged),
+    };
+    let (size, mut content) = (entry.size(), Vec::new());
+    if size > MAX_FILE_BYTES.min(room) {
+        return Err(if size > MAX_FILE_BYTES {
+            ExamText::TooLarge
+        } else {
+            ExamText::EntryOverLimit
+        });
     }
+    // Limit the number of bytes read, because the size declared in the archive may be false.
+    let is_read = entry.take(size + 1).read_to_end(&mut content).is_ok();
+    (is_read && content.len() as u64 == size).then_some(content).ok_or(ExamText::EntryDamaged)
+}
+
+fn write_entry(root: &Path, name: &str, content: &[u8]) -> io::Result<()> {
+    let path = root.join(name);
+    // A write during the clean-up after a signal would create the temporary folder again.
+    uninterrupted(|_| {
+        if name.ends_with('/') {
+            return std::fs::create_dir_all(&path);
+        }
+        std::fs::create_dir_all(path.parent().unwrap_or(root))?;
+        File::create_new(&path)?.write_all(content)
+    })
 }

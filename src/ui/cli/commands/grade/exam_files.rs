@@ -4,21 +4,30 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::course::exam::{ExamCode, ExamError, ExamFile};
-use crate::kernel::{OrderedSet, StableSort as _};
+use crate::kernel::{OrderedMap, StableSort as _};
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use crate::cli::commands::exam::class_list::{ListedStudent, folded_words};
+use super::archive::Submissions;
+use super::student_names::{StudentNames, code_in_name, shared_depth};
+use crate::cli::commands::exam::class_list::ListedStudent;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
 use crate::cli::windows_support::display_path;
 
 /// The size limit for an exam file. Parsing a file takes many times its size in memory.
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
-const MAX_DEPTH: usize = 5;
-/// The minimum number of digits in a student ID. A shorter number in a path is more likely a counter.
-const MIN_ID_DIGITS: usize = 4;
+const MAX_DEPTH: usize = 8;
+const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "rar", "7z", "gz", "tar", "tgz", "xz", "bz2"];
+/// The results of a student without a usable file. Of several the later counts, so that a student gets no
+/// 0 while one of their files is unread.
+const PROBLEMS: [&str; 4] = ["missing", "invalid", "other-code", "not-graded"];
+
+/// Why a file cannot be used: one of [`PROBLEMS`], and the reason.
+type Unusable = (&'static str, String);
+/// A file, with the reason if it is already known to be unreadable.
+type Listed = (PathBuf, Option<String>);
 
 /// The submission of one student on the class list.
 pub(super) struct HandIn {
@@ -28,11 +37,30 @@ pub(super) struct HandIn {
     /// The result if there is no usable file: `missing`, `invalid`, `other-code` or `not-graded`.
     pub(super) problem: &'static str,
     pub(super) remarks: Vec<String>,
+    /// Whether an unread file has the student's code in its name, and so may hold later work than `file`.
+    pub(super) has_unread_file: bool,
+    /// The identifier from which the given secret word derives the code. Only with it are causes shown.
+    pub(super) secret_key: Option<String>,
 }
 
 impl HandIn {
     pub(super) fn new(student: ListedStudent, code: ExamCode) -> HandIn {
-        HandIn { student, code, file: None, problem: "missing", remarks: Vec::new() }
+        HandIn {
+            student,
+            code,
+            file: None,
+            problem: "missing",
+            remarks: Vec::new(),
+            has_unread_file: false,
+            secret_key: None,
+        }
+    }
+
+    fn add_problem(&mut self, problem: &'static str) {
+        let rank = |problem: &str| PROBLEMS.iter().position(|known| *known == problem);
+        if rank(problem) > rank(self.problem) {
+            self.problem = problem;
+        }
     }
 
     /// Records a submitted file. If the student submitted several, keeps the most recently saved file.
@@ -52,99 +80,155 @@ impl HandIn {
     }
 }
 
-/// Assigns each file below `root` to a student. Returns a remark for each file that belongs to no student.
+/// A file that is not graded.
+struct Rejected {
+    path: PathBuf,
+    senders: Vec<usize>,
+    problem: &'static str,
+    remark: String,
+}
+
+/// Assigns each submitted file to a student. Returns a remark for each file that belongs to no student.
+///
+/// Errors: the folder cannot be read, or the only file is unusable and belongs to no student.
 pub(super) fn assign_files(
-    root: &Path,
+    submissions: &Submissions,
     class: &mut [HandIn],
     lang: Lang,
 ) -> io::Result<Vec<String>> {
-    let (mut unassigned, mut unusable) = (Vec::new(), Vec::new());
-    for path in if root.is_file() { vec![root.to_owned()] } else { list_files(root, MAX_DEPTH)? } {
+    let (root, files) = (submissions.root(), list_submitted(submissions, lang)?);
+    let relative = |path: &Path| path.strip_prefix(root).unwrap_or(path).to_owned();
+    let exam_files: Vec<PathBuf> = files
+        .iter()
+        .filter(|(path, _)| has_extension(path, &["json"]))
+        .map(|(path, _)| relative(path))
+        .collect();
+    let shared = shared_depth(exam_files.iter().map(PathBuf::as_path));
+    let names = StudentNames::new(class.iter().map(|row| &row.student));
+    let owners: OrderedMap<ExamCode, usize> = class.iter().map(|row| row.code).zip(0..).collect();
+    let mut rejected = Vec::new();
+    for (path, reason) in files {
         let remark = |text: &str| format!("{}: {text}", display_path(&path));
-        let named = students_in_path(path.strip_prefix(root).unwrap_or(&path), class);
-        let sender = named.first().copied().filter(|_| named.len() == 1);
-        let is_link = path != root && path.is_symlink();
-        let link = || Err(("not-graded", GradeCommandText::OutsideLink.text(lang).to_owned()));
-        let file = match if is_link { link() } else { read_exam_file(&path, lang) } {
-            Ok(file) => file,
-            Err((problem, error)) => {
-                let is_in_name = |row: &HandIn| path.ends_with(row.code.file_name());
-                unusable.push((
-                    sender.or_else(|| class.iter().position(is_in_name)),
-                    problem,
-                    remark(&error),
-                ));
-                continue;
+        let is_shared = exam_files
+            .first()
+            .is_some_and(|first| relative(&path).iter().take(shared).eq(first.iter().take(shared)));
+        let named = names.find(&relative(&path), if is_shared { shared } else { 0 });
+        let read = reason
+            .map_or_else(|| read_exam_file(&path, lang), |reason| Err(("not-graded", reason)));
+        match read.map(|file| (owners.get(&file.code()), file)) {
+            Ok((Some(owner), file)) => assign_file((path, file), *owner, &named, class, lang),
+            Ok((None, _)) => {
+                let remark = remark(ExamText::UnlistedCode.text(lang));
+                rejected.push(Rejected { path, senders: named, problem: "other-code", remark });
             }
-        };
-        match (class.iter().position(|row| row.code == file.code()), sender) {
-            (Some(owner), Some(sender)) if owner != sender => {
-                let naming = |key: ExamText, index: usize| {
-                    remark(&key.fill(lang, &[("student", class[index].student.label())]))
+            Err((problem, reason)) => {
+                let owner = code_in_name(&path).and_then(|code| owners.get(&code).copied());
+                if path == root && owner.is_none() {
+                    return Err(io::Error::other(reason));
+                }
+                let senders = match owner {
+                    Some(owner) if named.len() != 1 => vec![owner],
+                    Some(_) | None => named,
                 };
-                let remarks =
-                    (naming(ExamText::OtherCode, owner), naming(ExamText::HandedInByOther, sender));
-                class[sender].problem = "other-code";
-                class[sender].remarks.push(remarks.0);
-                class[owner].remarks.push(remarks.1);
-                // The file is in one student's folder but has another student's exam code. It may have been
-                // misfiled, so if the code's owner has no other file, leave the grade to the teacher.
-                if class[owner].problem == "missing" {
-                    class[owner].problem = "not-graded";
-                }
-            }
-            (Some(owner), None) if !named.is_empty() => {
-                let names: Vec<String> =
-                    named.iter().map(|index| class[*index].student.full_label()).collect();
-                let ambiguity =
-                    remark(&ExamText::AmbiguousName.fill(lang, &[("students", names.join(", "))]));
-                class[owner].remarks.push(ambiguity);
-                // The path matches several students with the same name. Accept the file if its exam code
-                // belongs to one of them.
-                if named.contains(&owner) {
-                    class[owner].accept((path, file), lang);
-                } else if class[owner].problem == "missing" {
-                    class[owner].problem = "not-graded";
-                }
-            }
-            (Some(owner), _) => class[owner].accept((path, file), lang),
-            (None, _) => {
-                unusable.push((sender, "other-code", remark(ExamText::UnlistedCode.text(lang))))
+                rejected.push(Rejected { remark: remark(&reason), path, senders, problem });
             }
         }
     }
-    for (sender, problem, remark) in unusable {
-        match sender.map(|index| &mut class[index]) {
-            None => unassigned.push(remark),
+    Ok(record_rejected(rejected, class, lang))
+}
+
+/// Records a file with the code of `owner`, whose path names the students `named`.
+fn assign_file(
+    (path, file): (PathBuf, ExamFile),
+    owner: usize,
+    named: &[usize],
+    class: &mut [HandIn],
+    lang: Lang,
+) {
+    let remark = |key: ExamText, args: &[(&str, &str)]| {
+        format!("{}: {}", display_path(&path), key.fill(lang, args))
+    };
+    match *named {
+        [sender] if sender != owner => {
+            let naming =
+                |key, index: usize| remark(key, &[("student", class[index].student.label())]);
+            let remarks =
+                (naming(ExamText::OtherCode, owner), naming(ExamText::HandedInByOther, sender));
+            class[sender].add_problem("other-code");
+            class[sender].remarks.push(remarks.0);
+            class[owner].remarks.push(remarks.1);
+        }
+        [] | [_] => {}
+        _ => {
+            let names: Vec<String> =
+                named.iter().map(|index| class[*index].student.full_label()).collect();
+            class[owner]
+                .remarks
+                .push(remark(ExamText::AmbiguousName, &[("students", &names.join(", "))]));
+        }
+    }
+    if named.is_empty() || named.contains(&owner) {
+        class[owner].accept((path, file), lang);
+    } else if class[owner].problem == "missing" {
+        // The file may have been misfiled, so if the code's owner has no other file, leave the grade to the
+        // teacher.
+        class[owner].problem = "not-graded";
+    }
+}
+
+/// Adds the files that are not graded to their students' remarks, and returns the remarks on the others.
+fn record_rejected(mut rejected: Vec<Rejected>, class: &mut [HandIn], lang: Lang) -> Vec<String> {
+    let may_hold_work = |path: &Path| {
+        has_extension(path, &["json"]) || has_extension(path, &ARCHIVE_EXTENSIONS) || path.is_dir()
+    };
+    // The remarks that explain a result come first, because only the first few are shown.
+    rejected.stable_sort_by_key(|file| {
+        (
+            code_in_name(&file.path).is_none(),
+            file.problem != "not-graded",
+            !may_hold_work(&file.path),
+        )
+    });
+    let (mut unassigned, mut unread) = (Vec::new(), None);
+    for Rejected { path, senders, problem, remark } in rejected {
+        let is_unread = problem == "not-graded";
+        // An unread file counts for each of several students of one name, because its code cannot decide.
+        if senders.is_empty() || senders.len() > 1 && !is_unread {
+            unread = unread.or_else(|| (is_unread && may_hold_work(&path)).then(|| remark.clone()));
+            unassigned.push(remark);
+            continue;
+        }
+        for index in senders {
+            let row = &mut class[index];
+            row.has_unread_file |= is_unread && code_in_name(&path) == Some(row.code);
             // Notes and screenshots may be stored next to the exam file, and are ignored.
-            Some(row) if row.file.is_some() && !remark.contains(".json") => {}
-            Some(row) => {
-                row.problem = if matches!(row.problem, "missing" | "invalid") {
-                    problem
-                } else {
-                    row.problem
-                };
-                row.remarks.push(remark);
+            if row.file.is_none() || remark.contains(".json") {
+                row.add_problem(problem);
+                row.remarks.push(remark.clone());
             }
         }
     }
-    Ok(unassigned)
+    if let Some(remark) = unread {
+        for row in class.iter_mut().filter(|row| row.file.is_none() && row.problem == "missing") {
+            row.add_problem("not-graded");
+            row.remarks.push(ExamText::MayBeUnread.fill(lang, &[("remark", &remark)]));
+        }
+    }
+    unassigned
+}
+
+fn has_extension(path: &Path, extensions: &[&str]) -> bool {
+    path.extension()
+        .is_some_and(|found| extensions.iter().any(|known| found.eq_ignore_ascii_case(known)))
 }
 
 /// Reads and parses a submitted exam file.
-///
-/// Errors: the result to record for the student, such as `not-graded`, and the reason for it.
-pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'static str, String)> {
-    if path.extension().is_some_and(|extension| {
-        ["zip", "rar", "7z", "gz"].iter().any(|known| extension.eq_ignore_ascii_case(known))
-    }) {
+pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, Unusable> {
+    if has_extension(path, &ARCHIVE_EXTENSIONS) {
         return Err(("not-graded", ExamText::Archive.text(lang).to_owned()));
     }
-    let is_marker =
-        path.extension().is_some_and(|extension| extension == super::archive::NOT_UNPACKED);
-    if is_marker || path.metadata().is_ok_and(|metadata| metadata.len() > MAX_FILE_BYTES) {
-        let cause = if is_marker { ExamText::NotUnpacked } else { ExamText::TooLarge };
-        return Err(("not-graded", cause.text(lang).to_owned()));
+    if path.metadata().is_ok_and(|metadata| metadata.len() > MAX_FILE_BYTES) {
+        return Err(("not-graded", ExamText::TooLarge.text(lang).to_owned()));
     }
     let text = read_text_file::read(path)
         .map_err(|error| ("not-graded", describe_io_error(&error, lang)))?;
@@ -153,55 +237,48 @@ pub(super) fn read_exam_file(path: &Path, lang: Lang) -> Result<ExamFile, (&'sta
     })
 }
 
-/// Lists files recursively, skipping hidden files, pipes and links to folders. An unreadable subfolder is
-/// included in the list, so that it gets reported.
-fn list_files(folder: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
-    let mut files = Vec::new();
-    for entry in std::fs::read_dir(folder)? {
-        let entry = entry?;
-        let (name, path) = (entry.file_name(), entry.path());
-        if name == "__MACOSX" || name.to_string_lossy().starts_with('.') {
-            continue;
-        }
-        match (entry.file_type()?.is_dir(), depth.checked_sub(1)) {
-            (true, Some(depth)) => {
-                files.extend(list_files(&path, depth).unwrap_or_else(|_| vec![path]))
-            }
-            (is_dir, _) => files.extend((is_dir || path.is_file()).then_some(path)),
-        }
-    }
+fn is_hidden(name: &std::ffi::OsStr) -> bool {
+    name == "__MACOSX" || name != ".." && name != "." && name.to_string_lossy().starts_with('.')
+}
+
+/// The submitted files, with the entries of the archive that were not unpacked.
+fn list_submitted(submissions: &Submissions, lang: Lang) -> io::Result<Vec<Listed>> {
+    let root = submissions.root();
+    let mut files = if root.is_file() {
+        vec![(root.to_owned(), None)]
+    } else {
+        list_files(root, MAX_DEPTH, lang)?
+    };
+    let skipped = submissions.skipped.iter().filter(|(path, _)| !path.iter().any(is_hidden));
+    files.extend(skipped.map(|(path, cause)| (root.join(path), Some(cause.text(lang).to_owned()))));
     files.stable_sort();
     Ok(files)
 }
 
-/// Returns the indexes of the students whose name or ID appears in `path`. The outermost path component with
-/// a match is used. Several students are returned if they have the same name.
-fn students_in_path(path: &Path, class: &[HandIn]) -> Vec<usize> {
-    let best_matches = |component: &std::ffi::OsStr| {
-        let mut words = folded_words(&component.to_string_lossy());
-        // Moodle names folders NAME_NUMBER_assignsubmission_file, where the number is not the student's ID.
-        if let Some(index) = words.iter().position(|word| word == "assignsubmission") {
-            words.truncate(index.saturating_sub(1));
-        }
-        // Remove the exam code, because one of its groups may happen to spell a name.
-        if let Some(index) =
-            words.windows(6).position(|groups| ExamCode::parse(&groups.concat()).is_ok())
-        {
-            words.drain(index..index + 6);
-        }
-        // Count each matching word only once, even if it occurs in both the name and the username.
-        let score = |row: &HandIn| {
-            let is_counter =
-                |cell: &&str| cell.len() < MIN_ID_DIGITS && cell.parse::<u32>().is_ok();
-            let cells =
-                row.student.cells().into_iter().filter(|cell| !is_counter(cell)).map(folded_words);
-            let matched =
-                cells.filter(|name| name.iter().all(|word| words.contains(word))).flatten();
-            matched.collect::<OrderedSet<String>>().iter().map(String::len).sum()
+/// Lists files recursively, skipping hidden files and pipes. A link, and a subfolder that is not read, is
+/// listed with the reason.
+fn list_files(folder: &Path, depth: usize, lang: Lang) -> io::Result<Vec<Listed>> {
+    let mut files = Vec::new();
+    for entry in std::fs::read_dir(folder)? {
+        let entry = entry?;
+        let (path, file_type) = (entry.path(), entry.file_type()?);
+        let reason = match (file_type.is_dir(), depth.checked_sub(1)) {
+            _ if is_hidden(&entry.file_name()) => continue,
+            (true, Some(depth)) => match list_files(&path, depth, lang) {
+                Ok(inner) => {
+                    files.extend(inner);
+                    continue;
+                }
+                Err(error) => Some(describe_io_error(&error, lang)),
+            },
+            (true, None) => Some(ExamText::TooDeep.text(lang).to_owned()),
+            _ if file_type.is_symlink() => {
+                Some(GradeCommandText::OutsideLink.text(lang).to_owned())
+            }
+            _ if file_type.is_file() => None,
+            _ => continue,
         };
-        let scores: Vec<usize> = class.iter().map(score).collect();
-        let best = scores.iter().max().filter(|score| **score > 0)?;
-        Some((0..class.len()).filter(|index| scores[*index] == *best).collect())
-    };
-    path.iter().find_map(best_matches).unwrap_or_default()
+        files.push((path, reason));
+    }
+    Ok(files)
 }

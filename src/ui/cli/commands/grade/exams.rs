@@ -9,6 +9,8 @@ use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::exam::{ExamCode, ExamFile};
 use crate::course::practice::{self, Request};
+use crate::course::{CheckResult, GradeReport};
+use crate::kernel::OrderedSet;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
@@ -17,7 +19,7 @@ use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};
 use super::html_report::{self, StudentReport, TaskReport};
 use super::students::SubprocessGrader;
-use super::table::{csv_line, replace_control_chars};
+use super::table::{csv_line, json_line, limit_remarks, replace_control_chars};
 use super::{progress_bar, report_error};
 use crate::cli::commands::exam::class_list::{ListedStudent, STUDENT_COLUMNS, read_class_list};
 use crate::cli::commands::exam::storage;
@@ -37,6 +39,17 @@ struct ExamGrade {
     parts: Vec<Value>,
 }
 
+/// How much is reported about a failed requirement. Observed values give hints, and a student can run
+/// `prova grade` too.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Details {
+    Hidden,
+    /// The observed value, if the requirement held until the student changed the cluster.
+    OwnChanges,
+    /// The observed value and its cause. This needs the secret word.
+    All,
+}
+
 /// Grades the files under `input` for the students and exam codes listed in the `--exam` file. Without that
 /// option, grades a single file using the exam code stored in it.
 pub(super) fn grade_exams(
@@ -48,14 +61,16 @@ pub(super) fn grade_exams(
     let input = &shared_options::string_value(matches, "folder").unwrap_or_default();
     // Reject `--html` without the list of codes. Otherwise students could grade their own file and read its
     // review during the exam.
-    if list.is_none() && matches.contains_id("html") {
+    let has_unowned_secret = matches.contains_id("secret") && !matches.contains_id("details-for");
+    if list.is_none() && (matches.contains_id("html") || has_unowned_secret) {
         return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
     }
     let mut class = match &list {
         Some(list) => read_codes(list, screen)?,
         None => vec![read_single_file(input, screen)?],
     };
-    let unassigned = assign_files(submissions.root(), &mut class, lang)
+    check_secret(&mut class, matches, screen)?;
+    let unassigned = assign_files(submissions, &mut class, lang)
         .map_err(|error| wrap_read_error(input, error).report(screen))?;
     let count = class.first().map_or(1, |row| row.code.part_count());
     let points = points_per_part(matches, count).ok_or_else(|| {
@@ -73,31 +88,95 @@ pub(super) fn grade_exams(
         lang,
     };
     let progress = progress_bar(class.len(), screen);
-    let is_review = matches.get_one("review") == Some(&true);
     let grade = |mut hand_in: HandIn| {
-        let is_review = (is_review || grader.wants_reviews) && may_review(&mut hand_in, lang);
-        let parts =
-            match &hand_in.file {
-                None => vec![json!({"result": hand_in.problem}); count],
-                Some((_, file)) if list.is_none() => (0..count)
-                    .map(|part| {
-                        if is_review { review(file, part, lang) } else { replay(file, part, lang) }
-                    })
-                    .collect(),
-                Some((path, _)) => grader.grade_exam_file(path).unwrap_or_else(|error| {
-                    vec![json!({"result": "not-graded", "why": error.to_string()}); count]
-                }),
-            };
+        let parts = grade_parts(&mut hand_in, &grader, matches);
         progress.inc(1);
         hand_in.remarks.iter_mut().for_each(|remark| *remark = submissions.shown(remark));
         hand_in.file.iter_mut().for_each(|(path, _)| *path = submissions.shown_path(path));
-        ExamGrade::new(hand_in, parts, &points)
+        ExamGrade::new(hand_in, parts, &points, lang)
     };
     let grades: Vec<ExamGrade> = class.into_par_iter().map(grade).collect();
     progress.finish_and_clear();
+    submissions.exit_if_interrupted();
     let unassigned: Vec<String> =
         unassigned.iter().map(|remark| submissions.shown(remark)).collect();
-    write_grades((&grades, &points), &unassigned, matches, screen)
+    let exit = write_grades((&grades, &points), &unassigned, matches, screen)?;
+    let reported = limit_remarks(&submissions.skipped_remarks(lang), lang);
+    let lines = unassigned.iter().map(|remark| replace_control_chars(remark));
+    lines
+        .filter(|line| !matches.get_flag("json") && !reported.contains(line))
+        .for_each(|line| screen.error(&line));
+    Ok(exit)
+}
+
+/// Finds the students whose codes were issued with the word of `--secret`. Each code is checked, because a
+/// student could add their code to a list that they have issued themselves.
+///
+/// Errors: the exit code, after reporting that the word fits no code.
+fn check_secret(
+    class: &mut [HandIn],
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<(), CliExit> {
+    let (lang, value) = (screen.lang, |name| shared_options::string_value(matches, name));
+    let Some(secret) = value("secret") else { return Ok(()) };
+    for row in &mut *class {
+        let mut keys = row.student.possible_keys().chain(value("details-for"));
+        row.secret_key = keys.find(|key| row.code.is_issued_with(&secret, key));
+        row.remarks.extend(
+            row.secret_key.is_none().then(|| ExamText::SecretFitsOthers.text(lang).to_owned()),
+        );
+    }
+    if class.iter().all(|row| row.secret_key.is_none()) {
+        return Err(report_error(ExamText::WrongSecret.text(lang), CliExit::Usage, screen));
+    }
+    Ok(())
+}
+
+/// Grades a student's parts: in a separate process for a class, and in this process for a single file.
+fn grade_parts(
+    hand_in: &mut HandIn,
+    grader: &SubprocessGrader,
+    matches: &ArgMatches,
+) -> Vec<Value> {
+    let (lang, count) = (grader.lang, hand_in.code.part_count());
+    let (is_review, wants_details) =
+        (matches.get_one("review") == Some(&true), matches.contains_id("details-for"));
+    let may_review =
+        (is_review || wants_details || grader.wants_reviews) && may_review(hand_in, lang);
+    let details = match &hand_in.secret_key {
+        Some(_) => Details::All,
+        None if may_review => Details::OwnChanges,
+        None => Details::Hidden,
+    };
+    let mut parts = match &hand_in.file {
+        None => vec![json!({"result": hand_in.problem}); count],
+        Some((path, _)) if matches.contains_id("exam") => {
+            let key = hand_in.secret_key.as_deref();
+            let secret = key.and(shared_options::string_value(matches, "secret"));
+            let options = [
+                (details != Details::Hidden)
+                    .then(|| format!("--details-for={}", key.unwrap_or("-"))),
+                secret.map(|secret| format!("--secret={secret}")),
+            ];
+            let parts =
+                grader.grade_exam_file(path, &Vec::from_iter(options.into_iter().flatten()));
+            parts.unwrap_or_else(|error| {
+                vec![json!({"result": "not-graded", "why": error.to_string()}); count]
+            })
+        }
+        Some((_, file)) if is_review && may_review => {
+            (0..count).map(|part| review(file, part, lang)).collect()
+        }
+        Some((_, file)) => (0..count).map(|part| replay(file, part, details, lang)).collect(),
+    };
+    let requests = (details == Details::All).then(|| hand_in.code.requests().unwrap_or_default());
+    for (part, request) in parts.iter_mut().zip(requests.iter().flatten()) {
+        let causes = practice::explain_causes(request, lang).into_iter();
+        part["causes"] = causes.map(|(name, why)| json!({"name": name, "why": why})).collect();
+        part["reference"] = json!(practice::repair_script(request).ok());
+    }
+    parts
 }
 
 fn write_grades(
@@ -115,7 +194,7 @@ fn write_grades(
             "of": points.iter().sum::<usize>(), "unassigned": unassigned,
             "students": grades.iter().map(ExamGrade::to_json).collect::<Vec<_>>(),
         });
-        table_file::write_text(value("out"), &format!("{report}\n"), &inputs, screen)?;
+        table_file::write_text(value("out"), &json_line(&report), &inputs, screen)?;
     } else if matches.get_flag("csv") || matches.contains_id("out") {
         table_file::write_table(&to_csv(grades, points.len()), &inputs, matches, screen)?;
         blank_identifier_notice(grades, lang)
@@ -126,9 +205,6 @@ fn write_grades(
     }
     if matches.contains_id("html") {
         table_file::write_text(value("html"), &to_html(grades, points, lang), &inputs, screen)?;
-    }
-    for remark in unassigned.iter().filter(|_| !matches.get_flag("json")) {
-        screen.error(&replace_control_chars(remark));
     }
     Ok(CliExit::Success)
 }
@@ -160,11 +236,19 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     let student = |grade: &ExamGrade| {
         let requests = grade.hand_in.code.requests().unwrap_or_default();
         let task = |(index, (request, part)): (usize, (&Request, &Value))| {
-            let causes = practice::cause_names(request);
+            let causes = grade
+                .hand_in
+                .secret_key
+                .as_ref()
+                .map_or_else(Vec::new, |_| practice::cause_names(request));
             let heading = ExamText::PartHeading
                 .fill(lang, &[("part", (index + 1).to_string()), ("count", count.to_string())]);
             TaskReport {
-                title: format!("{heading} ({})", causes.join(", ")),
+                title: if causes.is_empty() {
+                    heading
+                } else {
+                    format!("{heading} ({})", causes.join(", "))
+                },
                 causes,
                 grade: part.clone(),
             }
@@ -188,9 +272,10 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
 }
 
 /// Whether the review of the student's commands may be shown. While the exam is still open, the review is
-/// replaced by a remark, because it would tell the student which commands to undo.
+/// replaced by a remark, because it would tell the student which commands to undo. A teacher
+/// who gives the secret word always gets it.
 fn may_review(hand_in: &mut HandIn, lang: Lang) -> bool {
-    let is_open = storage::is_open(hand_in.code);
+    let is_open = hand_in.secret_key.is_none() && storage::is_open(hand_in.code);
     hand_in.remarks.extend(is_open.then(|| ExamText::ReviewWithheld.text(lang).to_owned()));
     !is_open
 }
@@ -204,15 +289,17 @@ fn review(file: &ExamFile, part: usize, lang: Lang) -> Value {
 
 fn read_codes(list: &str, screen: &mut CliScreen) -> Result<Vec<HandIn>, CliExit> {
     let (lang, mut class) = (screen.lang, Vec::<HandIn>::new());
+    let mut codes = OrderedSet::new();
     for student in read_class_list(list, screen)? {
         let error =
             match ExamCode::parse(&student.code).and_then(|code| code.requests().map(|_| code)) {
                 Err(_) if student.code.is_empty() => ExamText::NoCode.text(lang).to_owned(),
                 Err(error) => error.text(lang),
                 Ok(code)
-                    if class.iter().any(|row| {
-                        row.code == code || row.code.part_count() != code.part_count()
-                    }) =>
+                    if !codes.insert(code)
+                        || class
+                            .first()
+                            .is_some_and(|row| row.code.part_count() != code.part_count()) =>
                 {
                     ExamText::ConflictingCode.text(lang).to_owned()
                 }
@@ -248,30 +335,62 @@ fn points_per_part(matches: &ArgMatches, count: usize) -> Option<Vec<usize>> {
     }
 }
 
-/// Grades one part by replaying its recorded API writes. The result omits the values that the checks
-/// observed, because a student could run `prova grade` to get hints from them.
-fn replay(file: &ExamFile, part: usize, lang: Lang) -> Value {
+/// Grades one part by replaying its recorded API writes.
+fn replay(file: &ExamFile, part: usize, details: Details, lang: Lang) -> Value {
     match file.is_attempted(part).then(|| file.grade(part, lang)) {
         None => json!({"result": "missing"}),
-        Some(Ok(report)) => json!({
-            "result": if report.passed() { "passed" } else { "failed" },
-            "unmet": file.unmet_requirements(part, &report),
-        }),
+        Some(Ok(report)) => {
+            let result = if report.passed() { "passed" } else { "failed" };
+            let mut grade =
+                json!({"result": result, "unmet": file.unmet_requirements(part, &report)});
+            if details != Details::Hidden && !report.passed() {
+                let unrepaired = || ExamFile::start(file.code(), 0).grade(part, lang).ok();
+                let unrepaired = (details == Details::OwnChanges).then(unrepaired).flatten();
+                let failed = report.lines.iter().filter(|line| !line.held);
+                grade["failures"] = failed
+                    .map(|line| describe_failure(line, details, unrepaired.as_ref()))
+                    .collect();
+            }
+            grade
+        }
         Some(Err(error)) => json!({"result": "not-graded", "why": error.text(lang)}),
     }
 }
 
+/// `unrepaired` is the report on the same part without any command.
+fn describe_failure(
+    line: &CheckResult,
+    details: Details,
+    unrepaired: Option<&GradeReport>,
+) -> Value {
+    let held_before = unrepaired.is_some_and(|report| {
+        report.lines.iter().all(|other| other.held || other.name != line.name)
+    });
+    let is_shown = details == Details::All || held_before;
+    let cause = line.cause.as_ref().filter(|_| details == Details::All).map(|(_, text)| text);
+    json!({
+        "requirement": line.demand, "object": line.object.as_ref().filter(|_| is_shown),
+        "seen": is_shown.then_some(&line.seen), "cause": cause,
+    })
+}
+
 impl ExamGrade {
-    fn new(mut hand_in: HandIn, mut parts: Vec<Value>, points: &[usize]) -> ExamGrade {
+    fn new(mut hand_in: HandIn, mut parts: Vec<Value>, points: &[usize], lang: Lang) -> ExamGrade {
+        let mut reasons = Vec::new();
         for (part, max) in parts.iter_mut().zip(points) {
+            if hand_in.has_unread_file && part["result"] != "passed" {
+                part["result"] = json!("not-graded");
+            }
             let earned = if part["result"] == "passed" { *max } else { 0 };
             // An ungraded part has no points, because a zero would hide that the teacher must still grade it.
             part["points"] = json!((part["result"] != "not-graded").then_some(earned));
             part["of"] = json!(max);
             let reason = part["why"].as_str().and_then(|text| text.lines().next());
-            hand_in.remarks.extend(reason.map(str::to_owned));
+            reasons.extend(reason.map(str::to_owned));
         }
-        hand_in.remarks.dedup();
+        reasons.append(&mut hand_in.remarks);
+        reasons.dedup();
+        hand_in.remarks = limit_remarks(&reasons, lang);
         ExamGrade { hand_in, parts }
     }
 

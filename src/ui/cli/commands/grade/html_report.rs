@@ -32,7 +32,7 @@ pub(super) struct TaskReport {
 }
 
 fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+    crate::ui_texts::escaping::escape_xml(text)
 }
 
 fn texts(list: &Value) -> impl Iterator<Item = &str> {

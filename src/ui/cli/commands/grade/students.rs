@@ -13,9 +13,11 @@ use serde_json::{Value, json};
 use crate::course::Exercise;
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::kernel::StableSort as _;
+use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::archive::Submissions;
 use crate::cli::exercises::grade_workspace;
 use crate::cli::windows_support::display_path;
 
@@ -35,6 +37,8 @@ pub(super) struct Student {
     pub(super) workspace: Option<PathBuf>,
     /// Any other workspaces found in the student's folder. They are not graded.
     pub(super) other_workspaces: Vec<PathBuf>,
+    /// The exercises that have a file that was not unpacked, with the cause. An empty id stands for all.
+    pub(super) unread: Vec<(String, ExamText)>,
 }
 
 impl Student {
@@ -58,6 +62,7 @@ impl Student {
 
     pub(super) fn has_started(&self, id: &str) -> bool {
         self.workspace.as_ref().is_some_and(|folder| folder.join(WORKSPACE_DIR).join(id).is_dir())
+            || self.unread.iter().any(|(unread, _)| unread == id)
     }
 }
 
@@ -68,7 +73,7 @@ fn leads_outside(path: &Path, root: &Path, depth: usize) -> bool {
 }
 
 /// Returns one student per subdirectory, sorted by name.
-pub(super) fn find_students(folder: &Path) -> io::Result<Vec<Student>> {
+pub(super) fn find_students(submissions: &Submissions) -> io::Result<Vec<Student>> {
     let student = |path: PathBuf| {
         let mut workspaces = find_workspaces(&path, MAX_DEPTH).into_iter();
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
@@ -77,9 +82,30 @@ pub(super) fn find_students(folder: &Path) -> io::Result<Vec<Student>> {
             folder: path,
             workspace: workspaces.next(),
             other_workspaces: workspaces.collect(),
+            unread: Vec::new(),
         }
     };
-    Ok(subfolders(folder)?.into_iter().map(student).collect())
+    let mut students: Vec<Student> =
+        subfolders(submissions.root())?.into_iter().map(student).collect();
+    for (path, cause) in &submissions.skipped {
+        let mut components =
+            path.iter().filter(|component| *component != ".." && *component != ".");
+        let Some(name) =
+            components.next().filter(|_| components.any(|folder| folder == WORKSPACE_DIR))
+        else {
+            continue;
+        };
+        let folder = submissions.root().join(name);
+        let index = students
+            .binary_search_by(|student| student.folder.cmp(&folder))
+            .unwrap_or_else(|index| {
+                students.insert(index, student(folder));
+                index
+            });
+        let id = components.next().unwrap_or_default().to_string_lossy().into_owned();
+        students[index].unread.push((id, *cause));
+    }
+    Ok(students)
 }
 
 /// Lists the subdirectories, except hidden ones and the one that macOS adds to archives.
@@ -139,6 +165,10 @@ impl SubprocessGrader {
             }
             Some(_) | None => json!({"result": "missing"}),
         };
+        let unread = student.unread.iter().find(|(id, _)| id.is_empty() || *id == exercise.id);
+        if let Some((_, cause)) = unread.filter(|_| grade["result"] != "passed") {
+            grade = not_graded(cause.text(self.lang));
+        }
         grade["id"] = json!(exercise.id);
         grade["title"] = json!(exercise.title);
         grade
@@ -153,11 +183,15 @@ impl SubprocessGrader {
         })
     }
 
-    /// Grades an exam file, and returns the result of each part.
-    pub(super) fn grade_exam_file(&self, file: &Path) -> io::Result<Vec<Value>> {
+    /// Grades an exam file, and returns the result of each part. `options` are passed to `prova grade`.
+    pub(super) fn grade_exam_file(
+        &self,
+        file: &Path,
+        options: &[String],
+    ) -> io::Result<Vec<Value>> {
         let run = |is_review: bool| {
             let mut command = self.build_command(&["grade", &format!("--review={is_review}")])?;
-            command.arg(std::path::absolute(file)?);
+            command.args(options).arg(std::path::absolute(file)?);
             self.run_for_report(command, |report| {
                 report["students"][0]["parts"].as_array().cloned()
             })
@@ -195,8 +229,11 @@ impl SubprocessGrader {
                 GradeCommandText::TooSlow.fill(self.lang, &[("seconds", seconds)]),
             ));
         };
-        child.wait()?;
-        let text = String::from_utf8_lossy(&bytes?).into_owned();
+        let status = child.wait()?.to_string();
+        let mut text = String::from_utf8_lossy(&bytes?).into_owned();
+        if text.trim().is_empty() {
+            text = GradeCommandText::ProcessEnded.fill(self.lang, &[("status", status)]);
+        }
         let report =
             text.lines().next_back().and_then(|line| serde_json::from_str::<Value>(line).ok());
         report.as_ref().and_then(select).ok_or_else(|| io::Error::other(text.trim().to_owned()))

@@ -3,6 +3,8 @@
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -12,6 +14,9 @@ use crate::cli::output::console::CliScreen;
 
 /// The number of exercise columns in a text table. Further exercises go into another table.
 const EXERCISES_PER_TABLE: usize = 10;
+/// The limits keep a student's remarks below the 32,767 characters that a cell of Excel holds.
+const MAX_REMARKS: usize = 10;
+const MAX_REMARK_CHARS: usize = 1_200;
 
 fn grade_result(grade: &Value) -> &str {
     grade["result"].as_str().unwrap_or_default()
@@ -114,7 +119,28 @@ pub(crate) fn escape_csv_cell(text: &str) -> String {
 }
 
 pub(super) fn replace_control_chars(text: &str) -> String {
-    text.replace(char::is_control, " ")
+    escape_unprintable(&text.replace(char::is_control, " ")).into_owned()
+}
+
+/// The first remarks as printable lines of a limited length, and the number of the rest.
+pub(super) fn limit_remarks(remarks: &[String], lang: Lang) -> Vec<String> {
+    let shorten = |remark: &String| {
+        // A remark begins with a path and ends with the cause, so its middle is left out.
+        let mut chars: Vec<char> = replace_control_chars(remark).chars().collect();
+        if chars.len() > MAX_REMARK_CHARS {
+            chars.drain(MAX_REMARK_CHARS / 2..chars.len() - MAX_REMARK_CHARS / 2);
+            chars[MAX_REMARK_CHARS / 2] = '…';
+        }
+        String::from_iter(chars)
+    };
+    let rest = remarks.len().saturating_sub(MAX_REMARKS);
+    let more = (rest > 0).then(|| ExamText::MoreRemarks.fill(lang, &[("count", rest.to_string())]));
+    remarks.iter().take(MAX_REMARKS).map(shorten).chain(more).collect()
+}
+
+/// A JSON report as the text of a file.
+pub(super) fn json_line(report: &Value) -> String {
+    format!("{}\n", escape_unprintable(&report.to_string()))
 }
 
 /// Prints the table, its legend, and the reasons for missing grades.
