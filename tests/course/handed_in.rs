@@ -95,7 +95,9 @@ fn a_zip_is_graded_and_a_bad_entry_costs_only_its_student() {
         assert!(marks.contains(row), "{row}: {marks}");
     }
     assert!(
-        report.contains("&lt;b&gt;Can") && !report.contains("<b>") && !report.contains("<script"),
+        report.contains("&lt;b&gt;Can")
+            && !report.contains("<b>Can")
+            && !report.contains("<script"),
         "{report}"
     );
     assert!(report.contains("<span class=\"needed\">needed"), "{report}");

@@ -64,6 +64,26 @@ crate::texts! {
         },
         ProcessEnded { tr: "notlandırma süreci sonuç vermeden sonlandı ({status})", en: "the grading process ended without a result ({status})" },
         NotAttempted { tr: "denenmedi", en: "not attempted" },
+        Outcome { tr: "SONUÇ", en: "RESULT" },
+        ResultPassed { tr: "geçti", en: "passed" },
+        ResultFailed { tr: "geçmedi", en: "failed" },
+        ResultGraded { tr: "notlandırıldı", en: "graded" },
+        ResultMissing { tr: "teslim edilmedi", en: "not handed in" },
+        ResultInvalid { tr: "dosya bozuk ya da değiştirilmiş", en: "damaged or edited file" },
+        ResultOtherCode { tr: "başka bir kodla hazırlanmış", en: "made for another code" },
+        ResultNotGraded { tr: "notlandırılmadı", en: "not graded" },
+        ToTable { tr: "Tabloya dön", en: "Back to the table" },
+        WithoutSecret {
+            tr: "Arızaların nedenleri ve örnek çözümler bu raporda yok. Görmek için `prova grade` komutuna sınavın gizli sözcüğünü verin: `--secret SÖZCÜK`",
+            en: "This report has no causes or reference repairs. To see them, give `prova grade` the exam's secret word: `--secret WORD`",
+        },
+        TaskHeading { tr: "Görev", en: "Task" },
+        CauseHeading { tr: "Arızanın nedeni", en: "Cause" },
+        ReferenceHeading { tr: "Örnek çözüm", en: "Reference repair" },
+        UnmetHeading { tr: "Sağlanmayan koşullar", en: "Requirements not met" },
+        CommandsHeading { tr: "Öğrencinin komutları", en: "The student's commands" },
+        Requests { tr: "API sunucusuna gönderilenler", en: "Sent to the API server" },
+        InGroup { tr: "{first}–{last}. komutlar birlikte: {verdict}", en: "commands {first}–{last} together: {verdict}" },
     }
 }
 

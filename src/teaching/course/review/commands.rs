@@ -2,8 +2,12 @@
 
 use std::ops::Range;
 
+use serde_json::{Value, json};
+
 use crate::exercises::incident_journal::{COMMAND_DURATION, split_heredoc};
 use crate::grader::grading_texts::GradingMessage;
+use crate::scenario::load::parse_action;
+use crate::scenario::steps::Action;
 use crate::simulation_texts::{Key as _, Lang};
 
 const READING_VERBS: [&str; 9] =
@@ -30,6 +34,30 @@ fn shorten(text: &str) -> String {
         text.replace(char::is_control, " ").chars().take(MAX_LABEL_CHARS).collect();
     label.extend((text.chars().count() > MAX_LABEL_CHARS).then_some('…'));
     label
+}
+
+/// A recorded request as its method and path, with its body on the next line.
+fn describe_request(line: &str) -> String {
+    let Ok(Action::Request(request)) = parse_action(line, Lang::En) else { return line.to_owned() };
+    let body = request.body.as_ref().map(|body| format!("\n{}", body.value)).unwrap_or_default();
+    format!("{} {}{body}", request.method.value, request.path.value)
+}
+
+/// Each command of a journal that changed the cluster, unshortened, as JSON: the `text` that was typed,
+/// which is empty for a request of a real kubectl, and the recorded `requests`.
+pub fn whole_commands(journal: &str) -> Value {
+    let journal = Journal::parse(journal);
+    let whole = |command: &JournalCommand| {
+        let lines = &journal.lines[command.lines.clone()];
+        if command.is_script {
+            return json!({"text": lines.join("\n"), "requests": []});
+        }
+        let text = lines.first().and_then(|line| line.trim().strip_prefix('#')).unwrap_or_default();
+        let requests =
+            lines.iter().map(|line| line.trim()).filter(|line| line.starts_with("request("));
+        json!({"text": text.trim(), "requests": requests.map(describe_request).collect::<Value>()})
+    };
+    journal.commands.iter().map(whole).collect()
 }
 
 impl<'j> Journal<'j> {

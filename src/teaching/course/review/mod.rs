@@ -22,6 +22,7 @@ use crate::scenario::plan::Plan;
 use crate::simulation_texts::Key as _;
 
 use commands::Journal;
+pub use commands::whole_commands;
 use effects::{Replay, Replays, Selection};
 pub use report::{Effect, ReviewText};
 

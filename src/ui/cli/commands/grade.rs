@@ -5,6 +5,7 @@ mod copied_journals;
 mod exam_files;
 mod exams;
 mod html_report;
+mod html_task;
 mod student_names;
 mod students;
 pub(super) mod table;

@@ -125,7 +125,7 @@ pub(super) fn moodle_arg(lang: Lang) -> Arg {
     flag(lang, "moodle", None, ExamText::MoodleHelp).requires("out")
 }
 
-pub(super) fn translate(word: &str, lang: Lang) -> String {
+fn translate(word: &str, lang: Lang) -> String {
     match (TURKISH.iter().find(|(english, _)| *english == word), word.strip_prefix("part ")) {
         (Some((_, turkish)), _) if lang == Lang::Tr => (*turkish).to_owned(),
         (_, Some(number)) if lang == Lang::Tr => format!("Soru {number}"),

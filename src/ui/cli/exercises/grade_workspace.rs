@@ -72,6 +72,9 @@ pub(crate) fn grade_exercises(
         {
             let journal =
                 InputSources::new(screen.lang).read(grade["journal"].as_str().unwrap_or_default());
+            if let (Ok(journal), Some(true)) = (&journal, wants_review) {
+                grade["commands"] = review::whole_commands(journal);
+            }
             let review =
                 journal.ok().and_then(|journal| review::review(&exercise, &journal).ok()?);
             grade["review"] = json!(review.map(|review| review.to_json(screen.lang)));

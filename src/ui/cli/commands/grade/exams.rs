@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::course::exam::{ExamCode, ExamFile};
-use crate::course::practice::{self, Request};
-use crate::course::{CheckResult, GradeReport};
+use crate::course::review::whole_commands;
+use crate::course::{CheckResult, GradeReport, practice};
 use crate::kernel::OrderedSet;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
@@ -17,7 +17,8 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};
-use super::html_report::{self, StudentReport, TaskReport};
+use super::html_report::{self, StudentReport};
+use super::html_task::TaskReport;
 use super::students::SubprocessGrader;
 use super::table::{csv_line, json_line, limit_remarks, replace_control_chars};
 use super::{progress_bar, report_error};
@@ -28,6 +29,7 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::shared_options;
+use crate::cli::windows_support::display_path;
 
 /// Moodle's default maximum grade.
 const DEFAULT_TOTAL: usize = 100;
@@ -155,7 +157,7 @@ fn grade_parts(
             let key = hand_in.secret_key.as_deref();
             let secret = key.and(shared_options::string_value(matches, "secret"));
             let options = [
-                (details != Details::Hidden)
+                (key.is_some() || grader.wants_reviews)
                     .then(|| format!("--details-for={}", key.unwrap_or("-"))),
                 secret.map(|secret| format!("--secret={secret}")),
             ];
@@ -170,6 +172,11 @@ fn grade_parts(
         }
         Some((_, file)) => (0..count).map(|part| replay(file, part, details, lang)).collect(),
     };
+    if let Some((_, file)) = hand_in.file.as_ref().filter(|_| wants_details) {
+        for (index, part) in parts.iter_mut().enumerate() {
+            part["commands"] = whole_commands(file.journal(index));
+        }
+    }
     let requests = (details == Details::All).then(|| hand_in.code.requests().unwrap_or_default());
     for (part, request) in parts.iter_mut().zip(requests.iter().flatten()) {
         let causes = practice::explain_causes(request, lang).into_iter();
@@ -234,30 +241,26 @@ fn blank_identifier_notice(grades: &[ExamGrade], lang: Lang) -> Option<String> {
 fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     let count = points.len();
     let student = |grade: &ExamGrade| {
-        let requests = grade.hand_in.code.requests().unwrap_or_default();
-        let task = |(index, (request, part)): (usize, (&Request, &Value))| {
-            let causes = grade
-                .hand_in
-                .secret_key
-                .as_ref()
-                .map_or_else(Vec::new, |_| practice::cause_names(request));
-            let heading = ExamText::PartHeading
-                .fill(lang, &[("part", (index + 1).to_string()), ("count", count.to_string())]);
+        let HandIn { student, code, file, remarks, secret_key, .. } = &grade.hand_in;
+        // Without a file the clock may not have started, so even the task needs the secret word.
+        let is_task_shown = file.is_some() || secret_key.is_some();
+        let requests = code.requests().ok().filter(|_| is_task_shown).unwrap_or_default();
+        let task = |(index, (request, part)): (usize, (&practice::Request, &Value))| {
+            let causes = secret_key.as_ref().map(|_| practice::explain_causes(request, lang));
+            let numbers = [("part", (index + 1).to_string()), ("count", count.to_string())];
             TaskReport {
-                title: if causes.is_empty() {
-                    heading
-                } else {
-                    format!("{heading} ({})", causes.join(", "))
-                },
-                causes,
+                title: ExamText::PartHeading.fill(lang, &numbers),
+                text: practice::generate(request, lang).map_or("", |exercise| exercise.text()),
+                causes: causes.unwrap_or_default(),
                 grade: part.clone(),
             }
         };
         StudentReport {
-            name: grade.hand_in.student.full_label(),
-            marks: [grade.point_cells("?"), vec![table_file::translate(grade.result(), lang)]]
-                .concat(),
-            remarks: grade.hand_in.remarks.clone(),
+            name: student.full_label(),
+            marks: grade.point_cells("?"),
+            result: Some(grade.result()),
+            source: file.as_ref().map_or_else(|| code.to_string(), |(path, _)| display_path(path)),
+            remarks: remarks.clone(),
             tasks: requests.iter().zip(&grade.parts).enumerate().map(task).collect(),
         }
     };
@@ -266,9 +269,9 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     let headings: Vec<String> = [GradeCommandText::Student.text(lang).to_owned(), total]
         .into_iter()
         .chain(parts)
-        .chain([table_file::translate("result", lang)])
+        .chain([GradeCommandText::Outcome.text(lang).to_owned()])
         .collect();
-    html_report::to_html(&headings, &grades.iter().map(student).collect::<Vec<_>>(), lang)
+    html_report::to_html(&headings, &grades.par_iter().map(student).collect::<Vec<_>>(), lang)
 }
 
 /// Whether the review of the student's commands may be shown. While the exam is still open, the review is

@@ -3,53 +3,36 @@
 
 use std::cmp::Reverse;
 
-use serde_json::Value;
-
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
+use crate::ui_texts::escaping::escape_xml as escape;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::html_task::{TaskReport, inline_code, items, result_badge, text_of};
+
 const MAX_RANKED: usize = 10;
-const STYLE: &str = "body{font:16px/1.5 system-ui,sans-serif;max-width:62rem;margin:2rem auto;padding:0 1rem;color-scheme:light dark}\
-table{border-collapse:collapse}th,td{text-align:left;vertical-align:top;padding:.25rem .8rem;border-bottom:1px solid #8885}\
-code{overflow-wrap:anywhere}pre{overflow-x:auto}section{border-top:2px solid #8885;margin-top:2rem}h4{margin-bottom:.3rem}\
-.harmful{color:#c62828}.needed{color:#2e7d32}";
+const STYLE: &str = include_str!("report.css");
 
 pub(super) struct StudentReport {
     pub(super) name: String,
+    /// The total, and then the points of each part of an exam.
     pub(super) marks: Vec<String>,
+    /// The result of an exam, such as `other-code`.
+    pub(super) result: Option<&'static str>,
+    /// The graded file, or else the exam code.
+    pub(super) source: String,
     pub(super) remarks: Vec<String>,
     pub(super) tasks: Vec<TaskReport>,
 }
 
-/// An exercise, or a part of an exam.
-pub(super) struct TaskReport {
-    pub(super) title: String,
-    /// The causes of a generated incident, or else the exercise's id.
-    pub(super) causes: Vec<String>,
-    /// A JSON object with the field `result`, and optionally `unmet` and `review`.
-    pub(super) grade: Value,
-}
-
-fn escape(text: &str) -> String {
-    crate::ui_texts::escaping::escape_xml(text)
-}
-
-fn texts(list: &Value) -> impl Iterator<Item = &str> {
-    list.as_array().into_iter().flatten().filter_map(Value::as_str)
-}
-
+/// Renders a table whose cells are HTML.
 fn table(headings: &[String], rows: impl Iterator<Item = Vec<String>>) -> String {
-    let row = |tag: &str, cells: &[String]| {
-        cells
-            .iter()
-            .fold("<tr>".to_owned(), |html, cell| format!("{html}<{tag}>{}</{tag}>", escape(cell)))
-            + "</tr>\n"
-    };
+    let headings: String =
+        headings.iter().map(|text| ["<th>", &escape(text), "</th>"].concat()).collect();
+    let rows: String =
+        rows.map(|cells| ["<tr><td>", &cells.join("</td><td>"), "</td></tr>\n"].concat()).collect();
     format!(
-        "<table>\n{}{}</table>\n",
-        row("th", headings),
-        rows.map(|cells| row("td", &cells)).collect::<String>()
+        "<div class=\"table-wrapper\"><table>\n<thead><tr>{headings}</tr></thead>\n{rows}</table></div>\n"
     )
 }
 
@@ -69,7 +52,7 @@ fn kind_of_command(command: &str) -> String {
     kept.collect::<Vec<_>>().join(" ")
 }
 
-/// Renders a ranking, most frequent first. Each entry is a key, a student index and a flag. For each key, the
+/// Renders a ranking, most frequent first. Each entry is a key in HTML, a student index and a flag. For each key, the
 /// ranking shows how many students have the flag set, out of all students who have that key.
 fn ranking(
     title: GradeCommandText,
@@ -101,78 +84,82 @@ fn ranking(
     format!("<h2>{}</h2>\n{body}", title.text(lang))
 }
 
-fn task_html(task: &TaskReport, lang: Lang) -> String {
-    let (grade, review) = (&task.grade, &task.grade["review"]);
-    // A part is also `missing` if the student submitted a file but left that part unchanged.
-    let result = match grade["result"].as_str().unwrap_or_default() {
-        "missing" => GradeCommandText::NotAttempted.text(lang).to_owned(),
-        result => crate::cli::commands::table_file::translate(result, lang),
-    };
-    let mut html = format!("<h4>{}: {}</h4>\n", escape(&task.title), escape(&result));
-    html.extend(
-        texts(&grade["unmet"]).map(|text| format!("<p class=\"harmful\">✖ {}</p>\n", escape(text))),
-    );
-    if let Some(commands) = review["commands"].as_array() {
-        let item = |command: &Value| {
-            let [label, effect, verdict] = ["label", "effect", "verdict"]
-                .map(|key| escape(command[key].as_str().unwrap_or_default()));
-            let number = command["number"].as_u64().unwrap_or(0);
-            format!(
-                "<li value=\"{number}\"><code>{label}</code><br><span class=\"{effect}\">{verdict}</span></li>\n"
-            )
-        };
-        let chart = escape(&texts(&review["chart"]).collect::<Vec<_>>().join("\n"));
-        html += &format!(
-            "<ol>\n{}</ol>\n<pre>{chart}</pre>\n",
-            commands.iter().map(item).collect::<String>()
-        );
-    }
-    html
-}
-
-pub(super) fn to_html(headings: &[String], students: &[StudentReport], lang: Lang) -> String {
+fn rankings(students: &[StudentReport], lang: Lang) -> String {
     let tasks = || {
-        students
-            .iter()
-            .enumerate()
-            .flat_map(|(index, student)| student.tasks.iter().map(move |task| (index, task)))
+        let students = students.iter().enumerate();
+        students.flat_map(|(index, student)| student.tasks.iter().map(move |task| (index, task)))
     };
-    let causes = tasks()
-        .filter(|(_, task)| task.grade["result"] == "passed" || task.grade["result"] == "failed");
-    let causes = causes.flat_map(|(index, task)| {
-        task.causes
-            .iter()
-            .map(move |cause| (cause.clone(), index, task.grade["result"] == "failed"))
-    });
+    // An explanation names one student's objects, so the first serves as an example for the whole class.
+    let mut examples = OrderedMap::<&str, &str>::new();
+    let mut causes = Vec::new();
+    for (index, task) in tasks().filter(|(_, task)| ["passed", "failed"].contains(&task.result())) {
+        for (name, why) in &task.causes {
+            let example = inline_code(examples.entry(name).or_insert(why));
+            let key = format!("<b>{}</b><br><small>{example}</small>", escape(name));
+            causes.push((key, index, task.result() == "failed"));
+        }
+    }
     let commands = tasks().flat_map(|(index, task)| {
-        let commands = task.grade["review"]["commands"].as_array().into_iter().flatten();
-        let single = commands.filter(|command| command["commands"].get(1).is_none());
-        single.map(move |command| {
-            (
-                kind_of_command(command["label"].as_str().unwrap_or_default()),
-                index,
-                command["effect"] == "harmful",
-            )
+        let commands = items(&task.grade["review"]["commands"]);
+        commands.filter(|command| command["commands"].get(1).is_none()).map(move |command| {
+            let kind = escape(&kind_of_command(text_of(&command["label"])));
+            (format!("<code>{kind}</code>"), index, command["effect"] == "harmful")
         })
     });
-    let marks = students
-        .iter()
-        .map(|student| [std::slice::from_ref(&student.name), &student.marks].concat());
+    let is_exam = students.iter().any(|student| student.result.is_some());
+    let causes = if is_exam && tasks().all(|(_, task)| task.causes.is_empty()) {
+        format!(
+            "<p class=\"note\">{}</p>\n",
+            inline_code(GradeCommandText::WithoutSecret.text(lang))
+        )
+    } else {
+        ranking(GradeCommandText::FailedCauses, GradeCommandText::Cause, causes.into_iter(), lang)
+    };
+    causes + &ranking(GradeCommandText::HarmfulCommands, GradeCommandText::Command, commands, lang)
+}
+
+fn student_html(student: &StudentReport, number: usize, total_heading: &str, lang: Lang) -> String {
+    let (label, max) =
+        total_heading.split_at(total_heading.find(" /").unwrap_or(total_heading.len()));
+    let mut html = format!(
+        "<section id=\"student-{number}\">\n<a class=\"back\" href=\"#marks\">{}</a>\n<h2>{}</h2>\n\
+         <p class=\"facts\"><b>{label}: {}{max}</b>{} <small>{}</small></p>\n",
+        GradeCommandText::ToTable.text(lang),
+        escape(&student.name),
+        student.marks.first().map_or("", String::as_str),
+        student.result.map(|result| result_badge(result, lang)).unwrap_or_default(),
+        escape(&student.source),
+    );
+    html.extend(
+        student.remarks.iter().map(|remark| format!("<p class=\"note\">{}</p>\n", escape(remark))),
+    );
+    let is_handed_in = student.result.is_some_and(|result| result != "missing");
+    html.extend(student.tasks.iter().map(|task| task.to_html(is_handed_in, lang)));
+    html + "</section>\n"
+}
+
+/// `headings` are those of the student, the total, and any other columns of the table.
+pub(super) fn to_html(headings: &[String], students: &[StudentReport], lang: Lang) -> String {
+    let marks = students.iter().zip(1..).map(|(student, number): (_, usize)| {
+        let link = format!("<a href=\"#student-{number}\">{}</a>", escape(&student.name));
+        let result = student.result.map(|result| result_badge(result, lang));
+        [link].into_iter().chain(student.marks.iter().cloned()).chain(result).collect()
+    });
     let mut html = format!(
         "<!doctype html>\n<html lang=\"{code}\">\n<meta charset=\"utf-8\">\n<meta name=\"viewport\" content=\"width=device-width\">\n\
          <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
-         <title>{title}</title>\n<style>{STYLE}</style>\n<h1>{title}</h1>\n{}{}{}",
+         <title>{title}</title>\n<style>\n{STYLE}</style>\n<header>Prova</header>\n<main>\n<h1>{title}</h1>\n<div id=\"marks\">{}</div>\n{}",
         table(headings, marks),
-        ranking(GradeCommandText::FailedCauses, GradeCommandText::Cause, causes, lang),
-        ranking(GradeCommandText::HarmfulCommands, GradeCommandText::Command, commands, lang),
+        rankings(students, lang),
         code = if lang == Lang::En { "en" } else { "tr" },
         title = GradeCommandText::ReportTitle.text(lang),
     );
-    for student in students {
-        html += &format!("<section>\n<h3>{}</h3>\n", escape(&student.name));
-        html.extend(student.remarks.iter().map(|remark| format!("<p>{}</p>\n", escape(remark))));
-        html.extend(student.tasks.iter().map(|task| task_html(task, lang)));
-        html += "</section>\n";
-    }
-    html + "</html>\n"
+    let total = headings.get(1).map_or("", String::as_str);
+    html.extend(
+        students
+            .iter()
+            .zip(1..)
+            .map(|(student, number)| student_html(student, number, total, lang)),
+    );
+    html + "</main>\n</html>\n"
 }

@@ -157,8 +157,10 @@ impl SubprocessGrader {
                     let mut grade =
                         run(false).unwrap_or_else(|error| not_graded(&error.to_string()));
                     if self.wants_reviews && exercise.incident.is_some() {
-                        grade["review"] =
-                            run(true).map_or(Value::Null, |mut reviewed| reviewed["review"].take());
+                        let mut reviewed = run(true).unwrap_or_default();
+                        for field in ["review", "commands"] {
+                            grade[field] = reviewed[field].take();
+                        }
                     }
                     grade
                 }

@@ -9,7 +9,8 @@ use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::StudentGrades;
-use super::html_report::{self, StudentReport, TaskReport};
+use super::html_report::{self, StudentReport};
+use super::html_task::TaskReport;
 use crate::cli::output::console::CliScreen;
 
 /// The number of exercise columns in a text table. Further exercises go into another table.
@@ -66,12 +67,16 @@ pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> Strin
                 .into_iter()
                 .flatten()
                 .filter(|check| check["held"] == false);
-            let unmet: Vec<&Value> = failed.map(|check| &check["demand"]).collect();
-            let title = format!("{id} · {}", grade["title"].as_str().unwrap_or_default());
+            let mut grade = grade.clone();
+            grade["failures"] = failed
+                .map(|check| json!({"requirement": check["demand"], "seen": check["seen"]}))
+                .collect();
+            let title = grade["title"].as_str().unwrap_or_default();
             TaskReport {
-                title,
-                causes: vec![(*id).to_owned()],
-                grade: json!({"result": grade["result"], "unmet": unmet, "review": grade["review"]}),
+                title: format!("{id} · {title}"),
+                text: "",
+                causes: vec![((*id).to_owned(), title.to_owned())],
+                grade,
             }
         };
         let reasons =
@@ -79,6 +84,8 @@ pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> Strin
         StudentReport {
             name: row.student.name.clone(),
             marks: vec![format!("{} / {}", passed_count(row), ids.len())],
+            result: None,
+            source: String::new(),
             remarks: review_remarks(row).chain(reasons).collect(),
             tasks: ids.iter().zip(&row.grades).map(task).collect(),
         }
