@@ -240,7 +240,7 @@ declare namespace Workbench {
   interface Review {
     title: string;
     method: string;
-    commands: { number: number; commands: string[]; effect: string; lost_requests: number; alternative: number | null; label: string; verdict: string }[];
+    commands: { number: number; commands: string[]; effect: string; lost_requests: number; alternative: number | null; counterpart: number | null; requirements: string[]; label: string; verdict: string }[];
     futures: { name: string; served: number[]; lost: number[] }[];
     chart: string[];
   }

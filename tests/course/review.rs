@@ -285,3 +285,76 @@ fn trying_again_keeps_the_solved_record() {
         "{grade}"
     );
 }
+
+/// The review of each near-miss of every cause agrees with the mark. At the small size, a sample is reviewed.
+#[test]
+fn a_command_that_makes_an_attempt_fail_is_never_praised() {
+    let mut causes = std::collections::BTreeMap::new();
+    for request in (0..1500).flat_map(|seed| [1, 2].map(|level| Request::new(None, level, seed))) {
+        causes.entry(practice::cause_names(&request).concat()).or_insert(request);
+    }
+    let attempts = causes.values().flat_map(|request| {
+        practice::near_misses(request).into_iter().map(move |journal| (request, journal))
+    });
+    parallel_map(&crate::size::sample(attempts.collect::<Vec<_>>(), 8), |(request, journal)| {
+        let exercise = practice::generate(request, Lang::En).unwrap();
+        let Some(review) = review(&exercise, journal).unwrap() else { return };
+        let found: Vec<Effect> = review.commands.iter().map(|command| command.effect).collect();
+        let unrepaired = failed_checks(request, "");
+        let breaks = failed_checks(request, journal)
+            .iter()
+            .any(|check| check != "run" && !unrepaired.contains(check));
+        let is_blamed = review
+            .commands
+            .iter()
+            .any(|command| command.effect == Effect::Harmful && !command.requirements.is_empty());
+        let is_praised =
+            found.contains(&Effect::Needed) || found.contains(&Effect::Interchangeable);
+        assert!(is_blamed || !breaks && !is_praised, "{}: {found:?}\n{journal}", exercise.id);
+    });
+}
+
+#[test]
+fn each_of_two_weakenings_is_harmful_and_names_the_requirement() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    let open = |name: &str| format!("{kubectl} create service nodeport {name} --tcp=80\n");
+    let exercise = practice::generate(&request, Lang::En).unwrap();
+    let review = review(&exercise, &[open("a"), repair, open("b")].concat()).unwrap().unwrap();
+    let verdicts: Vec<String> =
+        review.commands.iter().map(|command| command.verdict(Lang::En)).collect();
+    assert_eq!(verdicts[1], "needed");
+    for verdict in [&verdicts[0], &verdicts[2]] {
+        assert!(verdict.starts_with("harmful; it breaks “Nothing is weakened"), "{verdict}");
+    }
+}
+
+#[test]
+fn a_command_and_its_undo_name_each_other() {
+    let (request, repair, kubectl) = incident("service-target-port", 2);
+    let journal = format!(
+        "{kubectl} create service nodeport a --tcp=80\n{repair}{kubectl} delete service a\n"
+    );
+    let review =
+        review(&practice::generate(&request, Lang::En).unwrap(), &journal).unwrap().unwrap();
+    let found: Vec<_> =
+        review.commands.iter().map(|command| (command.effect, command.counterpart)).collect();
+    assert_eq!(
+        found,
+        [(Effect::Harmful, Some(3)), (Effect::Needed, None), (Effect::Undoes, Some(1))]
+    );
+}
+
+#[test]
+fn a_much_later_repair_is_no_alternative() {
+    let (request, repair, _) = incident("service-target-port", 2);
+    assert_eq!(
+        effects(&request, &format!("{repair}sleep 5m\n{repair}")),
+        [Effect::Needed, Effect::Harmless]
+    );
+}
+
+#[test]
+fn deleting_the_policy_that_had_to_be_corrected_is_harmful() {
+    let journal = "kubectl -n metrics delete networkpolicy writer\n";
+    assert_eq!(effects(&released("network", 1, 901), journal), [Effect::Harmful]);
+}

@@ -97,6 +97,16 @@ pub fn explain_causes(request: &Request, lang: Lang) -> Vec<(String, String)> {
     causes.map(|cause| (cause.name.to_owned(), cause.body.why.text(lang).to_owned())).collect()
 }
 
+/// Returns the journals that the incident's causes list as almost correct.
+pub fn near_misses(request: &Request) -> Vec<String> {
+    let Ok(parts) = Parts::draw(request) else { return Vec::new() };
+    let journals = parts.causes.iter().flat_map(|cause| {
+        let others = task_files::repairs_except(&parts, Some(cause.name));
+        cause.almost.iter().map(move |script| others.clone() + &script.to_journal())
+    });
+    journals.collect()
+}
+
 /// Returns a journal that repairs the incident. This also works for exam incidents.
 ///
 /// Errors: the same as for [`generate`].

@@ -59,6 +59,10 @@ pub struct ReviewedCommand {
     pub lost_requests: u64,
     /// The number of another command that has the same effect.
     pub alternative: Option<usize>,
+    /// The number of the command that undoes this one, or that this one undoes.
+    pub counterpart: Option<usize>,
+    /// The requirements that the command breaks, or that still fail after a partial repair.
+    pub requirements: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -125,9 +129,14 @@ fn replay(exercise: &Exercise, journal: String) -> Result<Replay, String> {
         ["/pods/", " pod ", " pods ", " po ", " pod/"].iter().any(|word| command.contains(word))
     };
     let missed = answers.filter(|(command, outcome)| outcome.is_err() && is_about_pod(command));
+    let failed = lines.into_iter().filter(|line| !line.held);
+    let (served, lost) =
+        observation.map_or((0, 0), |observation| observation.metrics.all_requests());
+    let seconds = inputs.as_ref().map_or(0, |inputs| inputs.run.now().as_secs());
     Ok(Replay {
-        failed_checks: lines.into_iter().filter(|line| !line.held).map(|line| line.name).collect(),
-        lost_requests: observation.map_or(0, |observation| observation.metrics.all_requests().1),
+        failed_checks: failed.map(|line| (line.name, line.demand)).collect(),
+        lost_requests: lost,
+        requests_per_second: (served + lost) / seconds.max(1),
         missed_pods: missed.map(|(command, _)| command.to_string()).collect(),
     })
 }
@@ -166,25 +175,29 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
     let max_parts = (TIME_BUDGET.as_nanos() / end.as_nanos().max(1)).clamp(2, MAX_PARTS);
     let size = journal.commands.len().div_ceil(usize::try_from(max_parts).unwrap_or(2));
     let parts = journal.commands.chunks(size);
+    let script =
+        Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
+    let (script, count) =
+        (script.unwrap_or_else(|| exercise.reference_texts(true).concat()), parts.len());
     let replay_selection = |selection: Selection| {
-        replay(exercise, journal.select(|index| selection & 1 << (index / size) != 0))
+        let commands = journal.select(|index| selection & 1 << (index / size) != 0);
+        replay(exercise, if selection >> count == 0 { commands } else { commands + &script })
     };
-    let mut replays = Replays::new(parts.len(), &replay_selection);
-    let commands = parts.zip(replays.classify()?).enumerate().map(|(part, (commands, finding))| {
+    let mut replays = Replays::new(count, &replay_selection)?;
+    let commands = parts.zip(replays.classify()).enumerate().map(|(part, (commands, finding))| {
         ReviewedCommand {
             number: part * size + 1,
             labels: commands.iter().map(|command| command.label.clone()).collect(),
             effect: finding.effect,
             lost_requests: finding.lost_requests,
             alternative: finding.alternative.map(|part| part * size + 1),
+            counterpart: finding.counterpart.map(|part| part * size + 1),
+            requirements: finding.requirements,
         }
     });
     // The reference repair starts at the same time as the learner's, so that the time spent finding the cause
     // does not count.
-    let script =
-        Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
-    let reference = journal.before(0).unwrap_or_default()
-        + &script.unwrap_or_else(|| exercise.reference_texts(true).concat());
+    let reference = journal.before(0).unwrap_or_default() + &script;
     let period = (incident.start_time(), end);
     let futures = [
         ("nothing", ReviewText::Nothing, String::new()),
@@ -194,6 +207,6 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
     let futures = futures.into_iter().filter_map(|(name, title, journal)| {
         Some(Future { name, title, requests: count_requests(exercise, journal, period).ok()? })
     });
-    let is_solved = replays.whole()?.failed_checks.is_empty();
+    let is_solved = replays.whole.failed_checks.is_empty();
     Ok(Some(Review { is_solved, commands: commands.collect(), futures: futures.collect(), period }))
 }

@@ -7,15 +7,20 @@ use crate::simulation_texts::{Key as _, Lang};
 
 use super::{Review, ReviewedCommand};
 
+/// The number of requirements that a verdict names.
+const MAX_NAMED: usize = 2;
+
 crate::texts! {
     /// The effect that a command had on the repair.
     pub enum Effect {
         Needed { tr: "gerekli", en: "needed" },
+        Partial { tr: "yeterli değil", en: "not enough" },
+        Undone { tr: "gereksiz", en: "not needed" },
         Undoes { tr: "gerekli, ama yalnızca önceki bir komutu telafi etmek için", en: "needed, but only to make up for an earlier command" },
         Interchangeable { tr: "{other}. komutla aynı işi görüyor; biri yeterdi", en: "does the same as command {other}; either would do" },
         Harmless { tr: "zararsız; sonucu değiştirmedi", en: "harmless; it did not change the result" },
         Harmful { tr: "zararlı", en: "harmful" },
-        Unknown { tr: "belirsiz; bu komut çıkarılınca sonrakiler başka podları etkiliyor", en: "cannot tell; without it, later commands mean other pods" },
+        Unknown { tr: "belirsiz; bu komut ötekilerden ayrı olarak yeniden oynatılamıyor", en: "cannot tell; it cannot be replayed apart from the other commands" },
     }
 }
 
@@ -26,14 +31,17 @@ crate::texts! {
         Coarse { tr: "Kayıt uzun olduğu için komutlar gruplar hâlinde değerlendirildi.", en: "The journal is long, so its commands were reviewed in groups." },
         Unsolved { tr: "Vaka çözülmediği için zararsız görünen bir komut da onarımın bir adımı olabilir.", en: "The incident is not solved, so a harmless command may still be a step towards the repair." },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
-        FailsCheck { tr: "bir koşulu bozuyor", en: "it breaks a requirement" },
+        Breaks { tr: "bozduğu koşul: {requirements}", en: "it breaks {requirements}" },
+        StillFails { tr: "hâlâ sağlanmayan koşul: {requirements}", en: "still not met: {requirements}" },
+        UndoneBy { tr: "{other}. komutla geri alındı", en: "undone by command {other}" },
+        UndoesCommand { tr: "yalnızca {other}. komutu geri almak için gerekli", en: "needed only to undo command {other}" },
         More { tr: "ve {count} komut daha", en: "and {count} more" },
         Chart { tr: "{from} ile {until} arasında kaybolan istekler", en: "Lost requests from {from} to {until}" },
         Nothing { tr: "onarımsız", en: "no repair" },
         Repair { tr: "bu onarım", en: "this repair" },
         Reference { tr: "örnek çözüm", en: "reference" },
         RetryAtPrompt { tr: "Bir komutun öncesine dönüp yeniden denemek için: yeniden N", en: "To try again from just before a command: retry N" },
-        RetryInPanel { tr: "Bir komutun öncesine dönüp yeniden denemek için onu ok tuşlarıyla seçip Enter'a basın.", en: "To try again from just before a command, select it with the arrow keys and press Enter." },
+        RetryInPanel { tr: "Bir komutun öncesinden yeniden denemek için onu seçip Enter'a basın.", en: "To try again from just before a command, select it and press Enter." },
         RetryKey { tr: "yeniden dene", en: "try again" },
         RetryInShell { tr: "Bir komutun öncesine dönüp yeniden denemek için: prova learn {id} --retry N", en: "To try again from just before a command: prova learn {id} --retry N" },
         RetryHelp { tr: "vakayı, değerlendirmedeki bu komuttan hemen önceki hâline döndürür", en: "Take an incident back to just before this command of its review" },
@@ -48,6 +56,8 @@ impl Effect {
     pub const fn name(self) -> &'static str {
         match self {
             Effect::Needed => "needed",
+            Effect::Partial => "partial",
+            Effect::Undone => "undone",
             Effect::Undoes => "undoes",
             Effect::Interchangeable => "interchangeable",
             Effect::Harmless => "harmless",
@@ -69,25 +79,45 @@ impl ReviewedCommand {
     }
 
     pub fn verdict(&self, lang: Lang) -> String {
-        let effect =
-            self.effect.fill(lang, &[("other", self.alternative.unwrap_or(0).to_string())]);
-        match self.lost_requests {
-            0 if self.effect == Effect::Harmful => {
-                format!("{effect}; {}", ReviewText::FailsCheck.text(lang))
+        let other = [("other", self.alternative.or(self.counterpart).unwrap_or(0).to_string())];
+        let mut clauses = match (self.effect, self.counterpart) {
+            (Effect::Undoes, Some(_)) => vec![ReviewText::UndoesCommand.fill(lang, &other)],
+            (effect, Some(_)) => {
+                vec![effect.fill(lang, &other), ReviewText::UndoneBy.fill(lang, &other)]
             }
-            0 => effect,
-            count => format!(
-                "{effect}; {}",
-                ReviewText::Cost.fill(lang, &[("count", count.to_string())])
-            ),
+            (effect, None) => vec![effect.fill(lang, &other)],
+        };
+        if self.lost_requests > 0 {
+            clauses.push(ReviewText::Cost.fill(lang, &[("count", self.lost_requests.to_string())]));
         }
+        if !self.requirements.is_empty() {
+            let named = self.requirements.iter().take(MAX_NAMED).map(|text| format!("“{text}”"));
+            let rest = self.requirements.len().saturating_sub(MAX_NAMED);
+            let list: Vec<String> = named.chain((rest > 0).then(|| format!("+{rest}"))).collect();
+            let key = if self.effect == Effect::Partial {
+                ReviewText::StillFails
+            } else {
+                ReviewText::Breaks
+            };
+            clauses.push(key.fill(lang, &[("requirements", list.join(", "))]));
+        }
+        clauses.join("; ")
     }
 }
 
 impl Review {
+    fn is_coarse(&self) -> bool {
+        self.commands.iter().any(|command| command.labels.len() > 1)
+    }
+
+    /// The [`Review::method`], if it limits what the verdicts mean.
+    pub fn caveat(&self, lang: Lang) -> Option<String> {
+        (self.is_coarse() || !self.is_solved).then(|| self.method(lang))
+    }
+
     pub fn method(&self, lang: Lang) -> String {
-        let is_coarse = self.commands.iter().any(|command| command.labels.len() > 1);
-        let method = if is_coarse { ReviewText::Coarse } else { ReviewText::Method }.text(lang);
+        let method =
+            if self.is_coarse() { ReviewText::Coarse } else { ReviewText::Method }.text(lang);
         if self.is_solved {
             method.to_owned()
         } else {
@@ -95,13 +125,22 @@ impl Review {
         }
     }
 
-    /// A caption and one line for each compared run. Empty if the incident has no traffic.
+    /// A caption and one line for each compared run. Empty if all runs lose the same requests, such as none.
     pub fn chart(&self, lang: Lang, is_ascii: bool) -> Vec<String> {
+        self.condensed_chart(1, lang, is_ascii)
+    }
+
+    /// Like [`Review::chart`], with `periods` of its columns in each column.
+    pub fn condensed_chart(&self, periods: usize, lang: Lang, is_ascii: bool) -> Vec<String> {
         let levels: Vec<char> = if is_ascii { "_.:=#" } else { "·▂▄▆█" }.chars().collect();
-        let level = |(served, lost): &(u64, u64)| {
-            levels[usize::try_from((lost * 4).div_ceil((served + lost).max(1))).unwrap_or(0)]
+        let level = |column: &[(u64, u64)]| {
+            let (served, lost) =
+                column.iter().fold((0, 0), |sum, counts| (sum.0 + counts.0, sum.1 + counts.1));
+            levels
+                [usize::try_from(u64::div_ceil(lost * 4, u64::max(served + lost, 1))).unwrap_or(0)]
         };
-        if self.futures.iter().flat_map(|future| &future.requests).all(|counts| *counts == (0, 0)) {
+        let lost = |index: usize| self.futures[index].requests.iter().map(|counts| counts.1);
+        if (1..self.futures.len()).all(|index| lost(index).eq(lost(0))) {
             return Vec::new();
         }
         let times = [
@@ -110,7 +149,7 @@ impl Review {
         ];
         let rows = self.futures.iter().map(|future| {
             let (bars, lost) = (
-                future.requests.iter().map(level).collect::<String>(),
+                future.requests.chunks(periods).map(level).collect::<String>(),
                 future.requests.iter().map(|counts| counts.1).sum::<u64>(),
             );
             format!("{bars} {} ({lost})", future.title.text(lang))
@@ -123,6 +162,7 @@ impl Review {
             json!({
                 "number": command.number, "commands": command.labels, "effect": command.effect.name(),
                 "lost_requests": command.lost_requests, "alternative": command.alternative,
+                "counterpart": command.counterpart, "requirements": command.requirements,
                 "label": command.label(lang), "verdict": command.verdict(lang),
             })
         });

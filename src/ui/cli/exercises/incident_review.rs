@@ -29,7 +29,9 @@ pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut
         let style = match command.effect {
             Effect::Needed | Effect::Interchangeable => CliTextStyle::Good,
             Effect::Harmful => CliTextStyle::Bad,
-            Effect::Undoes | Effect::Unknown => CliTextStyle::Warning,
+            Effect::Partial | Effect::Undone | Effect::Undoes | Effect::Unknown => {
+                CliTextStyle::Warning
+            }
             Effect::Harmless => CliTextStyle::Plain,
         };
         screen.write_wrapped(

@@ -82,7 +82,9 @@ impl Exercises {
             let role = match command.effect {
                 Effect::Needed | Effect::Interchangeable => Role::Good,
                 Effect::Harmful => Role::Bad,
-                Effect::Undoes | Effect::Unknown => Role::Warning,
+                Effect::Partial | Effect::Undone | Effect::Undoes | Effect::Unknown => {
+                    Role::Warning
+                }
                 Effect::Harmless => Role::Faint,
             };
             let target = Some(TaskItem::Command(command.number).target());
@@ -93,15 +95,17 @@ impl Exercises {
                 link(1, Text::new(role, command.verdict(lang))),
             ]
         });
-        let chart = review.chart(lang, ascii);
-        // The panel is narrow, so each title is placed above its bars.
-        let rows = chart.iter().skip(1).filter_map(|row| row.split_once(' '));
-        let rows = rows.flat_map(|(bars, title)| {
-            [Text::new(Role::Faint, title), Text::new(Role::Warning, bars)]
-        });
-        let rows = chart.first().map(Text::plain).into_iter().chain(rows);
+        // The panel is narrow, and has about 15 lines on a small terminal.
+        let rows = review.condensed_chart(2, lang, ascii).into_iter().enumerate();
+        let rows =
+            rows.map(
+                |(index, row)| {
+                    if index == 0 { Text::plain(row) } else { Text::new(Role::Warning, row) }
+                },
+            );
         let rows = rows.map(|text| ChainLink { target: None, depth: 0, at: String::new(), text });
-        let hints = [review.method(lang), ReviewText::RetryInPanel.text(lang).to_owned()];
+        let retry = ReviewText::RetryInPanel.text(lang).to_owned();
+        let hints: Vec<String> = review.caveat(lang).into_iter().chain([retry]).collect();
         // List the learner's commands last, so that they are next to the initially selected link, which
         // follows the review.
         vec![
