@@ -61,3 +61,25 @@ fn skip_at_the_prompt_shows_the_solution_and_stays_in_the_incident() {
     assert_eq!(app.effects(), [HostEffect::Progress(id)]);
     assert!(app.screen().overlay.is_some() && app.take_review_request().is_some());
 }
+
+#[test]
+fn the_review_of_four_commands_fits_a_small_terminal() {
+    let request = Request::new(Some("services"), 1, 7);
+    let options = DisplayOptions { lang: prova::texts::Lang::En, ..DisplayOptions::default() };
+    let mut app = App::new(options, LearnerProgress::default());
+    app.resize(80, 24);
+    app.sit(&request.id()).expect("an incident");
+    let notes = ["a", "b", "c"].map(|name| format!("kubectl create configmap {name}\n")).concat();
+    save(
+        &mut app,
+        &request.id(),
+        &(notes + &practice::repair_script(&request).expect("a repair")),
+        0,
+    );
+    let (exercise, journal) = app.take_review_request().expect("a request");
+    app.set_review(&journal, prova::course::review::review(&exercise, &journal).expect("a review"));
+    let screen = crate::stage::screen_text(&mut app);
+    for expected in ["Review of your commands", "no repair (", "1. kubectl", "└─ needed"] {
+        assert!(screen.contains(expected), "{expected}:\n{screen}");
+    }
+}

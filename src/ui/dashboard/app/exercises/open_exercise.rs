@@ -253,11 +253,16 @@ impl Exercises {
             ascii: ui.display.ascii,
         };
         let mut page = task.page();
-        // The review is inserted above the link to the next exercise and above the hints.
+        // The review is inserted above the link to the next exercise, or else above the hints.
         let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
+        let review = self.review_blocks(ui);
+        // Hints below the selected link would push the review's heading off a small screen.
+        if let Some(next) = page.blocks.iter().position(is_next).filter(|_| !review.is_empty()) {
+            page.blocks[next..].rotate_left(1);
+        }
         let index =
             page.blocks.iter().position(is_next).unwrap_or(page.blocks.len().saturating_sub(2));
-        page.blocks.splice(index..index, self.review_blocks(ui));
+        page.blocks.splice(index..index, review);
         if let Some(notice) = exercise_session.revision.notice() {
             let notice = Text::state(Role::Warning, notice.text(ui.display.lang), ui.display.ascii);
             let offer = Text::plain(ui.words().text(VersionCompatibilityMessage::ResetKey));
