@@ -171,9 +171,10 @@ fn only_a_provisioner_may_add_a_host_path() {
 #[test]
 fn two_repairs_are_interchangeable_and_an_undone_outage_is_harmful() {
     let (request, repair, kubectl) = incident("service-target-port", 2);
-    let outage = format!(
-        "sleep 20\n{kubectl} scale deployment --all --replicas=0\nsleep 20\n{kubectl} scale deployment --all --replicas=3\n"
-    );
+    let name = repair.split("service/").nth(1).unwrap().split(' ').next().unwrap();
+    let scale =
+        |count: u32| format!("sleep 20\n{kubectl} scale deployment {name} --replicas={count}\n");
+    let outage = scale(0) + &scale(3);
     let journal = format!("{repair}{repair}{kubectl} get pods\n{outage}");
     assert_eq!(
         effects(&request, &journal),
@@ -357,4 +358,20 @@ fn a_much_later_repair_is_no_alternative() {
 fn deleting_the_policy_that_had_to_be_corrected_is_harmful() {
     let journal = "kubectl -n metrics delete networkpolicy writer\n";
     assert_eq!(effects(&released("network", 1, 901), journal), [Effect::Harmful]);
+}
+
+#[test]
+fn a_restart_during_a_total_outage_is_no_harm() {
+    let (request, repair, kubectl) = incident("service-selector", 3);
+    let name = repair.split("service/").nth(1).unwrap().split(' ').next().unwrap();
+    let journal = format!("{kubectl} rollout restart deployment {name}\n{repair}");
+    assert_eq!(effects(&request, &journal), [Effect::Harmless, Effect::Needed]);
+}
+
+#[test]
+fn an_incident_that_loses_no_request_has_no_chart() {
+    let (request, repair, _) = incident("readiness-port", 2);
+    let review =
+        review(&practice::generate(&request, Lang::En).unwrap(), &repair).unwrap().unwrap();
+    assert_eq!(review.chart(Lang::En, false), [""; 0]);
 }
