@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use serde_json::{Value, json};
 
-use crate::exercises::incident_journal::{COMMAND_DURATION, split_heredoc};
+use crate::exercises::incident_journal::split_heredoc;
 use crate::grader::grading_texts::GradingMessage;
 use crate::scenario::load::parse_action;
 use crate::scenario::steps::Action;
@@ -19,6 +19,8 @@ pub(super) struct JournalCommand {
     /// The command line that the learner typed, or the API request if no command line was recorded.
     pub(super) label: String,
     lines: Range<usize>,
+    /// The positions of its steps among the steps that the journal adds to the scenario.
+    pub(super) steps: Range<usize>,
     /// Whether the command is a line of a script, which takes simulated time, rather than a group of recorded
     /// requests.
     is_script: bool,
@@ -70,14 +72,16 @@ impl<'j> Journal<'j> {
         // `comment` is the pending comment that labels the next request. `is_continued` is true while further
         // requests belong to the previous command.
         let (mut comment, mut is_continued, mut next) = (None, false, 0);
+        let mut step = 0;
         while let Some(line) = lines.get(next).map(|line| line.trim()) {
             let index = next;
             next += 1;
             if let Some(text) = line.strip_prefix('#').filter(|_| !is_head(line)) {
                 comment = Some((index, text.trim()));
             } else if line.starts_with("request(") {
+                step += 1;
                 match (commands.last_mut().filter(|_| is_continued), comment) {
-                    (Some(last), None) => last.lines.end = next,
+                    (Some(last), None) => (last.lines.end, last.steps.end) = (next, step),
                     _ => {
                         let has_time = index > 0 && lines[index - 1].starts_with("at ");
                         let (start, label) =
@@ -85,12 +89,14 @@ impl<'j> Journal<'j> {
                         commands.push(JournalCommand {
                             label: shorten(label),
                             lines: start..next,
+                            steps: step - 1..step,
                             is_script: false,
                         });
                         is_continued = comment.take().is_some();
                     }
                 }
             } else if let Some(("kubectl" | "k", args)) = line.split_once(char::is_whitespace) {
+                step += 1;
                 if let Some((_, end)) = split_heredoc(args) {
                     next += lines[next..]
                         .iter()
@@ -101,6 +107,7 @@ impl<'j> Journal<'j> {
                     commands.push(JournalCommand {
                         label: shorten(line),
                         lines: index..next,
+                        steps: step - 1..step,
                         is_script: true,
                     });
                 }
@@ -108,20 +115,6 @@ impl<'j> Journal<'j> {
             }
         }
         Journal { lines, commands }
-    }
-
-    /// The journal with only the commands that `is_kept` selects, each at its original time.
-    pub(super) fn select(&self, is_kept: impl Fn(usize) -> bool) -> String {
-        let (mut lines, pause) = (self.lines.clone(), format!("sleep {COMMAND_DURATION}"));
-        for (_, command) in self.commands.iter().enumerate().filter(|(index, _)| !is_kept(*index)) {
-            let is_dropped =
-                |line: &&mut &str| command.is_script || line.trim().starts_with("request(");
-            lines[command.lines.clone()].iter_mut().filter(is_dropped).for_each(|line| *line = "");
-            if command.is_script {
-                lines[command.lines.start] = &pause;
-            }
-        }
-        lines.join("\n") + "\n"
     }
 
     /// The journal truncated just before the command at `index`.

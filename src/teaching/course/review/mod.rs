@@ -17,8 +17,10 @@ use crate::grader::grading_cases::GradingRun;
 use crate::grader::grading_runs::{Detail, run_checks_and_rules};
 use crate::kernel::{SimTime, Span};
 use crate::practice::{self, Request};
+use crate::runner::Variation;
 use crate::saved_progress::learner_progress::fingerprint;
 use crate::scenario::plan::Plan;
+use crate::scenario::source;
 use crate::simulation_texts::Key as _;
 
 use commands::Journal;
@@ -105,7 +107,8 @@ pub fn retry(
         ReviewText::NoSuchCommand
             .fill(exercise.lang, &[("count", journal.commands.len().to_string())])
     })?;
-    let is_solved = replay(exercise, text.to_owned())?.failed_checks.is_empty();
+    let is_solved =
+        replay(exercise, &load_plan(exercise, text.to_owned())?)?.failed_checks.is_empty();
     // Name the backup after a hash of the journal, so that it does not overwrite a different attempt.
     let name: String = fingerprint(text).chars().take(8).collect();
     let names = [Some(format!("journal.{name}.txt")), is_solved.then(|| SOLVED_FILE.to_owned())];
@@ -119,10 +122,17 @@ fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {
     Ok(scenario.0)
 }
 
-fn replay(exercise: &Exercise, journal: String) -> Result<Replay, String> {
-    let plan = load_plan(exercise, journal)?;
+/// The indices of the steps that a journal has added to the plan. They have no place in a scenario file.
+fn journal_steps(plan: &Plan, opening: SimTime) -> Vec<usize> {
+    let steps = plan.steps.iter().enumerate();
+    let added =
+        steps.filter(|(_, step)| step.at > opening && step.action.span == source::Span::default());
+    added.map(|(index, _)| index).collect()
+}
+
+fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     let (lines, inputs) =
-        run_checks_and_rules(exercise, &plan, Some(FIRST_SEED), Detail::Explained, exercise.lang)?;
+        run_checks_and_rules(exercise, plan, Some(FIRST_SEED), Detail::Explained, exercise.lang)?;
     let observation = inputs.as_ref().and_then(|inputs| inputs.run.seen());
     let answers = observation.into_iter().flat_map(|observation| observation.answers.iter());
     let is_about_pod = |command: &str| {
@@ -170,8 +180,8 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
     let Some(incident) = exercise.incident.as_ref().filter(|_| !journal.commands.is_empty()) else {
         return Ok(None);
     };
-    let end =
-        GradingRun::default().build_plan(exercise, &load_plan(exercise, text.to_owned())?)?.until;
+    let plan = load_plan(exercise, text.to_owned())?;
+    let end = GradingRun::default().build_plan(exercise, &plan)?.until;
     let max_parts = (TIME_BUDGET.as_nanos() / end.as_nanos().max(1)).clamp(2, MAX_PARTS);
     let size = journal.commands.len().div_ceil(usize::try_from(max_parts).unwrap_or(2));
     let parts = journal.commands.chunks(size);
@@ -179,9 +189,14 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
         Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
     let (script, count) =
         (script.unwrap_or_else(|| exercise.reference_texts(true).concat()), parts.len());
+    let repaired = load_plan(exercise, format!("{text}\n{script}"));
     let replay_selection = |selection: Selection| {
-        let commands = journal.select(|index| selection & 1 << (index / size) != 0);
-        replay(exercise, if selection >> count == 0 { commands } else { commands + &script })
+        let plan = if selection >> count == 0 { &plan } else { repaired.as_ref()? };
+        let steps = journal_steps(plan, incident.start_time());
+        let commands = journal.commands.iter().enumerate();
+        let omitted = commands.filter(|(index, _)| selection & 1 << (index / size) == 0);
+        let omitted = omitted.filter_map(|(_, command)| steps.get(command.steps.clone()));
+        replay(exercise, &Variation::without(omitted.flatten().copied()).apply(plan))
     };
     let mut replays = Replays::new(count, &replay_selection)?;
     let commands = parts.zip(replays.classify()).enumerate().map(|(part, (commands, finding))| {
