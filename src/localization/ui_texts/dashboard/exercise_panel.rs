@@ -28,7 +28,6 @@ crate::texts! {
         SeenPlain { tr: "görülen: {seen}", en: "seen: {seen}" },
         About { tr: "nesne: {object}", en: "object: {object}" },
         InCase { tr: "“{case}” adlı ek koşuda", en: "in the further run “{case}”" },
-        Cause { tr: "neden: {at} anında {cause}", en: "cause at {at}: {cause}" },
         MistakeNote { tr: "Sık düşülen bir yanılgı: {note}", en: "A common misconception: {note}" },
         SeedsRun { tr: "farklı tohumlarla deneniyor: {played}/{all} bitti, {passed} geçti …", en: "seeds: {played}/{all} run, {passed} passed …" },
         SeedsAll { tr: "{all} denemenin {passed:part} geçti", en: "passed: {passed}/{all} seed(s)" },

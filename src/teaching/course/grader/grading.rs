@@ -87,8 +87,8 @@ impl GradeReport {
         self.open.is_empty() && self.lines.iter().all(|line| line.held) && !self.lines.is_empty()
     }
 
-    /// Removes details that reveal the cause, if `text` is still the starter file or the exercise is an
-    /// incident, where finding the cause is the task.
+    /// Removes the causes of the failed checks, which the learner has to find. If `text` is still the starter
+    /// file or the exercise is an incident, also removes the details that reveal a cause.
     #[doc(hidden)]
     pub fn hide_causes(&mut self, exercise: &Exercise, text: &str) {
         self.join_two_way_answers(exercise);
@@ -101,7 +101,7 @@ impl GradeReport {
         if is_untried {
             self.note = None;
         }
-        for line in self.lines.iter_mut().filter(|_| is_untried || exercise.incident.is_some()) {
+        for line in &mut self.lines {
             line.cause = None;
             if is_untried && line.at.is_none() {
                 line.seen.clear();

@@ -137,8 +137,4 @@ fn print_check(line: &CheckResult, screen: &mut CliScreen) {
     if let Some(object) = &line.object {
         detail(CourseMessage::About.fill(lang, &[("object", object.as_str())]));
     }
-    if let Some((at, cause)) = &line.cause {
-        let args = [("at", number_format::compact_timestamp(lang, *at)), ("cause", cause.clone())];
-        detail(CourseMessage::Cause.fill(lang, &args));
-    }
 }

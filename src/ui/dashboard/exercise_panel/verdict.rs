@@ -161,11 +161,6 @@ impl TaskPanel<'_> {
         if let Some(object) = &line.object {
             under(ExercisePanelText::About.fill(lang, &[("object", object.as_str())]));
         }
-        if let Some((at, cause)) = &line.cause {
-            let args =
-                [("at", number_format::compact_timestamp(lang, *at)), ("cause", cause.clone())];
-            under(ExercisePanelText::Cause.fill(lang, &args));
-        }
         links
     }
 
