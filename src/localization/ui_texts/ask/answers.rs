@@ -399,7 +399,8 @@ crate::texts! {
         Passes { tr: "koşu geçiyor", en: "the run passes" },
         FewerLost { tr: "{before} yerine {after} istek kayboluyor", en: "{after} request(s) lost instead of {before}" },
         PassesWithFewerLost { tr: "koşu geçiyor; {before} yerine {after} istek kayboluyor", en: "the run passes, with {after} request(s) lost instead of {before}" },
-        FewerLostButFails { tr: "{before} yerine {after} istek kayboluyor, ama koşu artık geçmiyor", en: "{after} request(s) lost instead of {before}, but the run no longer passes" },
+        OfAllClients { tr: "{effect} (bütün istemcilerde)", en: "{effect} (all clients)" },
+        OtherExpectations { tr: "{effect}; senaryonun beklentileri buna göre değişmeli", en: "{effect}; the scenario's expectations would have to change" },
         NothingHelps { tr: "Denenen {count} değişikliğin hiçbiri işe yaramadı.", en: "{count} change(s) (was|were) tried, and none helps." },
         SearchLimited { tr: "Bu koşu, olası değişikliklerin hepsini denemek için fazla büyük.", en: "This run is too large to try every possible change." },
         Reverted {

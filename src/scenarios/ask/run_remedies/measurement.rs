@@ -13,6 +13,7 @@ const MIN_SAVED_REQUESTS: u64 = 3;
 pub(super) struct Measurement {
     status: Option<VerdictStatus>,
     pub(super) lost: u64,
+    pub(super) clients_with_losses: usize,
     unhealthy: OrderedSet<WorkloadId>,
     unfinished_drains: OrderedSet<Str>,
     /// The number of commands that failed, and of steps that had no effect.
@@ -40,6 +41,9 @@ impl Measurement {
         Measurement {
             status: Some(report.verdict.status),
             lost: observation.metrics.all_requests().1,
+            clients_with_losses: (observation.metrics.clients.values())
+                .filter(|counts| counts.lost() > 0)
+                .count(),
             unhealthy: unhealthy.map(|(object, _)| object).collect(),
             unfinished_drains: drains.collect(),
             ineffective_steps: errors + report.verdict.untested().count(),

@@ -19,6 +19,8 @@ pub struct Remedy {
     pub passes: bool,
     /// Whether the original run passes and the changed one does not. Its expectations may describe the outage.
     stops_passing: bool,
+    /// Whether the figures are sums over several clients, and so differ from those of the diagnosis.
+    has_several_clients: bool,
     /// The number of requests that are lost with the change.
     pub lost: u64,
     /// The number of requests that are lost without it.
@@ -43,6 +45,7 @@ impl Remedy {
             changes: changes.to_vec(),
             passes: before.has_failed() && after.has_passed(),
             stops_passing: before.has_passed() && !after.has_passed(),
+            has_several_clients: before.clients_with_losses > 1,
             lost: after.lost,
             lost_before: before.lost,
         }
@@ -89,11 +92,16 @@ impl Remedy {
         let key = match (self.passes, self.lost < self.lost_before) {
             (true, false) => RemedyText::Passes,
             (true, true) => RemedyText::PassesWithFewerLost,
-            (false, _) if self.stops_passing => RemedyText::FewerLostButFails,
             (false, _) => RemedyText::FewerLost,
         };
         let [after, before] = [self.lost, self.lost_before].map(|count| format_count(lang, count));
-        let effect = localize!(lang, key, after = after, before = before);
+        let mut effect = localize!(lang, key, after = after, before = before);
+        if self.has_several_clients && key != RemedyText::Passes {
+            effect = localize!(lang, RemedyText::OfAllClients, effect = effect);
+        }
+        if self.stops_passing {
+            effect = localize!(lang, RemedyText::OtherExpectations, effect = effect);
+        }
         localize!(lang, RemedyText::Effect, change = self.change(lang), effect = effect)
     }
 }
