@@ -186,6 +186,14 @@ fn a_running_job_is_judged_by_the_state_of_its_script() {
 }
 
 #[test]
+fn a_service_without_pods_is_idle_only_while_its_job_is_suspended() {
+    let mut items = [job(&script("busybox:1.36", "true")), service(&json!(80))];
+    assert_status("job-service", (&items, ""), "failed", "0 ready endpoints");
+    items[0]["spec"]["suspend"] = json!(true);
+    assert_status("job-service", (&items, ""), "passed", "");
+}
+
+#[test]
 fn a_running_job_does_not_hide_the_failure_of_the_previous_one() {
     let mut spec = job(&script("busybox:1.36", "sleep 70; exit 1"))["spec"].take();
     spec["backoffLimit"] = json!(0);
@@ -240,5 +248,57 @@ fn a_missing_ingress_class_is_a_remark() {
         let text = stdout_text(&output);
         assert!(output.status.success(), "{text}");
         assert_eq!(text.contains("the IngressClass edge does not exist"), is_mentioned, "{text}");
+    }
+}
+
+#[test]
+fn an_overloaded_pod_fails_the_run() {
+    let dir = folder("one-answer-overload");
+    let traffic = r#"(name: "c", service: "web", rate: constant(50), start: "30s")"#;
+    let scenario = format!(r#"(title: "t", apply: [file("app.json")], traffic: [{traffic}])"#);
+    std::fs::write(dir.join("app.ron"), scenario).unwrap();
+    for (limit, status) in [("10m", "failed"), ("2", "passed")] {
+        let mut server = servers()[0].clone();
+        server["resources"] = json!({"limits": {"cpu": limit}});
+        let items = [config_map(), deployment("a", &server), service(&json!(80))];
+        std::fs::write(dir.join("app.json"), list(&items)).unwrap();
+        assert_eq!(agreeing_answers(&dir, "app.ron", "45s").status, status);
+    }
+}
+
+#[test]
+fn a_service_of_a_dump_may_keep_its_closed_port_but_not_lose_its_pods() {
+    let (ready, size) = (
+        json!([{"type": "Ready", "status": "True"}]),
+        json!({"cpu": "2", "memory": "4Gi", "pods": "110"}),
+    );
+    let mut items = [
+        json!({"apiVersion": "v1", "kind": "Node", "metadata": {"name": "w1"},
+            "status": {"allocatable": size, "capacity": size, "conditions": ready, "nodeInfo": {"kubeletVersion": "v1.37.0"}}}),
+        json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p", "namespace": "default", "labels": {"app": "web"}},
+            "spec": {"nodeName": "w1", "containers": [servers()[0]]}, "status": {"phase": "Running", "conditions": ready}}),
+        service(&json!(81)),
+    ];
+    items[2]["metadata"]["namespace"] = json!("default");
+    for (index, item) in items.iter_mut().enumerate() {
+        let meta = &mut item["metadata"];
+        (meta["uid"], meta["resourceVersion"]) = (json!(format!("a{index}")), json!("7"));
+        meta["creationTimestamp"] = json!("2025-01-01T00:00:00Z");
+    }
+    let dir = folder("one-answer-dump");
+    std::fs::write(dir.join("dump.json"), list(&items)).unwrap();
+    let relabel = r#"(at: "10s", do: kubectl("label pod p app=other --overwrite"))"#;
+    for (steps, code, expected) in
+        [("", 0, "already unhealthy in the dump"), (relabel, 1, "0 ready endpoints")]
+    {
+        let scenario = format!(
+            r#"(title: "t", until: "40s", cluster: (from: "dump.json"), steps: [{steps}])"#
+        );
+        std::fs::write(dir.join("app.ron"), scenario).unwrap();
+        let output = prova(&["run", "app.ron", "--lang", "en"], &dir);
+        assert!(
+            output.status.code() == Some(code) && stdout_text(&output).contains(expected),
+            "{output:?}"
+        );
     }
 }

@@ -87,10 +87,12 @@ fn holding_field(object: &Object) -> Option<&'static str> {
         let is_held = job.spec.parallelism == Some(0) && !job.spec.suspend && !job.is_finished();
         return is_held.then_some("spec.parallelism");
     }
-    object.progress().filter(|progress| progress.updated < progress.have.max(progress.wanted))?;
     if let Object::Deployment(deployment) = object {
-        return deployment.spec.paused.then_some("spec.paused");
+        let (spec, status) = (&deployment.spec, &deployment.status);
+        let is_held = spec.paused && status.updated_replicas < status.replicas.max(spec.replicas);
+        return is_held.then_some("spec.paused");
     }
+    object.progress().filter(|progress| progress.updated < progress.have.max(progress.wanted))?;
     let is_held = if let Object::StatefulSet(set) = object {
         let strategy = &set.spec.update_strategy;
         strategy.kind == UpdateStrategyType::OnDelete

@@ -150,7 +150,8 @@ impl Explainer<'_> {
 
     /// The port of a Service that one of its pods refuses.
     pub(super) fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
-        self.target_port_finding(service, &[pod])
+        let finding = self.target_port_finding(service, &[pod]);
+        finding.filter(|finding| finding.level == FindingLevel::Problem)
     }
 
     /// Explains why a Service selects no pods, or why none of its pods is ready.
@@ -167,7 +168,7 @@ impl Explainer<'_> {
         ];
         let workloads = kinds.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
         let selected = workloads.filter(|workload| {
-            workload.meta().controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
+            workload.meta().controller().is_none_or(|owner| owner.kind != Kind::Deployment)
                 && workload
                     .template()
                     .is_some_and(|template| template.metadata.labels.contains_all(selector))
@@ -179,14 +180,16 @@ impl Explainer<'_> {
         {
             let (kind, key) = (workload.kind(), workload.key());
             if workload.replicas() != Some(0) {
-                let idle = || {
-                    self.remark(
+                // A Job that has finished has no finding, but leaves the Service without pods.
+                let finished = || {
+                    self.problem(
                         ServiceDiagnosis::NoPods,
                         &[("selector", &format_labels(selector)), ("namespace", namespace)],
                     )
                 };
-                let is_batch = [Kind::Job, Kind::CronJob].contains(&kind);
-                return self.object_finding(workload).or_else(|| is_batch.then(idle));
+                return self
+                    .object_finding(workload)
+                    .or_else(|| (kind == Kind::Job).then(finished));
             }
             let scaled = self.latest_change(self.end(), (kind, &key), |change| {
                 change.old.as_ref().and_then(Object::replicas) != Some(0)
