@@ -180,7 +180,7 @@ fn refused_connection_is_blamed_on_pre_stop_only_if_the_pod_was_terminating() {
         explain(
             "reason-refused",
             &scenario(&(deployment + &service("web", 81)), rest),
-            &["client/c", "--at", at],
+            &["c", "--at", at],
         )
     };
     let unprobed = explain_rollout("", "100s");
@@ -198,8 +198,8 @@ fn refused_connection_is_blamed_on_pre_stop_only_if_the_pod_was_terminating() {
 fn missing_image_is_not_called_a_silent_registry() {
     let web = |image: &str| pod("p", &format!("containers: [{{name: c, image: {image}}}]"));
     let fault = r#"steps: [(at: "0s", do: image_pull_failure("shop/till:9"))]"#;
-    let dumped = "{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Node, metadata: {name: n1, uid: a}, status: {allocatable: {cpu: '2', memory: 4Gi, pods: '9'}, conditions: [{type: Ready, status: 'True'}]}},
-        {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default, uid: b}, spec: {nodeName: n1, containers: [{name: c, image: 'shop/till:9'}]},
+    let dumped = "{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Node, metadata: {name: n1, uid: a, resourceVersion: '1'}, status: {nodeInfo: {kubeletVersion: v1.33.0}, allocatable: {cpu: '2', memory: 4Gi, pods: '9'}, conditions: [{type: Ready, status: 'True'}]}},
+        {apiVersion: v1, kind: Pod, metadata: {name: p, namespace: default, uid: b, resourceVersion: '2'}, spec: {nodeName: n1, containers: [{name: c, image: 'shop/till:9'}]},
          status: {phase: Pending, containerStatuses: [{name: c, image: 'shop/till:9', state: {waiting: {reason: ErrImagePull, message: 'shop/till:9: manifest unknown'}}}]}}]}";
     let from_dump = run_ok(
         &["explain", "dump.yaml", "pod/p", "--at", "60s"],

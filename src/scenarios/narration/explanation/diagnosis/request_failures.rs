@@ -103,7 +103,7 @@ impl Explainer<'_> {
                 let probe = (!has_readiness_probe).then(|| {
                     problem(RequestDiagnosis::NoReadinessProbe, &[]).field("readinessProbe")
                 });
-                finding.caused_by(self.transition(group.loss, pod, Pod::is_ready)).because(probe)
+                finding.caused_by(Some(group.loss)).because(probe)
             }
             FailureReason::Status { path, source } => {
                 let source = source.as_ref().map(|source| match source {
