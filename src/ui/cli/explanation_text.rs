@@ -1,5 +1,7 @@
 //! Prints an explanation: the diagnosis, and the chain of causes with the delays between them.
 
+use std::ops::Range;
+
 use unicode_width::UnicodeWidthStr as _;
 
 use crate::kernel::StableSort as _;
@@ -20,6 +22,8 @@ const MAX_FINDING_LINES: usize = 12;
 const MAX_INDENT_LEVEL: usize = 4;
 /// The maximum number of earlier problems that are listed without `-v`.
 const MAX_EARLIER_PROBLEMS: usize = 3;
+/// Without `-v`, a long chain of an earlier problem shows this many links at each end.
+const OUTER_LINKS: usize = 3;
 
 fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {
     screen.write_wrapped(
@@ -84,11 +88,22 @@ pub(crate) fn print_causes(lines: &[String], screen: &mut CliScreen) {
 
 /// Prints the causal chain under its heading.
 pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
+    print_links(explanation, 0..0, screen);
+}
+
+/// Prints a causal chain with an ellipsis in place of the links in `omitted`.
+fn print_links(explanation: &Explanation, omitted: Range<usize>, screen: &mut CliScreen) {
     let lang = screen.lang;
     if !explanation.chain.is_empty() {
         screen.write_line(&screen.styled(ExplainText::Why.text(lang), CliTextStyle::Bold));
     }
-    for link in &explanation.chain {
+    for (index, link) in explanation.chain.iter().enumerate() {
+        if omitted.contains(&index) {
+            if index == omitted.start {
+                screen.write_line("  …");
+            }
+            continue;
+        }
         let stamp = number_format::log_prefix(lang, link.at);
         let head = format!(
             "  {} {:<7} ",
@@ -103,7 +118,7 @@ pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
 
 /// Lists the earlier problems, and explains the worst one. `end` is the explanation that is printed above.
 pub(crate) fn print_past(past: &Past, end: &Explanation, screen: &mut CliScreen) {
-    let (lang, Some(worst)) = (screen.lang, &past.worst) else { return };
+    let lang = screen.lang;
     let max = if screen.options.verbose { usize::MAX } else { MAX_EARLIER_PROBLEMS };
     let mut listed: Vec<_> = past.problems.iter().take(max).collect();
     listed.stable_sort_by_key(|problem| problem.since);
@@ -120,13 +135,19 @@ pub(crate) fn print_past(past: &Past, end: &Explanation, screen: &mut CliScreen)
             EarlierText::More.fill(lang, &[("count", count.to_string())])
         ));
     }
+    let Some(worst) = &past.worst else { return };
     let at = |at| ("at", number_format::compact_timestamp(lang, at));
     let heading = if past.is_failure { EarlierText::Failure } else { EarlierText::Worst };
     screen.write_line(&screen.styled(&heading.fill(lang, &[at(worst.at)]), CliTextStyle::Bold));
     print_findings(worst, screen);
     let is_printed = |link: &Link| end.chain.iter().any(|printed| printed.fact == link.fact);
     if !worst.chain.iter().all(is_printed) {
-        print_chain(worst, screen);
+        let middle = OUTER_LINKS..worst.chain.len().saturating_sub(OUTER_LINKS);
+        print_links(
+            worst,
+            if middle.len() > 1 && !screen.options.verbose { middle } else { 0..0 },
+            screen,
+        );
     }
     if let Some(step) = &past.last_step {
         let text = EarlierText::EndedAfter.fill(lang, &[at(step.at), ("step", step.text.clone())]);

@@ -56,7 +56,9 @@ fn outage_that_has_ended_is_explained_for_everything_that_it_hit() {
         assert_contains_all(&text, &["node n1 crashed"]);
     }
     assert!(!explain(&dir, &["etcd"]).contains("Earlier problems"));
-    assert!(!explain(&dir, &["--at", "4m"]).contains("Earlier problems"));
+    let later = explain(&dir, &["--at", "3m"]);
+    assert_contains_all(&later, &["No problem is visible now", "the machine n1 is down"]);
+    assert!(!later.contains("The worst"), "{later}");
 }
 
 #[test]

@@ -87,22 +87,23 @@ impl<'a> ProblemRecorder<'a> {
         }
     }
 
-    /// Runs to the end of the plan. `on_tick` receives the time, for a progress indicator.
-    pub fn play(&mut self, run: &mut Run, on_tick: &dyn Fn(SimTime)) {
-        let mut at = SimTime::ZERO;
-        while !run.is_over() {
-            at += TICK;
+    /// Runs until `end`. `on_tick` receives the time, for a progress indicator.
+    pub fn play(&mut self, run: &mut Run, end: SimTime, on_tick: &dyn Fn(SimTime)) {
+        let (mut at, mut is_last) = (SimTime::ZERO, false);
+        while !is_last {
+            at = end.min(at + TICK);
             run.play_until(at);
             on_tick(at);
+            is_last = at == end || run.is_over();
             let Some(explainer) = Explainer::new(run, self.lang) else { continue };
             let is_urgent = self.read_facts(&explainer);
             let is_open = || self.episodes.iter().any(|episode| episode.until.is_none());
             let is_due = self.has_news || at.since(self.last_diagnosis) >= RECHECK && is_open();
-            if run.is_over() || is_due && self.pay(&explainer, is_urgent) {
+            if is_last && is_open() || is_due && (is_last || self.pay(&explainer, is_urgent)) {
                 self.diagnose(&explainer);
             }
         }
-        run.play_until(run.plan().until);
+        run.play_until(end);
     }
 
     /// Reads the new facts. Returns whether one is a step or the first loss of a client in a while.
@@ -197,9 +198,9 @@ impl<'a> ProblemRecorder<'a> {
         // A request that times out is often reported when its reason is gone.
         let is_unexplained = new.finding.reasons.is_empty();
         let old = self.recent_losses(client, since).map(|index| &mut self.episodes[index]);
-        match old
-            .filter(|old| is_unexplained || old.finding.reasons.is_empty() || old.ids == new.ids)
-        {
+        match old.filter(|old| {
+            is_unexplained || old.finding.reasons.is_empty() || old.has_reason_of(&new)
+        }) {
             Some(old) => {
                 let losses = Some((client.clone(), old.lost() + count));
                 if is_unexplained && !old.finding.reasons.is_empty() {
@@ -213,8 +214,9 @@ impl<'a> ProblemRecorder<'a> {
         Some(())
     }
 
-    /// Summarizes what has ended. `subject` is what the name stands for at the end of the run.
-    pub fn finish(mut self, run: &Run, subject: &Subject) -> Past {
+    /// Lists what has ended. `subject` is what the name stands for now. Only with `explains` is the worst
+    /// problem explained.
+    pub fn finish(mut self, run: &Run, subject: &Subject, explains: bool) -> Past {
         let Some(explainer) = Explainer::new(run, self.lang) else { return Past::default() };
         // Before an object existed, its name may have been the prefix of another one's.
         let is_prefix = |kind: &Kind, key: &ObjectKey, other: &Subject| {
@@ -225,13 +227,20 @@ impl<'a> ProblemRecorder<'a> {
         self.episodes.retain(|episode| {
             episode.subject == *subject || matches!(subject, Subject::Object(kind, key) if is_prefix(kind, key, &episode.subject))
         });
-        let failure =
-            (*subject == Subject::Cluster).then(|| explainer.failure(&self.episodes)).flatten();
+        let failure = (explains && *subject == Subject::Cluster)
+            .then(|| explainer.failure(&self.episodes))
+            .flatten();
         let goes_on = |episode: &Episode| {
             let last_loss = episode.client().and_then(|client| explainer.ongoing_loss(client));
             episode.until.is_none() || episode.until == last_loss
         };
-        self.episodes.retain(|episode| !goes_on(episode) && !episode.is_routine());
+        // The diagnosis of a process includes its peers, whose problems are not its own.
+        let is_of_peer = |episode: &Episode| {
+            matches!(subject, Subject::Process(slot) if explainer.group_of(*slot).is_some()
+                && !episode.mentions(&explainer.observation.directory.name(*slot)))
+        };
+        self.episodes
+            .retain(|episode| !goes_on(episode) && !episode.is_routine() && !is_of_peer(episode));
         self.episodes.stable_sort_by_key(|episode| {
             Reverse((episode.impact, episode.lost(), episode.length()))
         });
@@ -242,7 +251,10 @@ impl<'a> ProblemRecorder<'a> {
             }
         }
         let is_failure = failure.is_some();
-        let worst = listed.first().map(|episode| episode.explain(&explainer));
+        let worst = listed
+            .first()
+            .filter(|_| explains && !is_failure)
+            .map(|episode| episode.explain(&explainer));
         let (worst, last_step) = failure.or(worst).unzip();
         let problems = listed.iter().map(|episode| episode.summary(&explainer)).collect();
         Past { problems, worst, is_failure, last_step: last_step.flatten() }

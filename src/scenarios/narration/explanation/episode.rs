@@ -14,7 +14,9 @@ use crate::{expectations, observed_values};
 use super::earlier::RECHECK;
 use super::explainer::Explainer;
 use super::finding::ProblemId;
-use super::{Condition, EarlierProblem, Explanation, Finding, Link, Subject, explain_failure};
+use super::{
+    Condition, EarlierProblem, Explanation, Finding, Link, Subject, explain_failure, flatten,
+};
 
 /// A problem that returns within this time, as a crash loop does, is the same problem.
 const RECURRENCE: Span = Span::secs(30);
@@ -98,6 +100,17 @@ impl Episode {
 
     pub(super) fn is_recent(&self, now: SimTime) -> bool {
         self.until.is_none_or(|until| now.since(until) <= RECURRENCE)
+    }
+
+    pub(super) fn has_reason_of(&self, other: &Episode) -> bool {
+        let [own, others] =
+            [self, other].map(|episode| reason_of(&episode.finding).map(|reason| &reason.text));
+        self.ids == other.ids || own == others
+    }
+
+    pub(super) fn mentions(&self, name: &str) -> bool {
+        let findings = flatten([&self.finding]);
+        findings.iter().any(|(_, finding)| finding.text.split([' ', ',']).any(|word| word == name))
     }
 
     fn overlaps(&self, from: SimTime, to: SimTime) -> bool {

@@ -118,11 +118,11 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         Err(exit) => return exit,
     };
     let is_query = who_can.is_some() || audit.is_some() || network.is_some() || prefix.is_some();
-    let mut recorder = (asked_at.is_none() && !is_query && !screen.hides_answers)
+    let mut recorder = (!is_query && !screen.hides_answers)
         .then(|| ProblemRecorder::new(args.object.as_deref().map(SubjectName), args.lang(screen)));
     let progress = ProgressIndicator::start(CliMessage::Running, screen);
     match &mut recorder {
-        Some(recorder) => recorder.play(&mut run, &|now| progress.show_time(now, at)),
+        Some(recorder) => recorder.play(&mut run, at, &|now| progress.show_time(now, at)),
         None => advance_run(&mut run, Some(at), &mut [], &progress),
     }
     drop(progress);
@@ -192,17 +192,16 @@ fn explain_subject(
         return report_usage_error(&text.unwrap_or_default(), screen);
     };
     let name_of = |subject: &Subject| subject_name(subject, args, lang);
-    let mut past = recorder.map(|recorder| recorder.finish(run, subject)).unwrap_or_default();
-    let object = if let Subject::Object(kind, key) = subject {
-        Some(observation.model.get(*kind, key))
-    } else {
-        None
-    };
-    let state = object
-        .flatten()
-        .map(|object| object_state::rows(object, &observation.model, lang))
+    let mut past = recorder
+        .map(|recorder| recorder.finish(run, subject, args.at.is_none()))
         .unwrap_or_default();
-    let exists = object.is_none_or(|object| object.is_some());
+    let (exists, state) = if let Subject::Object(kind, key) = subject {
+        let object = observation.model.get(*kind, key);
+        let rows = object.map(|object| object_state::rows(object, &observation.model, lang));
+        (object.is_some(), rows.unwrap_or_default())
+    } else {
+        (true, Vec::new())
+    };
     let explain = if screen.hides_answers {
         explanation::explain_without_answers
     } else {
@@ -233,8 +232,19 @@ fn explain_subject(
     if !exists && explanation.diagnosis.is_empty() {
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
+    // The chain of a healthy subject's latest change would distract from that of its earlier problem.
+    if explanation.diagnosis.is_empty()
+        && !screen.options.verbose
+        && past.worst.as_ref().is_some_and(|worst| !worst.chain.is_empty())
+    {
+        explanation.chain.clear();
+    }
     print_explanation(&explanation, (subject, &state), &past, screen);
-    print_past(&past, &explanation, screen);
+    // At a given time, the past is listed only where the subject would otherwise seem to have had no problem.
+    let seems_well = *subject == Subject::Cluster && explanation.is_well();
+    if args.at.is_none() || seems_well || matches!(subject, Subject::Process(_)) {
+        print_past(&past, &explanation, screen);
+    }
     print_replays(replayed.as_ref(), run, screen);
     CliExit::Success
 }
@@ -267,7 +277,7 @@ fn print_explanation(
         && (*subject == Subject::Cluster
             || explanation.remarks.is_empty() && explanation.chain.is_empty() && state.is_empty())
     {
-        let text = if past.worst.is_some() {
+        let text = if past.worst.is_some() || !past.problems.is_empty() {
             EarlierText::WellNow.text(lang)
         } else {
             ExplanationText::AllWell.text(lang)
