@@ -28,8 +28,9 @@ impl From<ReasonNote> for Note {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DecisionReason {
-    /// A ReplicaSet or ReplicationController chose pods to delete.
-    PodDeletion(DeletionRanking),
+    /// A ReplicaSet or ReplicationController chose pods to delete. They are compared with the pod that was
+    /// ranked last, where that adds a criterion, and with the pod that would have been deleted next.
+    PodDeletion(Vec<DeletionRanking>),
     /// What holds a workload's rollout. `None` if it takes a step or has none left.
     Rollout(Option<RolloutHold>),
     /// The API server rejected a pod of this controller.
@@ -48,7 +49,6 @@ impl DecisionReason {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeletionRanking {
-    /// The pod that would have been deleted next.
     pub kept: ObjectKey,
     /// The deleted pods, each with the criterion that ranked it before `kept`.
     pub deleted: Vec<(ObjectKey, DeletionCriterion)>,

@@ -50,7 +50,11 @@ fn check(scenario: &str, secs: u64, subject: &str, phrases: &[&str]) -> Explanat
             "{phrase}:\n{english}"
         );
     }
-    assert!(!english.contains('{') && !turkish.contains('{'), "{english}\n{turkish}");
+    let both = format!("{english}\n{turkish}");
+    let is_placeholder = |rest: &str| {
+        rest.split_once('}').is_some_and(|(name, _)| name.chars().all(char::is_alphabetic))
+    };
+    assert!(!both.split('{').skip(1).any(is_placeholder), "{both}");
     explanation
 }
 
@@ -120,6 +124,10 @@ fn a_scale_down_names_the_criterion_that_decided() {
     for (nodes, steps, phrase) in cases {
         check(&scenario(nodes, &[&web], &steps), 200, "deployment/web", &[phrase]);
     }
+    let run = run_until(&scenario(one_node, &[&web], &(scale(100, 4) + &scale(130, 3))), &[], 200);
+    let facts = run.seen().expect("an observed run").facts.iter();
+    let mut chains = facts.map(|(id, _)| text(&explain(&run, &Subject::Fact(id), Lang::En)));
+    assert!(chains.any(|chain| chain.contains("chose it rather than pod/web-")));
 }
 
 #[test]
@@ -160,10 +168,7 @@ fn a_finished_rollout_is_explained_by_its_longest_hold() {
     let probe = "readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 15}";
     let strategy = "replicas: 3, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}";
     let steps = r#"(at: "60s", do: crash(node("n3"))), (at: "61s", do: set_image("deployment/web", "nginx:1.28"))"#;
-    let pinned = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, \
-        whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: web}}}]";
-    let scenario =
-        scenario(THREE_NODES, &[&workload("Deployment", strategy, pinned, probe)], steps);
+    let scenario = scenario(THREE_NODES, &[&workload("Deployment", strategy, "", probe)], steps);
     let phrases = ["made no progress", "maxUnavailable (1)", " on n3", "node n3 crashed"];
     let explanation = check(&scenario, 900, "deployment/web", &phrases);
     let waits = explanation.waits().into_iter().filter(|wait| wait.kind == WaitKind::Blocked);

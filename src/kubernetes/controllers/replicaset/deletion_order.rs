@@ -5,6 +5,7 @@
 
 use std::cmp::Ordering;
 use std::collections::BinaryHeap;
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use crate::api::pod::RestartPolicy;
@@ -165,7 +166,7 @@ pub(super) fn rank_pods_to_delete<'a>(
     related: impl Iterator<Item = &'a Arc<Pod>>,
     count: usize,
     ranking: DeletionOrder,
-) -> (Vec<Arc<Pod>>, Option<DeletionRanking>) {
+) -> (Vec<Arc<Pod>>, Option<Vec<DeletionRanking>>) {
     if count >= pods.len() {
         return (pods.to_vec(), None);
     }
@@ -178,17 +179,23 @@ pub(super) fn rank_pods_to_delete<'a>(
     let mut heap: BinaryHeap<DeletionCandidate> = pods.iter().map(candidate).collect();
     let chosen: Vec<RankedPod> =
         std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod).collect();
-    let reasons = heap.peek().map(|kept| {
-        let reason = |pod: &RankedPod| {
-            // The comparison is not transitive, so the kept pod can compare as the earlier one.
-            let difference =
-                ranking.first_difference(pod, &kept.pod).filter(|(order, _)| order.is_lt());
-            (pod.0.metadata.key(), difference.map_or(DeletionCriterion::Tie, |(_, found)| found))
-        };
-        DeletionRanking {
-            kept: kept.pod.0.metadata.key(),
-            deleted: chosen.iter().map(reason).collect(),
+    let criterion = |pod: &RankedPod, kept: &DeletionCandidate| {
+        // The comparison is not transitive, so the kept pod can compare as the earlier one.
+        let difference = ranking.first_difference(pod, &kept.pod);
+        let difference = difference.filter(|(order, _)| order.is_lt());
+        difference.map_or(DeletionCriterion::Tie, |(_, criterion)| criterion)
+    };
+    let reasons = heap.peek().zip(heap.iter().min()).map(|(next, last)| {
+        let [mut far, mut near] = [last, next]
+            .map(|kept| DeletionRanking { kept: kept.pod.0.metadata.key(), deleted: Vec::new() });
+        for pod in &chosen {
+            let (to_last, to_next) = (criterion(pod, last), criterion(pod, next));
+            if discriminant(&to_last) != discriminant(&to_next) {
+                far.deleted.push((pod.0.metadata.key(), to_last));
+            }
+            near.deleted.push((pod.0.metadata.key(), to_next));
         }
+        vec![far, near]
     });
     (chosen.into_iter().map(|(pod, _)| pod).collect(), reasons)
 }

@@ -113,16 +113,20 @@ impl<'r> Explainer<'r> {
             .reasons
             .about(owner.kind, &owner_key)
             .skip_while(|(time, _)| *time > at);
-        let (kept, criterion) = earlier.find_map(|(_, reason)| {
-            let DecisionReason::PodDeletion(ranking) = reason else { return None };
-            Some((&ranking.kept, ranking.deleted.iter().find(|(pod, _)| *pod == key)?.1))
+        let reasons = earlier.find_map(|(_, reason)| {
+            let DecisionReason::PodDeletion(rankings) = reason else { return None };
+            let reasons = rankings.iter().filter_map(|ranking| {
+                let (_, criterion) = ranking.deleted.iter().find(|(pod, _)| *pod == key)?;
+                let args: Args<'_> = &[
+                    ("owner", &name(owner.kind, &owner_key)),
+                    ("kept", &name(Kind::Pod, &ranking.kept)),
+                    ("criterion", &self.describe_criterion(*criterion)),
+                ];
+                Some((at, self.text(DeletionText::Chosen, args), None))
+            });
+            Some(reasons.collect::<Vec<_>>()).filter(|reasons| !reasons.is_empty())
         })?;
-        let args: Args<'_> = &[
-            ("owner", &name(owner.kind, &owner_key)),
-            ("kept", &name(Kind::Pod, kept)),
-            ("criterion", &self.describe_criterion(criterion)),
-        ];
-        Some(self.graph_step(id).reason(at, self.text(DeletionText::Chosen, args), None))
+        Some(Step { reasons, ..self.graph_step(id) })
     }
 
     /// Explains the step with which a rollout went on after it had been held for long.

@@ -112,7 +112,7 @@ impl Explainer<'_> {
         })?;
         let args: Args<'_> = &[
             ("at", &self.time(rejected)),
-            ("message", &event.message),
+            ("message", &self.admission_rejection(denial, &event.metadata.namespace).text),
             ("object", &name(change.kind, &change.key)),
             ("changed", &self.time(self.time_of(id))),
         ];

@@ -238,18 +238,20 @@ impl<'r> Explainer<'r> {
         let latest = newest.and_then(|newest| {
             let owner = self.controller_of(&newest.metadata)?;
             self.reasons(owner.kind(), owner.meta()).find_map(|(at, reason)| {
-                let DecisionReason::PodDeletion(ranking) = reason else { return None };
-                (newest.metadata.creation_timestamp?.0 <= at).then_some((owner, at, ranking))
+                let DecisionReason::PodDeletion(rankings) = reason else { return None };
+                (newest.metadata.creation_timestamp?.0 <= at).then_some((owner, at, rankings))
             })
         });
-        let Some((owner, at, ranking)) = latest else { return Vec::new() };
-        let groups = grouped(&ranking.deleted, |(_, criterion)| *criterion);
-        let remarks = groups.into_iter().take(MAX_CRITERIA).map(|(criterion, deleted)| {
+        let Some((owner, at, rankings)) = latest else { return Vec::new() };
+        let groups = rankings.iter().flat_map(|ranking| {
+            grouped(&ranking.deleted, |(_, criterion)| (&ranking.kept, *criterion))
+        });
+        let remarks = groups.take(MAX_CRITERIA).map(|((kept, criterion), deleted)| {
             let args: Args<'_> = &[
                 ("at", &self.time(at)),
                 ("owner", &name(owner.kind(), &owner.key())),
                 ("pods", &list(deleted.iter().map(|(pod, _)| name(Kind::Pod, pod)))),
-                ("kept", &name(Kind::Pod, &ranking.kept)),
+                ("kept", &name(Kind::Pod, kept)),
                 ("criterion", &self.describe_criterion(criterion)),
             ];
             self.remark(DeletionText::Choice, args)
