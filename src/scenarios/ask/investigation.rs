@@ -11,6 +11,7 @@ use super::run_remedies::{Remedies, RemedySearch};
 pub struct Investigation {
     subject: Subject,
     problems: Vec<Problem>,
+    is_labeled: bool,
     cause_search: CauseSearch,
     causes: Option<Causes>,
     remedy_search: RemedySearch,
@@ -21,6 +22,7 @@ pub struct Investigation {
 #[non_exhaustive]
 pub struct InvestigationResult {
     subject: Subject,
+    is_labeled: bool,
     /// The problems whose causes are reported.
     pub problems: Vec<Problem>,
     pub causes: Causes,
@@ -38,11 +40,16 @@ impl Investigation {
         let explained =
             explanations.iter().filter_map(|one| Problem::of_explanation(run, subject, one));
         let explained: Vec<Problem> = explained.collect();
-        let searched = [&problems[..], &explained].concat();
+        // Without a failed verdict above it, a cause must say which problem of the cluster it is for.
+        let is_labeled = problems.is_empty() && *subject == Subject::Cluster;
         if problems.is_empty() {
-            problems.push(explained.into_iter().next()?);
+            let losses = Problem::of_losses(run, None).filter(|_| is_labeled);
+            let first = explained.first().filter(|first| losses.is_none() || !first.is_loss(run));
+            problems.extend(first.cloned().into_iter().chain(losses));
         }
-        Some(Investigation {
+        let searched = [&problems[..], &explained].concat();
+        (!problems.is_empty()).then(|| Investigation {
+            is_labeled,
             subject: subject.clone(),
             problems,
             cause_search: CauseSearch::new(run, searched),
@@ -60,6 +67,7 @@ impl Investigation {
         Some(InvestigationResult {
             remedies: self.remedy_search.advance(events)?,
             subject: self.subject.clone(),
+            is_labeled: self.is_labeled,
             problems: self.problems.clone(),
             causes: causes.clone(),
         })
@@ -78,7 +86,7 @@ impl Investigation {
 impl InvestigationResult {
     /// The lines that begin with `cause:`.
     pub fn cause_lines(&self, run: &Run, lang: Lang) -> Vec<String> {
-        self.causes.lines(&self.problems, run, lang)
+        self.causes.lines(&self.problems, self.is_labeled, run, lang)
     }
 
     /// Makes the causal chain of one of the investigated explanations agree with the replays.

@@ -105,3 +105,22 @@ fn passing_run_names_no_cause_but_explain_does_for_its_lost_requests() {
     assert!(!scenario.text(&["run"]).contains("cause:"));
     assert_eq!(scenario.blamed(&["explain", "users"]), [60]);
 }
+
+#[test]
+fn two_outages_have_no_single_cause_and_each_gets_its_measured_share() {
+    let fields = r#"until: "3m", traffic: [(name: "users", service: "web", rate: constant(5), start: "30s")],
+        expect: [requests(lost_at_most: 0)]"#;
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 80)];
+    let outage = |scenario: Scenario, at: u64| {
+        scenario
+            .step(at, r#"scale("deployment/web", 0)"#)
+            .step(at + 20, r#"scale("deployment/web", 2)"#)
+    };
+    let scenario = [50, 110].into_iter().fold(Scenario::new("shares", objects, fields), outage);
+    let lost = |scenario: &Scenario| scenario.json(&["run"])["requests"]["lost"].take();
+    let (before, after) =
+        (lost(&scenario), lost(&scenario.without_step(&json!(50_000_000_000_u64))));
+    let text = scenario.text(&["run"]);
+    assert!(text.contains("cause: no single step decides"), "{text}");
+    assert!(text.contains(&format!("{after} requests are lost instead of {before}")), "{text}");
+}

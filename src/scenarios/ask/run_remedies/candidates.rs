@@ -24,6 +24,8 @@ use super::corrections::{Corrector, open_ports};
 
 /// A command follows the step that wrote its object by about this long, so that the object exists.
 const COMMAND_DELAY: Span = Span::secs(2);
+/// Shortening a wait that is shorter than this mostly shifts what follows it.
+const MIN_WAIT: Span = Span::secs(10);
 /// The maximum number of objects for which candidates are collected at one moment.
 const MAX_OBJECTS: usize = 8;
 const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -148,14 +150,18 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
 }
 
 fn setting_candidate(wait: &Wait) -> Option<Candidate> {
+    if wait.until.is_some_and(|until| until.since(wait.since) < MIN_WAIT) {
+        return None;
+    }
     let (name, assignment) = (wait.setting.clone()?, wait.assignment()?);
+    let flag = assignment.split_once('=')?.0;
     let mut assignments = vec![assignment.clone()];
-    // A toleration constrains no other setting, so a much shorter one can be tried too.
-    if wait.kind == WaitKind::Toleration
-        && let (Ok(seconds), Some((flag, _))) =
-            (wait.value.parse::<u64>(), assignment.split_once('='))
-    {
-        assignments.push(format!("{flag}={}", seconds / 10));
+    if [WaitKind::ImagePull, WaitKind::NodeEvictionRate].contains(&wait.kind) {
+        // These settings are rates, so a higher value shortens the wait.
+        assignments = vec![format!("{flag}={}", wait.value.parse::<f64>().ok()? * 2.0)];
+    } else if wait.kind == WaitKind::Toleration {
+        // A toleration constrains no other setting, so a much shorter one can be tried too.
+        assignments.push(format!("{flag}={}", wait.value.parse::<u64>().ok()? / 10));
     }
     let is_timeout = [WaitKind::Toleration, WaitKind::NodeGracePeriod, WaitKind::Lease];
     Some(Candidate {

@@ -160,7 +160,7 @@ fn print_diagnosis(
         print_findings(explanation, screen);
     }
     let problems = Problem::of_verdict(run, report);
-    let causes = find_causes(run, problems.clone()).lines(&problems, run, lang);
+    let causes = find_causes(run, problems.clone()).lines(&problems, false, run, lang);
     print_causes(&causes, screen);
     if explanation.is_some() || !causes.is_empty() {
         screen.write_line(&screen.styled(StoryEnding::NotMet.text(lang), CliTextStyle::Bold));

@@ -10,7 +10,7 @@
 mod problem;
 mod report;
 
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
@@ -18,6 +18,9 @@ use crate::scenario::steps::Action;
 use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 pub use report::{BlamedStep, Causes};
+
+/// With fewer lost requests than this, chance could explain the share of a step.
+const MIN_SHARED_LOSSES: u64 = 10;
 
 /// What the replays show about the cause of one problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,6 +35,23 @@ enum Attribution {
     NoSingleStep,
     /// The replays would exceed the limit of events.
     OverLimit,
+}
+
+/// A step without which far fewer requests are lost, but still some.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Contribution {
+    step: usize,
+    lost_without: u64,
+    lost_with: u64,
+}
+
+/// The result for one problem.
+#[derive(Clone, Debug)]
+struct Conclusion {
+    problem: Problem,
+    attribution: Attribution,
+    /// The largest contribution first.
+    contributions: Vec<Contribution>,
 }
 
 /// A search for the causes of some problems of a run. It can be advanced in small parts.
@@ -75,7 +95,7 @@ impl CauseSearch {
     /// Replays at most `events` events. Returns the result if the search has ended.
     pub fn advance(&mut self, events: u64) -> Option<Causes> {
         self.replays.allow(events);
-        let mut attributions = Vec::new();
+        let mut conclusions = Vec::new();
         for index in 0..self.problems.len() {
             let problem = self.problems[index].clone();
             let earlier = self.steps.iter().filter(|step| step.at <= problem.at);
@@ -89,9 +109,13 @@ impl CauseSearch {
                 Err(Interruption::Paused) => return None,
                 Err(_) => Attribution::OverLimit,
             };
-            attributions.push((problem, attribution));
+            let contributions = match self.contributions(index, &steps, &attribution) {
+                Err(Interruption::Paused) => return None,
+                found => found.unwrap_or_default(),
+            };
+            conclusions.push(Conclusion { problem, attribution, contributions });
         }
-        Some(Causes::new(self.replays.original(), &self.steps, attributions))
+        Some(Causes::new(self.replays.original(), &self.steps, conclusions))
     }
 
     /// What the replay without these steps shows of the problem at `index`.
@@ -122,6 +146,30 @@ impl CauseSearch {
             return Ok(None);
         }
         self.compare_replays(index, steps).map(Some)
+    }
+
+    /// Finds the steps that are not causes, but account for at least a third of the lost requests.
+    fn contributions(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+        attribution: &Attribution,
+    ) -> Result<Vec<Contribution>, Interruption> {
+        let mut found = Vec::new();
+        if *attribution == Attribution::OverLimit
+            || !self.problems[index].is_loss(self.replays.original())
+        {
+            return Ok(found);
+        }
+        for &step in steps.iter().filter(|step| !attribution.steps().contains(step)) {
+            let (lost_with, lost_without) =
+                (self.without(index, &[])?.lost, self.without(index, &[step])?.lost);
+            if lost_with >= MIN_SHARED_LOSSES && lost_without * 3 <= lost_with * 2 {
+                found.push(Contribution { step, lost_without, lost_with });
+            }
+        }
+        found.stable_sort_by_key(|contribution| contribution.lost_without);
+        Ok(found)
     }
 
     fn compare_replays(

@@ -5,7 +5,6 @@
 use std::mem::{Discriminant, discriminant};
 
 use crate::api::{Kind, ObjectKey, Str};
-use crate::client_names::client_name;
 use crate::expectations;
 use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
 use crate::explanation::{Condition, Explanation, FindingLevel, Subject, diagnose_object, explain};
@@ -13,7 +12,10 @@ use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactKind;
 use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
-use crate::simulation_texts::Lang;
+use crate::scenario::expect::Expectation;
+use crate::simulation_texts::{Key as _, Lang};
+
+use super::report::CauseText;
 
 /// A replay shifts events slightly, so a problem at one moment is also looked for this long before and after.
 const TIME_MARGIN: Span = Span::secs(5);
@@ -50,6 +52,8 @@ pub(super) struct Sighting {
     /// Whether the object, which the original run has, was never created.
     pub(super) lacks_object: bool,
     pub(super) class: Option<ProblemClass>,
+    /// The number of lost requests, if they are the problem.
+    pub(super) lost: u64,
     earlier_losses: u64,
 }
 
@@ -139,21 +143,15 @@ impl Problem {
     ) -> Option<Problem> {
         let at = explanation.at;
         let client = if let Subject::Client(name) = subject { Some(name.clone()) } else { None };
-        let losses = |from: SimTime, at: SimTime| Problem {
-            symptom: Symptom::LostRequests(client.clone(), from),
-            object: None,
-            at,
-        };
         let mut findings = explanation.diagnosis.iter();
         let Some(finding) = findings.find(|finding| finding.level == FindingLevel::Problem) else {
-            let is_about_clients = client.is_some() || *subject == Subject::Cluster;
-            return (is_about_clients && lost_requests(run, client.as_ref()) > 0)
-                .then(|| losses(SimTime::ZERO, at));
+            return Problem::of_losses(run, Some(client?));
         };
         if client.is_some() || finding.condition == Condition::RequestsLost {
             // A client counts as losing requests for a while after its last loss.
             let period = TIME_MARGIN.saturating_mul(7);
-            return Some(losses(at.saturating_sub(period), at + TIME_MARGIN));
+            let symptom = Symptom::LostRequests(client, at.saturating_sub(period));
+            return Some(Problem { symptom, object: None, at: at + TIME_MARGIN });
         }
         let named = finding.object.clone().filter(|_| *subject == Subject::Cluster);
         let subject =
@@ -161,6 +159,21 @@ impl Problem {
         let object = object_of(run, &subject);
         let subject = object.clone().map_or(subject, |(kind, key)| Subject::Object(kind, key));
         Some(Problem { symptom: Symptom::Diagnosis(subject), object, at })
+    }
+
+    /// All requests that a client, or any client, has lost so far.
+    pub fn of_losses(run: &Run, client: Option<Str>) -> Option<Problem> {
+        let has_losses = lost_requests(run, client.as_ref()) > 0;
+        let symptom = Symptom::LostRequests(client, SimTime::ZERO);
+        has_losses.then(|| Problem { symptom, object: None, at: run.now() })
+    }
+
+    /// Whether the problem consists of lost requests, so that a step can account for a part of it.
+    pub fn is_loss(&self, run: &Run) -> bool {
+        let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
+        matches!(self.symptom, Symptom::LostRequests(..))
+            || expectation
+                .is_some_and(|expected| matches!(expected.value, Expectation::Requests(_)))
     }
 
     /// The index of the expectation that failed, if that is the problem.
@@ -184,8 +197,8 @@ impl Problem {
 
     /// A short name that tells this problem from the others of its run.
     pub(super) fn label(&self, run: &Run, lang: Lang) -> Option<String> {
-        if let Symptom::LostRequests(Some(client), _) = &self.symptom {
-            return Some(client_name(lang, client).to_owned());
+        if let Symptom::LostRequests(..) = &self.symptom {
+            return Some(CauseText::Losses.text(lang).to_owned());
         }
         let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
         let object = self.object.as_ref().map(|(kind, key)| object_name(*kind, key));
@@ -219,7 +232,10 @@ impl Problem {
             });
         }
         seen.is_present |= match &self.symptom {
-            Symptom::Verdict(cause) => stops.last() == Some(&stop) && self.fails(cause, replay),
+            Symptom::Verdict(cause) => {
+                seen.lost = lost_requests(replay, None);
+                stops.last() == Some(&stop) && self.fails(cause, replay)
+            }
             Symptom::Diagnosis(subject) => {
                 let diagnosis = explain(replay, subject, Lang::En).diagnosis;
                 diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem)
@@ -229,7 +245,8 @@ impl Problem {
                 false
             }
             Symptom::LostRequests(client, _) => {
-                lost_requests(replay, client.as_ref()) > seen.earlier_losses
+                seen.lost = lost_requests(replay, client.as_ref()) - seen.earlier_losses;
+                seen.lost > 0
             }
         };
     }

@@ -9,10 +9,15 @@ use crate::observe::{Fact, FactId};
 use crate::runner::{MAX_REPLAYED_EVENTS, NumberedStep, Run};
 use crate::simulation_texts::{Key as _, Lang};
 
-use super::{Attribution, Problem};
+use super::{Attribution, Conclusion, Problem};
+
+/// The maximum number of steps whose share of the lost requests is printed for one problem.
+const MAX_CONTRIBUTIONS: usize = 2;
 
 crate::simulation_texts::texts! {
-    enum CauseText {
+    pub(super) enum CauseText {
+        Losses { tr: "kaybolan istekler", en: "lost requests" },
+        Contributes { tr: "{at} anındaki adım ({step}) olmasa {before} yerine {after} istek kayboluyor.", en: "Without the step at {at} ({step}), {after} request(s) (is|are) lost instead of {before}." },
         Step { tr: "neden: {at} anında {step}", en: "cause: at {at}: {step}" },
         Hides { tr: "{cause} (bu adım olmayınca başka bir sorun ortaya çıkıyor)", en: "{cause} (without it, another problem appears)" },
         About { tr: "{cause} (sorun: {problems})", en: "{cause} (problem: {problems})" },
@@ -39,7 +44,7 @@ pub struct BlamedStep {
 /// The causes of some problems of a run, as replays have established them.
 #[derive(Clone, Debug, Default)]
 pub struct Causes {
-    attributions: Vec<(Problem, Attribution)>,
+    conclusions: Vec<Conclusion>,
     steps: Vec<NumberedStep>,
     is_large: bool,
 }
@@ -50,7 +55,7 @@ fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
 }
 
 impl Attribution {
-    fn steps(&self) -> &[usize] {
+    pub(super) fn steps(&self) -> &[usize] {
         match self {
             Attribution::Steps(steps) => steps,
             Attribution::HidingStep(step) => std::slice::from_ref(step),
@@ -60,21 +65,25 @@ impl Attribution {
 }
 
 impl Causes {
-    pub(super) fn new(
-        run: &Run,
-        steps: &[NumberedStep],
-        attributions: Vec<(Problem, Attribution)>,
-    ) -> Causes {
-        Causes { attributions, steps: steps.to_vec(), is_large: run.is_large() }
+    pub(super) fn new(run: &Run, steps: &[NumberedStep], conclusions: Vec<Conclusion>) -> Causes {
+        Causes { conclusions, steps: steps.to_vec(), is_large: run.is_large() }
+    }
+
+    fn conclusion(&self, problem: &Problem) -> Option<&Conclusion> {
+        self.conclusions.iter().find(|conclusion| conclusion.problem == *problem)
     }
 
     fn attribution(&self, problem: &Problem) -> Option<&Attribution> {
-        self.attributions.iter().find(|(other, _)| other == problem).map(|(_, found)| found)
+        self.conclusion(problem).map(|conclusion| &conclusion.attribution)
     }
 
     /// The steps that cause a problem, earliest first.
     pub fn steps_of(&self, problem: &Problem, run: &Run, lang: Lang) -> Vec<BlamedStep> {
         let numbers = self.attribution(problem).map_or(&[][..], Attribution::steps);
+        self.describe_steps(numbers, run, lang)
+    }
+
+    fn describe_steps(&self, numbers: &[usize], run: &Run, lang: Lang) -> Vec<BlamedStep> {
         let steps = self.steps.iter().filter(|step| numbers.contains(&step.number));
         let describe = |step: &NumberedStep| {
             let fact = run.seen().and_then(|observation| {
@@ -102,9 +111,15 @@ impl Causes {
         }
     }
 
-    /// Formats the lines that begin with `cause:`. If the problems have different causes, each line names its
-    /// problems.
-    pub fn lines(&self, problems: &[Problem], run: &Run, lang: Lang) -> Vec<String> {
+    /// Formats the lines that begin with `cause:`. Each line names its problems if they have different causes, or
+    /// if `is_labeled` is set.
+    pub fn lines(
+        &self,
+        problems: &[Problem],
+        is_labeled: bool,
+        run: &Run,
+        lang: Lang,
+    ) -> Vec<String> {
         let mut groups: Vec<(&Attribution, Vec<&Problem>)> = Vec::new();
         for problem in problems {
             let Some(attribution) = self.attribution(problem) else { continue };
@@ -121,12 +136,27 @@ impl Causes {
             let sentences = self.sentences(attribution, problems[0], run, lang);
             let is_joint = sentences.len() > 1;
             lines.extend(sentences.into_iter().map(|cause| {
-                if groups.len() == 1 || labels.is_empty() {
+                if groups.len() == 1 && !is_labeled || labels.is_empty() {
                     return cause;
                 }
                 CauseText::About.fill(lang, &[("cause", cause), ("problems", labels.join(", "))])
             }));
             lines.extend(is_joint.then(|| CauseText::Together.text(lang).to_owned()));
+        }
+        let conclusions = problems.iter().filter_map(|problem| self.conclusion(problem));
+        let contributions = conclusions.flat_map(|conclusion| &conclusion.contributions);
+        for contribution in contributions.take(MAX_CONTRIBUTIONS) {
+            let Some(step) = self.describe_steps(&[contribution.step], run, lang).pop() else {
+                continue;
+            };
+            let args = [
+                ("at", compact_timestamp(lang, step.at)),
+                ("step", step.text),
+                ("after", format_count(lang, contribution.lost_without)),
+                ("before", format_count(lang, contribution.lost_with)),
+            ];
+            let line = CauseText::Contributes.fill(lang, &args);
+            lines.extend((!lines.contains(&line)).then_some(line));
         }
         lines
     }
@@ -166,7 +196,9 @@ impl Causes {
         run: &Run,
         lang: Lang,
     ) {
-        let (Some(attribution), Some(observation)) = (self.attribution(problem), run.seen()) else {
+        let (Some(Conclusion { attribution, contributions, .. }), Some(observation)) =
+            (self.conclusion(problem), run.seen())
+        else {
             return;
         };
         let step_of = |link: &Link| {
@@ -174,7 +206,8 @@ impl Causes {
             let step = self.steps.iter().find(|step| is_started_by(fact, step));
             step.filter(|_| observation.facts.is_beginning(link.fact)).map(|step| step.number)
         };
-        let blamed = attribution.steps();
+        let contributing = contributions.iter().map(|contribution| contribution.step);
+        let blamed: Vec<usize> = attribution.steps().iter().copied().chain(contributing).collect();
         let is_cleared = |link: &Link| step_of(link).is_some_and(|step| !blamed.contains(&step));
         let chain = &mut explanation.chain;
         let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
