@@ -196,30 +196,23 @@ impl Explainer<'_> {
                     .field("lifecycle.postStart"),
             );
         }
-        let index = index_of((pod, container))?;
-        let resize =
-            self.latest_change(self.end(), (Kind::Pod, &pod.metadata.key()), |change| {
-                let (old, new) = versions::<Pod>(change);
-                let Some((old, new)) = old
-                    .and_then(|old| index.of(&old.spec))
-                    .zip(new.and_then(|new| index.of(&new.spec)))
-                else {
-                    return false;
-                };
-                [names::CPU, names::MEMORY].iter().any(|resource| {
-                    let amounts = |spec: &Container| {
-                        (
-                            spec.resources.requests.get(resource).copied(),
-                            spec.resources.limits.get(resource).copied(),
-                        )
-                    };
-                    amounts(old) != amounts(new)
-                        && Container::restarts_for(&pod.spec, usize::from(index.0), resource)
-                })
-            })?;
-        let period = exit.started_at.0..=exit.finished_at.0 + Span::secs(1);
-        let finding = self.problem(ContainerDiagnosis::Resized, args).field("resizePolicy");
-        period.contains(&self.time_of(resize)).then(|| finding.caused_by(Some(resize)))
+        self.event(&pod.metadata, |event| {
+            event.reason == "Killing" && event.last_timestamp >= Some(exit.started_at)
+        })?;
+        // A resize is not recorded as a fact, so compare with the pod as it was when the run started.
+        let (key, index) = (pod.metadata.key(), index_of((pod, container))?);
+        let (_, change) = self.changes(self.end()).find(|(id, change)| {
+            (change.kind, &change.key) == (Kind::Pod, &key)
+                && self.time_of(*id) < exit.started_at.0 + Span::secs(1)
+        })?;
+        let (old, new) =
+            (&index.of(&versions::<Pod>(change).1?.spec)?.resources, &container.resources);
+        let is_resized = [names::CPU, names::MEMORY].iter().any(|resource| {
+            (old.requests.get(resource), old.limits.get(resource))
+                != (new.requests.get(resource), new.limits.get(resource))
+                && Container::restarts_for(&pod.spec, usize::from(index.0), resource)
+        });
+        is_resized.then(|| self.problem(ContainerDiagnosis::Resized, args).field("resizePolicy"))
     }
 
     /// Finds the fact that records the loss of the leader Lease by the scheduler or controller manager in

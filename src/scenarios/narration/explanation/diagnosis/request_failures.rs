@@ -1,6 +1,6 @@
 //! Diagnoses refused connections and error statuses from the reasons that the pods' machines recorded.
 
-use std::mem::discriminant;
+use std::mem::{Discriminant, discriminant};
 
 use crate::api::{Kind, ObjectKey, Pod};
 use crate::images::models::nginx::StatusSource;
@@ -27,6 +27,12 @@ struct FailureGroup<'r> {
     count: u64,
 }
 
+/// A deleted pod first refuses connections and then loses its address, which counts as one reason.
+fn kind_of(failure: &RequestFailure) -> Discriminant<FailureReason> {
+    let is_gone = failure.reason == FailureReason::NoPod;
+    discriminant(if is_gone { &FailureReason::Stopping } else { &failure.reason })
+}
+
 impl Explainer<'_> {
     /// Explains the requests of a client that failed at a pod from `since` to the loss `last`, the most
     /// frequent reason first. Returns nothing if that last request was lost elsewhere.
@@ -46,11 +52,8 @@ impl Explainer<'_> {
             else {
                 continue;
             };
-            let kind = (other.lost, discriminant(&failure.reason));
-            match groups
-                .iter_mut()
-                .find(|group| (group.lost, discriminant(&group.failure.reason)) == kind)
-            {
+            let kind = (other.lost, kind_of(failure));
+            match groups.iter_mut().find(|group| (group.lost, kind_of(group.failure)) == kind) {
                 Some(group) => group.count += 1,
                 None => groups.push(FailureGroup { loss, lost: other.lost, failure, count: 1 }),
             }
