@@ -56,7 +56,7 @@ const SAME_LAYER_IMPORTS: &[(&str, &[&str])] = &[
     ("rest_api", &["scenario"]),
     ("narration", &["runner"]),
     ("course", &["runner", "narration"]),
-    ("dashboard", &["prompt_shell"]),
+    ("dashboard", &["ask", "prompt_shell"]),
     ("figures", &["dashboard"]),
     ("book_builder", &["dashboard", "figures", "http_server", "prompt_shell"]),
     ("web", &["dashboard", "figures", "prompt_shell"]),

@@ -79,9 +79,11 @@ declare namespace Workbench {
 
   /** A part of a built-in scenario. The `spec` of a figure's `data-figure` can be spread into it. */
   interface Scene {
-    /** Names the place in the storage, such as "01/kubectl-2". Sending the open scene again only adds its files. */
+    /** Names the place in the storage, such as "01/kubectl-2". Sending the open scene again only adds its files and sets `predicting`. */
     id: string;
     scenario: string;
+    /** The scene waits for a prediction, so the selection has no explanation. */
+    predicting?: boolean;
     /** A figure's kind (map, raft, chart, ...) or a dashboard view. By default, what suits the scenario. */
     kind?: string;
     layer?: string;
@@ -172,7 +174,7 @@ declare namespace Workbench {
   interface ObjectTable { kind: string; columns: string[]; rows: ObjectRow[] }
   interface ObjectRow { key: string; cells: string[]; tone: Tone }
 
-  /** The diagnosis, the causal chain or the remarks. A wait has the tone `faint`. */
+  /** The diagnosis, the replayed causes, the remedies, the causal chain or the remarks. A wait or a command has the tone `faint`. */
   interface ExplanationPart {
     heading: string;
     lines: { at: string; depth: number; text: string; tone: Tone | "faint" }[];
@@ -183,7 +185,7 @@ declare namespace Workbench {
     opens: string | null;
     key: string;
     title: string;
-    /** Null while the learner has to find the cause. The buttons fork the run, or return from a fork. */
+    /** Null while the learner has to find the cause. The buttons open a remedy's fork, or return from it. Remedies arrive in later ticks. */
     explanation: { parts: ExplanationPart[]; buttons: { key: string; label: string }[] } | null;
     facts: [string, string][];
     /** `command` is null for what kubectl cannot do, such as cutting the power. */

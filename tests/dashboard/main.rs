@@ -24,6 +24,7 @@ mod newcomer;
 mod notes;
 mod picture;
 mod practice;
+mod remedies;
 mod seeking;
 mod serving;
 mod sessions;

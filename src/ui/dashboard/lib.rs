@@ -34,6 +34,7 @@
 
 extern crate self as dashboard;
 use prova_api as api;
+use prova_ask as ask;
 use prova_cluster as cluster;
 use prova_controllers as controllers;
 use prova_course as course;

@@ -107,7 +107,7 @@ export async function openCurrent(play = true) {
   const wasOpen = state.player?.scene === idOf(node);
   if (!wasOpen) setOpening(true);
   pending.scenes++;
-  await send({ do: "scene", id: idOf(node), ...describe(node), files });
+  await send({ do: "scene", id: idOf(node), ...describe(node), files, predicting: node.matches(".kilitli") });
   pending.scenes--;
   settle();
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");

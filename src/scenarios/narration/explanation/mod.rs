@@ -31,7 +31,7 @@ mod waits;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::cluster::ElectionGroup;
-use crate::kernel::{SimTime, Slot, Span};
+use crate::kernel::{SimTime, Slot};
 use crate::observe::FactId;
 use crate::runner::Run;
 use crate::simulation_texts::{Lang, fold_case_and_diacritics};
@@ -50,8 +50,6 @@ pub use finding::{Finding, FindingLevel, flatten};
 #[doc(hidden)]
 pub use subjects::SubjectName;
 pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};
-
-const LONG_PULL: Span = Span::secs(15);
 
 /// What an explanation is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,17 +139,6 @@ impl Explanation {
             }
         }
         waits
-    }
-
-    /// The longest wait whose length comes from a setting. Changing that setting in a fork has the most
-    /// effect.
-    pub fn adjustable_wait(&self) -> Option<&Wait> {
-        let adjustable = self.waits().into_iter().filter(|wait| wait.alternative.is_some());
-        let length = |wait: &&Wait| wait.until.unwrap_or(self.at).since(wait.since);
-        // Nearly every pod waits for its image, so a short pull is not suggested for a fork.
-        let is_routine =
-            |wait: &&Wait| wait.kind == WaitKind::ImagePull && length(wait) < LONG_PULL;
-        adjustable.filter(|wait| !is_routine(wait)).rev().max_by_key(length)
     }
 
     /// The root cause: the last fact of the chain that is a cause of the chain's first fact.

@@ -55,6 +55,11 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
         if execute_effects(app, &mut host) || screen.is_closed() {
             break;
         }
+        // Nothing is printed until the next line of input, so the screen must include the replays that it requests.
+        app.screen();
+        while app.is_replaying() {
+            app.advance_replays();
+        }
         print_screen(app, screen);
         if !views_listed && !app.screen().tabs.is_empty() {
             views_listed = print_key_help(app, screen);

@@ -1,13 +1,12 @@
 //! Forks a run into branches and compares them.
 
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::screen_model::Focus;
-use crate::dashboard::views::{branch_comparison_page, explain_target};
+use crate::dashboard::views::{branch_comparison_page, remedy_index};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
-use crate::runner::{ForkChange, MarkKind};
+use crate::runner::{ForkChange, MarkKind, Timeline, Variation};
 use crate::scenario::diagnostic::Diagnostic;
-use crate::scenario::insert_source_entry::{with_field, with_setting};
+use crate::scenario::insert_source_entry::{append_list_entries, with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
 use crate::scenario::steps::action_label;
@@ -51,21 +50,39 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
     }
 }
 
+/// Writes a remedy's setting and added steps into the scenario source.
+fn apply_remedy_to_source(text: &str, variation: &Variation) -> Option<String> {
+    let steps = variation
+        .added
+        .iter()
+        .map(|(at, step)| format!("(at: \"{}\", do: {})", at.since(SimTime::ZERO), step.words));
+    let text = append_list_entries(text, "steps", steps)?;
+    match &variation.setting {
+        Some((name, value)) => with_setting(&text, name, value),
+        None => Some(text),
+    }
+}
+
 impl App {
-    /// If the causes panel is focused, prompts for a new value of the setting behind the longest delay in the
-    /// causal chain. Otherwise opens the fork menu.
+    /// If the focused panel lists remedies, opens the selected one or else the first. Otherwise opens the fork
+    /// menu.
     pub(super) fn open_fork(&mut self) {
-        let session = self.ui.session.as_deref().filter(|session| session.focus == Focus::Why);
-        let explanation = session.and_then(|session| {
-            Some(explain_target(
-                &self.ui.view_context(session, Focus::Why),
-                &self.causes_panel_target(session)?,
-            ))
-        });
-        let wait = explanation.as_ref().and_then(|explanation| explanation.adjustable_wait());
-        match wait.and_then(|wait| wait.setting.clone().zip(wait.alternative.clone())) {
-            Some((name, value)) => self.open_follow_up_prompt(PromptKind::Setting(name), value),
+        let (selected, page) = (self.selected_target(), self.focused_page());
+        match selected.iter().chain(page.targets()).find_map(remedy_index) {
+            Some(index) => self.compare_with_remedy(index),
             None => self.ui.open_fork_menu(),
+        }
+    }
+
+    /// Opens a remedy's fork, and compares it with the branch that was shown.
+    pub(super) fn compare_with_remedy(&mut self, index: usize) {
+        match self.ui.fork_with_remedy(index) {
+            Ok(original) => {
+                if let Some((session, original)) = self.ui.session.as_mut().zip(original) {
+                    session.compare_with(ComparisonBase::Branch(original));
+                }
+            }
+            Err(error) => self.tell(Role::Bad, error),
         }
     }
 }
@@ -182,8 +199,38 @@ impl UiState {
         session.stop();
         let text =
             apply_change_to_source(session.branches[session.current].text.as_deref(), &change);
-        let (now, restarts) = (session.now(), change.begins_anew());
+        let restarts = change.begins_anew();
         let timeline = session.timeline().fork_off(change).map_err(|error| error.to_string())?;
+        self.add_branch(name, text, timeline, restarts);
+        Ok(())
+    }
+
+    /// Adds the fork of one of the remedies that the replays have found, and switches to it at the current
+    /// time. Returns the number of the previous branch, or `None` if there is no such remedy.
+    ///
+    /// Errors: the changed cluster cannot be built.
+    pub(super) fn fork_with_remedy(&mut self, index: usize) -> Result<Option<usize>, String> {
+        let Some(session) = &self.session else { return Ok(None) };
+        let remedy = session.replay_result().and_then(|result| result.remedies.remedies.get(index));
+        let Some(remedy) = remedy else { return Ok(None) };
+        let (original, variation) = (session.current, remedy.variation());
+        let text = session.branches[original].text.as_deref();
+        let text = text.and_then(|text| apply_remedy_to_source(text, &variation));
+        let timeline = session.timeline().vary(&variation).map_err(|error| error.to_string())?;
+        self.add_branch(remedy.change(self.display.lang), text, timeline, true);
+        Ok(Some(original))
+    }
+
+    /// `restarts` says that the timeline is at time zero, and must catch up with the cursor.
+    fn add_branch(
+        &mut self,
+        name: String,
+        text: Option<String>,
+        timeline: Timeline,
+        restarts: bool,
+    ) {
+        let Some(session) = &mut self.session else { return };
+        let now = session.now();
         session.branches.push(Branch { name: name.clone(), text, timeline, origin: None });
         let from = std::mem::replace(&mut session.current, session.branches.len() - 1);
         session.saved = false;
@@ -195,7 +242,6 @@ impl UiState {
         }
         let args = [("number", (session.current + 1).to_string()), ("name", name)];
         self.notify(Role::Mark, self.words().fill(DashboardText::Forked, &args));
-        Ok(())
     }
 
     /// Returns the numbered display name of a branch. The first branch has a default name.

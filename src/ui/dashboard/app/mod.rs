@@ -16,6 +16,7 @@
 //! | `lessons` | the guided path and the course overview |
 //! | `lesson_reader` `scene_view` | the lesson panel; the view that a lesson's scene names |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
+//! | `replay_search` | the background search for the causes and remedies of an explanation |
 //! | `input` | routing of input to the four parts; commands and selection |
 //! | `menus` | the prompt overlay, the command palette and the action menu |
 //! | `playback` | playing, stepping and seeking |
@@ -33,6 +34,7 @@ mod lessons;
 mod menus;
 mod open_scenario_state;
 mod playback;
+mod replay_search;
 #[doc(hidden)]
 pub mod scene_view;
 mod screen;
@@ -42,6 +44,7 @@ use crate::course::LearnerProgress;
 use crate::kernel::Span;
 
 use super::selectable_lines::LineSelection;
+use super::views::remedy_index;
 use exercises::Exercises;
 use kubectl_prompt::KubectlPrompt;
 use lessons::{LessonContext, LessonNavigator};
@@ -164,6 +167,7 @@ impl App {
         self.ui.session.as_ref().is_some_and(|session| session.is_busy())
             || self.is_chasing()
             || self.kubectl.is_busy()
+            || self.is_replaying()
     }
 
     /// Returns the current branch as scenario source for the file `file_name`, or `None` if nothing was
@@ -172,20 +176,22 @@ impl App {
         self.ui.session.as_ref().and_then(|session| session.session_source(file_name))
     }
 
-    /// Whether playback cannot keep up with its speed, so the host should not sleep.
+    /// Whether playback cannot keep up with its speed or replays are running, so the host should not sleep.
     pub fn is_behind(&self) -> bool {
         self.ui.session.as_ref().is_some_and(|session| session.is_playback_lagging())
+            || self.is_replaying()
     }
 
     /// Advances by `elapsed` real time. Returns true if the screen changed.
     pub fn tick(&mut self, elapsed: Span) -> bool {
         self.ui.cancel_seed_query();
+        let replayed = self.advance_replays();
         let Some(session) = &mut self.ui.session else { return false };
         let update = session.tick(elapsed);
         let changed = self.ui.apply_update(update);
         let polled = self.poll_kubectl();
         let advanced = self.with_lessons(LessonNavigator::update_guided_path);
-        self.on_playback_paused() || advanced || changed || polled
+        self.on_playback_paused() || advanced || changed || polled || replayed
     }
 
     /// Returns to the list of lessons, after warning about unsaved changes.
@@ -211,7 +217,7 @@ impl App {
         }
     }
 
-    /// Selects the clicked row, or opens it if it was already selected.
+    /// Selects the clicked row, or opens it if it was already selected or is a remedy.
     pub fn point(&mut self, focus: Focus, stop: &LineSelection) {
         if self.ui.overlay.is_some() {
             self.click_in_overlay(stop);
@@ -226,7 +232,7 @@ impl App {
                 was_selected
             }
         };
-        if was_selected {
+        if was_selected || stop.target().and_then(remedy_index).is_some() {
             self.open_selection();
         }
     }

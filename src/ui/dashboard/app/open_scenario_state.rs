@@ -31,6 +31,7 @@ use super::playback::election_playback::ElectionPlayback;
 use super::playback::incremental_seek::PendingSeek;
 use super::playback::playback_controls::{FastForward, PlaybackSpeed};
 use super::playback::traffic_animation::TrafficAnimation;
+use super::replay_search::ReplaySearch;
 
 /// A scenario that the host has loaded for the dashboard to open.
 #[derive(Clone, Debug)]
@@ -82,6 +83,7 @@ pub(super) struct OpenScenario {
     pub(super) task_pane: PaneNavigation,
     pub(super) comparison_pane: PaneNavigation,
     pub(super) explained: Option<Target>,
+    pub(super) search: Option<ReplaySearch>,
     pub(super) comparison: Option<ComparisonBase>,
     /// Whether a branch comparison shows the field diff instead of the outcomes.
     pub(super) shows_field_diff: bool,
@@ -213,6 +215,7 @@ impl OpenScenario {
             task_pane: PaneNavigation::default(),
             comparison_pane: PaneNavigation::default(),
             explained: None,
+            search: None,
             comparison: None,
             shows_field_diff: false,
             focus: Focus::Main,

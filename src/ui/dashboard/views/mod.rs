@@ -26,6 +26,7 @@
 //! | `verdict` | the verdict view (Sonuç) |
 //! | `metrics` | the metrics view (Ölçüm) |
 //! | `why` | the causal chain view (Neden?) |
+//! | `replayed` | the replayed causes and remedies of an explanation |
 //! | `compare` | the comparison view (Fark) |
 //! | `branch_outcomes` | the outcomes of two branches |
 //! | `headline` | page headlines |
@@ -53,6 +54,7 @@ mod object_table;
 mod objects;
 mod raft_election;
 mod raft_tables;
+mod replayed;
 mod resource_request_bars;
 mod scheduler;
 mod shared_helpers;
@@ -70,9 +72,12 @@ pub(crate) use map::last_step_sentence::capitalize_sentence;
 #[doc(hidden)]
 pub use map::pod_interior;
 pub(crate) use metrics::is_autoscaling_scenario;
+pub use replayed::Replayed;
+pub(crate) use replayed::remedy_index;
+pub(crate) use why::replayed_causes_page;
 pub use why::{
-    causes_page, causes_page_with_fork, explain_target, explanation_blocks, latest_events_page,
-    recent_activity_page, side_panel_blocks,
+    causes_page, latest_events_page, recent_activity_page, replayed_explanation_blocks,
+    side_panel_blocks, target_subject,
 };
 
 use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;

@@ -12,7 +12,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline as Situa
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::dashboard::views::verdict::{self as words, VerdictViewText};
 
-use super::View;
+use super::{Replayed, View};
 
 pub(super) const VIEW: View =
     View::new("verdict", None, (words::NAME, words::HINT), build_verdict_page)
@@ -83,7 +83,8 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     let prose = lines.into_iter().map(line).chain(notes);
     let failure = explain_failure(run, &report, lang).filter(|_| !cx.hides_answers);
     let diagnosis = failure.map(|failure| {
-        super::why::explanation_blocks(cx, &Explanation { chain: Vec::new(), ..failure })
+        let diagnosis = Explanation { chain: Vec::new(), ..failure };
+        super::why::explanation_blocks(cx, &diagnosis, Replayed::default())
     });
     let blocks = match diagnosis {
         Some(diagnosis) => {

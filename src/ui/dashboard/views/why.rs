@@ -11,11 +11,12 @@ use crate::observe::FactId;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::why::CauseViewText;
 
+use super::Replayed;
 use super::shared_helpers::{process_name, role_for_severity};
 
-/// The explanation of something that the user can select.
-pub fn explain_target(cx: &ViewContext<'_>, target: &Target) -> Explanation {
-    let subject = match target {
+/// The subject of the explanation of something that the user can select.
+pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> {
+    match target {
         Target::Object(kind, key) => Some(Subject::Object(*kind, key.clone())),
         Target::Fact(id) => Some(Subject::Fact(*id)),
         Target::Process(slot) => Some(Subject::Process(*slot)),
@@ -28,38 +29,56 @@ pub fn explain_target(cx: &ViewContext<'_>, target: &Target) -> Explanation {
         )
         .map(Subject::Client),
         Target::Moment(_) => None,
-    };
-    subject.map(|subject| cx.explain(&subject)).unwrap_or_default()
+    }
+}
+
+/// Explains a subject, with a causal chain that agrees with the replays.
+fn explain_with_replays(
+    cx: &ViewContext<'_>,
+    subject: &Subject,
+    replayed: Replayed<'_>,
+) -> Explanation {
+    let mut explanation = cx.explain(subject);
+    if let Some(result) = replayed.result {
+        result.correct_chain(&mut explanation, cx.run, cx.lang);
+    }
+    explanation
+}
+
+/// Draws the explanation of a subject, with what the replays have shown.
+pub fn replayed_explanation_blocks(
+    cx: &ViewContext<'_>,
+    subject: &Subject,
+    replayed: Replayed<'_>,
+) -> Vec<Block> {
+    explanation_blocks(cx, &explain_with_replays(cx, subject, replayed), replayed)
 }
 
 /// Builds the page with the diagnosis of `target` and its causes, latest first.
 pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
-    causes_page_with_fork(cx, target, "")
+    replayed_causes_page(cx, target, Replayed::default())
 }
 
-/// Like [`causes_page`], but also shows the key that forks the run with a different duration for the longest
-/// delay in the causal chain.
-pub fn causes_page_with_fork(cx: &ViewContext<'_>, target: &Target, fork_key: &str) -> Page {
-    if let Some(page) = view_specific_page(cx, target) {
+/// Like [`causes_page`], but with what the replays have shown.
+pub(crate) fn replayed_causes_page(
+    cx: &ViewContext<'_>,
+    target: &Target,
+    replayed: Replayed<'_>,
+) -> Page {
+    if let Some(page) = view_specific_page(cx, target, replayed) {
         return page;
     }
-    let explanation = explain_target(cx, target);
+    let explanation = target_subject(cx, target)
+        .map(|subject| explain_with_replays(cx, &subject, replayed))
+        .unwrap_or_default();
     let prose = |text: String| Block::Prose(vec![Text::new(Role::Faint, text)]);
-    let mut blocks = explanation_blocks(cx, &explanation);
+    let mut blocks = explanation_blocks(cx, &explanation, replayed);
     let note = match explanation.chain.len() {
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
         1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
         _ => Some(CauseViewText::HowToRead),
     };
-    let assignment = explanation
-        .adjustable_wait()
-        .filter(|_| !fork_key.is_empty() && !cx.hides_answers)
-        .and_then(Wait::assignment);
-    let fork = assignment.map(|assignment| {
-        CauseViewText::Fork.fill(cx.lang, &[("key", fork_key), ("assignment", &assignment)])
-    });
-    blocks.extend(fork.map(|fork| Block::Prose(vec![Text::new(Role::Accent, fork)])));
     blocks.extend(note.map(|note| prose(note.text(cx.lang).to_owned())));
     let title = match target {
         Target::Object(kind, key) => {
@@ -118,8 +137,13 @@ fn cause_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink
     links
 }
 
-/// Draws the diagnosis, the causal chain and then the remarks, each as a tree.
-pub fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<Block> {
+/// Draws the diagnosis, the replays' results, the causal chain and then the remarks. The results precede the
+/// chain, which often fills the screen.
+pub(super) fn explanation_blocks(
+    cx: &ViewContext<'_>,
+    explanation: &Explanation,
+    replayed: Replayed<'_>,
+) -> Vec<Block> {
     let [diagnosis, remarks] = [&explanation.diagnosis, &explanation.remarks].map(|findings| {
         let mut links = Vec::new();
         for (depth, finding) in crate::narration::explanation::flatten(findings) {
@@ -136,12 +160,10 @@ pub fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Ve
         }
         links
     });
-    let parts = [
-        (CauseViewText::Diagnosis, diagnosis),
-        (CauseViewText::Causes, cause_links(cx, explanation)),
-        (CauseViewText::Remarks, remarks),
-    ];
-    let mut blocks = Vec::new();
+    let parts =
+        [(CauseViewText::Causes, cause_links(cx, explanation)), (CauseViewText::Remarks, remarks)];
+    let mut blocks = Vec::from_iter((!diagnosis.is_empty()).then_some(Block::Chain(diagnosis)));
+    blocks.extend(replayed.blocks(cx));
     for (heading, links) in parts.into_iter().filter(|(_, links)| !links.is_empty()) {
         blocks.extend(
             (!blocks.is_empty())
@@ -153,17 +175,16 @@ pub fn explanation_blocks(cx: &ViewContext<'_>, explanation: &Explanation) -> Ve
 }
 
 /// Builds the explanation page for a selected item that only one particular view can interpret.
-fn view_specific_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
+fn view_specific_page(
+    cx: &ViewContext<'_>,
+    target: &Target,
+    replayed: Replayed<'_>,
+) -> Option<Page> {
     match target {
         Target::Call(id) => super::api_requests::explain_call(cx, *id),
-        Target::Named(name) => {
-            let explainers = [
-                super::etcd::etcd_key_explanation_page,
-                super::controllers::explain_controller,
-                super::details::request_details::explain_client,
-            ];
-            explainers.iter().find_map(|explain| explain(cx, name))
-        }
+        Target::Named(name) => super::etcd::etcd_key_explanation_page(cx, name)
+            .or_else(|| super::controllers::explain_controller(cx, name))
+            .or_else(|| super::details::request_details::explain_client(cx, name, replayed)),
         Target::Object(kind, key) => super::map::why_by_hand(cx, *kind, key),
         Target::Fact(_) | Target::Process(_) | Target::Message(_) | Target::Moment(_) => None,
     }

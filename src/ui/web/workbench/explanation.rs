@@ -1,9 +1,9 @@
-//! The explanation shown for the selected object, and the fork that reruns the scenario with a different
-//! setting for the delay in that explanation.
+//! The explanation shown for the selected object, and the forks of its remedies.
 
 use prova_dashboard::page_model::{Block, ChainLink, Role};
-use prova_dashboard::views::{explain_target, explanation_blocks};
-use prova_narration::explanation::{Explanation, Wait};
+use prova_dashboard::views::{replayed_explanation_blocks, target_subject};
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Subject, top_level_owner};
 use prova_ui_texts::Key as _;
 use prova_ui_texts::dashboard::views::why::CauseViewText;
 use serde_json::{Value, json};
@@ -11,8 +11,14 @@ use serde_json::{Value, json};
 use super::objects::{find_target, tone_of};
 use super::{Source, Workbench};
 
-const FORK: &str = "fork";
 const RETURN: &str = "return";
+/// How long remedies are judged after the last step of a scene or a student. A failed node's pods are replaced
+/// within this time.
+const AFTERMATH: Span = Span::mins(10);
+
+fn remedy_key(index: usize) -> String {
+    format!("remedy/{index}")
+}
 
 fn line_view(link: &ChainLink, is_tree: bool) -> Value {
     let is_wait = link.text.0.iter().all(|segment| segment.role == Role::Faint);
@@ -25,25 +31,38 @@ fn line_view(link: &ChainLink, is_tree: bool) -> Value {
 }
 
 impl Workbench {
-    fn explain_selection(&self) -> Option<Explanation> {
-        let cx = self.host.app.visible_state()?;
-        // Give no explanation while the learner has to find the cause. The selected object's card then shows
-        // only its own state.
-        let target =
-            find_target(&cx, self.open.selected.as_ref()?).filter(|_| !cx.hides_answers)?;
-        Some(explain_target(&cx, &target))
+    /// Returns `None` while the learner has to find the cause or to make a prediction. The selected object's
+    /// card then shows only its own state.
+    fn explained_subject(&self) -> Option<Subject> {
+        let is_predicting = matches!(&self.open.source, Source::Scene(scene) if scene.predicting);
+        let cx = self.host.app.visible_state().filter(|cx| !cx.hides_answers && !is_predicting)?;
+        target_subject(&cx, &find_target(&cx, self.open.selected.as_ref()?)?)
     }
 
-    /// The delay in the explanation whose setting can be changed by forking the run. Exercises cannot be
-    /// forked, because they must be graded as the student left them.
-    fn forkable_wait<'e>(&self, explanation: &'e Explanation) -> Option<&'e Wait> {
-        explanation.adjustable_wait().filter(|_| !matches!(self.open.source, Source::Exercise))
+    /// Requests the replays for the selection. An exercise gets none: it may be part of an exam, and it cannot
+    /// be forked, because it must be graded as the student left it.
+    pub(super) fn request_replays(&mut self) {
+        let is_allowed = !self.open.is_playing && !matches!(self.open.source, Source::Exercise);
+        let subject = is_allowed.then(|| self.explained_subject()).flatten();
+        // A scene's run is extended for experiments, and replaying that extension would use up the search's
+        // limit of events.
+        let last_step = self.open.last_step.as_ref().map(|(nanos, _)| SimTime::from_nanos(*nanos));
+        let until = self.open.scenario_end.unwrap_or_else(|| self.end()).max(self.now());
+        let until = last_step.map_or(until, |at| until.max(at + AFTERMATH));
+        self.host.app.request_replays(subject, until);
+    }
+
+    /// Each remedy with its measured effect, the best first.
+    fn remedies(&self, subject: &Subject) -> Vec<String> {
+        let result = self.host.app.replayed(subject).result;
+        let remedies = result.into_iter().flat_map(|result| &result.remedies.remedies);
+        remedies.map(|remedy| remedy.text(self.host.lang())).collect()
     }
 
     pub(super) fn explanation_view(&self) -> Option<Value> {
-        let (cx, explanation) = (self.host.app.visible_state()?, self.explain_selection()?);
+        let (cx, subject) = (self.host.app.visible_state()?, self.explained_subject()?);
         let (mut heading, mut parts) = (String::new(), Vec::new());
-        for block in explanation_blocks(&cx, &explanation) {
+        for block in replayed_explanation_blocks(&cx, &subject, self.host.app.replayed(&subject)) {
             if let Block::Heading(text) = &block {
                 heading = text.letters();
             } else if let Block::Chain(links) = &block {
@@ -54,20 +73,29 @@ impl Workbench {
                 parts.push(json!({ "heading": heading, "lines": lines }));
             }
         }
-        let button = |key: &str, text: CauseViewText, assignment: &str| json!({ "key": key, "label": text.fill(cx.lang, &[("assignment", assignment)]) });
-        let fork = self.forkable_wait(&explanation).and_then(Wait::assignment);
-        let fork = fork.map(|assignment| button(FORK, CauseViewText::Try, &assignment));
+        let button = |key: &str, text: CauseViewText, remedy: &str| json!({ "key": key, "label": text.fill(cx.lang, &[("remedy", remedy)]) });
+        let forks = self.remedies(&subject).into_iter().enumerate();
+        let forks = forks
+            .map(|(index, remedy)| button(&remedy_key(index), CauseViewText::OpenFork, &remedy));
         let back = self.open.fork.iter().map(|fork| button(RETURN, CauseViewText::Back, fork));
-        Some(json!({ "parts": parts, "buttons": fork.into_iter().chain(back).collect::<Value>() }))
+        Some(json!({ "parts": parts, "buttons": forks.chain(back).collect::<Value>() }))
     }
 
-    /// Replays the run up to the same time with another value of a setting, or returns to the original run.
+    /// The key that selects the workload of the selected object.
+    fn owner_key(&self) -> Option<String> {
+        let Subject::Object(kind, key) = self.explained_subject()? else { return None };
+        let (kind, key) = top_level_owner(self.host.app.visible_state()?.run, (kind, key));
+        Some(format!("{}/{}/{}", kind.name(), key.namespace, key.name))
+    }
+
+    /// Replays the run up to the same time with a remedy, or returns to the original run.
     pub(super) fn fork_or_return(&mut self, key: &str) -> Result<(), String> {
-        let explanation = self.explain_selection().unwrap_or_default();
-        let wait = self.forkable_wait(&explanation).filter(|_| key == FORK);
-        if let Some(wait @ Wait { setting: Some(name), alternative: Some(value), .. }) = wait {
-            self.host.app.fork_with_setting(name, value)?;
-            self.open.fork = wait.assignment();
+        let (owner, subject) = (self.owner_key(), self.explained_subject());
+        let remedies = subject.map(|subject| self.remedies(&subject)).unwrap_or_default();
+        let chosen = remedies.into_iter().enumerate().find(|(index, _)| remedy_key(*index) == key);
+        if let Some((index, remedy)) = chosen {
+            self.host.app.fork_with_remedy(index)?;
+            self.open.fork = Some(remedy);
         } else if key == RETURN && self.open.fork.take().is_some() {
             self.host.app.leave_fork();
         } else {
@@ -75,6 +103,10 @@ impl Workbench {
         }
         (self.open.is_playing, self.host.expected_digest) = (false, None);
         self.finish_seek();
+        // The other run may have other pods, and the card must stay open for the way back.
+        if self.explained_subject().is_none() {
+            self.open.selected = owner;
+        }
         Ok(())
     }
 }

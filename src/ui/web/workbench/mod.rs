@@ -6,7 +6,7 @@
 //! | `opening` | opens scenes, exercises and links |
 //! | `player` | the clock, faults and undo |
 //! | `picture` `objects` | the figure; the object tables and the selection |
-//! | `explanation` | the causal explanation of the selected object; rerunning with a different setting |
+//! | `explanation` | the causal explanation of the selected object; the forks of its remedies |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
 //! | `files` `saved_work` | the editor's files; saving the student's work in browser storage |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
@@ -27,6 +27,7 @@ mod terminal;
 use std::collections::BTreeMap;
 
 use prova_figures::{FaultToggle, FigureSpec};
+use prova_kernel::SimTime;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::exam_command::ExamText;
 use serde::Deserialize as _;
@@ -95,7 +96,9 @@ struct Activity {
     reserved_height: i32,
     toggles: Vec<FaultToggle>,
     selected: Option<String>,
-    /// The setting that the open fork changes, as `name=value`.
+    /// The end of a scene's scenario, before its run was extended.
+    scenario_end: Option<SimTime>,
+    /// The remedy of the open fork, with its measured effect.
     fork: Option<String>,
     /// The last submitted answers. The next field holds the errors of those that were rejected.
     answers: Texts,

@@ -26,6 +26,7 @@ impl Workbench {
             && (&current.id, &current.scenario) == (&requested.id, &requested.scenario)
         {
             current.files.extend(requested.files);
+            current.predicting = requested.predicting;
             self.load_files();
             return Ok(());
         }
@@ -41,6 +42,7 @@ impl Workbench {
         self.host.expected_digest = None;
         self.open =
             Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };
+        self.open.scenario_end = Some(end);
         let at = self.resolve(requested.at.as_ref())?;
         let until = self.resolve(requested.until.as_ref())?.or(at);
         let lead_in = until.map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));

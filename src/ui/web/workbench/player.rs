@@ -106,6 +106,8 @@ impl Workbench {
             self.open.is_playing = self.now() < until;
         } else if host.app.is_prompt_busy() {
             host.app.advance_to(now);
+        } else if host.app.advance_replays() {
+            self.open.drawn = None;
         }
     }
 

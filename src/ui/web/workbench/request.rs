@@ -82,6 +82,8 @@ pub(super) struct Scene {
     pub(super) actions: Vec<TimedStep>,
     pub(super) files: Texts,
     pub(super) script: Script,
+    /// Whether the scene waits for the reader's prediction.
+    pub(super) predicting: bool,
 }
 
 /// How the scenario's own steps are handled.

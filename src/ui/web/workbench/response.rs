@@ -8,6 +8,7 @@ use super::Workbench;
 impl Workbench {
     pub(super) fn build_response(&mut self) -> Value {
         self.settle();
+        self.request_replays();
         let exercise = self.exercise_view();
         self.echo_news(&exercise);
         let mut parts = vec![
@@ -35,7 +36,7 @@ impl Workbench {
         let mut response = json!({
             "writes": self.host.store.take_writes(),
             "events": std::mem::take(&mut self.events),
-            "wake": self.wake_millis().or(self.exam_millis_left()),
+            "wake": self.wake_millis().or(self.host.app.is_replaying().then_some(0)).or(self.exam_millis_left()),
             "terminal": self.terminal.update(&self.host.app),
         });
         for (name, part) in parts {

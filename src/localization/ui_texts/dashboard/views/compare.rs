@@ -69,6 +69,7 @@ crate::texts! {
         SameLost { tr: "Kayıp sayısı aynı: {lost}.", en: "As many requests were lost: {lost}." },
         LostInstead { tr: "Kaybolan istek: {old} yerine {new}.", en: "Lost requests: {new} instead of {old}." },
         NoneLost { tr: "İkisinde de istek kaybolmadı.", en: "No request was lost in either." },
+        OtherVerdict { tr: "Sonuç: {new} (ilk dalda: {old}).", en: "Verdict: {new} (first branch: {old})." },
         Same { tr: "İkisi de aynı sonuca vardı.", en: "Both came out the same." },
         WritesSooner { tr: "etcd'ye yazılamayan süre {span} kısaldı.", en: "Writes to etcd stopped for {span} less." },
         WritesLater { tr: "etcd'ye yazılamayan süre {span} uzadı.", en: "Writes to etcd stopped for {span} more." },

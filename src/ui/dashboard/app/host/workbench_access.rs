@@ -162,11 +162,11 @@ impl App {
         Some(ViewContext { chosen: None, inside: None, known: cx.seen, ..cx })
     }
 
-    /// Replays the run up to the current time in a new branch in which the setting `name` is `value`.
+    /// Replays the run up to the current time in a new branch, with one of the remedies that were found.
     ///
-    /// Errors: the value is not valid for the setting.
-    pub fn fork_with_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
-        self.ui.fork_with_setting(name, value)
+    /// Errors: the changed cluster cannot be built.
+    pub fn fork_with_remedy(&mut self, index: usize) -> Result<(), String> {
+        self.ui.fork_with_remedy(index).map(|_| ())
     }
 
     /// Returns to the first branch, at the current time.

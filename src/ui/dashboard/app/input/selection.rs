@@ -8,8 +8,7 @@ use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
-use crate::dashboard::views::VIEWS;
-use crate::dashboard::views::pod_interior;
+use crate::dashboard::views::{VIEWS, pod_interior, remedy_index};
 use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -173,6 +172,9 @@ impl App {
             self.tell(Role::Unknown, DashboardText::NothingChosen.text(self.ui.display.lang));
             return;
         };
+        if let Some(index) = remedy_index(&target) {
+            return self.compare_with_remedy(index);
+        }
         let target = self.pod_interior_in_picture(&target).unwrap_or(target);
         let Some(session) = &mut self.ui.session else {
             self.open_list_entry(&target);
@@ -282,6 +284,7 @@ impl App {
         let is_reading = self.exercises.is_task_focused(&self.ui)
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
+        let target = target.filter(|target| remedy_index(target).is_none());
         let target = self.unselected_election_subject().or(target);
         let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };

@@ -308,7 +308,7 @@ impl App {
         }
     }
 
-    pub(in crate::app) fn open_follow_up_prompt(&mut self, kind: PromptKind, input: String) {
+    fn open_follow_up_prompt(&mut self, kind: PromptKind, input: String) {
         match kind {
             PromptKind::Settings => self.ui.open_settings_menu(),
             PromptKind::Setting(name) => {

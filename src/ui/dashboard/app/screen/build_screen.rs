@@ -1,21 +1,21 @@
 //! Builds a screen from the dashboard's state.
 
+mod replayed_pages;
 mod view_context;
 
 use std::sync::Arc;
 
-use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::lesson_panel::notes_page;
-use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Target, Text};
+use crate::dashboard::page_model::{Page, Role, SizeTier, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::screen_model::{Focus, OverlayView, Panel, Screen, tier_for_screen_size};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
-    VIEWS, build_comparison_page, causes_page_with_fork, election_page, raft_page,
-    side_panel_blocks,
+    VIEWS, build_comparison_page, election_page, raft_page, side_panel_blocks,
 };
 use crate::kernel::{SimTime, StableSort as _};
+use crate::narration::explanation::Subject;
 use crate::narration::number_format;
 use crate::runner::compare;
 use crate::ui_texts::Key as _;
@@ -27,6 +27,7 @@ use super::screen_frame::build_timeline_strip;
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::prompt_overlay::PromptOverlay;
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
+use replayed_pages::has_cause_chain;
 
 /// The pages built for the current state.
 #[derive(Debug, Default)]
@@ -59,6 +60,8 @@ struct PageKey {
     selection: Option<Target>,
     /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
+    /// The progress of the replays that the page shows, and whether it has the focus.
+    replays: Option<((Subject, bool), bool)>,
     options: (crate::ui_texts::Lang, bool, (u16, u16)),
 }
 
@@ -72,6 +75,7 @@ impl App {
         }
         let options = self.ui.display;
         let mut panels = self.build_panels();
+        self.request_replays_for(&panels);
         self.hide_countdowns(&mut panels);
         self.ui.fill_spare_space(&mut panels);
         self.ui.add_guiding_sentence(&mut panels);
@@ -382,6 +386,7 @@ impl App {
                 (Some(ComparisonBase::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
                 (Some(_), Focus::Lesson | Focus::Why | Focus::Task) | (None, _) => None,
             },
+            replays: session.replays_in_panel(focus),
             options: (self.ui.display.lang, self.ui.display.ascii, self.ui.display.size),
         })
     }
@@ -395,6 +400,7 @@ impl App {
             Focus::Task => self.exercises.task_page(&self.ui),
             Focus::Main => match &session.comparison {
                 Some(other) => self.comparison_page(session, other, &cx),
+                None if session.shows_verdict() => self.verdict_page(session, &cx),
                 None => {
                     // The map switches to the election view automatically, both when stepping and during
                     // playback.
@@ -413,9 +419,7 @@ impl App {
                     .filter(|_| session.explained.is_some() || !session.playing);
                 let has_column = self.has_causes_column(session);
                 let mut page = match &target {
-                    Some(target) => {
-                        causes_page_with_fork(&cx, target, &self.words().key(Command::Fork))
-                    }
+                    Some(target) => self.causes_page(session, &cx, target),
                     None if has_column => Page::default(),
                     None => notes_page(
                         "",
@@ -488,8 +492,4 @@ fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&Target> {
     let before = session.panes.get(session.last_view)?;
     let targets = before.selected.as_ref().and_then(LineSelection::target).into_iter();
     targets.chain(before.open_targets.last()).find(|target| matches!(target, Target::Object(..)))
-}
-
-fn has_cause_chain(page: &Page) -> bool {
-    page.blocks.iter().any(|block| matches!(block, Block::Chain(links) if !links.is_empty()))
 }

@@ -6,7 +6,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel};
-use crate::dashboard::views::{VIEWS, headline};
+use crate::dashboard::views::{VIEWS, headline, target_subject};
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 
 use crate::dashboard::app::App;
@@ -73,7 +73,14 @@ impl App {
         let Some(session) = self.ui.session.as_deref() else { return Headline::default() };
         let cx = self.ui.view_context(session, focus);
         let mut result = match (focus, &session.comparison) {
-            (Focus::Why, _) => headline::headline_for_causal_chain(&cx, &page),
+            (Focus::Why, _) => {
+                let subject = self
+                    .causes_panel_target(session)
+                    .and_then(|target| target_subject(&cx, &target));
+                let replayed =
+                    subject.map(|subject| session.replayed(&subject)).unwrap_or_default();
+                replayed.correct_headline(headline::headline_for_causal_chain(&cx, &page), &cx)
+            }
             (_, Some(_)) => headline::headline_for_page(&page),
             (_, None) => VIEWS[session.view].build_headline(&cx, &page),
         };
@@ -86,7 +93,7 @@ impl App {
 
 impl OpenScenario {
     /// Whether a diagnosis would give away the answer to an exercise or to a prediction.
-    pub(super) fn hides_answers(&self) -> bool {
+    pub(in crate::app) fn hides_answers(&self) -> bool {
         self.is_unsolved || self.prediction_headline.is_some()
     }
 }

@@ -69,7 +69,8 @@ pub fn branch_comparison_page(
         };
     }
     comparison.marks = common;
-    let verdict = summary_sentence::summarize_outcome(&comparison, lang);
+    let verdict =
+        summary_sentence::summarize_outcome(&comparison, timelines.map(Timeline::known), lang);
     let sentences: Vec<String> =
         differences.into_iter().map(|difference| difference.summary).collect();
     let sentences = if sentences.is_empty() {

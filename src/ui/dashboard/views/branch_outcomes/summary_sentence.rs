@@ -4,7 +4,9 @@ use crate::api::{ConditionStatus, Object, Str, well_known_constants};
 use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvailability};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
+use crate::narration::verdict::status_label;
 use crate::observe::{FactKind, Observation};
+use crate::runner::Run;
 use crate::ui_texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText};
 use crate::ui_texts::{Key as _, Lang};
 
@@ -41,7 +43,18 @@ pub(super) fn format_rounded_time(lang: Lang, at: SimTime) -> String {
     format_rounded_duration(lang, at.since(SimTime::ZERO))
 }
 
-pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> OutcomeSummary {
+/// Compares the verdicts. Returns `None` if they are equal, or if a run has not ended.
+fn describe_verdict_difference(runs: [&Run; 2], lang: Lang) -> Option<String> {
+    let [old, new] = runs.map(|run| run.is_over().then(|| run.report().verdict.status));
+    let [old, new] = [old?, new?].map(|status| status_label(status, lang));
+    (old != new).then(|| BranchOutcomeText::OtherVerdict.fill(lang, &[("old", old), ("new", new)]))
+}
+
+pub(super) fn summarize_outcome(
+    comparison: &BranchComparison,
+    runs: [&Run; 2],
+    lang: Lang,
+) -> OutcomeSummary {
     let [old, new] = &comparison.sides;
     let pairs = old.rows.iter().zip(&new.rows);
     let workload = pairs
@@ -57,8 +70,9 @@ pub(super) fn summarize_outcome(comparison: &BranchComparison, lang: Lang) -> Ou
             OutcomeSummary { summary: lost, time_difference: None }
         }
         (None, lost) => {
-            let same = BranchOutcomeText::Same.text(lang);
-            let summary = lost.map_or(same.to_owned(), |lost| format!("{same} {lost}"));
+            let result = describe_verdict_difference(runs, lang)
+                .unwrap_or_else(|| BranchOutcomeText::Same.text(lang).to_owned());
+            let summary = [result].into_iter().chain(lost).collect::<Vec<_>>().join(" ");
             OutcomeSummary { summary, time_difference: None }
         }
     }

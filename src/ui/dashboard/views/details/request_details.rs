@@ -5,6 +5,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::{Replayed, replayed_explanation_blocks};
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::Subject;
 use crate::narration::request_network_path::{self, PathSection};
@@ -58,7 +59,11 @@ pub(crate) fn client_page(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
 
 /// Explains the client's last lost request. If no request was lost, explains the state of the pod that served
 /// the client.
-pub(crate) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page> {
+pub(crate) fn explain_client(
+    cx: &ViewContext<'_>,
+    target: &str,
+    replayed: Replayed<'_>,
+) -> Option<Page> {
     let name = target.strip_prefix(TARGET_PREFIX).unwrap_or(target);
     let counts = cx.seen.metrics.clients.get(name)?;
     let paths = cx.seen.ways.of(name);
@@ -83,10 +88,7 @@ pub(crate) fn explain_client(cx: &ViewContext<'_>, target: &str) -> Option<Page>
                 Block::Prose(vec![client_request_diagram::summarize_request(cx, path)])
             }),
         );
-        blocks.extend(crate::views::why::explanation_blocks(
-            cx,
-            &cx.explain(&Subject::Client(name.into())),
-        ));
+        blocks.extend(replayed_explanation_blocks(cx, &Subject::Client(name.into()), replayed));
     }
     (!blocks.is_empty())
         .then(|| Page { title: Text::new(Role::Strong, client_name(cx.lang, name)), blocks })

@@ -46,27 +46,56 @@ fn a_selected_pod_is_deleted_with_kubectl_and_undo_brings_it_back() {
     assert_eq!(bench.share(), untouched);
 }
 
-#[test]
-fn a_card_begins_with_the_explanation_and_forks_at_its_longest_wait() {
-    let mut bench =
-        Bench::open(json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": "300s"}));
-    bench.send(json!({"do": "select", "key": "node:n2"}));
-    let original = bench.state["selection"]["explanation"].clone();
-    println!("{}", bench.state["selection"]);
-    assert_has(&original["parts"][0]["lines"][0]["text"], "node/n2 is not Ready");
-    assert_has(&original, "not been evicted yet");
-    let fork = &original["buttons"][0];
-    assert_has(&fork["label"], "default-unreachable-toleration-seconds=150");
+fn dead_node_scene(is_predicting: bool) -> serde_json::Value {
+    json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": "300s", "predicting": is_predicting})
+}
 
-    let at = bench.state["player"]["at"].clone();
-    bench.send(json!({"do": "act", "key": fork["key"]}));
+#[test]
+fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
+    let mut bench = Bench::open(dead_node_scene(false));
+    bench.call(json!({"do": "select", "key": "node:n2"}));
+    (0..2).for_each(|_| bench.call(json!({"do": "tick", "millis": 0})));
+    let early = bench.state["selection"]["explanation"].clone();
+    assert_has(&early["parts"][0]["lines"][0]["text"], "node/n2 is not Ready");
+    assert_has(&early, "Replaying the run");
+    assert_eq!(early["buttons"], json!([]));
+    bench.call(json!({"do": "run", "text": "echo still-$((1 + 1))"}));
+    bench.rest();
+    assert_has(&bench.terminal.text(), "still-2");
+
+    let original = bench.state["selection"]["explanation"].clone();
+    for part in ["cause: at 60", "What would have helped", "not been evicted yet"] {
+        assert_has(&original, part);
+    }
+    let is_toleration =
+        |button: &&serde_json::Value| button.to_string().contains("toleration-seconds");
+    let fork = items(&original["buttons"]).iter().find(is_toleration).expect("a remedy");
+    // The figure is that of the scenario, and not of the extended run.
+    assert_has(&fork["label"], "lost instead of 1,161");
+
+    let (at, link) = (bench.state["player"]["at"].clone(), bench.share());
+    bench.call(json!({"do": "act", "key": fork["key"]}));
     let forked = bench.state["selection"]["explanation"].clone();
     assert_eq!(bench.state["player"]["at"], at);
     assert!(!forked.to_string().contains("not been evicted yet"), "{forked}");
+    bench.call(json!({"do": "select", "key": null}));
+    let shared = bench.share();
+    assert!(shared != link && shared.ends_with(&TestPage::open(&shared).digest()));
 
+    bench.call(json!({"do": "select", "key": "node:n2"}));
     let back = items(&forked["buttons"]).last().expect("a way back");
-    bench.send(json!({"do": "act", "key": back["key"]}));
-    assert_eq!(bench.state["selection"]["explanation"], original);
+    bench.call(json!({"do": "act", "key": back["key"]}));
+    assert_has(&bench.state["selection"]["explanation"], "not been evicted yet");
+}
+
+#[test]
+fn a_scene_that_waits_for_a_prediction_explains_nothing() {
+    let mut bench = Bench::open(dead_node_scene(true));
+    bench.call(json!({"do": "select", "key": "node:n2"}));
+    assert!(bench.state["selection"].is_object() && bench.state["wake"].is_null());
+    assert!(bench.state["selection"]["explanation"].is_null());
+    bench.call(dead_node_scene(false));
+    assert!(bench.state["selection"]["explanation"].is_object() && bench.state["wake"] == 0);
 }
 
 #[test]

@@ -1,0 +1,151 @@
+//! The replayed causes and remedies in the causes panel and the verdict view, and the forks of remedies.
+
+use prova::api::{Kind, ObjectKey};
+use prova::dashboard::app::{App, DisplayOptions, Focus};
+use prova::dashboard::page_model::Target;
+use prova::dashboard::plain_text_renderer::sentences;
+use prova::dashboard::selectable_lines::LineSelection;
+use prova::dashboard::views::VIEWS;
+use prova::kernel::Span;
+
+use crate::exercises::open_exercise;
+use crate::stage::{English, digest_of, keys, open, open_text, wait_for_seek};
+
+const SEARCHING: &str = "Replaying the run";
+const HELPED: &str = "What would have helped";
+
+/// The cordon is harmless. The request is larger than a node.
+const TOO_LARGE: &str = r#"(
+    title: "A request that no node has room for",
+    until: "2m",
+    cluster: (nodes: [(name: "n", count: 2, cpu: "4", memory: "8Gi")]),
+    steps: [
+        (at: "10s", do: kubectl("create deployment web --image=nginx:1.27")),
+        (at: "30s", do: cordon("n1")),
+        (at: "40s", do: kubectl("set resources deployment web --requests=cpu=12")),
+    ],
+)"#;
+
+fn plain_text(app: &mut App) -> String {
+    sentences(&app.screen()).join("\n")
+}
+
+/// Acts as a host without input, and returns the screen once the dashboard is idle.
+fn text_when_idle(app: &mut App) -> String {
+    app.screen();
+    while app.is_busy() {
+        app.tick(Span::ZERO);
+    }
+    plain_text(app)
+}
+
+fn ask_why(app: &mut App, kind: Kind, key: ObjectKey) {
+    keys(app, "2");
+    app.stand(Focus::Main, &LineSelection::On(Target::Named(format!("kind/{kind}"))));
+    keys(app, "enter");
+    app.stand(Focus::Main, &LineSelection::On(Target::Object(kind, key)));
+    keys(app, "w");
+}
+
+fn ask_about_dead_node() -> App {
+    let mut app = open("node-failure", English::options());
+    keys(&mut app, "g 200s enter");
+    ask_why(&mut app, Kind::Node, ObjectKey::new("", "n2"));
+    app
+}
+
+fn show_verdict(app: &mut App) {
+    let verdict = VIEWS.iter().find(|view| view.id == "verdict").expect("a view");
+    keys(app, &format!("end {}", verdict.keys()));
+}
+
+/// Checks that the saved branch is a scenario that gives the same run.
+fn assert_saved_fork_is_the_same_run(app: &mut App) {
+    keys(app, "end");
+    let source = app.session("benim.ron").expect("a changed scenario");
+    assert_eq!(Some(digest_of(&source)), app.digest(), "{source}");
+}
+
+#[test]
+fn one_key_opens_the_best_remedy_beside_the_original() {
+    let mut app = ask_about_dead_node();
+    let text = text_when_idle(&mut app);
+    assert!(text.contains("cause: at 60") && text.contains(HELPED), "{text}");
+    let (before, after) = text.split_once(" requests lost instead of ").expect(&text);
+    let number = |word: Option<&str>| -> u64 {
+        word.expect("a word").replace(|ch: char| !ch.is_ascii_digit(), "").parse().expect(&text)
+    };
+    let promised = [before.split_whitespace().last(), after.split_whitespace().next()].map(number);
+
+    keys(&mut app, "c");
+    let screen = app.screen();
+    let Some(prova::dashboard::picture::Picture::Futures(comparison)) =
+        screen.panels[0].page.picture()
+    else {
+        panic!("no comparison: {}", plain_text(&mut app));
+    };
+    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], promised);
+    assert!(screen.top.letters().contains("200.0"), "{}", screen.top.letters());
+    assert_saved_fork_is_the_same_run(&mut app);
+}
+
+#[test]
+fn keys_are_handled_during_the_search_and_moving_in_time_drops_it() {
+    let mut app = ask_about_dead_node();
+    assert!(!plain_text(&mut app).contains(SEARCHING), "a screen alone replays nothing");
+    (0..3).for_each(|_| assert!(app.tick(Span::ZERO) || app.is_busy()));
+    assert!(plain_text(&mut app).contains(SEARCHING));
+    keys(&mut app, "c");
+    assert!(app.screen().overlay.is_some(), "without a remedy, the key opens the fork menu");
+    keys(&mut app, "esc");
+    assert!(app.is_replaying());
+    keys(&mut app, "g 190s enter");
+    assert!(!app.is_replaying() && !plain_text(&mut app).contains(SEARCHING));
+    keys(&mut app, "space");
+    app.screen();
+    assert!(app.is_playing() && !app.is_replaying());
+}
+
+#[test]
+fn chain_does_not_end_at_a_step_that_the_replay_cleared() {
+    let mut app = open_text(TOO_LARGE, English::options());
+    keys(&mut app, "g 100s enter");
+    ask_why(&mut app, Kind::Deployment, ObjectKey::new("default", "web"));
+    let text = text_when_idle(&mut app);
+    let (replayed, chain) = text.split_once("What led to it").expect(&text);
+    assert!(replayed.contains("cause: at 40"), "{text}");
+    assert!(app.screen().headline.says.contains("set resources"), "{text}");
+    let (chain, _) = chain.split_once("Events about this object").expect(&text);
+    let last = chain.lines().last().expect(&text);
+    assert!(last.contains("set resources") && !chain.contains("cordon"), "{text}");
+}
+
+#[test]
+fn failed_verdict_names_its_cause_and_a_click_opens_a_run_that_passes() {
+    let mut app = open_text(TOO_LARGE, English::options());
+    show_verdict(&mut app);
+    let text = text_when_idle(&mut app);
+    assert!(text.contains("cause: at 40") && text.contains("the run passes"), "{text}");
+    app.point(Focus::Main, &LineSelection::On(Target::Named("remedy/0".to_owned())));
+    wait_for_seek(&mut app);
+    assert_eq!(app.screen().headline.says, "Verdict: passed (first branch: failed).");
+    assert_saved_fork_is_the_same_run(&mut app);
+    let run = app.current_branch().expect("a branch").timeline.run();
+    assert_eq!(run.report().verdict.status, prova::lab::VerdictStatus::Passed);
+}
+
+#[test]
+fn unsolved_exercise_replays_nothing() {
+    let options = DisplayOptions { size: (160, 45), ..English::options() };
+    let mut app = open_exercise("14-b-alarmi-kisalt", "start.ron", options);
+    keys(&mut app, "1 g 200s enter");
+    ask_why(&mut app, Kind::Node, ObjectKey::new("", "n2"));
+    for is_verdict in [false, true] {
+        if is_verdict {
+            show_verdict(&mut app);
+        }
+        let text = text_when_idle(&mut app);
+        assert!(is_verdict || text.contains("Why?"), "{text}");
+        assert!(!text.contains("cause: at") && !text.contains(HELPED), "{text}");
+    }
+}
