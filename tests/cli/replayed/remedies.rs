@@ -81,6 +81,19 @@ fn rollout_that_loses_requests_gets_a_readiness_probe() {
 }
 
 #[test]
+fn recreate_strategy_is_named_for_its_outage_and_replaced() {
+    let probe = json!({"readinessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 2},
+        "lifecycle": {"preStop": {"sleep": {"seconds": 5}}}});
+    let mut objects = shop(&probe);
+    objects[0]["spec"]["strategy"] = json!({"type": "Recreate"});
+    let fields = format!(r#"until: "2m", {TRAFFIC}, expect: [requests(lost_at_most: 0)]"#);
+    let scenario = Scenario::new("recreate", objects, &fields)
+        .step(60, r#"set_image("deployment/web", "shop/web:v2")"#);
+    assert!(scenario.text(&["explain", "users"]).contains("has the Recreate strategy"));
+    assert_best_passes(&scenario, &["RollingUpdate"]);
+}
+
+#[test]
 fn budget_that_blocks_a_drain_is_changed_and_not_deleted() {
     let budget = json!({"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": "web"},
         "spec": {"maxUnavailable": 0, "selector": {"matchLabels": {"app": "web"}}}});

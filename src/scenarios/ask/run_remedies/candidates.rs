@@ -5,6 +5,7 @@
 use serde_json::{Value, json};
 
 use crate::api::{Kind, Object, ObjectKey, PodDisruptionBudget, Resource as _};
+use crate::ask::criteria::roles::{has_volume_claim, is_database};
 use crate::ask::remedy::commands::{kubectl_step, object_arguments};
 use crate::ask::remedy::safety::{propose_redundancy, replace_if_unsafe};
 use crate::ask::remedy::{ProposedRemedy, find_hpa, propose_quota_increases, propose_scaling};
@@ -232,7 +233,7 @@ impl Collector<'_> {
         let corrector = Corrector { run: self.run, model: self.model, object, fields };
         let corrections =
             corrector.corrections().into_iter().map(|all| (Priority::Correction, all));
-        let mut changes: Vec<Vec<ProposedRemedy>> = Vec::new();
+        let mut changes: Vec<Vec<ProposedRemedy>> = corrector.probe_timeouts();
         if let Some(workload) =
             self.survey.workloads.get(id).filter(|_| object.template().is_some())
         {
@@ -378,6 +379,13 @@ impl Collector<'_> {
             .is_some_and(|max| max == "100%" || max.as_u64() >= Some(workload.desired as u64))
         {
             changes.push(set(unavailable.to_owned(), json!(0)));
+        }
+        // Recreate protects data that two pods must not open at once.
+        if json["spec"]["strategy"]["type"] == "Recreate"
+            && !has_volume_claim(workload)
+            && !is_database(workload)
+        {
+            changes.push(set("/spec/strategy/type".to_owned(), json!("RollingUpdate")));
         }
         // A pod that is not listening yet, or no longer, refuses connections. An Ingress reports a bad backend.
         let is_refusing = reasons.iter().any(|reason| ["refused", "bad-backend"].contains(reason));

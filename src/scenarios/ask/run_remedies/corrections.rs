@@ -12,6 +12,7 @@ use crate::runner::Run;
 use crate::scenario::did_you_mean::find_similar_words;
 
 const POD_SPEC: &str = "/spec/template/spec";
+const PROBES: [&str; 3] = ["readinessProbe", "livenessProbe", "startupProbe"];
 const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 /// The objects that Kubernetes creates itself. A misspelt name does not mean one of them.
 const BUILT_IN_NAMES: [&str; 3] = ["default", "kube-root-ca.crt", "kubernetes"];
@@ -121,6 +122,27 @@ impl Corrector<'_> {
             ));
         }
         proposals.extend(self.startup_probes(&json));
+        self.to_remedies(proposals)
+    }
+
+    /// Longer timeouts for the probes that fail.
+    pub(super) fn probe_timeouts(&self) -> Vec<Vec<ProposedRemedy>> {
+        let (json, mut proposals) = (self.object.to_json(), Vec::new());
+        let containers = json.pointer(&format!("{POD_SPEC}/containers")).and_then(Value::as_array);
+        for (index, container) in containers.into_iter().flatten().enumerate() {
+            for probe in PROBES
+                .iter()
+                .filter(|probe| self.fields.contains(probe) && container[probe].is_object())
+            {
+                let timeout = container[probe]["timeoutSeconds"].as_u64().unwrap_or(1);
+                let pointer = format!("{POD_SPEC}/containers/{index}/{probe}/timeoutSeconds");
+                proposals.push((pointer, vec![json!(timeout.saturating_mul(5))]));
+            }
+        }
+        self.to_remedies(proposals)
+    }
+
+    fn to_remedies(&self, proposals: Vec<Proposal>) -> Vec<Vec<ProposedRemedy>> {
         let object = (self.object.kind(), self.object.key());
         let to_remedies = |(pointer, values): Proposal| {
             let set = |value| ProposedRemedy::SetField {
@@ -173,8 +195,7 @@ impl Corrector<'_> {
             self.fields.contains(&field)
                 && pointer.contains(&format!("/{}", field.replace('.', "/")))
         };
-        let is_probed =
-            ["readinessProbe", "livenessProbe", "startupProbe"].into_iter().any(is_named);
+        let is_probed = PROBES.into_iter().any(is_named);
         if pointer.ends_with("/targetPort") || is_probed && pointer.ends_with("/port") {
             return other_ports(value, pod, &open_ports(self.run, pod));
         } else if is_probed && pointer.ends_with("/httpGet/path") && value != "/" {

@@ -119,8 +119,12 @@ impl RemedySearch {
         } else if !self.replays.can_afford(2) {
             return Err(Interruption::OverLimit);
         }
-        let mut combined: Vec<Change> = Vec::new();
+        let (mut combined, mut is_corrected) = (Vec::<Change>::new(), false);
         for candidate in self.find_candidates(&baseline)? {
+            // Once a corrected value has solved everything, a more general change cannot be better.
+            if !candidate.is_correction() && is_corrected {
+                break;
+            }
             let mut best: Option<(Remedy, &Change)> = None;
             for change in &candidate.alternatives {
                 found.tried += 1;
@@ -135,6 +139,8 @@ impl RemedySearch {
                     break;
                 }
             }
+            is_corrected |= candidate.is_correction()
+                && best.as_ref().is_some_and(|(best, _)| best.passes && best.lost == 0);
             // A correction that does not help alone may be hidden by a second fault.
             let correction = candidate.alternatives.first().filter(|_| candidate.is_correction());
             let change = best.as_ref().map(|(_, change)| *change).or(correction);

@@ -20,9 +20,11 @@ use super::{Condition, Explanation, Link, Subject, SubjectName};
 const TICK: Span = Span::secs(1);
 /// While a problem is open, the subject is diagnosed this often even without new facts.
 pub(super) const RECHECK: Span = Span::secs(10);
+/// Losses that merely go on are diagnosed this often. A client counts as losing requests for a little longer.
+const LOSS_INTERVAL: Span = Span::secs(4);
 /// The price of one diagnosis in steps of the run: a fixed part, and a part for each pod and node.
-const PRICE: u64 = 200;
-const PRICE_PER_OBJECT: u64 = 20;
+const PRICE: u64 = 400;
+const PRICE_PER_OBJECT: u64 = 30;
 /// The number of diagnoses that can be saved up. As many can be borrowed after a fault or a command.
 const BURST: u64 = 12;
 
@@ -98,7 +100,11 @@ impl<'a> ProblemRecorder<'a> {
             let Some(explainer) = Explainer::new(run, self.lang) else { continue };
             let is_urgent = self.read_facts(&explainer);
             let is_open = || self.episodes.iter().any(|episode| episode.until.is_none());
-            let is_due = self.has_news || at.since(self.last_diagnosis) >= RECHECK && is_open();
+            let idle = at.since(self.last_diagnosis);
+            let has_losses = self.clients.values().any(|(_, first)| first.is_some());
+            let is_due = self.has_news
+                || has_losses && (is_urgent || is_last || idle >= LOSS_INTERVAL)
+                || idle >= RECHECK && is_open();
             if is_last && is_open() || is_due && (is_last || self.pay(&explainer, is_urgent)) {
                 self.diagnose(&explainer);
             }
@@ -110,7 +116,7 @@ impl<'a> ProblemRecorder<'a> {
     fn read_facts(&mut self, explainer: &Explainer<'_>) -> bool {
         let mut is_urgent = false;
         for id in (self.next_fact.0..explainer.end().0).map(FactId) {
-            self.has_news = true;
+            self.has_news |= !matches!(explainer.note(id), Some(Note::Request(_)));
             is_urgent |= explainer.observation.facts.is_beginning(id);
             if let Some(Note::Request(request)) = explainer.note(id) {
                 let is_known = self.recent_losses(&request.client, explainer.now).is_some();
@@ -164,15 +170,19 @@ impl<'a> ProblemRecorder<'a> {
             }
         }
         for episode in self.episodes.iter_mut().filter(|episode| episode.at < explainer.now) {
-            episode.until.get_or_insert(explainer.now);
+            episode.until = episode.until.or_else(|| Some(episode.end(explainer)));
         }
         (self.has_news, self.last_diagnosis) = (false, explainer.now);
     }
 
     fn add_problem(&mut self, new: Episode) {
         let mut episodes = self.episodes.iter_mut().rev();
-        let same = episodes
-            .find(|old| old.impact.is_state() && old.ids == new.ids && old.is_recent(new.at));
+        let same = episodes.find(|old| {
+            old.impact.is_state()
+                && old.ids == new.ids
+                && old.is_recent(new.at)
+                && old.has_wording_of(&new)
+        });
         match same {
             Some(old) if old.at == new.at => {}
             Some(old) => {

@@ -22,6 +22,8 @@ use super::{
 const RECURRENCE: Span = Span::secs(30);
 /// A pod may wait this long for a node or a volume, as it does while a cluster starts.
 const ROUTINE_WAIT: Span = Span::secs(10);
+/// Two periods that overlap by less than this follow each other.
+const PRECISION: Span = Span::millis(500);
 /// A step is mentioned with the end of a problem if it came at most this long before.
 const RECOVERY: Span = Span::secs(60);
 
@@ -108,6 +110,28 @@ impl Episode {
         self.ids == other.ids || own == others
     }
 
+    /// Whether both findings state the same, apart from numbers and names of objects. A node that is still
+    /// reported Ready and one that is not Ready have one root, but are different periods.
+    pub(super) fn has_wording_of(&self, other: &Episode) -> bool {
+        let [own, others] = [self, other].map(|episode| {
+            let words = episode.finding.text.split(' ');
+            words.filter(|word| !word.contains(|ch: char| ch == '/' || ch.is_ascii_digit()))
+        });
+        own.eq(others)
+    }
+
+    /// When a state ended, if a diagnosis no longer finds it. A deleted object has had no problem since then.
+    pub(super) fn end(&self, explainer: &Explainer<'_>) -> SimTime {
+        let object = self.finding.object.as_ref();
+        let deleted = object.filter(|(kind, key)| explainer.model.get(*kind, key).is_none());
+        let deletion =
+            deleted.and_then(|(kind, key)| explainer.observation.facts.newest(*kind, key));
+        deletion
+            .map(|fact| explainer.time_of(fact))
+            .filter(|at| *at >= self.since)
+            .unwrap_or(explainer.now)
+    }
+
     pub(super) fn mentions(&self, name: &str) -> bool {
         let findings = flatten([&self.finding]);
         findings.iter().any(|(_, finding)| finding.text.split([' ', ',']).any(|word| word == name))
@@ -127,7 +151,10 @@ impl Episode {
     pub(super) fn covers(&self, other: &Episode) -> bool {
         other.impact.is_state()
             && self.ids[1] == other.ids[1]
-            && other.overlaps(self.since, self.until.unwrap_or(self.at))
+            && other.overlaps(
+                self.since + PRECISION,
+                self.until.unwrap_or(self.at).saturating_sub(PRECISION),
+            )
     }
 
     pub(super) fn summary(&self, explainer: &Explainer<'_>) -> EarlierProblem {
@@ -149,24 +176,25 @@ impl Episode {
 
     pub(super) fn explain(&self, explainer: &Explainer<'_>) -> Explained {
         let chain = self.chain_start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
-        let diagnosis = vec![self.finding.clone()];
-        (
-            Explanation { at: self.at, diagnosis, remarks: Vec::new(), chain },
-            self.last_step(explainer),
-        )
+        let (diagnosis, last_step) =
+            (vec![self.finding.clone()], self.last_step(explainer, &chain));
+        (Explanation { at: self.at, diagnosis, remarks: Vec::new(), chain }, last_step)
     }
 
-    /// The last command or recovery shortly before the end.
-    fn last_step(&self, explainer: &Explainer<'_>) -> Option<Link> {
+    /// The last step shortly before the end that may have ended the problem: a recovery if `chain` leads to a
+    /// fault, and otherwise a command.
+    fn last_step(&self, explainer: &Explainer<'_>, chain: &[Link]) -> Option<Link> {
+        let is_fault =
+            chain.iter().any(|link| matches!(explainer.note(link.fact), Some(Note::Fault { .. })));
         let until = self.until.filter(|_| self.impact != Impact::RefusedCommand)?;
         let period =
             self.since.max(until.saturating_sub(RECOVERY)) + Span::nanos(1)..=until + Span::secs(1);
         let (step, _) = explainer.notes(explainer.end()).find(|(id, note)| {
-            let is_repair = matches!(
-                note,
-                Note::Kubectl { outcome: None, .. }
-                    | Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. }
-            );
+            let is_repair = if is_fault {
+                matches!(note, Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. })
+            } else {
+                matches!(note, Note::Kubectl { outcome: None, .. })
+            };
             is_repair && period.contains(&explainer.time_of(*id))
         })?;
         explainer.chain(step, false).into_iter().next()

@@ -220,9 +220,12 @@ impl Causes {
         };
         let causes = self.steps_of(problem, run, lang);
         if is_misleading {
-            // The first fact is kept with its reasons, unless it is older than the step that caused the problem.
+            // The first fact is kept with its reasons if it is a symptom that follows the causing step.
             let since = causes.first().map_or(SimTime::ZERO, |cause| cause.at);
-            let effect = chain.first().filter(|link| link.at >= since).map(|link| link.fact);
+            let effect = chain
+                .first()
+                .filter(|link| link.at >= since && link.severity.is_trouble())
+                .map(|link| link.fact);
             chain.retain(|link| Some(link.fact) == effect);
         }
         chain.retain(|link| !is_cleared(link));

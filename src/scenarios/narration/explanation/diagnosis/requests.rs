@@ -160,6 +160,10 @@ impl<'r> Explainer<'r> {
                     .and_then(|route| self.object_problem(route.kind, &route.by));
                 route.or_else(|| self.service_problem(service))
             }
+            // The Service has recovered since the loss, so its present state does not explain it.
+            RequestLossReason::NoEndpoint if self.model.ready_endpoints(service) > 0 => {
+                entry_node().or_else(|| self.local_policy(service)).or_else(|| self.write_outage())
+            }
             RequestLossReason::NoEndpoint
             | RequestLossReason::NoName
             | RequestLossReason::Refused

@@ -1,6 +1,7 @@
 //! Reports the limit that holds or held a rollout, and a ReplicaSet's choice of pods to delete, as their
 //! controllers recorded them.
 
+use crate::api::deployment::StrategyType;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::well_known_constants::READY;
 use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod};
@@ -16,6 +17,12 @@ use crate::wire::decision_reasons::{
 use super::explainer::grouped;
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, list, name, worst};
+
+crate::simulation_texts::texts! {
+    enum StrategyText {
+        StopsAll { tr: "{object} Recreate stratejisini kullanıyor: yeni podları başlatmadan önce eskilerin hepsini durduruyor", en: "{object} has the Recreate strategy, which stops all old pods before it starts new ones" },
+    }
+}
 
 /// Every rollout waits for its pods to start, so a finished hold is reported only if it lasted this long.
 const LONG_HOLD: Span = Span::secs(30);
@@ -95,6 +102,28 @@ impl<'r> Explainer<'r> {
             }
             Some(_) | None => text,
         }
+    }
+
+    /// Reports a Recreate rollout that has stopped the pods of a Deployment and has no available one yet.
+    pub(super) fn recreation(&self, pod: &Pod) -> Option<Finding> {
+        let workload = self.controller_of(self.controller_of(&pod.metadata)?.meta())?;
+        let Object::Deployment(deployment) = workload else { return None };
+        let key = workload.key();
+        let update = self.latest_change(self.end(), (Kind::Deployment, &key), |change| {
+            change
+                .old
+                .as_ref()
+                .zip(change.new.as_ref())
+                .is_some_and(|(old, new)| old.template() != new.template())
+        })?;
+        let progress = deployment.status.conditions.get("Progressing")?;
+        let is_recreating = deployment.spec.strategy.kind == StrategyType::Recreate
+            && progress.reason != "NewReplicaSetAvailable";
+        let finding =
+            self.in_progress(StrategyText::StopsAll, &[("object", &name(Kind::Deployment, &key))]);
+        is_recreating.then(|| {
+            finding.about(Kind::Deployment, &key).field("spec.strategy").caused_by(Some(update))
+        })
     }
 
     /// Reports the limit that holds a rollout now. `reported` is the finding about the workload's worst pod.

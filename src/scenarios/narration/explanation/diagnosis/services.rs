@@ -81,6 +81,7 @@ impl Explainer<'_> {
             .collect();
         let port = self.target_port_finding(service, &ready);
         if endpoints == 0 {
+            let recreation = pods.first().and_then(|pod| self.recreation(pod));
             let reason = port
                 .or_else(|| self.no_backend(service, pods))
                 .or_else(|| self.controller_outage());
@@ -88,7 +89,7 @@ impl Explainer<'_> {
             let finding = self
                 .in_progress(ServiceDiagnosis::NoEndpoints, args)
                 .at_level(level)
-                .because(reason);
+                .because(recreation.into_iter().chain(reason));
             let condition = if level == FindingLevel::InProgress {
                 Condition::Other
             } else {
