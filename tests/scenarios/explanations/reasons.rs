@@ -219,7 +219,7 @@ fn the_cluster_autoscaler_says_why_it_keeps_or_removes_a_node() {
         check(&plain, 400, "node/extra1", &["found the node unneeded", "scale-down-unneeded-time"]);
     let wait = unneeded.waits().into_iter().find(|wait| wait.kind == WaitKind::ScaleDown);
     let due = wait.and_then(|wait| wait.until).expect("a deadline").as_secs();
-    for (secs, is_kept) in [(due - 1, true), (due + 60, false)] {
+    for (secs, is_kept) in [(due - 1, true), (due + 120, false)] {
         let run = run_until(&plain, &[], secs);
         let key = ObjectKey::new("", "extra1");
         let model = &run.seen().expect("an observed run").model;

@@ -203,6 +203,12 @@ impl Explainer<'_> {
     pub(super) fn node_scale_down(&self, id: FactId) -> Option<Step> {
         let is_marked =
             |node: &Node| node.spec.taints.iter().any(|taint| taint.key == TO_BE_DELETED);
+        if let Some((Some(node), None)) = self.change(id).map(versions::<Node>) {
+            let (returned, note) =
+                self.machine_note(id, |note| note.machine == node.metadata.name)?;
+            let is_removed = is_marked(node) && note.what == MachineEventKind::Returned;
+            return is_removed.then(|| Step::to(returned));
+        }
         if let Some(Note::Machine(note)) = self.note(id) {
             let marked =
                 self.transition(id, &ObjectKey::new("", note.machine.clone()), is_marked)?;
