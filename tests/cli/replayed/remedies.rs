@@ -52,6 +52,14 @@ fn value_that_the_diagnosis_compared_is_corrected() {
 }
 
 #[test]
+fn question_before_the_end_gets_the_remedies_of_the_whole_run() {
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 81)];
+    let scenario = Scenario::new("early", objects, r#"until: "2m""#);
+    let remedies = scenario.json(&["explain", "service/web", "--at", "60s"])["remedies"].take();
+    assert_eq!(remedies[0]["passes"], true, "{remedies}");
+}
+
+#[test]
 fn two_faults_get_one_remedy_with_two_commands() {
     let probe = json!({"readinessProbe": {"tcpSocket": {"port": 81}}});
     let objects = vec![deployment("web", &probe), service("web", "web", 82)];

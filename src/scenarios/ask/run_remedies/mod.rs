@@ -83,11 +83,17 @@ impl RemedySearch {
     }
 
     fn find_baseline(&mut self) -> Result<Measurement, Interruption> {
-        let original = self.replays.original();
+        let (original, subject) = (self.replays.original(), &self.subject);
+        // If the run has problems only at its end, this replay is also the one that finds the candidates.
+        let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
+            reading.measurement = Measurement::of(run);
+            candidates::collect(run, subject, &mut reading.candidates);
+        };
+        let end = [original.plan().until];
         let baseline = match &self.baseline {
             Some(baseline) => baseline.clone(),
             None if original.is_over() => Measurement::of(original),
-            None => self.measure(&Variation::default())?,
+            None => self.replays.result(&Variation::default(), &end, &examine)?.measurement,
         };
         Ok(self.baseline.insert(baseline).clone())
     }
