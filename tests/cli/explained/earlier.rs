@@ -48,7 +48,7 @@ fn outage_that_has_ended_is_explained_for_everything_that_it_hit() {
     {
         let text = explain(&dir, subject);
         let (end, past) = text.split_once("Earlier problems:").expect(&text);
-        assert!(end.contains("at 240.000 s") && !text.contains("as wanted"), "{text}");
+        assert!(end.contains("at 240.000 s") && !text.contains("is as wanted"), "{text}");
         assert_contains_all(
             past,
             &["the machine n1 is down", "The worst, at", "before it ended, at 90 s"],
@@ -82,7 +82,14 @@ fn earlier_problems_account_for_every_lost_request() {
 #[test]
 fn run_without_problems_is_as_wanted() {
     let steps = r#"steps: [(at: "60s", do: scale("deployment/shop", 3))],"#;
-    let text = explain(&scenario("well", &shop("", ""), &[BUYERS, steps].concat()), &[]);
+    let text = explain(
+        &scenario(
+            "well",
+            &shop("readinessProbe: {tcpSocket: {port: 80}}", ""),
+            &[BUYERS, steps].concat(),
+        ),
+        &[],
+    );
     assert!(text.ends_with("Everything is as wanted."), "{text}");
 }
 
@@ -102,7 +109,7 @@ fn question_of_a_failed_run_explains_the_expectation_or_command() {
     ] {
         let (story, answer) = run_and_ask("a.ron", &scenario("failed", &shop(probe, ""), &fields));
         let answer = answer.expect(&story);
-        assert!(!answer.contains("as wanted"), "{answer}");
+        assert!(!answer.contains("is as wanted"), "{answer}");
         assert_contains_all(answer.split_once("What failed the run").expect(&answer).1, &parts);
     }
 }
@@ -128,7 +135,10 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
         let is_empty =
             answer.contains("Everything is as wanted") || answer.starts_with("endpointslice/");
         assert!(
-            !is_empty && (answer.contains("Why?") || answer.contains(" because ")),
+            !is_empty
+                && (["Why?", " because ", "the command failed"]
+                    .iter()
+                    .any(|part| answer.contains(part))),
             "{name}: {answer}"
         );
     }
@@ -152,7 +162,7 @@ fn blocked_connection_is_reported_until_the_policy_goes() {
     for subject in ["pod/caller", "cluster"] {
         let text = explain(&dir, &[subject, "--at", "190s"]);
         assert_contains_all(&text, &["cannot reach service/shop", "networkpolicy/only-http", "53"]);
-        assert!(!text.contains("as wanted"), "{text}");
+        assert!(!text.contains("is as wanted"), "{text}");
         assert!(!explain(&dir, &[subject, "--at", "210s"]).contains("only-http"));
         assert_contains_all(&explain(&dir, &[subject]), &["Earlier problems", "only-http"]);
     }

@@ -68,6 +68,8 @@ pub struct ProblemRecorder<'a> {
     /// The first fact that has not been read.
     next_fact: FactId,
     has_news: bool,
+    /// Whether a container has failed to reach a Service. Only then is it worth searching for one.
+    has_waiting_pod: bool,
     last_diagnosis: SimTime,
     /// The step of the run at which the diagnoses so far are paid for.
     paid_at: u64,
@@ -83,6 +85,7 @@ impl<'a> ProblemRecorder<'a> {
             episodes: Vec::new(),
             next_fact: FactId(0),
             has_news: false,
+            has_waiting_pod: false,
             last_diagnosis: SimTime::ZERO,
             paid_at: 0,
             clients: OrderedMap::new(),
@@ -117,6 +120,7 @@ impl<'a> ProblemRecorder<'a> {
         let mut is_urgent = false;
         for id in (self.next_fact.0..explainer.end().0).map(FactId) {
             self.has_news |= !matches!(explainer.note(id), Some(Note::Request(_)));
+            self.has_waiting_pod |= matches!(explainer.note(id), Some(Note::Waits { .. }));
             is_urgent |= explainer.observation.facts.is_beginning(id);
             if let Some(Note::Request(request)) = explainer.note(id) {
                 let is_known = self.recent_losses(&request.client, explainer.now).is_some();
@@ -158,10 +162,15 @@ impl<'a> ProblemRecorder<'a> {
             None => Some(Subject::Cluster),
         };
         if let Some(subject) = subject {
+            let blocked = (self.has_waiting_pod && subject == Subject::Cluster)
+                .then(|| explainer.blocked_pod());
             // Lost requests are counted for each client, and for exactly the period of the losses.
-            let findings = explainer.direct_findings(&subject).into_iter().filter(|finding| {
-                finding.root().is_some() && finding.condition != Condition::RequestsLost
-            });
+            let findings =
+                explainer.direct_findings(&subject).into_iter().chain(blocked.flatten()).filter(
+                    |finding| {
+                        finding.root().is_some() && finding.condition != Condition::RequestsLost
+                    },
+                );
             for finding in findings.filter(|_| !matches!(subject, Subject::Client(_))) {
                 self.add_problem(Episode::new(explainer, &subject, finding));
             }

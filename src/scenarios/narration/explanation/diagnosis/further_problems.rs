@@ -19,14 +19,22 @@ impl Explainer<'_> {
         let objects =
             problems.filter_map(|finding| finding.path().find_map(|part| part.object.as_ref()));
         let objects = objects.filter_map(|(kind, key)| self.model.get(*kind, key));
-        let mut known: Vec<_> =
-            flatten(findings).into_iter().map(|(_, finding)| self.problem_id(finding)).collect();
+        let mut known: Vec<_> = flatten(findings)
+            .into_iter()
+            .map(|(_, finding)| (self.problem_id(finding), finding.text.clone()))
+            .collect();
         let candidates =
             objects.take(MAX_FURTHER_PROBLEMS).flat_map(|object| self.problems_of(object));
         let further = candidates.filter(|finding| {
-            let id =
-                finding.root().map(|root| self.problem_id(root)).filter(|id| !known.contains(id));
-            id.map(|id| known.push(id)).is_some()
+            let Some(root) = finding.root() else { return false };
+            // The field tells two problems of one workload apart, and the root often has none.
+            let fields = finding
+                .path()
+                .filter(|part| part.level == FindingLevel::Problem && !part.field.is_empty());
+            let id = self.problem_id(fields.last().unwrap_or(root));
+            let is_new = known.iter().all(|(other, text)| *other != id && *text != root.text);
+            known.push((id, root.text.clone()));
+            is_new
         });
         further.take(MAX_FURTHER_PROBLEMS).collect()
     }

@@ -113,38 +113,30 @@ impl Explainer<'_> {
 
     /// The latest losses of a client, if the subject is the client or has a part in them.
     pub(crate) fn losses_concerning(&self, subject: &Subject, client: &Str) -> Option<Finding> {
-        let (id, request) = self.last_loss(client)?;
+        let may_be_concerned = matches!(subject, Subject::Cluster | Subject::Object(..))
+            || matches!(subject, Subject::Client(name) if name == client);
+        let (id, request) = self.last_loss(client).filter(|_| may_be_concerned)?;
         let finding = self.client_problem(client).or_else(|| {
             let finding = self.client_findings(client).into_iter().next()?;
             Some(finding.at_level(FindingLevel::Problem).caused_by(Some(id)))
         })?;
-        let is_concerned = match subject {
-            Subject::Cluster => true,
-            Subject::Client(name) => name == client,
-            Subject::Object(kind, key) => {
-                let object = (*kind, key.clone());
-                let mut parts = finding.path().filter_map(|part| part.object.as_ref());
-                let services = [&request.service, request.told_of()];
-                let serves = |pod: &&Pod| {
-                    self.get::<Service>(&services[1].namespace, &services[1].name).is_some_and(
-                        |service| {
-                            let selector = &service.spec.selector;
-                            pod.metadata.namespace == service.metadata.namespace
-                                && !selector.is_empty()
-                                && pod.metadata.labels.contains_all(selector)
-                        },
-                    )
-                };
-                let is_workload =
-                    self.model.get(*kind, key).is_some_and(|object| object.template().is_some());
-                *kind == Kind::Service && services.contains(&key)
-                    || parts.any(|part| *part == object || self.top_controller(part) == object)
-                    || is_workload && self.model.pods_of(*kind, key).iter().any(serves)
-            }
-            Subject::Group(_) | Subject::ApiServers | Subject::Process(_) | Subject::Fact(_) => {
-                false
-            }
+        let Subject::Object(kind, key) = subject else { return Some(finding) };
+        let object = (*kind, key.clone());
+        let parts = || finding.path().filter_map(|part| part.object.as_ref());
+        let services = [&request.service, request.told_of()];
+        let serves = |pod: &&Pod| {
+            self.get::<Service>(&services[1].namespace, &services[1].name).is_some_and(|service| {
+                let selector = &service.spec.selector;
+                pod.metadata.namespace == service.metadata.namespace
+                    && !selector.is_empty()
+                    && pod.metadata.labels.contains_all(selector)
+            })
         };
+        let is_workload =
+            self.model.get(*kind, key).is_some_and(|object| object.template().is_some());
+        let is_concerned = *kind == Kind::Service && services.contains(&key)
+            || parts().any(|part| *part == object || self.top_controller(part) == object)
+            || is_workload && self.model.pods_of(*kind, key).iter().any(serves);
         is_concerned.then_some(finding)
     }
 
