@@ -93,6 +93,7 @@ crate::texts! {
         NotReady { tr: "{pod} çalışıyor, ama hazır değil", en: "{pod} runs, but is not ready" },
         CrashLoop { tr: "{pod} hazır değil (CrashLoopBackOff)", en: "{pod} is not ready (CrashLoopBackOff)" },
         Restarting { tr: "{pod} şu an hazır, ama durmadan yeniden başlıyor", en: "{pod} is ready for now, but keeps restarting" },
+        Unproven { tr: "{pod} şu an hazır, ama son hatadan beri, hatadan önceki kadar uzun çalışmadı", en: "{pod} is ready for now, but has not yet run longer than before the last failure" },
         Terminating { tr: "{pod} kapanıyor", en: "{pod} is terminating" },
         TerminationUnconfirmed { tr: "{pod} Terminating durumunda kalıyor: kapandığını yalnızca {node} üzerindeki kubelet onaylayabilir", en: "{pod} stays Terminating: only the kubelet on {node} can confirm that it has stopped" },
         Failed { tr: "{pod} başarısız oldu", en: "{pod} has failed" },

@@ -302,3 +302,9 @@ fn a_service_of_a_dump_may_keep_its_closed_port_but_not_lose_its_pods() {
         );
     }
 }
+
+#[test]
+fn the_diagnosis_sees_the_single_recent_restart_that_fails_the_run() {
+    let items = [deployment("a", &script("busybox:1.36", "sleep 120; exit 1"))];
+    assert_status("restart", (&items, ""), "failed", "started again");
+}

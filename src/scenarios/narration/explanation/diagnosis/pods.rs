@@ -5,7 +5,9 @@ use crate::api::service_account::pod_user_name;
 use crate::api::well_known_constants::{self as names, DISRUPTION_TARGET};
 use crate::api::{ConditionStatus, EventType, Kind, Node, ObjectKey, Pod, PodPhase};
 use crate::controllers::taint_eviction::no_execute_taints;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::SimTime;
+pub use crate::runner::OVERLOAD_LATENCY;
+use crate::runner::{has_failed_recently, has_recent_restart};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::PodDiagnosis;
 use crate::wire::Note;
@@ -15,9 +17,6 @@ use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MachineFault, containers_of, machine_fault,
     name, probes_of,
 };
-
-/// A pod whose requests queue for longer than this is overloaded. The value is specific to Prova.
-pub const OVERLOAD_LATENCY: Span = Span::millis(250);
 
 impl Explainer<'_> {
     /// The actual state of a pod's processes.
@@ -147,7 +146,8 @@ impl Explainer<'_> {
             return self
                 .serving_problem(pod)
                 .or_else(restarts)
-                .or_else(|| self.pending_resize(pod, args));
+                .or_else(|| self.pending_resize(pod, args))
+                .or_else(|| self.recent_failure(pod, args));
         }
         if let Some(finding) = self.partly_finished(pod) {
             return Some(finding);
@@ -206,6 +206,25 @@ impl Explainer<'_> {
         });
         let condition = if fails { Condition::PodFails } else { Condition::Other };
         Some(self.in_progress(text, args).because(reason).classified(condition))
+    }
+
+    /// A restart or a replaced pod that fails a run without expectations, because the failure may yet recur.
+    fn recent_failure(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        let reason = if !self.run.plan().is_bare {
+            return None;
+        } else if has_recent_restart(self.run, pod) {
+            self.past_restart(pod)?
+        } else {
+            let owner =
+                self.controller_of(&pod.metadata).filter(|owner| owner.kind() != Kind::Job)?;
+            self.model
+                .count_pods_of(owner, |phase, _| phase == PodPhase::Failed)
+                .filter(|count| *count > 0)?;
+            let mut siblings = self.model.pods_of(owner.kind(), &owner.key()).into_iter();
+            let failed = siblings.find(|other| has_failed_recently(other, self.now))?;
+            self.object_problem(Kind::Pod, &failed.metadata.key())?
+        };
+        Some(self.problem(PodDiagnosis::Unproven, args).because([reason]))
     }
 
     /// A resize that the kubelet has not accepted.
