@@ -59,7 +59,9 @@ impl Explainer<'_> {
             let cause = campaign.max(recovery).max(fault)?;
             return Some(Step::to(cause));
         }
-        let cause = recovery.filter(|recovery| *recovery > previous).max(fault);
+        // The election did not wait for a recovery that came at the same time as the fault.
+        let is_later = |id: FactId| fault.is_none_or(|at| self.time_of(id) > self.time_of(at));
+        let cause = recovery.filter(|id| *id > previous && is_later(*id)).max(fault);
         let wait = cause.map(|cause| self.election_wait(self.time_of(cause)).ended(fact.at));
         if role != RaftRole::Leader {
             return Some(Step::to(cause?).after(wait));
