@@ -163,7 +163,8 @@ fn blocked_connection_is_reported_until_the_policy_goes() {
         let text = explain(&dir, &[subject, "--at", "190s"]);
         assert_contains_all(&text, &["cannot reach service/shop", "networkpolicy/only-http", "53"]);
         assert!(!text.contains("is as wanted"), "{text}");
-        assert!(!explain(&dir, &[subject, "--at", "210s"]).contains("only-http"));
+        let later = explain(&dir, &[subject, "--at", "210s"]);
+        assert!(!later.split("Earlier problems").next().unwrap().contains("only-http"), "{later}");
         assert_contains_all(&explain(&dir, &[subject]), &["Earlier problems", "only-http"]);
     }
 }

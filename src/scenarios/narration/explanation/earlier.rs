@@ -15,6 +15,7 @@ use crate::wire::Note;
 
 use super::episode::{Episode, Impact};
 use super::explainer::Explainer;
+use super::finding::ProblemId;
 use super::{Condition, Explanation, Link, Subject, SubjectName};
 
 const TICK: Span = Span::secs(1);
@@ -58,6 +59,13 @@ pub struct Past {
     pub last_step: Option<Link>,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct NewLosses {
+    count: u64,
+    first: SimTime,
+    last: SimTime,
+}
+
 /// Advances a run, and collects the problems of a subject.
 #[derive(Debug)]
 pub struct ProblemRecorder<'a> {
@@ -73,8 +81,8 @@ pub struct ProblemRecorder<'a> {
     last_diagnosis: SimTime,
     /// The step of the run at which the diagnoses so far are paid for.
     paid_at: u64,
-    /// Each client's lost requests at the last diagnosis, and the time of its first loss since then.
-    clients: OrderedMap<Str, (u64, Option<SimTime>)>,
+    /// Each client's losses since the last diagnosis.
+    clients: OrderedMap<Str, NewLosses>,
 }
 
 impl<'a> ProblemRecorder<'a> {
@@ -104,7 +112,7 @@ impl<'a> ProblemRecorder<'a> {
             let is_urgent = self.read_facts(&explainer);
             let is_open = || self.episodes.iter().any(|episode| episode.until.is_none());
             let idle = at.since(self.last_diagnosis);
-            let has_losses = self.clients.values().any(|(_, first)| first.is_some());
+            let has_losses = !self.clients.is_empty();
             let is_due = self.has_news
                 || has_losses && (is_urgent || is_last || idle >= LOSS_INTERVAL)
                 || idle >= RECHECK && is_open();
@@ -121,12 +129,17 @@ impl<'a> ProblemRecorder<'a> {
         for id in (self.next_fact.0..explainer.end().0).map(FactId) {
             self.has_news |= !matches!(explainer.note(id), Some(Note::Request(_)));
             self.has_waiting_pod |= matches!(explainer.note(id), Some(Note::Waits { .. }));
-            is_urgent |= explainer.observation.facts.is_beginning(id);
+            if explainer.observation.facts.is_beginning(id) {
+                is_urgent = true;
+                self.continue_episodes();
+            }
             if let Some(Note::Request(request)) = explainer.note(id) {
                 let is_known = self.recent_losses(&request.client, explainer.now).is_some();
-                let first = &mut self.clients.entry(request.client.clone()).or_default().1;
-                is_urgent |= first.is_none() && !is_known;
-                first.get_or_insert(explainer.time_of(id));
+                let at = explainer.time_of(id);
+                let none = NewLosses { count: 0, first: at, last: at };
+                let losses = self.clients.entry(request.client.clone()).or_insert(none);
+                is_urgent |= losses.count == 0 && !is_known;
+                (losses.count, losses.last) = (losses.count + 1, at);
             } else if let Some(finding) =
                 self.name.is_none().then(|| explainer.failed_command(id)).flatten()
             {
@@ -138,6 +151,21 @@ impl<'a> ProblemRecorder<'a> {
         }
         self.next_fact = explainer.end();
         is_urgent
+    }
+
+    /// Adds the losses before a step to the episodes that they continue, because the next diagnosis sees
+    /// the state after the step.
+    fn continue_episodes(&mut self) {
+        let (episodes, diagnosed) = (&mut self.episodes, self.last_diagnosis);
+        self.clients.retain(|client, new| {
+            let latest = episodes.iter_mut().rfind(|episode| episode.client() == Some(client));
+            let continues =
+                |episode: &&mut Episode| episode.at == diagnosed && episode.is_recent(new.first);
+            let Some(episode) = latest.filter(continues) else { return true };
+            episode.losses = Some((client.clone(), episode.lost() + new.count));
+            episode.until = Some(new.last);
+            false
+        });
     }
 
     /// The index of the episode that a client's loss at this time would continue.
@@ -207,12 +235,10 @@ impl<'a> ProblemRecorder<'a> {
         subject: &Subject,
         client: &Str,
     ) -> Option<()> {
-        let counts = explainer.observation.metrics.clients.get(client)?;
-        let (before, since) = self.clients.insert(client.clone(), (counts.lost(), None))?;
-        let (since, count) = (since?, counts.lost() - before);
+        let NewLosses { count, first: since, last } = self.clients.remove(client)?;
         let finding = explainer.losses_concerning(subject, client)?;
         let mut new = Episode::new(explainer, subject, finding);
-        (new.since, new.until) = (since, counts.lost_between.map(|(_, last)| last));
+        (new.since, new.until) = (since, Some(last));
         (new.losses, new.impact) = (Some((client.clone(), count)), Impact::LostRequests);
         // A request that times out is often reported when its reason is gone.
         let is_unexplained = new.finding.reasons.is_empty();
@@ -258,6 +284,17 @@ impl<'a> ProblemRecorder<'a> {
             matches!(subject, Subject::Process(slot) if explainer.group_of(*slot).is_some()
                 && !episode.mentions(&explainer.observation.directory.name(*slot)))
         };
+        // A problem that changes its form, as a Job that retries and then fails does, has not ended.
+        let mut open: Vec<(ProblemId, SimTime)> = Vec::new();
+        for episode in self.episodes.iter_mut().rev().filter(|episode| episode.impact.is_state()) {
+            let continues = |(id, since): &(ProblemId, SimTime)| {
+                *id == episode.ids[0] && episode.is_recent(*since)
+            };
+            if episode.until.is_none() || open.iter().any(continues) {
+                episode.until = None;
+                open.push((episode.ids[0].clone(), episode.since));
+            }
+        }
         self.episodes
             .retain(|episode| !goes_on(episode) && !episode.is_routine() && !is_of_peer(episode));
         self.episodes.stable_sort_by_key(|episode| {
