@@ -40,10 +40,12 @@ impl Investigation {
         let explained =
             explanations.iter().filter_map(|one| Problem::of_explanation(run, subject, one));
         let explained: Vec<Problem> = explained.collect();
-        // Without a failed verdict above it, a cause must say which problem of the cluster it is for.
-        let is_labeled = problems.is_empty() && *subject == Subject::Cluster;
+        // The cluster can have several problems, so a cause must say which one it is for.
+        let is_cluster = *subject == Subject::Cluster;
+        let shown: usize = explanations.iter().map(|one| one.diagnosis.len()).sum();
+        let is_labeled = is_cluster && (problems.is_empty() || shown > 1);
         if problems.is_empty() {
-            let losses = Problem::of_losses(run, None).filter(|_| is_labeled);
+            let losses = Problem::of_losses(run, None).filter(|_| is_cluster);
             let first = explained.first().filter(|first| losses.is_none() || !first.is_loss(run));
             problems.extend(first.cloned().into_iter().chain(losses));
         }
@@ -65,7 +67,10 @@ impl Investigation {
             return None;
         };
         Some(InvestigationResult {
-            remedies: self.remedy_search.advance(events)?,
+            remedies: Remedies {
+                has_faulty_step: causes.names_a_step(),
+                ..self.remedy_search.advance(events)?
+            },
             subject: self.subject.clone(),
             is_labeled: self.is_labeled,
             problems: self.problems.clone(),

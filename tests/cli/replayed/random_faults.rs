@@ -130,10 +130,21 @@ fn problem_fields(scenario: &Scenario, object: &str) -> Option<Vec<Value>> {
 /// Runs the scenario without each step that the report blames, and returns the times of those steps.
 fn confirm_causes(scenario: &Scenario, report: &Value) -> BTreeSet<u64> {
     let mut blamed = BTreeSet::new();
+    let fails = |scenario: &Scenario| scenario.json(&["run"])["status"] == "failed";
     for cause in items(&report["causes"]) {
+        if cause["status"] == "no-step" {
+            assert!(
+                fails(&Scenario { steps: Vec::new(), ..scenario.clone() }),
+                "{cause}\n{scenario:?}"
+            );
+        } else if cause["status"] == "no-single-step" {
+            let mut others =
+                scenario.steps.iter().map(|(at, _)| scenario.without_step(&json!(at * 1_000_000)));
+            assert!(others.all(|changed| fails(&changed)), "{cause}\n{scenario:?}");
+        }
         for step in items(&cause["steps"]) {
             let changed = scenario.without_step(&step["at_ns"]);
-            if changed.json(&["run"])["status"] == "failed" {
+            if fails(&changed) {
                 let object =
                     cause["object"].as_str().unwrap_or_else(|| panic!("{cause}\n{scenario:?}"));
                 let fields = [scenario, &changed].map(|one| problem_fields(one, object));
@@ -176,6 +187,11 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
     let (report, explanation) = (scenario.json(&["run"]), scenario.json(&["explain"]));
     let blamed = confirm_causes(&scenario, &report);
     scenario.confirm_remedies(&explanation);
+    let mut remedies = items(&explanation["remedies"]).iter();
+    assert!(
+        remedies.all(|remedy| remedy["lost_before"] == report["requests"]["lost"]),
+        "{scenario:?}"
+    );
     if report["status"] == "failed" {
         assert_eq!(explanation["causes"], report["causes"], "{scenario:?}");
     }

@@ -122,13 +122,33 @@ fn remedy_does_not_undo_a_step() {
 }
 
 #[test]
+fn remedy_does_not_borrow_an_unrelated_or_replace_a_deleted_object() {
+    let secret =
+        |name: &str| json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}});
+    let web = deployment("web", &json!({"envFrom": [{"secretRef": {"name": "web-keys"}}]}));
+    let unrelated =
+        Scenario::new("unrelated", vec![web.clone(), secret("payments")], r#"until: "2m""#);
+    let deleted = Scenario::new(
+        "deleted",
+        vec![web, secret("web-keys"), secret("web-key")],
+        r#"until: "2m""#,
+    )
+    .step(30, &kubectl("delete secret web-keys"))
+    .step(40, r#"restart("deployment/web")"#);
+    for scenario in [unrelated, deleted] {
+        assert_eq!(scenario.json(&["run"])["status"], "failed");
+        assert_eq!(remedy_texts(&scenario), [""; 0]);
+    }
+}
+
+#[test]
 fn budget_that_only_blocks_the_drain_is_no_remedy() {
     let fields = format!(
         r#"until: "3m", cluster: (nodes: [(name: "n", count: 1)]), {TRAFFIC}, expect: [requests(lost_at_most: 0)]"#
     );
     let scenario = Scenario::new("blocked", shop(&json!({})), &fields).step(60, r#"drain("n1")"#);
     assert_eq!(remedy_texts(&scenario), [""; 0]);
-    assert!(scenario.text(&["explain"]).contains("none helps"));
+    assert!(scenario.text(&["explain"]).contains("none makes the whole run pass"));
 }
 
 #[test]

@@ -393,7 +393,7 @@ crate::texts! {
         },
         SetField { tr: "{object} için {field} değerini {value} yapın", en: "set {field} of {object} to {value}" },
         AddProbe { tr: "{object} podlarına bir {probe} ekleyin", en: "give {object} a {probe}" },
-        Helped { tr: "Ne işe yarardı (yeniden koşturularak denendi):", en: "What would have helped (replayed):" },
+        Helped { tr: "İşe yarayacak değişiklikler (yeniden koşturularak denendi):", en: "What would have helped (replayed):" },
         Effect { tr: "{change}: {effect}", en: "{change}: {effect}" },
         Command { tr: "{at} anında: {command}", en: "at {at}: {command}" },
         Passes { tr: "koşu geçiyor", en: "the run passes" },
@@ -401,7 +401,8 @@ crate::texts! {
         PassesWithFewerLost { tr: "koşu geçiyor; {before} yerine {after} istek kayboluyor", en: "the run passes, with {after} request(s) lost instead of {before}" },
         OfAllClients { tr: "{effect} (bütün istemcilerde)", en: "{effect} (all clients)" },
         OtherExpectations { tr: "{effect}; senaryonun beklentileri buna göre değişmeli", en: "{effect}; the scenario's expectations would have to change" },
-        NothingHelps { tr: "Denenen {count} değişikliğin hiçbiri işe yaramadı.", en: "{count} change(s) (was|were) tried, and none helps." },
+        NothingHelps { tr: "{count} değişiklik denendi; hiçbiri koşuyu geçirmiyor ya da istek kaybını azaltmıyor.", en: "{count} change(s) (was|were) tried, and none makes the whole run pass or saves requests." },
+        CorrectTheStep { tr: "{remark} Bir adımı geri alan değişiklikler denenmez: soruna yol açan adımı düzeltin.", en: "{remark} A change that undoes a step is not tried: correct the step that causes the problem." },
         SearchLimited { tr: "Bu koşu, olası değişikliklerin hepsini denemek için fazla büyük.", en: "This run is too large to try every possible change." },
         Reverted {
             tr: "{change}; ancak bunu {controller} üzerinden yapın, yoksa değişiklik geri alınır",

@@ -138,7 +138,12 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
     let survey = WorkloadSurvey::from_model(&observation.model, empty, None);
     let model = &observation.model;
     let collector = Collector { run, observation, model, survey, explanation };
-    let settings = collector.explanation.waits().into_iter().filter_map(setting_candidate);
+    // A shorter back-off only repeats a failure sooner, unless the workload recovers and serves requests.
+    let back_offs = [WaitKind::RestartBackOff, WaitKind::ImageBackOff];
+    let has_losses = observation.metrics.all_requests().1 > 0;
+    let mut waits = collector.explanation.waits();
+    waits.retain(|wait| has_losses || !back_offs.contains(&wait.kind));
+    let settings = waits.into_iter().filter_map(setting_candidate);
     let objects = collector.involved_objects(subject);
     let commands = objects.iter().flat_map(|object| collector.object_candidates(object));
     for candidate in commands.chain(settings) {

@@ -69,8 +69,8 @@ fn scalars<'v>(value: &'v Value, pointer: &str, found: &mut Vec<(String, &'v Val
     }
 }
 
-/// The word of `valid` that was probably meant: the most similar one, or else the only one.
-fn intended_word(word: &str, mut valid: Vec<String>) -> Option<Value> {
+/// The word of `valid` that was probably meant: the most similar one, or else the only one if `may_differ`.
+fn intended_word(word: &str, mut valid: Vec<String>, may_differ: bool) -> Option<Value> {
     if valid.iter().any(|other| other == word) {
         return None;
     }
@@ -78,7 +78,7 @@ fn intended_word(word: &str, mut valid: Vec<String>) -> Option<Value> {
     valid.sort_unstable();
     valid.dedup();
     let similar = find_similar_words(word, valid.iter().map(String::as_str)).into_iter().next();
-    similar.or_else(|| valid.pop().filter(|_| valid.is_empty())).map(Value::String)
+    similar.or_else(|| valid.pop().filter(|_| may_differ && valid.is_empty())).map(Value::String)
 }
 
 /// The ports to try, unless `port` is the number or the name of an open one.
@@ -113,7 +113,10 @@ impl Corrector<'_> {
         for (pointer, value) in values {
             let parent = pointer.rsplit_once('/').and_then(|(parent, _)| json.pointer(parent));
             let valid = parent.and_then(|parent| self.valid_words(&pointer, parent));
-            let word = valid.and_then(|valid| intended_word(value.as_str()?, valid));
+            // An object with another name may hold the credentials or the data of another workload.
+            let may_differ = !pointer.ends_with("/name") && !pointer.ends_with("Name")
+                || pointer.ends_with("ClassName");
+            let word = valid.and_then(|valid| intended_word(value.as_str()?, valid, may_differ));
             let numbers = pod.map(|pod| self.other_numbers(&pointer, value, pod));
             let route = self.other_backend_ports(&json, &pointer, value);
             proposals.push((
@@ -163,6 +166,17 @@ impl Corrector<'_> {
     fn valid_words(&self, pointer: &str, parent: &Value) -> Option<Vec<String>> {
         let namespace = &self.object.meta().namespace;
         if let Some((_, kind)) = REFERENCES.iter().find(|(end, _)| pointer.ends_with(end)) {
+            // If the object existed, a step has deleted it, and its name is not misspelt.
+            let name = parent[pointer.rsplit('/').next()?].as_str()?;
+            if self
+                .run
+                .seen()?
+                .facts
+                .newest(*kind, &ObjectKey::new(namespace.clone(), name))
+                .is_some()
+            {
+                return None;
+            }
             let is_near = |key: &&ObjectKey| key.namespace == *namespace || !kind.is_namespaced();
             let names = self.model.keys(*kind).filter(is_near).map(|key| key.name.to_string());
             return Some(names.collect()).filter(|_| parent["optional"] != true);
@@ -294,8 +308,12 @@ impl Corrector<'_> {
         };
         let best = all.iter().copied().max_by_key(|object| resemblance(object))?;
         let labels = labels_of(best);
+        // The only workload that is left after a deletion is not the one that the Service means.
+        let deleted = &self.run.seen()?.metrics.deleted;
+        let is_only =
+            all.len() == 1 && WORKLOAD_KINDS.iter().all(|kind| !deleted.contains_key(kind));
         let is_plausible =
-            (resemblance(best) > 0 || all.len() == 1) && !labels.is_empty() && labels != *selector;
+            (resemblance(best) > 0 || is_only) && !labels.is_empty() && labels != *selector;
         is_plausible.then(|| (json!(labels), self.model.pods_of(best.kind(), &best.key())))
     }
 

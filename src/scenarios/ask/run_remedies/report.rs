@@ -37,6 +37,8 @@ pub struct Remedies {
     pub tried: usize,
     /// Whether the limit of events ended the search.
     pub is_limited: bool,
+    /// Whether a step is known to cause the problem.
+    pub(crate) has_faulty_step: bool,
 }
 
 impl Remedy {
@@ -117,7 +119,10 @@ impl Remedies {
         if self.is_limited {
             return Some(RemedyText::SearchLimited.text(lang).to_owned());
         }
-        (self.remedies.is_empty() && self.tried > 0)
-            .then(|| localize!(lang, RemedyText::NothingHelps, count = self.tried))
+        let remark = localize!(lang, RemedyText::NothingHelps, count = self.tried);
+        (self.remedies.is_empty() && self.tried > 0).then(|| match self.has_faulty_step {
+            true => localize!(lang, RemedyText::CorrectTheStep, remark = remark),
+            false => remark,
+        })
     }
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
 use crate::narration::explanation::{
-    self, Explanation, Past, ProblemRecorder, Subject, SubjectName,
+    self, Explanation, FindingLevel, Past, ProblemRecorder, Subject, SubjectName,
 };
 use crate::runner::Run;
 use crate::scenario::Overrides;
@@ -25,7 +25,9 @@ use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_json::{with_explanation, with_past};
 use crate::cli::commands::explain_network::NetworkQuery;
-use crate::cli::commands::explain_replays::{print_replays, replay, with_replays};
+use crate::cli::commands::explain_replays::{
+    print_cause_lines, print_remedies, replay, with_replays,
+};
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::explanation_text::{print_chain, print_findings, print_past};
@@ -240,12 +242,18 @@ fn explain_subject(
         explanation.chain.clear();
     }
     print_explanation(&explanation, (subject, &state), &past, screen);
+    // The causes follow the problem that they are for: the present one, or else the past one.
+    let has_problem =
+        explanation.diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem);
+    let is_present = has_problem && !past.is_failure;
+    print_cause_lines(replayed.as_ref().filter(|_| is_present), run, screen);
     // At a given time, the past is listed only where the subject would otherwise seem to have had no problem.
     let seems_well = *subject == Subject::Cluster && explanation.is_well();
     if args.at.is_none() || seems_well || matches!(subject, Subject::Process(_)) {
         print_past(&past, &explanation, screen);
     }
-    print_replays(replayed.as_ref(), run, screen);
+    print_cause_lines(replayed.as_ref().filter(|_| !is_present), run, screen);
+    print_remedies(replayed.as_ref(), screen);
     CliExit::Success
 }
 

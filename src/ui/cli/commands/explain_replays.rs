@@ -27,14 +27,20 @@ pub(super) fn replay(
     Some(result)
 }
 
-/// Prints the causes and the remedies. A command is not wrapped, so that it can be copied.
-pub(super) fn print_replays(
+pub(super) fn print_cause_lines(
     result: Option<&InvestigationResult>,
     run: &Run,
     screen: &mut CliScreen,
 ) {
+    print_causes(
+        &result.map(|result| result.cause_lines(run, screen.lang)).unwrap_or_default(),
+        screen,
+    );
+}
+
+/// Prints the remedies. A command is not wrapped, so that it can be copied.
+pub(super) fn print_remedies(result: Option<&InvestigationResult>, screen: &mut CliScreen) {
     let (lang, Some(result)) = (screen.lang, result) else { return };
-    print_causes(&result.cause_lines(run, lang), screen);
     let Some(heading) = result.remedies.heading(lang) else { return };
     screen.write_line(&screen.styled(heading, CliTextStyle::Bold));
     for remedy in &result.remedies.remedies {

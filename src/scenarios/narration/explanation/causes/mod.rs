@@ -35,6 +35,9 @@ enum Attribution {
     NoSingleStep,
     /// The replays would exceed the limit of events.
     OverLimit,
+    /// Not even an unchanged replay has the problem, as when a pod has one that its workload does not report.
+    /// Every step would then seem to be a cause.
+    NotReproduced,
 }
 
 /// A step without which far fewer requests are lost, but still some.
@@ -104,8 +107,7 @@ impl CauseSearch {
                 continue;
             }
             let attribution = match self.attribute(index, &steps) {
-                Ok(Some(attribution)) => attribution,
-                Ok(None) => continue,
+                Ok(attribution) => attribution,
                 Err(Interruption::Paused) => return None,
                 Err(_) => Attribution::OverLimit,
             };
@@ -132,20 +134,14 @@ impl CauseSearch {
         Ok(sightings.get(index).cloned().unwrap_or_default())
     }
 
-    /// Returns `None` if not even an unchanged replay has the problem, as when a pod has one that its workload
-    /// does not report. Every step would then seem to be a cause.
-    fn attribute(
-        &mut self,
-        index: usize,
-        steps: &[usize],
-    ) -> Result<Option<Attribution>, Interruption> {
+    fn attribute(&mut self, index: usize, steps: &[usize]) -> Result<Attribution, Interruption> {
         if !self.replays.can_afford(steps.len()) {
             return Err(Interruption::OverLimit);
         }
         if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
-            return Ok(None);
+            return Ok(Attribution::NotReproduced);
         }
-        self.compare_replays(index, steps).map(Some)
+        self.compare_replays(index, steps)
     }
 
     /// Finds the steps that are not causes, but account for at least a third of the lost requests.

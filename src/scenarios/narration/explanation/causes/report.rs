@@ -17,7 +17,7 @@ const MAX_CONTRIBUTIONS: usize = 2;
 crate::simulation_texts::texts! {
     pub(super) enum CauseText {
         Losses { tr: "kaybolan istekler", en: "lost requests" },
-        Contributes { tr: "{at} anındaki adım ({step}) olmasa {before} yerine {after} istek kayboluyor.", en: "Without the step at {at} ({step}), {after} request(s) (is|are) lost instead of {before}." },
+        Contributes { tr: "{at} anındaki adım ({step}) olmayınca {before} yerine {after} istek kayboluyor.", en: "Without the step at {at} ({step}), {after} request(s) (is|are) lost instead of {before}." },
         Step { tr: "neden: {at} anında {step}", en: "cause: at {at}: {step}" },
         Hides { tr: "{cause} (bu adım olmayınca başka bir sorun ortaya çıkıyor)", en: "{cause} (without it, another problem appears)" },
         About { tr: "{cause} (sorun: {problems})", en: "{cause} (problem: {problems})" },
@@ -59,7 +59,10 @@ impl Attribution {
         match self {
             Attribution::Steps(steps) => steps,
             Attribution::HidingStep(step) => std::slice::from_ref(step),
-            Attribution::NoStep | Attribution::NoSingleStep | Attribution::OverLimit => &[],
+            Attribution::NoStep
+            | Attribution::NoSingleStep
+            | Attribution::OverLimit
+            | Attribution::NotReproduced => &[],
         }
     }
 }
@@ -101,6 +104,11 @@ impl Causes {
         steps.map(describe).collect()
     }
 
+    /// Whether a step is named as the cause of any problem.
+    pub fn names_a_step(&self) -> bool {
+        self.conclusions.iter().any(|conclusion| !conclusion.attribution.steps().is_empty())
+    }
+
     /// The result for a problem as a word of the JSON output.
     pub fn status_of(&self, problem: &Problem) -> &'static str {
         match self.attribution(problem) {
@@ -108,6 +116,7 @@ impl Causes {
             Some(Attribution::NoStep) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
             Some(Attribution::OverLimit) => "over-limit",
+            Some(Attribution::NotReproduced) => "not-determined",
         }
     }
 
@@ -179,6 +188,7 @@ impl Causes {
                     .map(|cause| CauseText::Hides.fill(lang, &[("cause", cause)]))
                     .collect();
             }
+            Attribution::NotReproduced => return Vec::new(),
             Attribution::NoStep => CauseText::NoStep,
             Attribution::NoSingleStep => CauseText::NoSingleStep,
             Attribution::OverLimit if self.is_large => CauseText::Large,
@@ -212,10 +222,10 @@ impl Causes {
         let chain = &mut explanation.chain;
         let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
         let is_misleading = match attribution {
-            Attribution::OverLimit => return,
+            Attribution::OverLimit | Attribution::NotReproduced => return,
             Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
             Attribution::NoStep => chain.iter().any(is_cleared),
-            // Each of several steps may suffice, so what follows from one of them is still true.
+            // Each of several steps may suffice, so the links between the step and the effect are kept.
             Attribution::NoSingleStep => false,
         };
         let causes = self.steps_of(problem, run, lang);
