@@ -395,7 +395,6 @@ crate::texts! {
         Unsolved { tr: "Bu dosya çözülmemiş bir alıştırmaya ait; tanı, alıştırma çözülünce ya da atlanınca gösterilir.", en: "This file belongs to an unsolved exercise. The diagnosis is shown once it is solved or skipped." },
         AllWell { tr: "Her şey olması gerektiği gibi.", en: "Everything is as wanted." },
         Diagnosis { tr: "Tanı ({at}):", en: "Diagnosis at {at}:" },
-        Try { tr: "Başka bir değerle deneyin:", en: "Try another value:" },
         More { tr: "{count} bulgu daha var (hepsi için -v)", en: "{count} more finding(s) (-v shows all)" },
     }
 }

@@ -62,7 +62,6 @@ crate::texts! {
     #[non_exhaustive]
     pub enum StoryEnding {
         PodsAtEnd { tr: "{end} sonunda {ready}/{all} pod hazır.", en: "After {end}, {ready}/{all} pods are ready." },
-        Cause { tr: "neden", en: "cause" },
         NotMet { tr: "Tutmayanlar:", en: "Not met:" },
         NoneLost { tr: "Hiçbir istek kaybolmadı. Yanıtlanan: {names}", en: "No request was lost. Served: {names}" },
         StillDown { tr: "Hâlâ çalışmayanlar: {names}", en: "Still down: {names}" },

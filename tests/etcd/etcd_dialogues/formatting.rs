@@ -85,6 +85,7 @@ pub(crate) fn format_raft_note(note: &RaftNote) -> Option<String> {
             Some(format!("{member} cuts its log from {from}"))
         }
         RaftNote::Appended { .. }
+        | RaftNote::VoteDecided(_)
         | RaftNote::Persisted { .. }
         | RaftNote::Committed { .. }
         | RaftNote::AppliedEntry { .. } => None,

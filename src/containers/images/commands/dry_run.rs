@@ -46,8 +46,6 @@ struct DryRun<'a> {
     announced: Vec<StartedProgram>,
     /// The programs whose duration is unknown, each with its start time.
     main_programs: Vec<(Pid, SimTime)>,
-    /// The entries of `main_programs` that the catalogue lists as servers.
-    servers: Vec<Pid>,
     behavior: CommandBehavior,
     exit_code: Option<i32>,
     is_assumed: bool,
@@ -84,15 +82,6 @@ pub(super) fn run_command(
         .filter(|_| !is_always_restarted(image.fs.spec, image.fs.index));
     let term = if run.table.is_opaque(MAIN) { SigtermResponse::Unknown } else { term };
     CommandBehavior { end, term, last_words, hangs_on, ..run.behavior }
-}
-
-/// Whether a script blocks forever, waiting for a server that is listed in the catalogue.
-pub(super) fn waits_for_server(image: ContainerImage<'_>, launch: &Launch) -> bool {
-    let mut run = DryRun::new(image, launch, &|_| Some(true), ProcessTable::new());
-    run.finish(MAX_ROUNDS);
-    run.exit_code.is_none()
-        && run.behavior.is_sure
-        && run.servers.iter().any(|pid| run.table.is_program_running(*pid))
 }
 
 /// Predicts the duration and the exit code of an exec probe or lifecycle hook.
@@ -146,7 +135,6 @@ impl<'a> DryRun<'a> {
             history: ProgramHistory::default(),
             announced: Vec::new(),
             main_programs: Vec::new(),
-            servers: Vec::new(),
             exit_code: None,
             is_assumed: false,
             log: Vec::new(),
@@ -268,9 +256,6 @@ impl<'a> DryRun<'a> {
                 if started.load != super::StressLoad::default() {
                     behavior.load = started.load;
                 }
-                self.servers.extend(
-                    (started.container.is_some() && started.notice.is_none()).then_some(program),
-                );
                 self.main_programs
                     .extend(started.container.is_some().then_some((program, self.now)));
             }

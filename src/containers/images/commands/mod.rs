@@ -218,17 +218,6 @@ pub fn predict_behavior_with_links(
     Some(dry_run::run_command(image, &image.launch_with_links(fs.container, links), lookup))
 }
 
-/// Whether a container's script blocks forever, waiting for a server that is listed in the catalogue.
-#[doc(hidden)]
-pub fn waits_for_server(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {
-    let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
-    let image =
-        ContainerImage::new(catalog, &pod, index).filter(|_| is_script(catalog, spec, index));
-    image.is_some_and(|image| {
-        dry_run::waits_for_server(image, &image.launch_with_links(image.fs.container, None))
-    })
-}
-
 /// Whether a container's command runs in the simulated shell.
 #[doc(hidden)]
 pub fn is_script(catalog: &Catalog, spec: &PodSpec, index: ContainerIndex) -> bool {

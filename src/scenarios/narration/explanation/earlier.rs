@@ -259,6 +259,24 @@ impl<'a> ProblemRecorder<'a> {
         Some(())
     }
 
+    /// Marks the earlier periods of a problem that still lasts as not ended. A crash loop returns after ever longer
+    /// pauses, and a Job that retries and then fails only changes its form.
+    fn reopen_recurring(&mut self) {
+        let mut open: Vec<([ProblemId; 2], SimTime)> = Vec::new();
+        let mut states: Vec<&mut Episode> =
+            self.episodes.iter_mut().filter(|episode| episode.impact.is_state()).collect();
+        states.stable_sort_by_key(|episode| (episode.until.is_some(), Reverse(episode.until)));
+        for episode in states {
+            let continues = |(ids, since): &([ProblemId; 2], SimTime)| {
+                *ids == episode.ids || ids[0] == episode.ids[0] && episode.is_recent(*since)
+            };
+            if episode.until.is_none() || open.iter().any(continues) {
+                episode.until = None;
+                open.push((episode.ids.clone(), episode.since));
+            }
+        }
+    }
+
     /// Lists what has ended. `subject` is what the name stands for now. Only with `explains` is the worst
     /// problem explained.
     pub fn finish(mut self, run: &Run, subject: &Subject, explains: bool) -> Past {
@@ -279,22 +297,12 @@ impl<'a> ProblemRecorder<'a> {
             let last_loss = episode.client().and_then(|client| explainer.ongoing_loss(client));
             episode.until.is_none() || episode.until == last_loss
         };
+        self.reopen_recurring();
         // The diagnosis of a process includes its peers, whose problems are not its own.
         let is_of_peer = |episode: &Episode| {
             matches!(subject, Subject::Process(slot) if explainer.group_of(*slot).is_some()
                 && !episode.mentions(&explainer.observation.directory.name(*slot)))
         };
-        // A problem that changes its form, as a Job that retries and then fails does, has not ended.
-        let mut open: Vec<(ProblemId, SimTime)> = Vec::new();
-        for episode in self.episodes.iter_mut().rev().filter(|episode| episode.impact.is_state()) {
-            let continues = |(id, since): &(ProblemId, SimTime)| {
-                *id == episode.ids[0] && episode.is_recent(*since)
-            };
-            if episode.until.is_none() || open.iter().any(continues) {
-                episode.until = None;
-                open.push((episode.ids[0].clone(), episode.since));
-            }
-        }
         self.episodes
             .retain(|episode| !goes_on(episode) && !episode.is_routine() && !is_of_peer(episode));
         self.episodes.stable_sort_by_key(|episode| {

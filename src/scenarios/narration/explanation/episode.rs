@@ -105,19 +105,19 @@ impl Episode {
     }
 
     pub(super) fn has_reason_of(&self, other: &Episode) -> bool {
-        let [own, others] =
+        let [left, right] =
             [self, other].map(|episode| reason_of(&episode.finding).map(|reason| &reason.text));
-        self.ids == other.ids || own == others
+        self.ids == other.ids || left == right
     }
 
     /// Whether both findings state the same, apart from numbers and names of objects. A node that is still
     /// reported Ready and one that is not Ready have one root, but are different periods.
     pub(super) fn has_wording_of(&self, other: &Episode) -> bool {
-        let [own, others] = [self, other].map(|episode| {
+        let [left, right] = [self, other].map(|episode| {
             let words = episode.finding.text.split(' ');
             words.filter(|word| !word.contains(|ch: char| ch == '/' || ch.is_ascii_digit()))
         });
-        own.eq(others)
+        left.eq(right)
     }
 
     /// When a state ended, if a diagnosis no longer finds it. A deleted object has had no problem since then.

@@ -50,20 +50,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
                 .with_field("service", &service.name);
             network_rules::with_blocking_policy(fields, barred.as_deref())
         }
-        Note::Request(request) => {
-            let pod = request.pod.as_ref().map(ToString::to_string).unwrap_or_default();
-            let fields = FactFields::for_object("request.lost", Kind::Service, request.told_of())
-                .with_field("client", &request.client)
-                .with_field("pod", pod)
-                .with_field("node", entry_node_name(request, directory))
-                .with_field("reason", request.lost.map_or("", loss_reason_name));
-            let fields = match request.lost {
-                Some(RequestLossReason::ErrorStatus(status)) => fields.with_field("status", status),
-                Some(_) | None => fields,
-            };
-            let fields = network_rules::with_routing_rule(fields, request.led.as_deref());
-            network_rules::with_blocking_policy(fields, request.barred.as_deref())
-        }
+        Note::Request(request) => describe_lost_request(request, directory),
         Note::Kubectl { command, outcome } => describe_command(command, outcome.as_ref()),
         Note::Hand(action) => FactFields::new(manual_action_name(action.what))
             .with_field("machine", &action.machine)
@@ -90,6 +77,21 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         | Note::EtcdClient(_)
         | Note::Because(_) => return None,
     })
+}
+
+fn describe_lost_request(request: &RequestNote, directory: &Directory) -> FactFields {
+    let pod = request.pod.as_ref().map(ToString::to_string).unwrap_or_default();
+    let fields = FactFields::for_object("request.lost", Kind::Service, request.told_of())
+        .with_field("client", &request.client)
+        .with_field("pod", pod)
+        .with_field("node", entry_node_name(request, directory))
+        .with_field("reason", request.lost.map_or("", loss_reason_name));
+    let fields = match request.lost {
+        Some(RequestLossReason::ErrorStatus(status)) => fields.with_field("status", status),
+        Some(_) | None => fields,
+    };
+    let fields = network_rules::with_routing_rule(fields, request.led.as_deref());
+    network_rules::with_blocking_policy(fields, request.barred.as_deref())
 }
 
 /// The name of the etcd member with a Raft id.

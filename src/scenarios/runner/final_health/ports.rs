@@ -58,7 +58,7 @@ fn target_of(port: &ServicePort) -> IntOrString {
 }
 
 /// Returns the port if the latest runs of the pod's containers do not listen on it. Returns `None` if a
-/// container has not run.
+/// container has not run, or has crashed.
 pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
     let (catalog, model) = (&run.plan().cluster.catalog, &run.seen()?.model);
     let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);
@@ -71,7 +71,10 @@ pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
         let (latest, resolved) = runs.iter().rev().find_map(|run: &ContainerRun<'_>| {
             Some((run, run.index.of(&run.pod.spec).filter(|spec| spec.name == container.name)?))
         })?;
-        if let Some(ports) = &latest.model.ports {
+        // A program that crashes opens no port, and the crash is then the problem.
+        if latest.crash.is_some() {
+            return None;
+        } else if let Some(ports) = &latest.model.ports {
             if ports.contains(&number) {
                 return None;
             }

@@ -4,6 +4,7 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
+use crate::ask::InvestigationResult;
 use crate::kernel::SimTime;
 use crate::narration::explanation::{
     self, Explanation, FindingLevel, Past, ProblemRecorder, Subject, SubjectName,
@@ -234,6 +235,21 @@ fn explain_subject(
     if !exists && explanation.diagnosis.is_empty() {
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
+    print_answer(run, Answer { subject, state, explanation, past, replayed }, args, screen);
+    CliExit::Success
+}
+
+/// What `explain` has found out about a subject.
+struct Answer<'s> {
+    subject: &'s Subject,
+    state: Vec<(&'s str, String)>,
+    explanation: Explanation,
+    past: Past,
+    replayed: Option<InvestigationResult>,
+}
+
+fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut CliScreen) {
+    let Answer { subject, state, mut explanation, past, replayed } = answer;
     // The chain of a healthy subject's latest change would distract from that of its earlier problem.
     if explanation.diagnosis.is_empty()
         && !screen.options.verbose
@@ -254,7 +270,6 @@ fn explain_subject(
     }
     print_cause_lines(replayed.as_ref().filter(|_| !is_present), run, screen);
     print_remedies(replayed.as_ref(), screen);
-    CliExit::Success
 }
 
 fn subject_name(subject: &Subject, args: &ExplainArgs, lang: Lang) -> String {

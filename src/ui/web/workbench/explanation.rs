@@ -34,7 +34,8 @@ impl Workbench {
     /// Returns `None` while the learner has to find the cause or to make a prediction. The selected object's
     /// card then shows only its own state.
     fn explained_subject(&self) -> Option<Subject> {
-        let is_predicting = matches!(&self.open.source, Source::Scene(scene) if scene.predicting);
+        let is_predicting =
+            matches!(&self.open.source, Source::Scene(request) if request.predicting);
         let cx = self.host.app.visible_state().filter(|cx| !cx.hides_answers && !is_predicting)?;
         target_subject(&cx, &find_target(&cx, self.open.selected.as_ref()?)?)
     }

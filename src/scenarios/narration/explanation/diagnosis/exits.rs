@@ -17,6 +17,14 @@ use super::waits::seconds;
 use super::{Args, Explainer, Finding, FindingLevel};
 
 impl Explainer<'_> {
+    /// How long a container ran. Its timestamps have a resolution of one second, so zero means less than that.
+    fn lifetime(&self, exit: &ContainerStateTerminated) -> String {
+        match exit.finished_at.0.since(exit.started_at.0) {
+            Span::ZERO => format!("<{}", self.span(Span::secs(1))),
+            lifetime => self.span(lifetime),
+        }
+    }
+
     /// Explains why a container terminated. The finding's cause is the injected fault, if there is one.
     pub(crate) fn exit_finding(
         &self,
@@ -32,16 +40,10 @@ impl Explainer<'_> {
             crash.map(|crash| quote(&crash.message)).or_else(|| self.last_log_line(id, started));
         let line = line.unwrap_or_else(|| quote(&exit.message));
         let crash = crash.map(|crash| &crash.reason);
-        // Container status timestamps have a resolution of one second, so show a lifetime of zero as less
-        // than one second.
-        let lifetime = match exit.finished_at.0.since(started) {
-            Span::ZERO => format!("<{}", self.span(Span::secs(1))),
-            lifetime => self.span(lifetime),
-        };
         let args: Args<'_> = &[
             ("name", &container.name),
             ("code", &exit.exit_code),
-            ("span", &lifetime),
+            ("span", &self.lifetime(exit)),
             ("line", &line),
             ("command", &quote(&[&container.command[..], &container.args].concat().join(" "))),
         ];

@@ -18,12 +18,6 @@ use super::explainer::grouped;
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, list, name, worst};
 
-crate::simulation_texts::texts! {
-    enum StrategyText {
-        StopsAll { tr: "{object} Recreate stratejisini kullanıyor: yeni podları başlatmadan önce eskilerin hepsini durduruyor", en: "{object} has the Recreate strategy, which stops all old pods before it starts new ones" },
-    }
-}
-
 /// Every rollout waits for its pods to start, so a finished hold is reported only if it lasted this long.
 const LONG_HOLD: Span = Span::secs(30);
 /// A scale-down is reported with at most this many of its criteria.
@@ -120,7 +114,7 @@ impl<'r> Explainer<'r> {
         let is_recreating = deployment.spec.strategy.kind == StrategyType::Recreate
             && progress.reason != "NewReplicaSetAvailable";
         let finding =
-            self.in_progress(StrategyText::StopsAll, &[("object", &name(Kind::Deployment, &key))]);
+            self.in_progress(RolloutText::StopsAll, &[("object", &name(Kind::Deployment, &key))]);
         is_recreating.then(|| {
             finding.about(Kind::Deployment, &key).field("spec.strategy").caused_by(Some(update))
         })

@@ -14,6 +14,17 @@ use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, list, name, worst,
 };
 
+/// The kinds whose pods a Service may select.
+const WORKLOAD_KINDS: [Kind; 7] = [
+    Kind::Deployment,
+    Kind::StatefulSet,
+    Kind::DaemonSet,
+    Kind::ReplicaSet,
+    Kind::ReplicationController,
+    Kind::Job,
+    Kind::CronJob,
+];
+
 const TARGET_PORT: &str = "spec.ports.targetPort";
 
 /// Scores how well labels match a selector. A nearly equal value adds to the score, because it suggests a
@@ -158,16 +169,8 @@ impl Explainer<'_> {
     /// Explains why a Service selects no pods, or why none of its pods is ready.
     fn no_backend(&self, service: &Service, pods: Vec<&Pod>) -> Option<Finding> {
         let (selector, namespace) = (&service.spec.selector, &service.metadata.namespace);
-        let kinds = [
-            Kind::Deployment,
-            Kind::StatefulSet,
-            Kind::DaemonSet,
-            Kind::ReplicaSet,
-            Kind::ReplicationController,
-            Kind::Job,
-            Kind::CronJob,
-        ];
-        let workloads = kinds.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
+        let workloads =
+            WORKLOAD_KINDS.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
         let selected = workloads.filter(|workload| {
             workload.meta().controller().is_none_or(|owner| owner.kind != Kind::Deployment)
                 && workload
