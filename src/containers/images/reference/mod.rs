@@ -39,6 +39,17 @@ pub struct PullError {
     pub message: String,
 }
 
+impl PullError {
+    /// The error of a pull that a fault makes fail: for one tag, or else for a whole repository or registry.
+    pub fn injected(is_one_tag: bool) -> PullError {
+        if is_one_tag {
+            PullErrorKind::NotServed.with_message("the registry does not serve this image")
+        } else {
+            PullErrorKind::RegistryDown.with_message("the registry does not answer")
+        }
+    }
+}
+
 impl PullErrorKind {
     pub fn with_message(self, message: impl Into<String>) -> PullError {
         PullError { kind: self, message: message.into() }

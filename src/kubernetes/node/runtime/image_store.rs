@@ -97,17 +97,12 @@ impl ImageStore {
     fn injected_error(&self, image: &str) -> Option<PullError> {
         let names = [image, crate::images::reference::familiar_name(image)];
         let matches = |pattern: &&Str| names.iter().any(|name| matches_image(pattern, name));
-        let down = || PullErrorKind::RegistryDown.with_message("the registry does not answer");
         if self.all_failing {
-            return Some(down());
+            return Some(PullError::injected(false));
         }
         let pattern = self.failing.iter().find(matches)?;
         let is_one_tag = strip_tag(pattern) != pattern.as_str() && !pattern.ends_with('*');
-        let not_served =
-            || PullErrorKind::NotServed.with_message("the registry does not serve this image");
-        self.dumped
-            .observed_error(image)
-            .or_else(|| Some(if is_one_tag { not_served() } else { down() }))
+        self.dumped.observed_error(image).or_else(|| Some(PullError::injected(is_one_tag)))
     }
 
     /// The start time and duration of this pod's current pull.
