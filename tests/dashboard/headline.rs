@@ -127,15 +127,6 @@ fn headline_does_not_claim_replacements_that_a_webhook_rejects() {
 }
 
 #[test]
-fn the_fork_key_in_the_why_panel_changes_the_setting_of_the_longest_wait() {
-    let mut app = open("node-failure", english());
-    keys(&mut app, "g 200s enter 1 w c enter");
-    let settings = &app.timeline().expect("a run").1.run().plan().cluster.settings;
-    let value = settings.get("kube-apiserver.default-unreachable-toleration-seconds");
-    assert_eq!(value.map(String::as_str), Some("150"), "{settings:?}");
-}
-
-#[test]
 fn diagnosis_has_the_problems_that_the_headline_reports() {
     use prova::narration::explanation::{Subject, explain};
     let rows = [
@@ -181,8 +172,8 @@ fn why_panel_explains_the_headline_and_names_its_keys() {
         ("node-failure", "g 409s enter 1 w", "Neden?  pod/database"),
         ("leader-election", "g 62s enter 5 w", "Neden?  etcd-2"),
         ("node-failure", "g 409s enter 1 w", "Esc kapat  ↑↓ kaydır  c çatalla"),
-        ("node-failure", "g 409s enter 1 w c", "değer (saniye): 150"),
-        ("node-failure", "g 409s enter 1 w c", "Enter çatalla"),
+        ("node-failure", "g 409s enter 1 w c enter enter", "değer (saniye): 300"),
+        ("node-failure", "g 409s enter 1 w c enter enter", "Enter çatalla"),
         ("node-failure", "g 409s enter 1 w end", "409,0 s"),
         ("node-failure", "1", "q çık"),
     ];

@@ -310,19 +310,19 @@ mod tests {
     }
 
     #[test]
-    fn failed_check_reports_time_object_and_cause() {
+    fn failed_check_reports_time_and_object_but_no_cause() {
         let text = render_task("14-b-alarmi-kisalt", "yanlis-yalniz-pay.ron");
         for expected in [
             "60. saniyede n2",
             "2/3 tuttu",
             "150 s anında görülen:",
             "nesne: deployment/web",
-            "neden: 60 s anında",
             "yanılgı",
             "ipucu 1/4",
         ] {
             assert!(text.contains(expected), "{expected} in\n{text}");
         }
+        assert!(!text.contains("neden: "), "{text}");
     }
 
     #[test]

@@ -124,3 +124,9 @@ fn two_outages_have_no_single_cause_and_each_gets_its_measured_share() {
     assert!(text.contains("cause: no single step decides"), "{text}");
     assert!(text.contains(&format!("{after} requests are lost instead of {before}")), "{text}");
 }
+
+#[test]
+fn outage_of_the_control_plane_does_not_hide_the_cause_of_a_dead_node() {
+    let scenario = web("outage").step(30, "crash(apiserver(1))").step(40, r#"crash(node("n1"))"#);
+    assert_eq!(scenario.blamed(&["explain", "node/n1", "--at", "150s"]), [40]);
+}

@@ -43,6 +43,7 @@ fn value_that_the_diagnosis_compared_is_corrected() {
         (json!({"env": variable}), settings.clone(), "key of deployment/web to colour"),
         (json!({"readinessProbe": {"httpGet": {"port": 81}}}), settings.clone(), "httpGet.port"),
         (json!({"resources": {"limits": {"memory": "1Mi"}}}), settings.clone(), "limits.memory"),
+        (json!({"resources": {"requests": {"memory": "128Gi"}}}), settings.clone(), "to 128Mi"),
         (json!({"resources": {"requests": {"cpu": "12"}}}), settings, "requests.cpu"),
     ];
     for (container, other, expected) in cases {

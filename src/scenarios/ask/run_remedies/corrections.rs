@@ -227,7 +227,18 @@ impl Corrector<'_> {
         }
         let resource = pointer.split_once("/resources/requests/").map(|(_, resource)| resource);
         let resource = resource.filter(|_| pod.spec.node_name.is_empty());
-        resource.and_then(|resource| self.fitting_request(resource, amount)).into_iter().collect()
+        let fitting = resource.and_then(|resource| self.fitting_request(resource, amount));
+        // A request that is far too large usually has the wrong unit.
+        let text = value.as_str().unwrap_or_default();
+        let is_number = |digits: &&str| digits.parse::<u32>().is_ok_and(|number| number >= 50);
+        let smaller_unit = match resource.filter(|_| fitting.is_some()) {
+            Some("cpu") => Some(text).filter(is_number).map(|cores| json!(format!("{cores}m"))),
+            Some(_) => {
+                text.strip_suffix("Gi").filter(is_number).map(|size| json!(format!("{size}Mi")))
+            }
+            None => None,
+        };
+        smaller_unit.into_iter().chain(fitting).collect()
     }
 
     /// A request at which all replicas fit, if no node can satisfy `request` even when it is otherwise empty.

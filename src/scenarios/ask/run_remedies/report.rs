@@ -19,6 +19,7 @@ pub struct Remedy {
     pub passes: bool,
     /// Whether the original run passes and the changed one does not. Its expectations may describe the outage.
     stops_passing: bool,
+    still_fails: bool,
     /// Whether the figures are sums over several clients, and so differ from those of the diagnosis.
     has_several_clients: bool,
     /// The number of requests that are lost with the change.
@@ -47,6 +48,7 @@ impl Remedy {
             changes: changes.to_vec(),
             passes: before.has_failed() && after.has_passed(),
             stops_passing: before.has_passed() && !after.has_passed(),
+            still_fails: before.has_failed() && !after.has_passed(),
             has_several_clients: before.clients_with_losses > 1,
             lost: after.lost,
             lost_before: before.lost,
@@ -103,6 +105,8 @@ impl Remedy {
         }
         if self.stops_passing {
             effect = localize!(lang, RemedyText::OtherExpectations, effect = effect);
+        } else if self.still_fails {
+            effect = localize!(lang, RemedyText::StillFails, effect = effect);
         }
         localize!(lang, RemedyText::Effect, change = self.change(lang), effect = effect)
     }

@@ -182,10 +182,17 @@ impl Episode {
     }
 
     /// The last step shortly before the end that may have ended the problem: a recovery if `chain` leads to a
-    /// fault, and otherwise a command.
+    /// fault, and otherwise a command that names an object of the finding.
     fn last_step(&self, explainer: &Explainer<'_>, chain: &[Link]) -> Option<Link> {
         let is_fault =
             chain.iter().any(|link| matches!(explainer.note(link.fact), Some(Note::Fault { .. })));
+        let objects =
+            flatten([&self.finding]).into_iter().filter_map(|(_, part)| part.object.as_ref());
+        let names: Vec<Str> =
+            objects.map(|object| explainer.top_controller(object).1.name).collect();
+        let names_an_object = |command: &str| {
+            command.split([' ', '/']).any(|word| names.iter().any(|name| name == word))
+        };
         let until = self.until.filter(|_| self.impact != Impact::RefusedCommand)?;
         let period =
             self.since.max(until.saturating_sub(RECOVERY)) + Span::nanos(1)..=until + Span::secs(1);
@@ -193,7 +200,7 @@ impl Episode {
             let is_repair = if is_fault {
                 matches!(note, Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. })
             } else {
-                matches!(note, Note::Kubectl { outcome: None, .. })
+                matches!(note, Note::Kubectl { outcome: None, command } if names_an_object(command))
             };
             is_repair && period.contains(&explainer.time_of(*id))
         })?;

@@ -9,7 +9,8 @@ use crate::kernel::SimTime;
 use crate::narration::explanation::{
     self, Explanation, FindingLevel, Past, ProblemRecorder, Subject, SubjectName,
 };
-use crate::runner::Run;
+use crate::narration::verdict;
+use crate::runner::{Run, VerdictStatus};
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::Duration;
@@ -258,6 +259,19 @@ fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut 
         explanation.chain.clear();
     }
     print_explanation(&explanation, (subject, &state), &past, screen);
+    // A diagnosis cannot see what is not simulated, so its silence must not be taken for a pass.
+    if explanation.is_well()
+        && run.is_over()
+        && *subject == Subject::Cluster
+        && !screen.hides_answers
+    {
+        let (report, lang) = (run.report(), screen.lang);
+        let is_open = report.verdict.status == VerdictStatus::Inconclusive;
+        if let Some(reason) = verdict::main_reason(run, &report, lang).filter(|_| is_open) {
+            let status = verdict::status_label(report.verdict.status, lang);
+            screen.write_wrapped("  ? ", &format!("{status}: {reason}"), CliTextStyle::Plain, 4);
+        }
+    }
     // The causes follow the problem that they are for: the present one, or else the past one.
     let has_problem =
         explanation.diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem);

@@ -22,7 +22,7 @@ crate::texts! {
         Events { tr: "Event kayıtları", en: "Events" },
         Causes { tr: "Buraya nasıl gelindi?", en: "What led to it" },
         Remarks { tr: "Notlar", en: "Remarks" },
-        Replaying { tr: "Neyin işe yarayacağı yeniden koşturularak aranıyor…", en: "Replaying the run to find what would have helped…" },
+        Replaying { tr: "Neyin işe yarayacağı yeniden çalıştırılarak aranıyor…", en: "Replaying the run to find what would have helped…" },
         Fork {
             tr: "{key}: seçili çözümü (seçim yoksa ilkini) bu koşunun yanında bir dal olarak açar",
             en: "{key}: open the selected remedy, or else the first, beside this run",

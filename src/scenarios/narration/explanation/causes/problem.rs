@@ -26,8 +26,9 @@ const MAX_OWNER_DEPTH: usize = 3;
 enum Symptom {
     /// A reason for which the run fails.
     Verdict(VerdictCause),
-    /// The diagnosis of this subject has a problem.
-    Diagnosis(Subject),
+    /// The diagnosis of this subject has a problem with this condition. Without a condition, any problem counts
+    /// except an outage of the control plane, which the diagnosis of every object repeats.
+    Diagnosis(Subject, Option<Discriminant<Condition>>),
     /// This client, or any client, loses a request after this time.
     LostRequests(Option<Str>, SimTime),
 }
@@ -158,7 +159,12 @@ impl Problem {
             named.map_or_else(|| subject.clone(), |(kind, key)| Subject::Object(kind, key));
         let object = object_of(run, &subject);
         let subject = object.clone().map_or(subject, |(kind, key)| Subject::Object(kind, key));
-        Some(Problem { symptom: Symptom::Diagnosis(subject), object, at })
+        // The condition of a workload changes with harmless steps, such as a restart, so it is not compared.
+        let is_stable =
+            object.as_ref().is_none_or(|(kind, _)| [Kind::Node, Kind::Service].contains(kind));
+        let is_compared = is_stable || finding.condition <= Condition::EtcdUnreachable;
+        let condition = is_compared.then(|| discriminant(&finding.condition));
+        Some(Problem { symptom: Symptom::Diagnosis(subject, condition), object, at })
     }
 
     /// All requests that a client, or any client, has lost so far.
@@ -187,7 +193,7 @@ impl Problem {
 
     /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
     pub(super) const fn is_diagnosed(&self) -> bool {
-        matches!(self.symptom, Symptom::Diagnosis(_))
+        matches!(self.symptom, Symptom::Diagnosis(..))
     }
 
     /// The object that has the problem, if one does.
@@ -210,7 +216,7 @@ impl Problem {
         let at = self.at;
         match &self.symptom {
             Symptom::Verdict(_) => vec![at, original.now().max(at)],
-            Symptom::Diagnosis(_) => vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN],
+            Symptom::Diagnosis(..) => vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN],
             Symptom::LostRequests(_, from) => vec![*from, at],
         }
     }
@@ -236,9 +242,15 @@ impl Problem {
                 seen.lost = lost_requests(replay, None);
                 stops.last() == Some(&stop) && self.fails(cause, replay)
             }
-            Symptom::Diagnosis(subject) => {
-                let diagnosis = explain(replay, subject, Lang::En).diagnosis;
-                diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem)
+            Symptom::Diagnosis(subject, condition) => {
+                let is_same = |other: &Condition| match condition {
+                    Some(condition) => discriminant(other) == *condition,
+                    None => *other > Condition::EtcdUnreachable,
+                };
+                let mut findings = explain(replay, subject, Lang::En).diagnosis.into_iter();
+                findings.any(|finding| {
+                    finding.level == FindingLevel::Problem && is_same(&finding.condition)
+                })
             }
             Symptom::LostRequests(client, from) if stop == *from => {
                 seen.earlier_losses = lost_requests(replay, client.as_ref());

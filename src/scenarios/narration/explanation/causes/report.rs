@@ -25,7 +25,7 @@ crate::simulation_texts::texts! {
         NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
         NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
         OverLimit { tr: "neden: belirlenmedi; koşuyu her adımı tek tek çıkararak yinelemek {limit} olaylık sınırı aşıyor", en: "cause: not determined, because a replay without each step would exceed the limit of {limit} events" },
-        Large { tr: "neden: belirlenmedi; bu büyüklükte bir küme yeniden koşturulmaz", en: "cause: not determined, because a cluster of this size is not replayed" },
+        Large { tr: "neden: belirlenmedi; bu büyüklükte bir küme yeniden çalıştırılmaz", en: "cause: not determined, because a cluster of this size is not replayed" },
     }
 }
 

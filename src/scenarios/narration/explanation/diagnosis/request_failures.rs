@@ -140,11 +140,16 @@ impl Explainer<'_> {
         let marked =
             marked.filter(|id| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS)?;
         let (_, pod) = self.updated::<Pod>(marked)?;
+        // No hook would help if the rules of the node that got the request are not updated at all.
+        let entry =
+            if let Some(Note::Request(request)) = self.note(loss) { request.asked } else { None };
+        let machine = entry.and_then(|slot| self.observation.directory.machine_of(slot));
+        let stale_rules = machine.and_then(|machine| self.node_problem(&machine.name));
         let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
         let hook = lacks_hook
             .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
         let finding =
             self.problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))]);
-        Some(finding.caused_by(Some(marked)).because(hook))
+        Some(finding.caused_by(Some(marked)).because(stale_rules.or(hook)))
     }
 }

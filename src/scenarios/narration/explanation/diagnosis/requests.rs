@@ -108,7 +108,10 @@ impl<'r> Explainer<'r> {
         let is_lasting =
             current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
         let is_lasting = is_lasting && self.service_problem(request.told_of()).is_some();
-        let recorded = if is_lasting {
+        // Requests that a pod refused a moment ago do not explain one that found no endpoint.
+        let lacks_endpoint =
+            current.is_some() && request.lost == Some(RequestLossReason::NoEndpoint);
+        let recorded = if is_lasting || lacks_endpoint {
             Vec::new()
         } else {
             self.pod_failures(id, request, self.now.saturating_sub(RECENT_FAILURES))
