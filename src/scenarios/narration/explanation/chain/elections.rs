@@ -88,16 +88,14 @@ impl Explainer<'_> {
         ];
         let recorded =
             || self.graph_step(id).cause.filter(|cause| self.is_direct_cause(*cause, id));
+        let votes = self.text(ChainText::Votes, args);
         let mut step = if is_transfer {
+            let transfer = self.text(ChainText::Transfer, args);
             Step::to(recorded().or(cause))
-                .reason(fact.at, self.text(ChainText::Votes, args), None)
-                .reason(fact.at, self.text(ChainText::Transfer, args), None)
+                .reason(fact.at, votes, None)
+                .reason(fact.at, transfer, None)
         } else {
-            Step::to(cause.or_else(recorded)).reason(
-                fact.at,
-                self.text(ChainText::Votes, args),
-                wait,
-            )
+            Step::to(cause.or_else(recorded)).reason(fact.at, votes, wait)
         };
         step.remarks = self.refusals(since, fact.at);
         Some(step)
