@@ -196,8 +196,13 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
         assert_eq!(explanation["causes"], report["causes"], "{scenario:?}");
     }
     if !has_traffic {
-        assert!(blamed.iter().all(|at| faults.contains(at)), "{blamed:?}\n{scenario:?}");
-        assert!(faults.len() != 1 || blamed.len() == 1, "{report}\n{scenario:?}");
+        // A node that is down for a while changes the order of a faulty rollout, and can so decide whether a
+        // Service keeps an endpoint. That cause was confirmed above like any other.
+        let crash = scenario.steps.iter().find(|(_, step)| step.starts_with("crash"));
+        let may_matter =
+            |at: &u64| faults.contains(at) || crash.is_some_and(|(ms, _)| *ms == at * 1_000);
+        assert!(blamed.iter().all(may_matter), "{blamed:?}\n{scenario:?}");
+        assert!(faults.len() != 1 || blamed.contains(&faults[0]), "{report}\n{scenario:?}");
         let name = generator.pick(&["web", "web", "api"]);
         counts.refused_by_curl +=
             u64::from(check_agreement(&scenario, &report, &explanation, name));
