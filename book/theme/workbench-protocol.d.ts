@@ -99,6 +99,8 @@ declare namespace Workbench {
     switches?: unknown[];
     /** How many milliseconds the scene plays on after `until`. */
     after?: number;
+    /** The scene's `shows` mark. Its first frame from `since` on replaces `until` or `at`. If both are given, playback pauses there. */
+    shows?: { conditions: string; view?: string; since: number | string };
     /** A figure's own steps. */
     actions?: [number, string][];
     /** What becomes of the scenario's own steps. The user's first fault takes the place of replaceable ones. */
@@ -149,6 +151,8 @@ declare namespace Workbench {
     at: number;
     from: number;
     until: number;
+    /** Where a stage pauses to show its result. */
+    result: number | null;
     clock: string;
     playing: boolean;
     /** The run is on its way to a moment, and the picture is still the old one. */

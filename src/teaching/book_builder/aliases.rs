@@ -73,13 +73,6 @@ pub(crate) mod directive_expansion {
     };
 }
 
-pub(crate) mod directive_parser {
-    pub use crate::loading::directive_parser::parse_all_directives as directives;
-    pub use crate::loading::directive_parser::{
-        ChapterPart as Part, split_args as words, split_chapter as parts,
-    };
-}
-
 pub(crate) mod hardcoded_number_check {
     pub use crate::checks::hardcoded_number_check::find_hardcoded_turkish_numbers as typed;
 }

@@ -45,6 +45,13 @@ pub(crate) mod course_note_corrections {
     pub use crate::assets::course_note_corrections::ClaimAccuracy as Verdict;
 }
 
+pub(crate) mod directive_parser {
+    pub use crate::lessons::directive_parser::{
+        ChapterPart as Part, parse_all_directives as directives, split_args as words,
+        split_chapter as parts,
+    };
+}
+
 pub(crate) mod embedded_assets {
     pub use crate::assets::embedded_assets::{
         COURSE_DIRS as PLACES, EmbeddedSources as Shelf, WORKSPACE_DIR as DESK,

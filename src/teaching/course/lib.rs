@@ -57,7 +57,7 @@ pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 pub use grader::{grading_seeds, grading_texts};
 pub use lessons::{chapter, quiz};
 #[doc(hidden)]
-pub use lessons::{lesson_steps, option_order, quiz_gift};
+pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};
 pub use saved_progress::{learner_progress, progress_recovery};
 #[doc(hidden)]
 pub use saved_progress::{lesson_progress, shown_solutions};

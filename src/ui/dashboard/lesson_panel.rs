@@ -2,10 +2,12 @@
 //! the current time.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock, chapter_source};
+use crate::course::chapter::{ChapterPassage, ProseBlock, chapter_source, strip_checkbox};
+use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::number_format;
 use crate::runner::TimeMarker;
+use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::Bookmark;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
@@ -14,8 +16,11 @@ use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 use super::effective_keymap::MessageFormatter;
 use super::page_model::{Block, Page, PassageView, Role, Target, Text};
 
+mod scenario_notes;
+
 #[doc(hidden)]
 pub use crate::aliases::lesson_panel::*;
+pub use scenario_notes::{adapt_chapter_to_scenario, notes_page};
 
 /// The tolerance for comparing times between two runs, which is needed because chapters round times to
 /// seconds.
@@ -95,29 +100,45 @@ impl<'r> LessonPanel<'r> {
         mark_time(self.marks, bookmark)
     }
 
+    /// The passages that name a bookmark instead of a time. Only these are predicted.
+    fn named_bookmarks(&self) -> impl Iterator<Item = &'r str> {
+        let names =
+            self.lesson.passages.iter().filter_map(|passage| self.passage_bookmark(passage));
+        names.filter(|name| self.bookmarks.iter().any(|bookmark| bookmark.name.value == *name))
+    }
+
+    fn is_reached(&self, bookmark: &str) -> bool {
+        self.bookmark_time(bookmark).is_some_and(|at| at <= self.reached)
+    }
+
     /// Whether the chapter has passages about this scenario.
     fn covers_scenario(&self) -> bool {
         self.lesson.passages.iter().any(|passage| self.passage_bookmark(passage).is_some())
     }
 
-    /// Returns the number of visible passages. Those about times that the user has not reached are hidden,
-    /// because they would reveal answers.
-    fn visible_passage_count(&self) -> usize {
-        let passages = &self.lesson.passages;
+    /// Whether a passage is visible. Those about times that the user has not reached are hidden, because they
+    /// would reveal answers. So are the text after them, and the answer to a prediction before them.
+    fn is_visible(&self, index: usize) -> bool {
         let hides_other_runs = self.secret && !self.covers_scenario();
-        let ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {
-            Some(name) => self.bookmark_time(name).is_none_or(|at| at > self.reached),
+        let is_ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {
+            Some(name) => !self.is_reached(name),
             None => hides_other_runs && passage.moment.is_some(),
         };
-        passages.iter().position(ahead).unwrap_or(passages.len())
+        let (before, rest) = self.lesson.passages.split_at(index);
+        let Some(passage) = rest.first() else { return false };
+        if self.passage_bookmark(passage).is_some() {
+            return !is_ahead(passage);
+        }
+        let next = rest.iter().find(|next| next.moment.is_some());
+        let next = next.filter(|_| passage.is_answer || passage.moment.is_some());
+        !before.iter().chain(next).any(is_ahead)
     }
 
     /// Returns the prediction to ask for, if the next bookmark depends on a condition and the user has not
     /// yet predicted its time.
     pub fn question(&self) -> Option<PredictionPrompt> {
-        let (read, ahead) = self.lesson.passages.split_at(self.visible_passage_count());
-        let name = self.passage_bookmark(ahead.first()?)?;
-        let since = read.iter().rev().find_map(|passage| self.passage_bookmark(passage))?;
+        let name = self.named_bookmarks().find(|name| !self.is_reached(name))?;
+        let since = self.named_bookmarks().take_while(|earlier| *earlier != name).last()?;
         let is_named = |bookmark: &&Bookmark| bookmark.name.value == name;
         let unplanned = self.bookmarks.iter().find(is_named)?.first.is_some();
         let open = unplanned && !self.bets.contains_key(name);
@@ -143,7 +164,7 @@ impl<'r> LessonPanel<'r> {
             .blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
-        let mut text = ProseBlock::Text(first.clone());
+        let mut text = ProseBlock::Text(first.replace('`', ""));
         self.question().iter().for_each(|question| question.redact_answer(&mut text));
         let ProseBlock::Text(text) = text else { return None };
         Some(split_sentences(&text).take(SENTENCES).collect::<Vec<_>>().join(" "))
@@ -158,15 +179,18 @@ impl<'r> LessonPanel<'r> {
         let lang = self.words.lang;
         // Before the first bookmark, the introduction is the current passage.
         let current = self.current_passage().unwrap_or(0);
-        let open = self.visible_passage_count();
-        let visible = self.lesson.passages.iter().take(open).enumerate();
+        let all = self
+            .lesson
+            .passages
+            .iter()
+            .enumerate()
+            .filter(|(_, passage)| !passage.blocks.is_empty());
+        let (visible, hidden): (Vec<_>, Vec<_>) =
+            all.partition(|(index, _)| self.is_visible(*index));
         let mut passages: Vec<PassageView> = visible
+            .into_iter()
             .map(|(index, passage)| self.render_passage(passage, index == current))
             .collect();
-        // The heading of the next, hidden passage could reveal the answer.
-        if let Some(last) = passages.last_mut().filter(|_| open < self.lesson.passages.len()) {
-            last.lines.pop_if(|line| line.0.iter().all(|span| span.role == Role::Title));
-        }
         let plain = |key: DashboardText| PassageView {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
             ..PassageView::default()
@@ -180,7 +204,7 @@ impl<'r> LessonPanel<'r> {
                 now: false,
                 lines: vec![Text::new(Role::Strong, question.text(lang)), help],
             });
-        } else if open < self.lesson.passages.len() {
+        } else if !hidden.is_empty() {
             let message = if self.covers_scenario() {
                 DashboardText::LessonGoesOn
             } else {
@@ -218,11 +242,8 @@ impl<'r> LessonPanel<'r> {
         // Omit the commands for opening the scenario, which is already open.
         let is_shown =
             |block: &&ProseBlock| !matches!(block, ProseBlock::Code(_)) || !self.covers_scenario();
-        // The panel already shows the title.
-        let title = &self.lesson.head.title;
-        let is_title = |block: &ProseBlock| matches!(block, ProseBlock::Heading(_, heading) if heading == title);
-        let visible = passage.blocks.iter().filter(is_shown).filter(|block| !is_title(block));
-        let mut blocks: Vec<ProseBlock> = visible.cloned().collect();
+        let mut blocks: Vec<ProseBlock> =
+            passage.blocks.iter().filter(is_shown).map(plain_block).collect();
         if let Some(question) = self.question() {
             blocks.iter_mut().for_each(|block| question.redact_answer(block));
         }
@@ -280,7 +301,9 @@ impl<'r> LessonPanel<'r> {
         {
             lines.push(Text::plain(bookmark.note.as_str()));
         }
-        let later = blocks.split_off(usize::from(still_applies).min(blocks.len()));
+        let headings =
+            blocks.iter().take_while(|block| matches!(block, ProseBlock::Heading(..))).count();
+        let later = blocks.split_off((headings + usize::from(still_applies)).min(blocks.len()));
         blocks.extend(without_timed_paragraphs(later));
         lines.extend(prose_to_lines(&blocks, self.words));
         lines
@@ -317,15 +340,31 @@ impl<'r> LessonPanel<'r> {
 
     /// Returns the chapter's previous bookmark and the time since it.
     fn time_since_previous_bookmark(&self, name: &str, at: SimTime) -> Option<(&'r str, Span)> {
-        let names =
-            self.lesson.passages.iter().filter_map(|passage| self.passage_bookmark(passage));
-        let before = names.take_while(|bookmark| *bookmark != name).last()?;
+        self.named_bookmarks().find(|bookmark| *bookmark == name)?;
+        let before = self.named_bookmarks().take_while(|bookmark| *bookmark != name).last()?;
         Some((before, at.since(self.bookmark_time(before)?.min(at))))
     }
 }
 
+/// The time of the marker with this name, or the time that the name spells.
 fn mark_time(marks: &[TimeMarker], name: &str) -> Option<SimTime> {
-    marks.iter().find(|mark| mark.name == name).map(|mark| mark.at)
+    let time = || name.parse::<Duration>().ok().map(|at| SimTime::ZERO + at.0);
+    marks.iter().find(|mark| mark.name == name).map(|mark| mark.at).or_else(time)
+}
+
+/// Removes the backticks of inline code, and the checkbox that marks the right option of a prediction.
+fn plain_block(block: &ProseBlock) -> ProseBlock {
+    let plain = |text: &str| text.replace('`', "");
+    match block {
+        ProseBlock::Heading(FILE_NAME_LEVEL, text) | ProseBlock::Quote(text) => {
+            ProseBlock::Quote(plain(text))
+        }
+        ProseBlock::Heading(level, text) => ProseBlock::Heading(*level, plain(text)),
+        ProseBlock::Text(text) => ProseBlock::Text(plain(text)),
+        ProseBlock::Item(text) => ProseBlock::Item(plain(strip_checkbox(text).0)),
+        ProseBlock::Row(cells) => ProseBlock::Row(cells.iter().map(|cell| plain(cell)).collect()),
+        ProseBlock::Code(_) | ProseBlock::Exercise(_) | ProseBlock::Quiz(_) => block.clone(),
+    }
 }
 
 /// Splits text into sentences. An ordinal such as `60.` does not end a sentence.
@@ -386,7 +425,9 @@ fn passage_target_and_label(
     };
     match at {
         Some(at) => {
-            let label = format!("{} · {bookmark}", number_format::compact_timestamp(lang, at));
+            let time = number_format::compact_timestamp(lang, at);
+            let is_time = bookmark.parse::<Duration>().is_ok();
+            let label = if is_time { time } else { format!("{time} · {bookmark}") };
             (Some(Target::Moment(at)), label)
         }
         None => (None, DashboardText::NotReached.fill(lang, &[("name", bookmark)])),
@@ -422,57 +463,6 @@ pub fn prose_to_lines(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec
         }
     }
     lines
-}
-
-/// Adapts a chapter that starts with a different scenario. Replaces the introduction with this scenario's
-/// notes and keeps only the passages about this scenario.
-pub fn adapt_chapter_to_scenario(
-    chapter: Chapter,
-    scenario: &str,
-    (title, notes): (&str, &str),
-) -> Chapter {
-    // The number of opening sentences to show. Showing more would reveal the scenario's outcome.
-    const OPENING_SENTENCES: usize = 2;
-    let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
-    let mut parts = split_sentences(&text);
-    let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
-    let rest = parts.collect::<Vec<_>>().join(" ");
-    let is_relevant = |passage: &ChapterPassage| {
-        passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
-    };
-    let relevant = chapter.passages.into_iter().filter(is_relevant);
-    let first = ChapterPassage { moment: None, blocks: vec![ProseBlock::Text(opening)] };
-    let mut passages: Vec<ChapterPassage> = std::iter::once(first).chain(relevant).collect();
-    if let Some(last) = passages.last_mut().filter(|_| !rest.is_empty()) {
-        last.blocks.push(ProseBlock::Text(rest));
-    }
-    let title = title.to_owned();
-    Chapter { head: FrontMatter { en: title.clone(), title, ..chapter.head }, passages }
-}
-
-/// Shows a scenario's notes when no chapter covers it. Unless `show_all`, shows only the first paragraph, to
-/// avoid revealing the outcome.
-pub fn notes_page(title: &str, notes: &str, show_all: bool, words: MessageFormatter<'_>) -> Page {
-    let mut lines: Vec<Text> = Vec::new();
-    let mut paragraph = String::new();
-    for line in notes.lines().map(str::trim).chain([""]) {
-        if (line.is_empty() || line.starts_with("* ")) && !paragraph.is_empty() {
-            let text = Text::plain(std::mem::take(&mut paragraph));
-            lines.push(super::lesson_prose::highlight_inline_code(&text));
-        }
-        if !paragraph.is_empty() {
-            paragraph.push(' ');
-        }
-        paragraph.push_str(line);
-    }
-    if lines.is_empty() {
-        lines.push(Text::new(Role::Faint, words.text(DashboardText::NoNotes)));
-    }
-    if !show_all && lines.len() > 1 {
-        lines.truncate(1);
-        lines.push(Text::new(Role::Accent, words.text(DashboardText::NotesGoOn)));
-    }
-    Page { title: Text::plain(title), blocks: vec![Block::Prose(lines)] }
 }
 
 #[cfg(test)]

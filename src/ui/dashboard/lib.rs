@@ -21,6 +21,7 @@
 //! | `views` | the views and their registry |
 //! | `lesson_panel` | the lesson text for the current time |
 //! | `lesson_card` `lesson_prose` | the guided path's view model and paragraph formatting |
+//! | `scene_items` `scene_frames` | what a page draws; the frame at which a scene of a lesson stops |
 //! | `exercise_panel` | an exercise's task, latest verdict and hints |
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
@@ -72,6 +73,10 @@ pub mod notable_facts;
 pub mod page_model;
 pub mod picture;
 pub mod plain_text_renderer;
+#[doc(hidden)]
+pub mod scene_frames;
+#[doc(hidden)]
+pub mod scene_items;
 pub mod screen_export;
 pub mod screen_model;
 pub mod screen_reader;

@@ -12,6 +12,8 @@ const files = Object.fromEntries(all(".dosya").map((box) => [find("code", box).t
 const STAGE_SECONDS = 14;
 /** Virtual milliseconds per second. The run-up to a moment must end while its sentence is being read. */
 const MOMENT_PACE = 4000;
+/** The slowest pace of a moment that states what it shows. The engine plays a long one faster. */
+const MARKED_PACE = 1000;
 /** The longest that the last moment of a stage plays on to reach its effect. */
 const DELAY_MILLIS_MAX = 40_000;
 /** The pictures that stand in for views which only the terminal has. */
@@ -59,9 +61,11 @@ function describe(node) {
     const { spec, at, actions } = figureOf(node);
     return { ...spec, at, actions };
   }
-  const { run: scenario = "", at, view, a, adim, son } = node.dataset;
+  const { run: scenario = "", at, view, shows: conditions, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
-  const scene = view ? { scenario, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, kind, layer, keys };
+  const shows = conditions ? { conditions, view, since: at ?? Number(a) } : undefined;
+  const scene = view ? { scenario, shows, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, shows, kind, layer, keys };
+  if (shows && node.matches(".an")) return { ...scene, until: at, pace: MARKED_PACE };
   const after = momentSpans.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
   if (!a) return node.matches(".an") ? { ...scene, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };
   const length = Number(adim) * Number(son);

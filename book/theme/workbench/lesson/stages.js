@@ -10,7 +10,8 @@ import { idOf, scenes, watch } from "./scenes.js";
 function draw(stage) {
   // The lanes were recorded from the unchanged run.
   const player = isVisible() && state.player?.scene === idOf(stage) && !state.player.changed ? state.player : null;
-  const caption = drawLanes(stage, player ? (player.at - Number(stage.dataset.a)) / Number(stage.dataset.adim) : undefined);
+  const [at, result] = [player?.at, player?.result].map((millis) => (typeof millis === "number" ? (millis - Number(stage.dataset.a)) / Number(stage.dataset.adim) : undefined));
+  const caption = drawLanes(stage, at, result);
   return player && caption;
 }
 

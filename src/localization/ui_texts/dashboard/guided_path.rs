@@ -83,6 +83,11 @@ crate::texts! {
         CompareYourself { tr: "Tahmininizi gördüğünüzle karşılaştırın.", en: "Compare your guess with what you see." },
         Watching { tr: "İzleyin", en: "Watch" },
         WatchTheRun { tr: "Yukarıdaki resimde nelerin değiştiğine bakın; açıklama, koşu durunca burada çıkacak.", en: "Watch what changes in the picture above. The explanation appears here when the run stops." },
+        Rewound { tr: "saat geri alındı", en: "clock turned back" },
+        NotShown {
+            tr: "hiçbir kare `{shows}` koşulunu göstermiyor; en yakın kare {at} anında şunları gösteriyor: {items}",
+            en: "no frame shows `{shows}`; the closest one, at {at}, shows: {items}",
+        },
         Watched { tr: "Koşu burada duruyor; {key_play} ile sürdürebilirsiniz.", en: "The run stops here; {key_play} resumes." },
 
         TryIt {

@@ -3,6 +3,7 @@
 
 use crate::course::chapter;
 use crate::course::embedded_assets::ORIGINAL_CHAPTERS;
+use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::app::scene_view::scene_views;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::book_listings::ListingText;
@@ -79,7 +80,8 @@ pub(crate) fn check_directives(
                     .then(|| ListingText::OneMark.fill(lang, &[("count", count.to_string())]))
             }
             "sahne" | "an" | "kubectl" => {
-                directive.args.rsplit_once(" view=").and_then(|(_, view)| {
+                let marks = SceneMarks::parse(&directive).unwrap_or_default().1;
+                marks.view.as_deref().and_then(|view| {
                     let names: Vec<String> =
                         scene_views().into_iter().map(|(name, ..)| name).collect();
                     (!names.iter().any(|name| name == view)).then(|| {

@@ -178,7 +178,7 @@ mod tests {
             assert!(update_localized_phrase(Lang::En, text, value + 1, true).is_err(), "{text}");
         }
         assert_eq!(
-            update_localized_phrase(Lang::En, "48.7 s", 48_250, false).as_deref(),
+            update_localized_phrase(Lang::En, "48.3 s", 48_250, false).as_deref(),
             Ok("48.3 s")
         );
     }

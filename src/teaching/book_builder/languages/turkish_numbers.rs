@@ -157,12 +157,11 @@ pub fn format_rounded(value: u64) -> String {
     format_number(value, usize::from(!is_integer))
 }
 
-/// Updates a phrase with the measured value, keeping its format and unit. Spelled-out and exact numbers are
-/// left unchanged, because their suffixes would not fit another number.
+/// Returns the phrase if it states the value. The text is the only source of what the site and the terminal
+/// print, so it is never changed here.
 ///
-/// Errors: the phrase does not start with a number, or the value has changed so much that the sentence needs
-/// review. A number in digits may differ by 10% or by one unit in its last digit. A spelled-out number must
-/// still be the nearest value.
+/// Errors: the phrase does not start with a number, or it states another value. An exact value must be equal.
+/// A measured value is first rounded to the digits that the phrase has, or to its number words.
 pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
     update_localized_phrase(Lang::Tr, phrase, value, is_exact)
 }
@@ -188,10 +187,10 @@ pub(crate) fn update_localized_phrase(
     let unit = unit.unwrap_or(SCALE);
     let write = |value, decimals| localize_number(lang, format_number(value, decimals));
     let new = value.saturating_mul(SCALE) / unit;
-    let (error, digit) = (new.abs_diff(old.value), [SCALE, 100, 10, 1][old.decimals.unwrap_or(0)]);
+    let error = new.abs_diff(old.value);
     let fits = match old.decimals {
         _ if is_exact => old.value.saturating_mul(unit) == value.saturating_mul(SCALE),
-        Some(_) => error <= (old.value / 10).max(digit),
+        Some(decimals) => write(new, decimals) == write(old.value, decimals),
         None if old.value.is_multiple_of(SCALE) => error < HALF,
         None => error < HALF / 2,
     };
@@ -201,8 +200,7 @@ pub(crate) fn update_localized_phrase(
             TranslationCheckText::NumberChanged.fill(lang, &[("written", phrase), ("new", &new)])
         );
     }
-    let decimals = old.decimals.filter(|_| !is_exact);
-    Ok(decimals.map_or_else(|| phrase.to_owned(), |decimals| write(new, decimals) + old.rest))
+    Ok(phrase.to_owned())
 }
 
 #[cfg(test)]
@@ -210,15 +208,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn update_phrase_replaces_number_and_rejects_change_beyond_tolerance() {
-        let update = |phrase, value| update_phrase(phrase, value, false);
-        assert_eq!(update("49", 48_749), Ok("49".to_owned()));
-        assert_eq!(update("48,7", 48_250), Ok("48,3".to_owned()));
-        assert_eq!(update("4.480", 4_481_000), Ok("4.481".to_owned()));
-        assert_eq!(update("0", 1_000), Ok("1".to_owned()));
-        assert!(update("49", 40_000).is_err());
-        assert!(update("çok", 1).is_err());
-        assert_eq!(update("60\\. saniyede", 62_000), Ok("62\\. saniyede".to_owned()));
+    fn number_in_digits_must_equal_the_rounded_value() {
+        for (phrase, value, wrong) in [
+            ("49", 48_749, 49_500),
+            ("48,3", 48_250, 48_249),
+            ("4.480", 4_480_000, 4_481_000),
+            ("0", 0, 1_000),
+            ("60\\. saniyede", 60_000, 62_000),
+        ] {
+            assert_eq!(update_phrase(phrase, value, false).as_deref(), Ok(phrase));
+            assert!(update_phrase(phrase, wrong, false).is_err(), "{phrase}");
+        }
+        assert!(update_phrase("çok", 1, false).is_err());
     }
 
     #[test]

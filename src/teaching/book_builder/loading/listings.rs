@@ -1,5 +1,6 @@
 //! Parses the listings of a page: its `manifest` and `kubectl` directives.
 
+use crate::course::scene_marks::SceneMarks;
 use crate::ui_texts::book_listings::ListingText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -29,6 +30,7 @@ pub(crate) struct KubectlBlock {
     /// When to run the commands, given as a bookmark name or a time.
     pub(crate) at: String,
     pub(crate) commands: Vec<BlockCommand>,
+    pub(crate) marks: SceneMarks,
     pub(crate) line: usize,
 }
 
@@ -110,9 +112,7 @@ fn parse_block(
     first_line: usize,
     lang: Lang,
 ) -> Result<KubectlBlock, PageProblem> {
-    let mut args = split_args(directive.args);
-    // Ignore the view argument, which only the workbench reads.
-    args.pop_if(|arg| arg.starts_with("view="));
+    let (args, marks) = SceneMarks::parse(directive).unwrap_or_default();
     let Ok([scenario, at]) = <[String; 2]>::try_from(args) else {
         return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));
     };
@@ -142,5 +142,5 @@ fn parse_block(
     if commands.is_empty() {
         return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));
     }
-    Ok(KubectlBlock { scenario, at, commands, line: directive.line })
+    Ok(KubectlBlock { scenario, at, commands, marks, line: directive.line })
 }

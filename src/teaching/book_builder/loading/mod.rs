@@ -3,15 +3,15 @@
 //! | File | Contents |
 //! |---|---|
 //! | `source_loader` `embedded_sources` | the book's source directory, read once; the built-in book, for use outside a checkout |
-//! | `directive_parser` | parsing of directives and their locations |
 //! | `listings` | parsing of a page's manifests and kubectl blocks |
 //! | `chapter_ron_schema` | a chapter's numbers, animations and sliders (`book/stages/NN.ron`) |
 //! | `page_selection` | checking only some pages; counting runs |
 
 pub mod chapter_ron_schema;
-pub mod directive_parser;
 pub mod embedded_sources;
 pub(super) mod listings;
 #[doc(hidden)]
 pub mod page_selection;
 pub mod source_loader;
+
+pub use crate::course::directive_parser;

@@ -11,7 +11,6 @@ use crate::kernel::StableSort as _;
 use crate::scenario::diagnostic::Severity;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{LoadOutcome, render_diagnostics};
-use crate::ui_texts::book_pages::TranslationCheckText;
 use crate::ui_texts::figures::FigureErrorText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -243,24 +242,13 @@ impl BookSources {
             // A chapter's own directives are checked in `check_directives`.
             for directive in parse_all_directives(text).filter(|_| is_stage) {
                 issues.extend(
-                    self.check_directive(&directive)
-                        .or_else(|| self.check_number_drift(&directive))
-                        .map(|message| (directive.line, message)),
+                    self.check_directive(&directive).map(|message| (directive.line, message)),
                 );
             }
             let to_error = |(line, message)| BookError { file: file.clone(), line, what: message };
             errors.extend(issues.into_iter().map(to_error));
         }
         errors
-    }
-
-    /// Captions are rendered as written, so a number in one must match the run.
-    fn check_number_drift(&self, number: &Directive<'_>) -> Option<String> {
-        let text = number.body.filter(|_| number.word == "sayi")?;
-        let new = self.played.phrase(number.args, text)?.ok()?;
-        (new != text).then(|| {
-            TranslationCheckText::NumberChanged.fill(self.lang, &[("written", text), ("new", &new)])
-        })
     }
 
     /// Checks each topic against its scenario.
@@ -450,8 +438,8 @@ impl BookSources {
             .then(|| format!("{scenario} senaryosunda `{moment}` diye bir yer imi yok"))
     }
 
-    /// Returns an error message if the number is not defined, or if the value in the text differs too much
-    /// from the simulation result.
+    /// Returns an error message if the number is not defined, or if the value in the text differs from the
+    /// simulation result.
     fn check_number(&self, name: &str, text: &str) -> Option<String> {
         let defines_number = |(_, file): &(String, ChapterSpec)| {
             file.numbers.iter().any(|spec| spec.name == name)

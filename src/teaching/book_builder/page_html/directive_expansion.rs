@@ -89,14 +89,13 @@ pub fn expand_directives(text: &str, book: &BookSources) -> String {
 }
 
 /// Expands directives without markup, for callers that escape the result.
-pub(super) fn to_plain_text(text: &str, book: &BookSources) -> String {
+pub(super) fn to_plain_text(text: &str) -> String {
     let render = |part| match part {
         ChapterPart::Text(text) => text.to_owned(),
         ChapterPart::Directive(directive) => match directive.word {
             "terim" => directive.args.to_owned(),
             ENGLISH_TERM => format!(" ({})", directive.args),
-            "sayi" => render_directive_html(&directive, "", book),
-            _ => to_plain_text(directive.body.unwrap_or_default(), book),
+            _ => to_plain_text(directive.body.unwrap_or_default()),
         },
     };
     split_chapter(text).into_iter().map(render).collect()
@@ -124,12 +123,8 @@ fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSourc
     match directive.word {
         "an" => render_bookmark_badge(&args, book),
         "iddia" => render_claim(directive, &expand_in_file(body, file, book), book.lang),
-        "sayi" => {
-            let updated = book.played.phrase(first, body).and_then(Result::ok);
-            updated.unwrap_or_else(|| body.to_owned())
-        }
-        "elle" => expand_in_file(body, file, book),
-        "tahmin" => interactive_widgets::render_prediction(first, &to_plain_text(body, book)),
+        "sayi" | "elle" => expand_in_file(body, file, book),
+        "tahmin" => interactive_widgets::render_prediction(first, &to_plain_text(body)),
         "yanit" => format!(
             "\n\n<details class=\"yanit\" data-sahne=\"sahne-{}\"><summary>{}</summary>\n\n{}\n\n</details>\n\n",
             escape(first),

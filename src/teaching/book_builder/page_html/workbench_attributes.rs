@@ -1,20 +1,22 @@
 //! The HTML attributes that the workbench uses to find the scenes, exercises and questions on a page.
 
 use crate::course::quiz::QuizKind;
+use crate::course::scene_marks::SceneMarks;
 
 use super::directive_expansion::escape;
-use crate::loading::directive_parser::{Directive, split_args};
+use crate::loading::directive_parser::Directive;
 use crate::loading::source_loader::BookSources;
 
 /// Adds the attributes that the workbench needs to open or grade a directive to that directive's HTML.
 pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookSources) -> String {
-    let args = split_args(directive.args);
+    let (args, marks) = SceneMarks::parse(directive).unwrap_or_default();
     let arg = |index: usize| args.get(index).map_or("", String::as_str);
-    let view = args.iter().find_map(|arg| arg.strip_prefix("view=")).unwrap_or_default();
+    let view = ("data-view", marks.view.as_deref().unwrap_or_default());
+    let shows = ("data-shows", marks.shows.as_str());
     let id = format!("{}-{}", directive.word, arg(0));
     let attributes = match directive.word {
-        "an" | "kubectl" => vec![("data-run", arg(0)), ("data-at", arg(1)), ("data-view", view)],
-        "sahne" => vec![("data-view", view)],
+        "an" | "kubectl" => vec![("data-run", arg(0)), ("data-at", arg(1)), view, shows],
+        "sahne" => vec![("data-at", arg(1)), view, shows],
         "alistirma" => vec![("id", id.as_str())],
         "sinama" => {
             let question = book.questions.iter().find(|quiz| quiz.id == arg(0));

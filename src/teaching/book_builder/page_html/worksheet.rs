@@ -39,7 +39,7 @@ fn render_worksheet(chapter: &ChapterSource, book: &BookSources) -> String {
     let prediction =
         parse_all_directives(&chapter.text).find(|directive| directive.word == "tahmin");
     if let Some(prediction) = prediction {
-        let body = to_plain_text(prediction.body.unwrap_or_default(), book);
+        let body = to_plain_text(prediction.body.unwrap_or_default());
         let (question, options) = parse_prediction(&body);
         // Writing to a String cannot fail.
         let _ = write!(

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::dashboard::app::HostEffect;
+use crate::dashboard::scene_frames::find_first_frame;
 use crate::kernel::{SimTime, Span};
 use crate::prompt_shell::{Output, Status, Workstation, screen_text};
 use crate::runner::{KubectlProgress, KubectlSession, RunOptions, Timeline};
@@ -103,7 +104,7 @@ fn run_kubectl_block(
     end: SimTime,
     lang: Lang,
 ) -> (KubectlTranscript, Option<PageProblem>) {
-    let KubectlBlock { scenario, at, commands, line } = job.block;
+    let KubectlBlock { scenario, at, commands, line, marks } = job.block;
     let mut transcript = KubectlTranscript { line: *line, commands: Vec::new() };
     let Some(time) = resolve_time(shared, at, end) else {
         let names =
@@ -112,7 +113,10 @@ fn run_kubectl_block(
         let args = [("scenario", scenario), ("at", at), ("all", &names)];
         return (transcript, Some((*line, ListingText::NoMoment.fill(lang, &args))));
     };
-    shared.seek(time);
+    match find_first_frame(shared, time, marks, lang) {
+        Ok(time) => shared.seek(time),
+        Err(message) => return (transcript, Some((*line, message))),
+    }
     let mut fork = shared.clone();
     // Use English in both editions, because the real tools print English.
     let mut shell = Workstation::new(Lang::En, None, true);

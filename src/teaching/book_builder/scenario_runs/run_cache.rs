@@ -60,7 +60,7 @@ pub struct RecordedResults {
 }
 
 impl ChapterResults {
-    /// Updates the number in `text` with the value called `name`. Returns `None` if there is no value with
+    /// Compares the number in `text` with the value called `name`. Returns `None` if there is no value with
     /// that name.
     pub fn phrase(&self, name: &str, text: &str) -> Option<Result<String, String>> {
         let input = self

@@ -5,16 +5,31 @@ use serde::Deserialize;
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::source::{SourceLocation, Span};
-use crate::simulation_texts::Lang;
-use crate::simulation_texts::diagnostics::course as codes;
+use crate::simulation_texts::diagnostics::{CodeText, course as codes};
+use crate::simulation_texts::{Lang, LocalizedText};
 
-use super::chapter_pieces::{ChapterPiece, split_chapter, strip_checkbox};
-use super::markdown_to_blocks::{self, TextBlock};
+use super::chapter_reader::ChapterReader;
+use super::directive_parser::subslice_offset;
+use super::markdown_to_blocks::TextBlock;
+use super::scene_marks::{ITEM_KINDS, SceneMarks};
 use crate::assets::embedded_assets;
 use crate::assets::ron_loader::RonLoader;
 
 const FRONT_MATTER_START: &str = "<!-- ders";
 const FRONT_MATTER_END: &str = "-->";
+
+/// The wording of a bad moment whose fault is one of its marks.
+static BAD_MARK: CodeText = CodeText {
+    message: LocalizedText {
+        tr: "`{found}` geçerli bir sahne işareti değil",
+        en: "`{found}` is not a valid mark of a scene",
+    },
+    help: Some(LocalizedText {
+        tr: "`view=map`, `rewind` ya da `shows=\"3 pod web running, no node dead\"` biçiminde yazın; türler: {kinds}",
+        en: "write `view=map`, `rewind` or `shows=\"3 pod web running, no node dead\"`; the kinds are: {kinds}",
+    }),
+    ..codes::BAD_MOMENT
+};
 
 /// The front matter of a chapter.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -59,13 +74,47 @@ pub struct ScenarioBookmark {
     pub bookmark: String,
 }
 
-/// A group of paragraphs, optionally linked to a bookmark.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// One page of a chapter.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChapterPassage {
     /// The bookmark that the passage describes.
     pub moment: Option<ScenarioBookmark>,
-    /// The content of the passage.
+    /// The content, after the heading that begins with it. Inline code keeps its backticks.
     pub blocks: Vec<TextBlock>,
+    /// The directive that began the passage.
+    pub kind: PassageKind,
+    /// The marks of its scene.
+    pub marks: SceneMarks,
+    /// Whether the passage gives away the answer to a prediction.
+    pub is_answer: bool,
+}
+
+impl ChapterPassage {
+    pub(super) fn is_plain_text(&self) -> bool {
+        self.kind == PassageKind::Text && self.moment.is_none()
+    }
+}
+
+/// The kind of a passage.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum PassageKind {
+    /// Text, or a reference to an exercise or a question.
+    #[default]
+    Text,
+    /// The question and the options of the prediction with this name.
+    Prediction(String),
+    /// The animated scene with this name, and the bookmark of its result.
+    Stage(String, Option<String>),
+    /// A code block of commands to run at this moment, between the paragraphs about them.
+    Commands(ScenarioBookmark),
+}
+
+/// Returns a prediction option without its checkbox, and whether it is marked correct.
+#[doc(hidden)]
+pub fn strip_checkbox(option: &str) -> (&str, bool) {
+    let marked = option.strip_prefix("[x]").or_else(|| option.strip_prefix("[X]"));
+    (marked.or_else(|| option.strip_prefix("[ ]")).unwrap_or(option).trim_start(), marked.is_some())
 }
 
 /// A parsed chapter of the book.
@@ -84,6 +133,15 @@ pub use crate::aliases::chapter::*;
 
 /// Parses a chapter. Errors include their line and column.
 pub fn parse(name: &str, text: &str) -> LoadOutcome<Chapter> {
+    parse_with_figures(name, text, None)
+}
+
+/// Parses a chapter, and includes the book's tables and charts in this language.
+pub(super) fn parse_with_figures(
+    name: &str,
+    text: &str,
+    figures: Option<Lang>,
+) -> LoadOutcome<Chapter> {
     let mut loader = RonLoader::default();
     let Some((from, to)) = front_matter_range(text) else {
         let file = loader.add_source_file(name, text);
@@ -102,13 +160,14 @@ pub fn parse(name: &str, text: &str) -> LoadOutcome<Chapter> {
     let head: Option<FrontMatter> = loader.deserialize(id, "ders");
     let body = to + text[to..].find(FRONT_MATTER_END).map_or(0, |at| at + FRONT_MATTER_END.len());
     let file_id = loader.add_source_file(name, text);
-    let (passages, invalid) = parse_passages(&text[body..], body);
-    for span in invalid {
-        let location = SourceLocation { file: file_id, span };
-        let found = text[span.start..span.end].to_owned();
-        loader
-            .diagnostics
-            .push(Diagnostic::error(&codes::BAD_MOMENT, location).arg("found", found));
+    let ChapterReader { passages, errors, .. } = ChapterReader::read(text, &text[body..], figures);
+    for (args, mark) in errors {
+        let start = text[..subslice_offset(text, args)].rfind("{{#").unwrap_or(0);
+        let line = text[start..].lines().next().unwrap_or_default().trim_end();
+        let location = SourceLocation { file: file_id, span: Span::new(start, start + line.len()) };
+        let code = if mark.is_some() { &BAD_MARK } else { &codes::BAD_MOMENT };
+        let error = Diagnostic::error(code, location).arg("found", mark.as_deref().unwrap_or(line));
+        loader.diagnostics.push(error.arg("kinds", ITEM_KINDS));
     }
     loader.finish(head.map(|head| Chapter { head, passages }))
 }
@@ -118,74 +177,6 @@ fn front_matter_range(text: &str) -> Option<(usize, usize)> {
     let from = text.find(FRONT_MATTER_START)? + FRONT_MATTER_START.len();
     let to = from + text[from..].find(FRONT_MATTER_END)?;
     Some((from, to))
-}
-
-pub(super) fn strip_front_matter(text: &str) -> &str {
-    front_matter_range(text).map_or(text, |(_, to)| &text[to + FRONT_MATTER_END.len()..])
-}
-
-/// Returns the passages of a chapter body and the spans of invalid directives.
-///
-/// If an answer block has no bookmark, it is moved after the next passage that has one.
-fn parse_passages(body: &str, offset: usize) -> (Vec<ChapterPassage>, Vec<Span>) {
-    let (mut passages, mut invalid) = (Vec::new(), Vec::new());
-    let (mut open, mut deferred) =
-        (ChapterPassage { moment: None, blocks: Vec::new() }, Vec::new());
-    let mut is_answer = false;
-    for piece in split_chapter(body, offset) {
-        let is_tied = open.moment.is_some();
-        let ends_passage =
-            is_tied && matches!(piece, ChapterPiece::Heading(_) | ChapterPiece::AnswerEnds);
-        if ends_passage || matches!(piece, ChapterPiece::Moment(..)) {
-            let next = ChapterPassage { moment: None, blocks: Vec::new() };
-            passages.push(std::mem::replace(&mut open, next));
-        }
-        is_answer =
-            (is_answer || piece == ChapterPiece::AnswerBegins) && piece != ChapterPiece::AnswerEnds;
-        if ends_passage && !is_answer {
-            open.blocks.append(&mut deferred);
-        }
-        if let ChapterPiece::Moment(moment, _) = &piece {
-            open.moment = moment.clone().inspect_err(|span| invalid.push(*span)).ok();
-        }
-        let target =
-            if is_answer && open.moment.is_none() { &mut deferred } else { &mut open.blocks };
-        target.extend(panel_blocks(piece));
-    }
-    open.blocks.append(&mut deferred);
-    passages.push(open);
-    passages.retain(|passage| !passage.blocks.is_empty());
-    (passages, invalid)
-}
-
-/// Returns the text blocks that the lesson panel displays for one part of a chapter.
-fn panel_blocks(piece: ChapterPiece) -> Vec<TextBlock> {
-    let without_mark = |block| match &block {
-        TextBlock::Item(option) => TextBlock::Item(strip_checkbox(option).0.to_owned()),
-        TextBlock::Heading(..)
-        | TextBlock::Text(_)
-        | TextBlock::Quote(_)
-        | TextBlock::Code(_)
-        | TextBlock::Row(_)
-        | TextBlock::Exercise(_)
-        | TextBlock::Quiz(_) => block,
-    };
-    match piece {
-        ChapterPiece::Heading(text) | ChapterPiece::Text(text) => {
-            markdown_to_blocks::parse_blocks(&text)
-        }
-        ChapterPiece::Prediction(_, text) => {
-            markdown_to_blocks::parse_blocks(&text).into_iter().map(without_mark).collect()
-        }
-        ChapterPiece::Manifest(name, text) => {
-            vec![TextBlock::Quote(name), TextBlock::Code(text.lines().map(str::to_owned).collect())]
-        }
-        ChapterPiece::Kubectl(_, lines) => vec![TextBlock::Code(lines)],
-        ChapterPiece::Moment(..)
-        | ChapterPiece::Stage(..)
-        | ChapterPiece::AnswerBegins
-        | ChapterPiece::AnswerEnds => Vec::new(),
-    }
 }
 
 /// Loads an embedded chapter.
@@ -229,20 +220,27 @@ mod tests {
             .iter()
             .map(|passage| passage.moment.as_ref().map(|moment| moment.bookmark.as_str()))
             .collect();
-        assert_eq!(moments, [None, Some("çökme"), None]);
+        assert_eq!(moments, [None, Some("çökme"), None, None]);
         assert_eq!(chapter.passages[1].blocks[0], TextBlock::Text("Elektrik kesildi.".to_owned()));
         assert_eq!(chapter.passages[1].blocks[2], TextBlock::Item("iki".to_owned()));
         assert_eq!(chapter.passages[2].blocks[1], TextBlock::Quiz("14-1".to_owned()));
     }
 
     #[test]
-    fn prediction_answer_is_hidden_until_after_the_run() {
-        let prediction =
-            "{{#tahmin p}}\nNe olur?\n\n* [x] a\n{{/tahmin}}\n{{#yanit p}}\nGizli.\n{{/yanit}}\n";
-        let text = TEXT.replace("{{#an ", &format!("{prediction}{{{{#an "));
-        let passages = parse("14-x.md", &text).value.expect("a chapter").passages;
-        assert_eq!(passages[0].blocks.last(), Some(&TextBlock::Item("a".to_owned())));
-        assert_eq!(passages[2].blocks[0], TextBlock::Text("Gizli.".to_owned()));
+    fn wrong_mark_is_reported_with_its_line() {
+        for (marks, found) in [
+            ("show=\"pod\"", "show=pod"),
+            ("shows=\"pod, 2 nodes\"", "2 nodes"),
+            ("shows=pod web", "web"),
+            ("shows=\"\"", "shows="),
+        ] {
+            let loaded = parse("14-x.md", &TEXT.replace("çökme\"", &format!("çökme\" {marks}")));
+            let errors = crate::assets::ron_loader::render_load_errors(&loaded, Lang::En);
+            assert!(
+                ["14-x.md:7", found, "kinds are: pod"].iter().all(|part| errors.contains(part)),
+                "{errors}"
+            );
+        }
     }
 
     #[test]

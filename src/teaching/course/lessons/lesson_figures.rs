@@ -1,4 +1,4 @@
-//! Inserts the book's tables and charts, and the label that marks optional steps, into a lesson's text.
+//! The book's tables and charts, and the label that marks optional steps, as Markdown for a lesson.
 //!
 //! Computing the figures takes thousands of runs, so they are precomputed in `lesson-figures.md`. In that
 //! file, each figure's Markdown follows the directive that it replaces.
@@ -6,6 +6,8 @@
 use prova_book::STAGES;
 
 use crate::simulation_texts::{Key as _, Lang};
+
+use super::directive_parser::Directive;
 
 crate::texts! {
     pub enum LessonLabel {
@@ -16,12 +18,12 @@ crate::texts! {
     }
 }
 
-pub(super) fn insert_figures(body: &str, lang: Lang) -> String {
+pub(super) fn figure_markdown(directive: &Directive<'_>, lang: Lang) -> Option<String> {
+    if directive.word == "kurulu" {
+        return Some(format!("\n{}\n\n", LessonLabel::Optional.text(lang)));
+    }
     let name = if lang == Lang::En { "en/lesson-figures.md" } else { "lesson-figures.md" };
-    let recorded = STAGES.get_file(name).and_then(|file| file.contents_utf8()).unwrap_or_default();
-    let label = format!("\n{}\n", LessonLabel::Optional.text(lang));
-    let figures = recorded.split("{{#").filter_map(|entry| entry.split_once("}}"));
-    figures.chain([("kurulu", label.as_str())]).fold(body.to_owned(), |body, (directive, text)| {
-        body.replace(&format!("{{{{#{directive}}}}}"), text)
-    })
+    let tag = format!("{{{{#{} {}}}}}", directive.word, directive.args);
+    let (_, rest) = STAGES.get_file(name)?.contents_utf8()?.split_once(&tag)?;
+    rest.split("{{#").next().map(str::to_owned)
 }

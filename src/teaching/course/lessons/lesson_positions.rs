@@ -29,7 +29,7 @@ struct StepWords {
 }
 
 impl StepWords {
-    fn of(step: &LessonStep) -> StepWords {
+    fn of(step: &LessonStep, heading: Option<&String>) -> StepWords {
         let (key, texts) = match step {
             LessonStep::Read(blocks) => ("read".to_owned(), block_texts(blocks)),
             LessonStep::Predict(prediction) => (format!("predict:{}", prediction.name), vec![]),
@@ -49,7 +49,11 @@ impl StepWords {
             LessonStep::Summary => ("summary".to_owned(), vec![]),
         };
         let mut words = Vec::new();
-        for word in texts.iter().flat_map(|text| text.split(|ch: char| !ch.is_ascii_alphabetic())) {
+        for word in heading
+            .into_iter()
+            .chain(texts)
+            .flat_map(|text| text.split(|ch: char| !ch.is_ascii_alphabetic()))
+        {
             let word = word.to_ascii_lowercase();
             if word.len() > 3 && !words.contains(&word) {
                 words.push(word);
@@ -93,8 +97,9 @@ fn steps_of(chapter: &str) -> Option<&'static [StepWords]> {
         paths.map(|path| (path, OnceLock::new())).collect()
     });
     Some(cache.get(&format!("book/src/{chapter}.md"))?.get_or_init(|| {
-        let lesson = load_lesson(chapter, Lang::En).and_then(Result::ok);
-        lesson.iter().flat_map(|lesson| &lesson.steps).map(StepWords::of).collect()
+        let Some(Ok(lesson)) = load_lesson(chapter, Lang::En) else { return Vec::new() };
+        let steps = lesson.steps.iter().enumerate();
+        steps.map(|(index, step)| StepWords::of(step, lesson.headings.get(&index))).collect()
     }))
 }
 

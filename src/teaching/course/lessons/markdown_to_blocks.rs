@@ -2,6 +2,8 @@
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
+use super::directive_parser::{ChapterPart, split_chapter};
+
 /// One block of text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TextBlock {
@@ -56,54 +58,33 @@ pub(crate) fn to_plain_text(blocks: &[TextBlock], columns: usize) -> String {
 }
 
 fn convert_to_blocks(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
-    let markdown = |text: &str| parse_markdown(text, code_mark);
-    let (mut blocks, mut rest) = (Vec::new(), String::new());
-    for line in text.split_inclusive('\n') {
-        match parse_task_directive(line.trim()) {
-            Some(block) => {
-                blocks.extend(markdown(&strip_directives(&std::mem::take(&mut rest))));
-                blocks.push(block);
+    let mut markdown = String::with_capacity(text.len());
+    split_chapter(text).iter().for_each(|part| push_plain_text(&mut markdown, part));
+    parse_markdown(&markdown, code_mark)
+}
+
+/// Appends a part of a chapter without its directives, keeping their text and glossary terms.
+pub(super) fn push_plain_text(out: &mut String, part: &ChapterPart<'_>) {
+    match part {
+        ChapterPart::Text(text) => {
+            // Drop tags that have no partner, except in a code block.
+            let mut rest = *text;
+            while let Some((before, tag)) = rest.split_once("{{").filter(|_| !text.contains("```"))
+            {
+                let end = tag.split_once("}}").filter(|_| tag.starts_with(['#', '/']));
+                out.extend([before, if end.is_some() { "" } else { "{{" }]);
+                rest = end.map_or(tag, |(_, after)| after);
             }
-            None => rest.push_str(line),
+            out.push_str(rest);
+        }
+        ChapterPart::Directive(directive) if directive.word == "terim" => {
+            out.push_str(directive.args)
+        }
+        ChapterPart::Directive(directive) => {
+            let parts = split_chapter(directive.body.unwrap_or_default());
+            parts.iter().for_each(|part| push_plain_text(out, part));
         }
     }
-    blocks.extend(markdown(&strip_directives(&rest)));
-    blocks
-}
-
-/// Parses an exercise or quiz directive.
-fn parse_task_directive(line: &str) -> Option<TextBlock> {
-    let inner = line.strip_prefix("{{#")?.strip_suffix("}}")?;
-    let (word, id) = inner.split_once(' ')?;
-    match word {
-        "alistirma" => Some(TextBlock::Exercise(id.trim().to_owned())),
-        "sinama" => Some(TextBlock::Quiz(id.trim().to_owned())),
-        _ => None,
-    }
-}
-
-/// Strips directives, keeping the text between them and glossary terms.
-fn strip_directives(text: &str) -> String {
-    let (mut out, mut rest) = (String::with_capacity(text.len()), text);
-    while let Some(open) = rest.find("{{") {
-        out.push_str(&rest[..open]);
-        let tail = &rest[open + 2..];
-        let Some(close) = tail.find("}}").filter(|_| tail.starts_with(['#', '/'])) else {
-            out.push_str("{{");
-            rest = tail;
-            continue;
-        };
-        if let Some(term) = tail[..close].strip_prefix("#terim ") {
-            out.push_str(term.trim());
-        }
-        rest = &tail[close + 2..];
-        // Drop captions, since figures appear only in the book.
-        if tail.starts_with("#sekil ") {
-            rest = rest.split_once("{{/sekil}}").map_or(rest, |(_, after)| after);
-        }
-    }
-    out.push_str(rest);
-    out
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

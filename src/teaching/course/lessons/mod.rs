@@ -3,14 +3,17 @@
 //! | File | Contents |
 //! |---|---|
 //! | `chapter` `markdown_to_blocks` | a chapter: front matter, timed passages, plain text |
-//! | `chapter_pieces` `lesson_steps` | splits a chapter at its directives and into lesson steps |
+//! | `directive_parser` `scene_marks` | the directives of a chapter, also for the site; the marks of a scene |
+//! | `chapter_reader` `lesson_steps` | reads a chapter into passages; the lesson step of each passage |
 //! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
 //! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
 //! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
 //! | `option_order` | the order in which options are shown |
 
 pub mod chapter;
-mod chapter_pieces;
+mod chapter_reader;
+#[doc(hidden)]
+pub mod directive_parser;
 mod lesson_figures;
 pub(super) mod lesson_positions;
 mod lesson_scenes;
@@ -22,3 +25,5 @@ pub mod option_order;
 pub mod quiz;
 #[doc(hidden)]
 pub mod quiz_gift;
+#[doc(hidden)]
+pub mod scene_marks;

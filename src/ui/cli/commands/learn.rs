@@ -335,6 +335,12 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     }
     let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
     let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
+    for id in crate::dashboard::hosting::chapter_ids() {
+        let is_selected = args.id.as_deref().is_none_or(|prefix| id.starts_with(prefix));
+        if is_selected && embedded_assets::is_custom(&format!("book/src/{id}.md")) {
+            errors.extend(crate::dashboard::app::scene_view::verify_scenes(&id, screen.lang));
+        }
+    }
     errors.extend(exercise_author_checks::verify_exercises(&ids, seeds, screen.lang));
     for text in &errors {
         screen.write_line(text);

@@ -1,8 +1,8 @@
 //! Shows a chapter next to the run, asks for a prediction before an event, and hides the answer until the
 //! event occurs.
 //!
-//! This reader follows the clock of a freely playing run, as `--lesson` does. The reader in `lessons` instead
-//! drives the run from step to step, so the two share the chapter's text but no control flow.
+//! These notes follow the clock of a freely playing run, as `--lesson` does. The guided path in `lessons`
+//! instead drives the run from step to step. Both show the same passages and stop at the same frames.
 
 use std::sync::Arc;
 
@@ -314,6 +314,7 @@ impl App {
         }
         session.mark_time_reached();
         session.on_pause = PauseAction::Nothing;
+        session.open_view_of_notes();
         // The lesson panel already shows the question and the passage.
         let is_reading = session.focus == Focus::Lesson;
         if in_exercise

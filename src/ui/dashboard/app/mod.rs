@@ -14,7 +14,7 @@
 //! | `kubectl_prompt` | the prompt of the student's shell |
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
-//! | `lesson_reader` `scene_view` | the lesson panel; the view that a lesson's scene names |
+//! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
 //! | `replay_search` | the background search for the causes and remedies of an explanation |
 //! | `input` | routing of input to the four parts; commands and selection |

@@ -142,6 +142,7 @@ pub(super) struct OpenScenario {
     pub(super) prediction_headline: Option<String>,
     /// The time at which the current lesson step pauses playback.
     pub(super) stop_at: Option<SimTime>,
+    pub(super) scenes: super::scene_view::SceneState,
     /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
     /// The simulation step beyond which the run is not simulated in advance.
@@ -248,6 +249,7 @@ impl OpenScenario {
             lesson_source,
             prediction_headline: None,
             stop_at: None,
+            scenes: super::scene_view::SceneState::default(),
             is_scratch: false,
             max_lookahead_step: None,
         })

@@ -1,11 +1,19 @@
-//! Resolves the view names used in lesson scenes, such as `raft`, `raft:list` or `map:services`.
+//! Opens the views that a lesson's scenes name, such as `raft` or `map:services`, and finds where each scene
+//! stops.
 
+use crate::course::chapter::{ChapterPassage, chapter_source};
+use crate::course::lesson_steps::{LessonStep, load_lesson};
+use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::LayerKind;
+use crate::dashboard::scene_frames::{find_first_frame, is_shown};
 use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
+use crate::kernel::{OrderedMap, SimTime};
+use crate::runner::MarkKind;
 use crate::scenario::plan::Plan;
+use crate::ui_texts::Lang;
 
-use super::open_scenario_state::OpenScenario;
+use super::open_scenario_state::{LoadedScenario, OpenScenario, load_builtin_scenario, short_name};
 
 /// Lists each view name that a scene may use, with the index of the view and the page to open in it.
 pub fn scene_views() -> Vec<(String, usize, Option<Target>)> {
@@ -33,13 +41,138 @@ pub(super) fn default_view(plan: &Plan) -> usize {
     find_view("metrics").filter(|_| is_autoscaling_scenario(plan)).or(raft).unwrap_or(0)
 }
 
+/// The index of the view with this name, and the page to open in it. By default, the scenario's own view.
+pub(crate) fn resolve_view(plan: &Plan, name: Option<&str>) -> (usize, Option<Target>) {
+    let found = scene_views().into_iter().find(|(known, ..)| Some(known.as_str()) == name);
+    found.map_or_else(|| (default_view(plan), None), |(_, view, page)| (view, page))
+}
+
+/// Plays the scenes of a chapter that have a `shows` mark, and reports those that never show it.
+pub fn verify_scenes(chapter: &str, lang: Lang) -> Vec<String> {
+    let (Some(Ok(lesson)), Some((path, ..))) =
+        (load_lesson(chapter, lang), chapter_source(chapter, lang))
+    else {
+        return Vec::new();
+    };
+    let mut sessions = OrderedMap::new();
+    let verify = |step: &LessonStep| {
+        let (scenario, bookmark, marks) =
+            step.scene().filter(|(.., marks)| !marks.shows.is_empty())?;
+        let session = sessions.entry(scenario.to_owned()).or_insert_with(|| {
+            let loaded = LoadedScenario {
+                lesson: Some(String::new()),
+                ..load_builtin_scenario(scenario, lang)?
+            };
+            OpenScenario::new(loaded).map_err(|error| error.to_string())
+        });
+        let frame = session.as_mut().map_err(|error| error.clone()).and_then(|session| {
+            let at = session.explore_to_time(bookmark);
+            session.find_frame(at, marks, lang)
+        });
+        Some(format!("{path}:{}: {}", marks.line, frame.err()?))
+    };
+    lesson.steps.iter().filter_map(verify).collect()
+}
+
+/// What the notes beside a run know about their scenes.
+#[derive(Debug, Default)]
+pub(super) struct SceneState {
+    /// The frame of each scene that was sought, by its bookmark, view and conditions.
+    frames: OrderedMap<(SimTime, Option<String>, String), Result<SimTime, String>>,
+    /// The view and page that the notes opened for the scene at which playback has paused.
+    opened: Option<(usize, Option<Target>)>,
+}
+
 impl OpenScenario {
     pub(super) fn show_scene_view(&mut self, name: Option<&str>) {
-        self.view = default_view(self.timeline().run().plan());
-        let found = scene_views().into_iter().find(|(known, ..)| Some(known.as_str()) == name);
-        if let Some((_, view, page)) = found {
-            self.view = view;
-            page.into_iter().for_each(|page| self.panes[view].open_detail_page(page));
+        let (view, page) = resolve_view(self.timeline().run().plan(), name);
+        self.view = view;
+        page.into_iter().for_each(|page| self.panes[view].open_detail_page(page));
+    }
+
+    /// Resolves a time or a bookmark, simulating as far as needed.
+    pub(super) fn explore_to_time(&mut self, name: Option<&str>) -> SimTime {
+        loop {
+            if let Some(at) = self.resolve_time(name) {
+                return at;
+            }
+            let steps = self.batch_size();
+            self.timeline_mut().explore(steps);
+        }
+    }
+
+    /// The time at which a scene stops in the original run.
+    ///
+    /// Errors: the run never shows what the marks state.
+    pub(super) fn find_frame(
+        &mut self,
+        bookmark: SimTime,
+        marks: &SceneMarks,
+        lang: Lang,
+    ) -> Result<SimTime, String> {
+        let frame = self.scenes.frames.entry((bookmark, marks.view.clone(), marks.shows.clone()));
+        frame
+            .or_insert_with(|| {
+                find_first_frame(&mut self.branches[0].timeline, bookmark, marks, lang)
+            })
+            .clone()
+    }
+
+    /// The bookmark, frame and marks of each scene in the notes whose bookmark is not later than `to`. The
+    /// notes describe only the original run.
+    fn scenes_of_notes(&mut self, to: SimTime) -> Vec<(SimTime, SimTime, SceneMarks)> {
+        let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
+        let begun = |passage: &ChapterPassage| {
+            let moment = passage
+                .moment
+                .as_ref()
+                .filter(|moment| moment.scenario == short_name(&self.name))?;
+            let at = self.resolve_time(Some(&moment.bookmark)).filter(|at| *at <= to)?;
+            (!passage.marks.shows.is_empty()).then(|| (at, passage.marks.clone()))
+        };
+        let scenes: Vec<_> = lesson.flat_map(|lesson| &lesson.passages).filter_map(begun).collect();
+        let with_frame =
+            |(at, marks)| Some((at, self.find_frame(at, &marks, Lang::En).ok()?, marks));
+        scenes.into_iter().filter_map(with_frame).collect()
+    }
+
+    /// The first time after `after`, and up to `to`, at which the notes pause playback: the frame of a
+    /// scene, or a bookmark that has no such frame.
+    pub(super) fn next_pause_of_notes(&mut self, after: SimTime, to: SimTime) -> Option<SimTime> {
+        self.lesson.as_ref()?;
+        let (scenes, marks) = (self.scenes_of_notes(to), self.marks());
+        let bookmarks =
+            marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark).map(|mark| mark.at);
+        // A bookmark does not interrupt a scene that is on its way to its frame.
+        let bookmarks =
+            bookmarks.filter(|at| !scenes.iter().any(|(from, frame, _)| from <= at && at <= frame));
+        let pauses = scenes.iter().map(|(_, frame, _)| *frame).chain(bookmarks);
+        pauses.filter(|at| after < *at && *at <= to).min()
+    }
+
+    /// Opens the view of the scene at whose frame playback has paused, if the default view is open and does
+    /// not show it.
+    pub(super) fn open_view_of_notes(&mut self) {
+        let (now, plan) = (self.now(), self.timeline().run().plan());
+        let is_default =
+            self.view == default_view(plan) && self.panes[self.view].open_targets.is_empty();
+        let paused = self.scenes_of_notes(now).into_iter().find(|(_, frame, _)| *frame == now);
+        if let Some((.., marks)) = paused
+            && is_default
+            && !is_shown(self.timeline().run(), None, &marks.shows)
+        {
+            self.show_scene_view(marks.view.as_deref());
+            self.scenes.opened =
+                Some((self.view, self.panes[self.view].open_targets.last().cloned()));
+        }
+    }
+
+    /// Returns to the default view, unless the user has left the one that the notes opened.
+    pub(super) fn close_view_of_notes(&mut self) {
+        let current = (self.view, self.panes[self.view].open_targets.last().cloned());
+        if self.scenes.opened.take() == Some(current) {
+            self.panes[self.view].close_all();
+            self.show_scene_view(None);
         }
     }
 }

@@ -126,13 +126,20 @@ pub(super) fn wrap_styled_text(text: &Text, max_width: usize) -> Vec<Text> {
     let mut lines = vec![Text::default()];
     let mut wrapper = WordWrapper::new(max_width, display_width);
     let mut gap = String::new();
-    for span in &text.0 {
+    for (index, span) in text.0.iter().enumerate() {
         for (blank, word) in split_words(&span.text) {
             gap.push_str(blank);
             // Split the word rather than leave its icon alone on a line.
             let is_icon = wrapper.used_width() == 1;
             let parts = break_word(word, if is_icon { max_width - 2 } else { max_width });
             let mut is_break = parts.len() > 1 && !is_icon && wrapper.make_room(&gap, word);
+            // An opening bracket stays with the inline code after it.
+            if let Some(next) =
+                text.0.get(index + 1).filter(|_| word == "(" && span.text.ends_with('('))
+            {
+                let first = next.text.split(' ').next().unwrap_or_default();
+                is_break |= wrapper.make_room(&gap, &format!("({first}"));
+            }
             for part in parts {
                 is_break |= wrapper.push(if is_break { "" } else { gap.as_str() }, part);
                 if std::mem::take(&mut is_break) {

@@ -75,6 +75,8 @@ struct Activity {
     /// The figure type, the range of the time slider and the playback speed.
     spec: FigureSpec,
     is_playing: bool,
+    /// The frame that shows the result of a stage. Playback pauses there.
+    result_at: Option<SimTime>,
     /// The steps that the scene defines, as opposed to those that the student added.
     given_steps: Vec<Step>,
     /// Whether the scenario's own steps were removed.

@@ -1,6 +1,7 @@
 //! Opens scenes, exercises and links.
 
 use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::scene_marks::SceneMarks;
 use prova_dashboard::page_model::Role;
 use prova_figures::FigureSpec;
 use prova_kernel::SimTime;
@@ -8,13 +9,15 @@ use prova_ui_texts::Key as _;
 use prova_ui_texts::incidents::IncidentText;
 
 use super::player::{millis_of, time_of};
-use super::request::{Moment, Scene, Script};
+use super::request::{Moment, Scene, SceneGoal, Script};
 use super::{Activity, Source, Workbench};
 use crate::link::{self, LinkTarget};
 use crate::moments::unknown_name_message;
 use crate::texts::WebMessage;
 
 const LEAD_IN_MILLIS: u64 = 10_000;
+/// The lead-in of a scene that plays on after its bookmark.
+const SHORT_LEAD_IN_MILLIS: u64 = 2_000;
 /// The default playback duration of a scene in real time. It applies if the scene sets no playback speed.
 const PLAYBACK_SECS: u64 = 8;
 /// The time by which the first pods are running.
@@ -43,17 +46,31 @@ impl Workbench {
         self.open =
             Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };
         self.open.scenario_end = Some(end);
-        let at = self.resolve(requested.at.as_ref())?;
-        let until = self.resolve(requested.until.as_ref())?.or(at);
-        let lead_in = until.map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
-        let until =
-            millis_of(until.unwrap_or(end)).saturating_add(requested.after).min(millis_of(end));
+        let (mut at, mut until) =
+            (self.resolve(requested.at.as_ref())?, self.resolve(requested.until.as_ref())?);
+        let mut lead_in =
+            until.or(at).map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
+        // A stage pauses at its frame, commands run there, and a moment ends there.
+        match (requested.shows.as_ref().map(|goal| self.find_frame(goal)).transpose()?, at, until) {
+            (None, ..) => {}
+            (Some(frame), Some(_), Some(_)) => self.open.result_at = Some(frame),
+            (Some(frame), Some(_), None) => at = Some(frame),
+            (Some(frame), None, bookmark) => {
+                lead_in = millis_of(bookmark.unwrap_or(frame)).saturating_sub(SHORT_LEAD_IN_MILLIS);
+                until = Some(frame);
+            }
+        }
+        let until = until.or(at).max(self.open.result_at).unwrap_or(end);
+        let until = millis_of(until).saturating_add(requested.after).min(millis_of(end));
         let from = self.resolve(requested.from.as_ref())?.map_or(lead_in, millis_of).min(until);
         self.open.source = Source::Scene(Box::new(requested.clone()));
         let Scene {
             id, scenario, kind, layer, pace, keys, buttons, switches, actions, script, ..
         } = requested;
-        let pace = pace.unwrap_or((until - from) / PLAYBACK_SECS).max(1);
+        let default_pace = (until - from) / PLAYBACK_SECS;
+        // The way to a frame may be long, and must not take longer than any other scene.
+        let min_pace = if at.is_none() && requested.shows.is_some() { default_pace } else { 0 };
+        let pace = pace.unwrap_or(default_pace).max(min_pace).max(1);
         self.open.id = format!("{id}-{scenario}");
         self.open.spec =
             FigureSpec { from, until, pace, keys, buttons, switches, ..FigureSpec::default() };
@@ -76,6 +93,12 @@ impl Workbench {
             self.greet();
         }
         Ok(())
+    }
+
+    fn find_frame(&mut self, goal: &SceneGoal) -> Result<SimTime, String> {
+        let bookmark = self.resolve(Some(&goal.since))?.unwrap_or_default();
+        let (view, shows) = (goal.view.clone(), goal.conditions.clone());
+        self.host.app.find_frame(bookmark, &SceneMarks { view, shows, ..SceneMarks::default() })
     }
 
     fn resolve(&mut self, moment: Option<&Moment>) -> Result<Option<SimTime>, String> {
@@ -162,7 +185,7 @@ impl Workbench {
             self.host.app.timeline().filter(|(_, line)| line.run().plan().cluster.etcd > 1)?;
             let chapter = &self.host.grader.exercise.as_ref()?.chapter;
             load_lesson(chapter, self.host.lang())?.ok()?.steps.into_iter().find_map(|step| {
-                if let LessonStep::Watch(watch) = step { watch.view } else { None }
+                if let LessonStep::Watch(watch) = step { watch.marks.view } else { None }
             })
         };
         matches!(self.open.source, Source::Exercise)

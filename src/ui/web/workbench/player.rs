@@ -102,6 +102,8 @@ impl Workbench {
             self.advance_for_command(after(WAITING_PACE));
         } else if self.open.is_playing {
             let until = time_of(self.open.spec.until).min(self.end());
+            let result = self.open.result_at.filter(|at| now < *at && !self.is_changed());
+            let until = result.map_or(until, |at| at.min(until));
             self.host.app.advance_to(after(self.open.spec.pace).min(until).max(now));
             self.open.is_playing = self.now() < until;
         } else if host.app.is_prompt_busy() {
@@ -259,7 +261,7 @@ impl Workbench {
                 "scene": id, "at": millis_of(self.now()), "from": spec.from, "until": spec.until,
                 "clock": format_clock(self.host.lang(), self.now().since(SimTime::ZERO), spec),
                 "playing": self.open.is_playing || app.is_playing(), "seeking": app.is_chasing(),
-                "changed": self.is_changed(), "running": app.shell_status() != Status::Ready,
+                "result": self.open.result_at.map(millis_of), "changed": self.is_changed(), "running": app.shell_status() != Status::Ready,
             })
         })
     }

@@ -75,6 +75,7 @@ pub(super) struct Scene {
     /// How many milliseconds playback continues after `until`.
     pub(super) after: u64,
     pub(super) at: Option<Moment>,
+    pub(super) shows: Option<SceneGoal>,
     pub(super) pace: Option<u64>,
     pub(super) keys: Vec<String>,
     pub(super) buttons: Vec<String>,
@@ -84,6 +85,14 @@ pub(super) struct Scene {
     pub(super) script: Script,
     /// Whether the scene waits for the reader's prediction.
     pub(super) predicting: bool,
+}
+
+/// The `shows` mark of a scene, with the view to which it applies and the bookmark at which the search starts.
+#[derive(Clone, Debug, Deserialize)]
+pub(super) struct SceneGoal {
+    pub(super) conditions: String,
+    pub(super) view: Option<String>,
+    pub(super) since: Moment,
 }
 
 /// How the scenario's own steps are handled.

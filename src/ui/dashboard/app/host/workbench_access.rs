@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::page_model::{Role, Target};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
@@ -58,13 +59,15 @@ impl App {
     /// Resolves a time or a bookmark, simulating as far as needed.
     pub fn find_time(&mut self, name: &str) -> Option<SimTime> {
         let session = self.ui.session.as_mut()?;
-        loop {
-            if let Some(at) = session.resolve_time(Some(name)) {
-                return (at < session.timeline().end()).then_some(at);
-            }
-            let steps = session.batch_size();
-            session.timeline_mut().explore(steps);
-        }
+        Some(session.explore_to_time(Some(name))).filter(|at| *at < session.timeline().end())
+    }
+
+    /// The first frame from `bookmark` on that shows what the marks of a scene state.
+    ///
+    /// Errors: there is no such frame.
+    pub fn find_frame(&mut self, bookmark: SimTime, marks: &SceneMarks) -> Result<SimTime, String> {
+        let Some(session) = &mut self.ui.session else { return Ok(bookmark) };
+        session.find_frame(bookmark, marks, self.ui.display.lang)
     }
 
     /// Moves the clock toward `to` by one batch of steps, and lets the shell run.

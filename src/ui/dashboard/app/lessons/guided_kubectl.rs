@@ -78,13 +78,20 @@ impl LessonNavigator {
         // This is a scratch run, so writes don't need a new branch.
         session.branches.iter_mut().for_each(|branch| branch.origin = None);
         session.is_scratch = true;
+        session.show_scene_view(commands.marks.view.as_deref());
         guide.phase = WatchPhase::Finding { plays: false };
         let names = guide.lesson.manifests.iter().map(|(name, _)| name.as_str());
         let files = names
             .filter_map(|name| Some((name, guide.lesson.find_manifest(name, commands.manifests)?)));
         kubectl.open_with_files(ui, files);
+        if let Some(heading) = guide.lesson.headings.get(&guide.step) {
+            kubectl.print_course_text(Role::Title, &heading.replace('`', ""));
+        }
         print_commentary(ui, kubectl, &commands.before);
-        kubectl.print(Role::Faint, GuidedPathText::TryIt.text(ui.display.lang));
+        let [hint, rewound] =
+            [GuidedPathText::TryIt, GuidedPathText::Rewound].map(|text| text.text(ui.display.lang));
+        let note = if commands.marks.rewinds { format!("({rewound}) ") } else { String::new() };
+        kubectl.print(Role::Faint, &(note + hint));
     }
 
     /// Shows the next paragraph about the commands' output; false if none is left.

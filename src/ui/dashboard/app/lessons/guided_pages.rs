@@ -118,7 +118,10 @@ impl LessonNavigator {
                 session.iter().flat_map(|session| &session.timeline().run().plan().bookmarks);
             let name = bookmarks.find(|bookmark| bookmark.is_called(word));
             let state = |name: &str| Text::state(Role::Mark, name, ui.display.ascii);
-            return name.map(|bookmark| state(&bookmark.name.value)).unwrap_or_default();
+            let name = name.map(|bookmark| bookmark.name.value.as_str());
+            let rewound = watch.marks.rewinds.then(|| GuidedPathText::Rewound.text(lang));
+            let parts: Vec<&str> = name.into_iter().chain(rewound).collect();
+            return if parts.is_empty() { Text::default() } else { state(&parts.join(" · ")) };
         };
         let (role, message) = match self.saved_prediction(guide, prediction).zip(prediction.correct)
         {
@@ -145,6 +148,9 @@ impl LessonNavigator {
         if guide.lesson.lang != ui.display.lang && is_read {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
+        let heading = guide.lesson.headings.get(&guide.step).filter(|_| !guide.phase.is_watching());
+        let heading = heading.map(|text| ProseBlock::Heading(2, text.clone()));
+        paragraphs.extend(blocks_to_paragraphs(heading.as_slice(), ui.display.size.0));
         paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
             LessonStep::Predict(prediction) => build_prediction_paragraphs(ui, guide, prediction),
@@ -421,6 +427,7 @@ fn build_prediction_paragraphs(
     }
     // Keep as much of the preceding text as fits. One row is reserved for the warning.
     let before = guide.step.checked_sub(1).and_then(|step| guide.lesson.steps.get(step));
+    let before = before.filter(|_| !guide.lesson.headings.contains_key(&guide.step));
     let Some(LessonStep::Read(blocks)) = before else { return paragraphs };
     let size = (columns, ui.display.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
     let with_context =

@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::course::chapter::ProseBlock;
 use crate::course::lesson_progress::LessonProgress;
-use crate::course::lesson_steps::{FILE_NAME_LEVEL, Lesson, LessonStep, WatchStep, load_lesson};
+use crate::course::lesson_steps::{Lesson, LessonStep, WatchStep, load_lesson};
 use crate::dashboard::app::menus::prompt_actions::MenuAction;
 use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::open_scenario_state::OpenScenario;
@@ -250,7 +249,9 @@ impl LessonNavigator {
                 .contains(&guide.step_label(index))
         };
         let step = guide.step;
-        if is_text(step) && !is_text(step + 1) {
+        let has_later_run =
+            guide.lesson.steps.iter().skip(step + 1).any(|step| step.scene().is_some());
+        if is_text(step) && !is_text(step + 1) && !has_later_run {
             self.lessons.of(&guide.lesson.front_matter.id).is_read = true;
         }
         if *guide.current_step() != LessonStep::Summary {
@@ -367,10 +368,7 @@ fn step_headings(lesson: &Lesson, reached: usize, lang: Lang) -> Vec<String> {
     let heading_for = |(index, step): (usize, &LessonStep)| {
         if matches!(step, LessonStep::Watch(WatchStep { answers: Some(_), .. })) {
             is_answer = index > reached;
-        } else if let LessonStep::Read(blocks) = step
-            && let Some(ProseBlock::Heading(level, heading)) = blocks.first()
-            && *level != FILE_NAME_LEVEL
-        {
+        } else if let Some(heading) = lesson.headings.get(&index) {
             let is_hidden = std::mem::take(&mut is_answer);
             current = if is_hidden { GuidedPathText::AfterPrediction.text(lang) } else { heading }
                 .replace('`', "");

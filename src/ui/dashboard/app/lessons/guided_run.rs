@@ -1,5 +1,6 @@
 //! Plays part of a run during a lesson, sped up so that it takes only a few seconds.
 
+use crate::course::chapter::chapter_source;
 use crate::course::lesson_progress::AnswerOutcome;
 use crate::course::lesson_steps::{LessonStep, WatchStep};
 use crate::dashboard::app::input::selection::PaneNavigation;
@@ -11,14 +12,15 @@ use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{SimTime, Span};
 use crate::scenario::scalar_types::Duration;
-use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::LessonNavigator;
-use super::guided_path::EntryDirection;
+use super::guided_path::{EntryDirection, GuidedPath};
 
-/// How long before the target time playback starts if the passage sets no start time.
+/// How long before its bookmark a scene starts if it stops there, and if it plays on to a later frame.
 const LEAD_IN: Span = Span::secs(10);
+const SHORT_LEAD_IN: Span = Span::secs(1);
 /// The maximum real time for playing a whole interval.
 const MAX_PLAYBACK_MILLIS: u64 = 12_000;
 
@@ -130,7 +132,7 @@ impl LessonNavigator {
             None => self.open_step_scenario(ui, &watch.scenario, Span::ZERO),
         }
         if let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) {
-            session.show_scene_view(watch.view.as_deref());
+            session.show_scene_view(watch.marks.view.as_deref());
             guide.phase = WatchPhase::Finding { plays: direction == EntryDirection::Forward };
         }
     }
@@ -165,7 +167,7 @@ impl LessonNavigator {
         let before = guide.phase;
         guide.phase = match before {
             WatchPhase::Finding { plays } => {
-                resolve_step_time(session, guide.current_step(), plays)
+                guide.resolve_step_time(session, plays, ui.display.lang)
             }
             WatchPhase::Seeking { .. } | WatchPhase::Playing { .. } if session.seek.is_some() => {
                 before
@@ -204,35 +206,51 @@ impl LessonNavigator {
     }
 }
 
-/// Finds the step's target time, and starts seeking once it is known.
-fn resolve_step_time(session: &mut OpenScenario, step: &LessonStep, plays: bool) -> WatchPhase {
-    let (name, from, is_result) = match step {
-        LessonStep::Watch(watch) => (watch.to.as_deref(), watch.from, watch.answers.is_some()),
-        LessonStep::Kubectl(commands) => (Some(commands.moment.bookmark.as_str()), None, false),
-        LessonStep::Read(_)
-        | LessonStep::Predict(_)
-        | LessonStep::Exercise(_)
-        | LessonStep::Question(_)
-        | LessonStep::Summary => {
+impl GuidedPath {
+    /// Finds the step's target time, and starts seeking once it is known.
+    fn resolve_step_time(
+        &mut self,
+        session: &mut OpenScenario,
+        plays: bool,
+        lang: Lang,
+    ) -> WatchPhase {
+        let lesson = std::sync::Arc::clone(&self.lesson);
+        let step = lesson.steps.get(self.step);
+        let Some((_, name, marks)) = step.and_then(LessonStep::scene) else {
             return WatchPhase::Idle;
-        }
-    };
-    let Some(to) = session.resolve_time(name) else {
-        let steps = session.batch_size();
-        session.timeline_mut().explore(steps);
-        return WatchPhase::Finding { plays };
-    };
-    let now = session.now();
-    let lead_in = SimTime::ZERO + Span::nanos(to.as_nanos().saturating_sub(LEAD_IN.as_nanos()));
-    let first = from.filter(|from| *from < to);
-    let start = match (plays, first) {
-        (false, _) => to,
-        // Continue from the previous step.
-        (true, _) if now > SimTime::ZERO && now <= to => now.max(first.unwrap_or(now)),
-        (true, Some(from)) => from,
-        (true, None) if is_result => SimTime::ZERO,
-        (true, None) => lead_in,
-    };
-    session.go_to_time(start);
-    WatchPhase::Seeking { to, plays }
+        };
+        let (from, is_result) = if let Some(LessonStep::Watch(watch)) = step {
+            (watch.from, watch.answers.is_some())
+        } else {
+            (None, false)
+        };
+        // The search for a frame takes one tick, so the run reaches the bookmark in earlier ticks.
+        let timeline = session.timeline();
+        let is_known = |at: &SimTime| marks.shows.is_empty() || timeline.frontier().at >= *at;
+        let Some(bookmark) = session.resolve_time(name).filter(is_known) else {
+            let steps = session.batch_size();
+            session.timeline_mut().explore(steps);
+            return WatchPhase::Finding { plays };
+        };
+        let to = session.find_frame(bookmark, marks, lang).unwrap_or_else(|message| {
+            let source = chapter_source(&lesson.front_matter.id, lang);
+            self.error = source.map(|(path, ..)| format!("{path}:{}: {message}", marks.line));
+            bookmark
+        });
+        let now = session.now();
+        let lead_in = if to > bookmark + SHORT_LEAD_IN { SHORT_LEAD_IN } else { LEAD_IN };
+        let first = from.filter(|from| *from < to);
+        let start = match (plays, first) {
+            (false, _) => to,
+            // Continue from the previous step.
+            (true, _) if now > SimTime::ZERO && now <= to && !marks.rewinds => {
+                now.max(first.unwrap_or(now))
+            }
+            (true, Some(from)) => from,
+            (true, None) if is_result => SimTime::ZERO,
+            (true, None) => bookmark.saturating_sub(lead_in),
+        };
+        session.go_to_time(start);
+        WatchPhase::Seeking { to, plays }
+    }
 }

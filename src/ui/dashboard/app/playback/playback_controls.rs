@@ -7,7 +7,7 @@ use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
-use crate::runner::{MarkKind, SeekTarget, TimeMarker};
+use crate::runner::{SeekTarget, TimeMarker};
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};
@@ -37,7 +37,7 @@ pub(in crate::app) enum PlaybackSpeed {
     Hundredths(u64),
 }
 
-/// An idle period being fast-forwarded. It ends at `fact`, or else at the start of a lesson.
+/// An idle period being fast-forwarded. It ends at `fact`, or else at the start or a pause of a lesson.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::app) struct FastForward {
     from: SimTime,
@@ -210,7 +210,11 @@ impl OpenScenario {
         self.pending_time = Span::ZERO;
         let next =
             next.and_then(|fact| Some((fact, self.frontier_observation().facts.get(fact)?.at)));
-        let from = self.now();
+        let (from, to) = (self.now(), next.map_or(self.timeline().end(), |(_, at)| at));
+        if let Some(to) = self.next_pause_of_notes(from, to).filter(|at| *at < to) {
+            self.fast_forward = Some(FastForward { from, to, fact: None });
+            return true;
+        }
         match next {
             // Fast-forward a long idle period, so that the user notices time passing.
             Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
@@ -221,17 +225,13 @@ impl OpenScenario {
         true
     }
 
-    /// Returns the next time at which playback pauses. Lessons pause at bookmarks, except while the cluster
-    /// is being served, because API clients expect the clock to keep running.
-    fn next_pause_time(&self, to: SimTime) -> Option<SimTime> {
+    /// Returns the next time at which playback pauses. Lessons pause at their scenes, except while the
+    /// cluster is being served, because API clients expect the clock to keep running.
+    fn next_pause_time(&mut self, to: SimTime) -> Option<SimTime> {
         if let Some(at) = self.stop_at {
             return (at <= to).then_some(at);
         }
-        self.lesson.as_ref().filter(|_| !self.is_served)?;
-        let now = self.now();
-        let marks = self.timeline().marks();
-        let bookmarks = marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark);
-        bookmarks.map(|mark| mark.at).find(|at| *at > now && *at <= to)
+        if self.is_served { None } else { self.next_pause_of_notes(self.now(), to) }
     }
 
     /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run.
@@ -244,11 +244,9 @@ impl OpenScenario {
             return;
         }
         let now = self.now();
-        let was_passed = |mark: &TimeMarker| {
-            mark.kind == MarkKind::Bookmark && mark.at > before && mark.at <= now
-        };
-        if self.lesson.is_some() && self.timeline().marks().iter().any(was_passed) {
+        if let Some(at) = self.next_pause_of_notes(before, now) {
             self.playing = false;
+            self.seek_to(SeekTarget::Time(at));
         }
         if now >= self.timeline().end() {
             self.playing = false;
@@ -268,6 +266,7 @@ impl OpenScenario {
         if self.now() >= self.timeline().end() {
             self.timeline_mut().seek(SimTime::ZERO);
         }
+        self.close_view_of_notes();
         (self.playing, self.on_pause) = (true, PauseAction::AskPrediction);
         // Show the first fact immediately, as feedback that playback has started.
         self.pending_time =

@@ -31,7 +31,7 @@ const WITH_BODY: &[&str] =
 
 impl Directive<'_> {
     /// Whether the body is a code listing, which is not scanned for directives or prose.
-    pub(crate) fn is_literal(&self) -> bool {
+    pub fn is_literal(&self) -> bool {
         matches!(self.word, "manifest" | "kubectl")
     }
 }
@@ -42,12 +42,12 @@ pub(super) fn subslice_offset(text: &str, slice: &str) -> usize {
 }
 
 /// The 1-based line on which a subslice of `text` starts.
-pub(super) fn subslice_line_number(text: &str, slice: &str) -> usize {
+pub fn subslice_line_number(text: &str, slice: &str) -> usize {
     text.get(..subslice_offset(text, slice)).unwrap_or_default().matches('\n').count() + 1
 }
 
 /// The unmatched opening and closing tags, with their lines.
-pub(crate) fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
+pub fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
     let bodies = parse_all_directives(text)
         .filter(|directive| !directive.is_literal())
         .filter_map(|directive| directive.body);
@@ -129,7 +129,8 @@ fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
 
 /// Whether a fenced block is open at the end of `before`.
 fn is_inside_code_block(before: &str) -> bool {
-    before.lines().filter(|line| line.trim_start().starts_with("```")).count() % 2 == 1
+    before.contains("```")
+        && before.lines().filter(|line| line.trim_start().starts_with("```")).count() % 2 == 1
 }
 
 /// Splits arguments at whitespace outside quotes: `a yer="b c"` becomes `a` and `yer=b c`.

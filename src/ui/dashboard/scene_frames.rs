@@ -1,0 +1,125 @@
+//! Finds the frame at which a scene stops: the first one that shows what its `shows` mark states.
+//!
+//! The guided lesson, the notes beside a run, the browser and the book's transcripts all stop at this frame.
+
+use crate::course::scene_marks::{Condition, SceneMarks, parse_conditions};
+use crate::kernel::{SimTime, Span};
+use crate::observe::FactId;
+use crate::runner::{Run, SeekTarget, Timeline};
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang};
+
+use super::app::scene_view::resolve_view;
+use super::page_model::SizeTier;
+use super::scene_items::page_items;
+use super::view_context::{TextFilter, ViewContext};
+use super::views::VIEWS;
+
+/// How far after its bookmark a frame is sought.
+const SEARCH_SPAN: Span = Span::mins(10);
+/// The longest time between two frames. There is also a frame after each recorded fact.
+const FRAME_INTERVAL: Span = Span::millis(500);
+/// A vote arrives within milliseconds, so the Raft view has a frame in each millisecond after a fact.
+const VOTING_SPAN: Span = Span::millis(8);
+/// The number of items that an error lists.
+const LISTED_ITEMS_MAX: usize = 20;
+
+/// Returns the time of the first frame from `bookmark` on that meets the conditions of `marks`, or the
+/// bookmark if there are none. The cursor does not move.
+///
+/// Errors: no frame meets them. The message lists what the picture shows instead.
+pub fn find_first_frame(
+    timeline: &mut Timeline,
+    bookmark: SimTime,
+    marks: &SceneMarks,
+    lang: Lang,
+) -> Result<SimTime, String> {
+    if marks.shows.is_empty() {
+        return Ok(bookmark);
+    }
+    let conditions = parse_conditions(&marks.shows)?;
+    let (origin, view) = (timeline.cursor(), marks.view.as_deref());
+    // At the last instant of a run, the views show its verdict.
+    let end = (bookmark + SEARCH_SPAN).min(timeline.end());
+    let is_raft = VIEWS[resolve_view(timeline.run().plan(), view).0].id == "raft";
+    let (mut at, mut dense_until) = (round_up(bookmark), SimTime::ZERO);
+    // The frame with the fewest unmet conditions explains a failure best.
+    let mut closest = (usize::MAX, at, Vec::new());
+    while at < end && closest.0 > 0 {
+        timeline.seek(at);
+        let items = items_at_cursor(timeline.run(), view, lang);
+        let unmet = conditions.iter().filter(|condition| !condition.holds(&items)).count();
+        if unmet < closest.0 {
+            closest = (unmet, at, items);
+        }
+        let next = at + if at < dense_until { Span::millis(1) } else { FRAME_INTERVAL };
+        let fact = next_fact_time(timeline, next).map(round_up);
+        at = fact.unwrap_or(next);
+        dense_until = fact.filter(|_| is_raft).map_or(dense_until, |fact| fact + VOTING_SPAN);
+    }
+    while !timeline.go_on(SeekTarget::Back(origin), u64::MAX) {}
+    match closest {
+        (0, at, _) => Ok(at),
+        (_, at, items) => Err(describe_failure(marks, &conditions, at, items, lang)),
+    }
+}
+
+/// Whether the run, as it is now, meets the conditions of `shows` in this view.
+pub(crate) fn is_shown(run: &Run, view: Option<&str>, shows: &str) -> bool {
+    let items = items_at_cursor(run, view, Lang::En);
+    parse_conditions(shows).is_ok_and(|all| all.iter().all(|condition| condition.holds(&items)))
+}
+
+fn items_at_cursor(run: &Run, view: Option<&str>, lang: Lang) -> Vec<String> {
+    let ((index, page), Some(seen)) = (resolve_view(run.plan(), view), run.seen()) else {
+        return Vec::new();
+    };
+    page_items(&VIEWS[index].page(&ViewContext {
+        run,
+        seen,
+        known: seen,
+        lang,
+        ascii: false,
+        tier: SizeTier::Normal,
+        chosen: None,
+        inside: page.as_ref(),
+        raw: false,
+        filter: &TextFilter::default(),
+        asks: false,
+        hides_answers: false,
+    }))
+}
+
+/// The browser's clock counts whole milliseconds.
+fn round_up(at: SimTime) -> SimTime {
+    SimTime::from_nanos(at.as_nanos().next_multiple_of(Span::millis(1).as_nanos()))
+}
+
+/// The time of the first fact after the cursor, unless it is later than `limit`.
+fn next_fact_time(timeline: &mut Timeline, limit: SimTime) -> Option<SimTime> {
+    while timeline.frontier().at <= limit && timeline.explore(500) {}
+    let next = FactId(u32::try_from(timeline.run().seen()?.facts.len()).ok()?);
+    Some(timeline.known().seen()?.facts.get(next)?.at).filter(|at| *at <= limit)
+}
+
+fn describe_failure(
+    marks: &SceneMarks,
+    conditions: &[Condition],
+    at: SimTime,
+    items: Vec<String>,
+    lang: Lang,
+) -> String {
+    let unmet = || conditions.iter().filter(|condition| !condition.holds(&items));
+    let mut listed: Vec<&String> = items
+        .iter()
+        .filter(|item| unmet().any(|condition| item.starts_with(&condition.kind)))
+        .collect();
+    if listed.is_empty() {
+        listed.extend(&items);
+    }
+    let words = |item: &&String| item.split_whitespace().collect::<Vec<_>>().join(" ");
+    let listed: Vec<String> = listed.iter().take(LISTED_ITEMS_MAX).map(words).collect();
+    let at = crate::narration::number_format::format_timestamp(lang, at);
+    GuidedPathText::NotShown
+        .fill(lang, &[("shows", &marks.shows), ("at", &at), ("items", &listed.join("; "))])
+}
