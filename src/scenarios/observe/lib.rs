@@ -18,6 +18,7 @@
 //! | `active_faults` | the faults that make processes and pods unresponsive |
 //! | `fact_fields` | structured descriptions of facts |
 //! | `message_log` `timer_names` | recent messages and API calls; timer names |
+//! | `election_log` | the steps of the latest elections, by Raft and by Lease |
 //! | `etcd_nospace_alarm` | detection of the NOSPACE alarm |
 //! | `json_trace` | facts as JSON lines |
 //! | `audit_log` | the audit trail as JSON |
@@ -54,6 +55,8 @@ mod availability_stats;
 mod causal_chain;
 mod causal_graph;
 mod committed_state;
+#[doc(hidden)]
+pub mod election_log;
 mod endpoint_slice_index;
 #[expect(missing_docs, reason = "the checkers are re-exported as hidden")]
 mod etcd_checks;
@@ -120,6 +123,7 @@ use crate::kernel::{
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
 use crate::wire::{Msg, Note};
+use election_log::ElectionLog;
 use invalidation_journal::{FinishedRequest, InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]
@@ -154,6 +158,9 @@ pub struct Observation {
     pub invariants: Invariants,
     /// The most recent messages and API calls.
     pub tape: MessageLog,
+    /// The steps of the latest elections.
+    #[doc(hidden)]
+    pub elections: ElectionLog,
     /// The files written by containers.
     pub disks: WrittenFileStore,
     /// The finished commands and their results.
@@ -180,6 +187,7 @@ impl Observation {
     pub fn new(directory: Directory, detail: NoteDetailLevel) -> Self {
         let brief = detail != NoteDetailLevel::Full;
         Observation {
+            elections: ElectionLog::new(&directory, brief),
             directory,
             model: CommittedState::new(brief),
             folders: None,
@@ -249,10 +257,11 @@ impl Observation {
         self.last_receiver
     }
 
-    /// Disables the message log and the recording of request paths.
+    /// Disables the message log, the election log and the recording of request paths.
     #[doc(hidden)]
     pub fn disable_message_log(&mut self) {
         (self.tape, self.ways) = (MessageLog::new(true), RequestPaths::new(true));
+        self.elections.disable();
     }
 
     /// Loads the initial state without creating facts.
@@ -306,7 +315,9 @@ impl Observation {
     /// Delivers and observes the next event. Returns false if there is none. Defined here so that the loop is
     /// compiled at this package's optimization level.
     pub fn watch_step(&mut self, sim: &mut Sim<Cluster>) -> bool {
-        sim.step(self)
+        let moved = sim.step(self);
+        self.elections.record_step(sim);
+        moved
     }
 
     fn record_command(&mut self, at: SimTime, command: &Str, outcome: Option<&Result<Str, Str>>) {
@@ -325,6 +336,7 @@ impl Observation {
         self.metrics.record_note(record);
         self.upkeep.record_note(record);
         self.tape.record_note(record);
+        self.elections.record_note(record);
         self.ways.record_note(record);
         self.history.record_note(&record.note);
         self.changes += u64::from(may_affect_predicates(&record.note));
@@ -398,6 +410,7 @@ impl Observer<Cluster> for Observation {
         self.last_receiver = event.to.slot;
         self.facts.propagate_event_cause(event);
         self.tape.record_delivery(event);
+        self.elections.record_delivery(event);
         self.alarm.track_handling_member(event);
         if let Some(checks) = &mut self.etcd_checks {
             checks.observe_incoming_event(event, &self.directory);

@@ -430,7 +430,10 @@ impl Run {
 
     fn flush(&mut self) {
         match &mut self.observation {
-            Some(observation) => self.sim.flush(observation.as_mut()),
+            Some(observation) => {
+                self.sim.flush(observation.as_mut());
+                observation.elections.record_faults(&self.sim);
+            }
             None => self.sim.flush(&mut NoopObserver),
         }
         self.evaluate_changes();
