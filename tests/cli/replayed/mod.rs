@@ -2,6 +2,7 @@
 //! scenario file, which shares no code with the search.
 
 mod causes;
+mod diagnoses;
 mod random_faults;
 mod remedies;
 

@@ -36,6 +36,21 @@ impl Explainer<'_> {
         worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
     }
 
+    /// The finding about a workload's pods, and whether it is only that a ready pod answers slowly. Such a pod
+    /// holds no rollout and lowers no count, so the problem of an unready pod comes before it.
+    fn decisive_pod(&self, mut pods: Vec<&Pod>) -> (Option<Finding>, bool) {
+        let slow = [Condition::PodSlow, Condition::PodOverloaded];
+        let pod = self.worst_pod(pods.clone());
+        if pod.as_ref().is_none_or(|pod| !slow.contains(&pod.condition)) {
+            return (pod, false);
+        }
+        pods.retain(|pod| !pod.is_ready());
+        match self.worst_pod(pods).filter(|unready| unready.level == FindingLevel::Problem) {
+            Some(unready) => (Some(unready), false),
+            None => (pod, true),
+        }
+    }
+
     /// The numbers of pods with the current and with an earlier template.
     fn count_updated_and_old(&self, object: &Object) -> (i32, i32) {
         match (object, object.progress()) {
@@ -126,11 +141,14 @@ impl Explainer<'_> {
             || is_paused && count < wanted
             || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating());
         let identity = self.identity_limit(object, &pods);
-        let pod = self.worst_pod(pods);
+        let (pod, is_only_slow) = self.decisive_pod(pods);
         let creation = (count < wanted || is_rolling_out)
             .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
             .flatten();
         let text = match &pod {
+            _ if is_only_slow && creation.is_none() && !is_paused => {
+                WorkloadDiagnosis::SomePodFails
+            }
             _ if is_rolling_out => WorkloadDiagnosis::RollingOut,
             _ if count < wanted => WorkloadDiagnosis::TooFewPods,
             _ if ready < wanted => WorkloadDiagnosis::TooFewReady,
@@ -138,6 +156,7 @@ impl Explainer<'_> {
             None if wanted + excused == 0 => return self.daemon_set_remark(object),
             None => return self.availability_delay(object),
         };
+        let is_rolling_out = text == WorkloadDiagnosis::RollingOut;
         let rollout = is_rolling_out.then(|| {
             let hold = self.current_hold(object, pod.as_ref());
             [self.template_change(object), self.rollout_setting(object), hold]
@@ -146,11 +165,7 @@ impl Explainer<'_> {
         let mut reasons: Vec<Finding> =
             creation.into_iter().chain(pod).chain(rollout).chain(identity).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
-        let condition = if text == WorkloadDiagnosis::RollingOut {
-            Condition::RollingOut
-        } else {
-            Condition::Other
-        };
+        let condition = if is_rolling_out { Condition::RollingOut } else { Condition::Other };
         let finding = self.in_progress(text, args).because(reasons);
         Some(finding.classified_at(FindingLevel::InProgress, condition))
     }
