@@ -55,7 +55,12 @@ kind: Pod
 metadata:
   name: web
 spec:
+  setHostnameAsFQDN: true
   hostname: web
+  subdomain: web
+  hostAliases: [{ip: 10.0.0.9, hostnames: [depo]}]
+  dnsPolicy: None
+  dnsConfig: {nameservers: [10.96.0.10]}
   securityContext:
     runAsUser: 1000
   containers:

@@ -55,15 +55,20 @@ const SIMULATED_UNTYPED_FIELDS: &[&str] = &[
     "automountServiceAccountToken",
     "description",
     "immutable",
+    "spec.dnsConfig",
+    "spec.dnsPolicy",
     "spec.enableServiceLinks",
+    "spec.hostAliases",
     "spec.hostIPC",
     "spec.hostPID",
     "spec.hostUsers",
+    "spec.hostname",
     "spec.os",
     "spec.preemptionPolicy",
     "spec.runtimeClassName",
     "spec.serviceAccount",
     "spec.shareProcessNamespace",
+    "spec.subdomain",
     "template.metadata.creationTimestamp",
     "template.metadata.name",
     "template.metadata.namespace",
@@ -82,11 +87,6 @@ impl IgnoredFields {
             return;
         }
         let keys: Vec<&str> = path.split('.').collect();
-        // Do not warn about `dnsPolicy: ClusterFirst`. Charts often set this default explicitly, and it is
-        // the policy that is simulated.
-        if root.at(&keys).and_then(SyntaxNode::text) == Some("ClusterFirst") {
-            return;
-        }
         let full_path = format!("{}.{}", kind.name(), path);
         if self.paths.contains(&full_path) {
             return;
