@@ -2,7 +2,7 @@
 
 use crate::LineSeverity;
 use crate::api::Kind;
-use crate::explanation::{WaitKind, waits_before};
+use crate::explanation::{Wait, WaitKind, waits_before};
 use crate::fact_sentence::object_name;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::observe::FactKind;
@@ -87,7 +87,7 @@ impl Story {
     }
 
     /// Describes the delays, such as timeouts and back-offs, that led up to the line's outcome. Delays that
-    /// an earlier line has shown are omitted.
+    /// an earlier line has shown are omitted, unless one of them took most of a rollout's time.
     fn new_waits(&mut self, run: &Run, line: &StoryLine) -> Vec<String> {
         let lang = self.lang;
         // Show no delays if recorded events were discarded, as in a long run, because the causal chain is
@@ -95,13 +95,23 @@ impl Story {
         let has_causes = run.seen().is_some_and(|seen| !seen.facts.is_incomplete());
         let outcome = line.outcome.filter(|_| has_causes && !self.hides_causes);
         let mut waits = outcome.map(|fact| waits_before(run, fact, lang)).unwrap_or_default();
+        let length = |wait: &Wait| wait.until.unwrap_or(line.from).since(wait.since);
         waits.retain(|wait| {
-            let until = wait.until.unwrap_or(line.from);
-            until >= line.waits_from
-                && (until.since(wait.since) >= MIN_WAIT || wait.kind == WaitKind::ElectionTimeout)
-                && self.shown.waits.insert((wait.kind, wait.since.as_secs()))
+            wait.until.unwrap_or(line.from) >= line.waits_from
+                && (length(wait) >= MIN_WAIT || wait.kind == WaitKind::ElectionTimeout)
         });
-        waits.iter().take(MAX_WAITS).rev().map(|wait| wait.sentence(lang)).collect()
+        let longest = waits.iter().filter(|_| line.is_rollout).max_by_key(|wait| length(wait));
+        let longest = longest.cloned();
+        waits.retain(|wait| self.shown.waits.insert((wait.kind, wait.since.as_secs())));
+        waits.truncate(MAX_WAITS);
+        let shown = waits.iter().map(length).max();
+        if let Some(longest) =
+            longest.filter(|wait| shown.is_some_and(|shown| length(wait) > shown.saturating_mul(2)))
+        {
+            waits.truncate(MAX_WAITS - 1);
+            waits.push(longest);
+        }
+        waits.iter().rev().map(|wait| wait.sentence(lang)).collect()
     }
 }
 

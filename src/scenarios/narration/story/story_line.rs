@@ -72,6 +72,8 @@ pub(super) struct StoryLine {
     pub(super) outcome: Option<FactId>,
     /// The line shows only the delays that ended at or after this time. Earlier lines show the other delays.
     pub(super) waits_from: SimTime,
+    /// Whether the line reports a finished rollout with its duration, which its longest delay must explain.
+    pub(super) is_rollout: bool,
     /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,
 }
@@ -102,6 +104,7 @@ impl StoryLine {
             bookmark: String::new(),
             outcome: None,
             waits_from: at.saturating_sub(CONSEQUENCE_WINDOW),
+            is_rollout: false,
             object: None,
         }
     }

@@ -321,6 +321,7 @@ impl Episode {
             StoryLine::new(self.last, tone, message, &args).about(name, Folding::Outcome);
         line.pattern = format!("{message:?}");
         line.waits_from = self.since + QUIET_TIME;
+        line.is_rollout = message == StoryText::RolledOut;
         line.outcome = self.outcome.filter(|_| tone == LineSeverity::Good);
         line
     }
