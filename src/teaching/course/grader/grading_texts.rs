@@ -13,6 +13,7 @@ crate::texts! {
         NoOutput { tr: "`{command}` beklenen değerleri yazdıramadı", en: "`{command}` could not print the expected values" },
         HiddenOutput { tr: "beklenen çıktı yok", en: "the expected output is missing" },
         PodsNotReady { tr: "podların bir kısmı hazır değil ya da eski şablonla çalışıyor", en: "some pods are not ready, or still run an earlier template" },
+        TooFewReady { tr: "{have} kopya hazır; {wanted} kopya gerekiyor", en: "{have} replica(s) ready, {wanted} required" },
         RecordLost { tr: "kayıt yazılamadı ya da sonradan okunamadı", en: "the record could not be written, or could not be read later" },
         OtherState { tr: "küme şu anki hâliyle bu koşulu sağlamıyor", en: "the cluster does not provide this as it is" },
         Provisional {

@@ -53,6 +53,20 @@ fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
     }
 }
 
+/// States the first count of ready replicas in an observation that is too low. It reveals no cause, and it
+/// explains why a workload that was scaled down fails although all of its pods are ready.
+fn replica_shortfall(seen: &str, lang: Lang) -> Option<String> {
+    seen.split("; ").find_map(|part| {
+        let text = part.rsplit(": ").next()?;
+        let mut counts = text.split([' ', ',']).filter_map(|word| word.parse::<u32>().ok());
+        let (first, second) = (counts.next()?, counts.next()?);
+        let args = [("have", first.min(second)), ("wanted", first.max(second))];
+        let args = args.map(|(name, count)| (name, count.to_string()));
+        (first != second && ObservationText::Ready.fill(lang, &args) == text)
+            .then(|| GradingMessage::TooFewReady.fill(lang, &args))
+    })
+}
+
 /// Whether the message of a failed rule names a field or a predicate, and so may reveal the cause.
 fn names_a_field(rule: &ObjectRule) -> bool {
     if let ObjectRule::All(rules) | ObjectRule::Any(rules) = rule {
@@ -135,7 +149,9 @@ impl GradeReport {
                 !line.held && line.name == name && (stated.is_some() || !line.seen.is_empty())
             });
             if let Some((line, text)) = failed.zip(text) {
-                text.clone_into(&mut line.seen);
+                let is_counted = stated.is_none() && message == Some(GradingMessage::PodsNotReady);
+                let counts = replica_shortfall(&line.seen, exercise.lang).filter(|_| is_counted);
+                line.seen = counts.unwrap_or_else(|| text.to_owned());
             }
         }
     }
