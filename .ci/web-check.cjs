@@ -11,7 +11,7 @@ const { unzipSync, zipSync } = require("fflate");
 const { chromium } = require("playwright-core");
 // An older release, because the newer one needs a command that Firefox ESR lacks.
 const { firefox } = require("playwright-esr");
-const takeCourse = require("./web-check-course.cjs");
+const { takeCourse, useCards } = require("./web-check-course.cjs");
 
 const site = path.resolve(process.argv[2]);
 const program = process.argv[3] && path.resolve(process.argv[3]);
@@ -113,6 +113,7 @@ const playFigure = async (page, base, step) => {
   const [machine, whole] = [picture.locator('[data-b="node:n1"]'), await picture.textContent()];
   await machine.focus();
   await page.keyboard.press("Enter");
+  await page.locator("#selection summary").press("Enter");
   await page.locator("#selection .danger", { hasText: "öldür" }).first().press("Enter");
   await page.locator("#selection").waitFor({ state: "hidden" });
   await picture.locator('.lo[data-b="node:n1"]').waitFor();
@@ -263,9 +264,9 @@ const LAPTOP = { viewport: { width: 1366, height: 657 } };
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true };
 
 /** Without smooth scrolling, the primary button does not change between reading and pressing it. */
-const course = async (browser, base, edition, screen) => {
+const course = async (browser, base, edition, screen, walk = takeCourse) => {
   const faults = [];
-  await takeCourse(() => visitor(browser, base, faults, { reducedMotion: "reduce", ...screen }), base + edition, program);
+  await walk(() => visitor(browser, base, faults, { reducedMotion: "reduce", ...screen }), base + edition, program);
   assert.deepEqual(faults, []);
 };
 
@@ -286,6 +287,8 @@ server.listen(0, "127.0.0.1", async () => {
       "phone file": () => course(browser, local, "en/", PHONE),
       "laptop file": () => course(browser, local, "", LAPTOP),
       "phone http": () => course(browser, served, "", PHONE),
+      "cards laptop": () => course(browser, served, "en/", LAPTOP, useCards),
+      "cards phone": () => course(browser, local, "", PHONE, useCards),
       "firefox http": () => courseInFirefox(served),
       "dashboard http": () => journey(browser, served),
       "dashboard file": () => journey(browser, local),

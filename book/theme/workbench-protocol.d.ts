@@ -36,8 +36,9 @@ declare namespace Workbench {
     | { do: "press"; key: string }
     /** Selects the `data-b` of an element of the SVG, or an `ObjectRow.key`. */
     | { do: "select"; key: string | null }
-    /** Does one of `Selection.actions`. One with a `command` runs in the terminal. */
+    /** Does one of `Selection.actions`, or opens a remedy's fork. An action with a `command` runs in the terminal. */
     | { do: "act"; key: string }
+    | { do: "close_fork" }
     /** Takes back the last change to a scene. */
     | { do: "undo" }
     /** Starts the scene again, or restores the exercise's files and keeps a backup. */
@@ -94,6 +95,10 @@ declare namespace Workbench {
     at?: number | string;
     /** Virtual milliseconds per second. By default, the scene takes a few seconds. */
     pace?: number;
+    /** A setting and the value that it has in this scene. */
+    setting?: [string, string];
+    /** The period of the longer scene that this one belongs to. A chart shows all of it, with a cursor. */
+    whole?: [number, number];
     keys?: string[];
     buttons?: string[];
     switches?: unknown[];
@@ -173,6 +178,10 @@ declare namespace Workbench {
     /** Everything that can be pressed. `shown` marks the few that deserve a button. */
     breaks: { key: string; label: string; repairs: boolean; fault: boolean; shown: boolean }[];
     views: { key: string; label: string; current: boolean }[];
+    /** Explains why the picture changed in a way that the student did not ask for. */
+    note: string | null;
+    /** A remedy's fork at the same time. `results` are the original's and the fork's. `picture` is null while the fork catches up. */
+    fork: { change: string; results: [string, string]; picture: { svg: string; says: string; text: string } | null } | null;
   }
 
   interface ObjectTable { kind: string; columns: string[]; rows: ObjectRow[] }
@@ -189,11 +198,11 @@ declare namespace Workbench {
     opens: string | null;
     key: string;
     title: string;
-    /** Null while the learner has to find the cause. The buttons open a remedy's fork, or return from it. Remedies arrive in later ticks. */
-    explanation: { parts: ExplanationPart[]; buttons: { key: string; label: string }[] } | null;
+    /** Null while the learner has to find the cause. Remedies arrive in later ticks. The buttons open their forks, and follow the part at `buttons_after`. */
+    explanation: { parts: ExplanationPart[]; buttons: { key: string; label: string }[]; buttons_after: number | null } | null;
     facts: [string, string][];
     /** `command` is null for what kubectl cannot do, such as cutting the power. */
-    actions: { key: string; label: string; command: string | null }[];
+    actions: { key: string; label: string; command: string | null; fault: boolean }[];
   }
 
   /** `label` is the name at the prompt. */

@@ -20,6 +20,7 @@ mod large_screens;
 mod lesson_content;
 mod lessons;
 mod map_layers;
+mod map_truth;
 mod newcomer;
 mod notes;
 mod picture;

@@ -1,7 +1,8 @@
 // The parts of the workbench that load with the engine. Tells the engine which of them are visible.
+// The card is drawn first, because its height decides how much of the picture fits.
+import {} from "./panel/objects.js";
 import {} from "./panel/picture.js";
 import {} from "./panel/player.js";
-import {} from "./panel/objects.js";
 import {} from "./panel/editor.js";
 import {} from "./panel/menu.js";
 import { emit, on, send } from "./engine.js";

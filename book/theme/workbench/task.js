@@ -1,7 +1,7 @@
 // The script of the pages for exercises, practice and exams: opens what the address names, and decides what comes next.
 import {} from "./site.js";
 import { all, button, find, make, redraw, say } from "./dom.js";
-import { editedFiles } from "./panel/drafts.js";
+import { editedFiles, sampleManifest } from "./panel/drafts.js";
 import { load, on, send, state } from "./engine.js";
 import { examRequest, goToPart, handIn, startExam } from "./tasks/exam.js";
 import { check, isCheckPending, previewTask } from "./tasks/exercise.js";
@@ -14,7 +14,7 @@ const { page } = start.dataset;
 const title = find("h1").textContent;
 const form = start.querySelector("form");
 /** @type {Workbench.Request} */
-const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s", script: "removed" };
+const PLAYGROUND = { do: "scene", id: "playground", scenario: "night-shift", from: "20s", until: "55s", script: "removed", files: { "sample-web.yaml": sampleManifest("web") } };
 let isOpening = false;
 const playRun = button("▶ {{Koşuyu oynat|Play the run}}", () => {
   present("cluster");

@@ -33,6 +33,8 @@ crate::texts! {
         NoRequest { tr: "Henüz kimse bir istek göndermedi.", en: "Nobody has sent a request yet." },
         NoHeartbeat { tr: "yaşam sinyali yok", en: "no heartbeat" },
         UnknownIn { tr: "{secs} s → Unknown", en: "Unknown in {secs} s" },
+        Standby { tr: "yedek", en: "standby" },
+        Leaderless { tr: "lider yok", en: "no leader" },
         Index { tr: "indeks", en: "index" },
         StaleRules { tr: "kurallar eski", en: "stale rules" },
         NotReadySince { tr: "{secs}. saniyeden beri hazır değil", en: "not ready since second {secs}" },

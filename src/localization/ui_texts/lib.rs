@@ -20,6 +20,8 @@ pub mod learn_line_mode;
 pub mod minor_commands;
 pub mod output_files;
 pub mod serve;
+#[doc(hidden)]
+pub mod setting_terms;
 pub mod settings_command;
 pub mod shards;
 #[doc(hidden)]

@@ -26,6 +26,10 @@ crate::texts! {
             tr: "Yalnızca kümedeki bilinen sunucular yanıt verir; adresler için: kubectl get nodes,svc,ing -o wide",
             en: "Only known servers in the cluster answer; for addresses: kubectl get nodes,svc,ing -o wide",
         },
+        OutsideCluster {
+            tr: "Bu kabuk kümenin dışındadır; servis adları yalnızca podlarda çözülür. Şunları deneyin: kubectl exec, kubectl port-forward",
+            en: "This shell is outside the cluster, and Service names resolve only in pods. Try kubectl exec or kubectl port-forward.",
+        },
         UseJsonPath { tr: "kubectl'in -o jsonpath seçeneğini ya da grep kullanın.", en: "Use kubectl's -o jsonpath, or grep." },
         UsePods { tr: "Konteynerler için: kubectl get pods, kubectl run", en: "For containers: kubectl get pods, kubectl run" },
         UseRenderedManifests {

@@ -61,7 +61,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
         machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 34, 64));
     }
-    let height = draw_pod_startup(canvas, &cluster, end + 5);
+    let height = draw_pod_startup(canvas, cx, &cluster, end + 5);
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
     drawn
         .text
@@ -69,14 +69,19 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     drawn
 }
 
-fn draw_pod_startup(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
+fn draw_pod_startup(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    top: i32,
+) -> i32 {
     let startup =
         if let Layer::Components(layer) = &cluster.layer { layer.startup.as_ref() } else { None };
     // The pending pods are drawn in the same row as kubectl, so that the figure fits on one screen.
-    if !cluster.waiting.is_empty() {
+    if let Some(first) = cluster.waiting.first() {
         let rect = Rect::new(canvas.page.center_x() - 68, 1, 160, 26);
         let text = format!("Pending: {}", cluster.queue);
-        canvas.open_group(StatusColor::Warning, None);
+        fault_controls::open_pod_group(canvas, cx, Some(&first.target), StatusColor::Warning);
         parts::draw_tile(canvas, rect, StatusColor::Warning, [&text, ""]);
         canvas.close_group();
     }

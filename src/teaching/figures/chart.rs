@@ -49,7 +49,11 @@ impl Axes {
         let mut y =
             self.y_for_value(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
         let mut path = format!("M{} {y}", self.rect.x);
-        for (at, value) in curve.points.iter().filter(|(at, _)| sim_time_to_millis(*at) > from) {
+        for (at, value) in curve
+            .points
+            .iter()
+            .filter(|(at, _)| (from + 1..=now).contains(&sim_time_to_millis(*at)))
+        {
             let next = value.map_or(y, |value| self.y_for_value(value));
             if next != y {
                 // Writing to a String cannot fail.
@@ -70,9 +74,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let cluster = figure_models::cluster_model(cx, LayerKind::Machines).unwrap_or_default();
     let (lang, page) = (canvas.lang, canvas.page);
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
-    let controllers = parts::find_control_plane_process(&processes, |role| {
-        matches!(role, ActorRole::Controllers(_))
-    });
+    let is_manager: fn(ActorRole) -> bool = |role| matches!(role, ActorRole::Controllers(_));
+    let leader = processes.iter().find(|process| process.is_leader && is_manager(process.role));
+    let controllers = leader.or_else(|| parts::find_control_plane_process(&processes, is_manager));
     let cells: Vec<Rect> = page.with_y_and_height(page.y, 42).columns(2, 8).collect();
     if let Some((process, cell)) = controllers.zip(cells.first()) {
         let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
@@ -91,26 +95,28 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         let lost = PictureLabel::Lost
             .fill(lang, &[("count", number_format::format_count(lang, customers.lost))]);
         canvas.open_group(tone, None);
-        parts::draw_tile(canvas, *cell, tone, [PictureLabel::Customers.text(lang), &lost]);
+        parts::draw_tile(canvas, *cell, tone, [&cluster.client_label, &lost]);
         canvas.close_group();
     }
-    let times = [spec.from, sim_time_to_millis(chart.now), spec.until];
+    let whole = spec.whole_chart.as_ref();
+    let (from, until) = whole.map_or((spec.from, spec.until), |whole| (whole.from, whole.until));
+    let times = [from, sim_time_to_millis(chart.now), until];
     let mut axes = Axes { rect: Rect::new(44, 44, page.right() - 46, 0), times, top: 1 };
     // The total height is fixed, so adding a fourth plot reduces the height of each plot.
     let (head, total) = if canvas.narrow { (39, 132) } else { (28, 204) };
     let height = total / to_i32(chart.plots.len().clamp(3, PLOTS_MAX));
     for plot in chart.plots.iter().take(PLOTS_MAX) {
+        let later =
+            whole.and_then(|whole| whole.plots.iter().find(|other| other.subject == plot.subject));
         axes = Axes {
             rect: axes.rect.with_y_and_height(axes.rect.bottom() + head, height),
-            top: plot.axis_max(),
+            top: plot.axis_max().max(later.map_or(0, Plot::axis_max)),
             times,
         };
-        draw_plot(canvas, plot, axes);
+        draw_plot(canvas, plot, later, axes);
     }
     let mut y = axes.rect.bottom() + 17;
-    for (class, at) in
-        [("q", spec.from), ("m q", spec.from.midpoint(spec.until)), ("e q", spec.until)]
-    {
+    for (class, at) in [("q", from), ("m q", from.midpoint(until)), ("e q", until)] {
         canvas.draw_text(class, (axes.x_for_time(at), y), 80, &format!("{} s", at / 1_000));
     }
     let is_stopped = controllers.is_some_and(|process| !process.is_running);
@@ -124,7 +130,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     parts::describe_picture(Picture::Chart(Box::new(chart)), canvas.reserve_height(y + 4), lang)
 }
 
-fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
+/// `later` is the same plot at the end of the time axis, if it is known.
+fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Axes) {
     let (rect, page, now) = (axes.rect, canvas.page, axes.x_for_time(axes.times[1]));
     let value = plot.actual.points.last().and_then(|(_, value)| *value);
     let is_over = plot.subject == PlotKind::Usage && plot.rule.as_ref().map(|rule| rule.0) < value;
@@ -152,6 +159,12 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, axes: Axes) {
         &plot.unit.format_value(canvas.lang, axes.top),
     );
     canvas.draw_text("e q", (rect.x - 4, rect.bottom()), 40, "0");
+    if let Some(later) = later {
+        let [from, _, until] = axes.times;
+        let whole = Axes { times: [from, until, until], ..axes };
+        canvas.draw_path("wire ahead-of-cursor", &whole.step_path(&later.actual));
+        canvas.draw_line("wire cursor", (now, rect.y), (now, rect.bottom()));
+    }
     let steps = axes.step_path(&plot.actual);
     canvas.draw_path("area", &format!("{steps}V{}H{}z", rect.bottom(), rect.x));
     canvas.draw_path("pen", &steps);

@@ -14,6 +14,7 @@
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
 //! | `parts` `machines` | shared drawing code: processes, pods and requests; nodes and their links |
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
+//! | `control_plane` | the processes of the control planes on the map, and their leaders |
 //! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; an API request's three checks |
@@ -33,6 +34,7 @@ use prova_ui_texts as ui_texts;
 mod architecture;
 mod canvas;
 mod chart;
+mod control_plane;
 pub mod distribution;
 mod fault_controls;
 mod live;
@@ -52,7 +54,7 @@ mod text_fit;
 pub use fault_controls::FaultToggle;
 pub use live::{draw_live, suitable_kind};
 pub use player::{FigureFrame, Player, RenderOptions, format_clock};
-pub use spec::{FigureSpec, Switch, TimedStep};
+pub use spec::{FigureSpec, Switch, TimedStep, WholeChart};
 
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;

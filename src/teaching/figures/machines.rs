@@ -13,6 +13,7 @@ use super::text_fit::{LINE_HEIGHT, text_width, wrap_text};
 
 pub(super) const STATUS_HEIGHT: i32 = 42;
 pub(super) const UPLINK_HEIGHT: i32 = 30;
+pub(super) const ZONE_HEIGHT: i32 = 21;
 
 /// Whether the nodes fit side by side on a phone with their full labels.
 pub(super) fn fits_narrow_layout(plan: &Plan) -> bool {
@@ -64,7 +65,8 @@ pub(super) fn draw_reported_status(
         canvas.draw_text(if is_healthy { "m" } else { "m s c" }, at, rect.w, &title);
     }
     let (line, bar) = ((rect.center_x(), rect.y + 29), rect.with_y_and_height(rect.y + 34, 4));
-    let is_overdue = (node.is_late() || is_down(node)) && node.belief != ReportedStatus::Unknown;
+    let rest = node.time_until_unknown().filter(|_| node.is_late() || is_down(node));
+    let is_overdue = rest.is_some();
     if let Some(wait) = cluster.countdowns.iter().find(|wait| wait.target == node.target) {
         let label = if is_slim { "" } else { wait.timeout.expiry_label().text(lang) };
         let text = format!("{label} {} s", wait.remaining_secs());
@@ -72,7 +74,7 @@ pub(super) fn draw_reported_status(
         canvas.draw_progress_bar(bar, wait.remaining.as_millis(), wait.total.as_millis());
     } else if let Some(beat) = node.beat {
         let age = format!("{} s", beat.as_secs());
-        let secs = node.grace.as_secs().saturating_sub(beat.as_secs()).to_string();
+        let secs = rest.unwrap_or_default().as_millis().div_ceil(1_000).to_string();
         let countdown = FigureLabel::UnknownIn.fill(lang, &[("secs", secs)]);
         let has_room = rect.w >= 170;
         if is_overdue && !has_room && !is_slim {
@@ -177,6 +179,30 @@ pub(super) fn draw_down_marker(canvas: &mut SvgCanvas, node: &NodeView, rect: Re
     if is_down(node) && rect.h >= 20 {
         canvas.open_group(StatusColor::Lost, None);
         canvas.draw_cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
+        canvas.close_group();
+    }
+}
+
+/// Draws a strip with the zone's name above the machines of each zone.
+pub(super) fn draw_zone_labels(
+    canvas: &mut SvgCanvas,
+    cluster: &ClusterPicture,
+    mut columns: &[Rect],
+    y: i32,
+) {
+    for zone in &cluster.zones {
+        let (in_zone, rest) = columns.split_at(zone.nodes.len());
+        columns = rest;
+        let (Some(first), Some(last), Some(label)) =
+            (in_zone.first(), in_zone.last(), cluster.zone_label(zone, canvas.lang))
+        else {
+            continue;
+        };
+        let rect = Rect::new(first.x, y, last.right() - first.x, ZONE_HEIGHT - 3);
+        canvas
+            .open_group(if zone.is_dead() { StatusColor::Lost } else { StatusColor::Plain }, None);
+        canvas.draw_rect("band", rect);
+        canvas.draw_text("m c", (rect.center_x(), y + 13), rect.w - 4, &label);
         canvas.close_group();
     }
 }

@@ -1,7 +1,6 @@
 //! The cluster map. From top to bottom: the reported node status, the machines with their pods, the
 //! clients, and custom resources.
 
-use crate::cluster::ActorRole;
 use crate::dashboard::picture::{
     AdministratorView, ClusterPicture, Layer, LayerKind, NodeView, Picture, PodStartup, ProcessView,
 };
@@ -15,7 +14,7 @@ use crate::ui_texts::figures::FigureLabel;
 use super::canvas::{Rect, StatusColor, SvgCanvas, to_i32};
 use super::machines::{self, STATUS_HEIGHT, UPLINK_HEIGHT};
 use super::text_fit::{LINE_HEIGHT, wrap_text};
-use super::{DrawResult, FigureKind, FigureSpec, map_chains, parts};
+use super::{DrawResult, FigureKind, FigureSpec, control_plane, map_chains, parts};
 
 pub(super) const KIND: FigureKind =
     FigureKind { name: "map", view: "map", fits: machines::fits_narrow_layout, draw };
@@ -29,7 +28,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         return DrawResult::default();
     };
     let processes = figure_models::collect_processes(cx, spec.message_lifetime());
-    let mut cards = Vec::new();
+    let (mut cards, leaders) = (Vec::new(), control_plane::describe(&processes, &cluster, cx.lang));
     let height = match &cluster.layer {
         Layer::Chains(pods) if pods.subject == LayerKind::Containers => {
             map_chains::draw_pods(canvas, cx, pods)
@@ -42,6 +41,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         }
     };
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, cx.lang);
+    drawn.text.splice(..0, leaders);
     for card in cards {
         drawn.text.push(format!("{}: {}", card.kind, card.lines.join("; ")));
         drawn.text.extend(Some(card.footer).filter(|footer| !footer.is_empty()));
@@ -71,6 +71,10 @@ fn draw_nodes(
             end + UPLINK_HEIGHT
         }
     };
+    machines::draw_zone_labels(canvas, cluster, &columns, top);
+    let has_zones =
+        cluster.zones.iter().any(|zone| cluster.zone_label(zone, canvas.lang).is_some());
+    let top = top + if has_zones { machines::ZONE_HEIGHT } else { 0 };
     let components = if let Layer::Components(layer) = &cluster.layer { Some(layer) } else { None };
     let startup = components.and_then(|layer| layer.startup.as_ref());
     let head = if components.is_some() { 84 } else { 28 };
@@ -96,7 +100,7 @@ fn draw_nodes(
         machines::draw_down_marker(canvas, node, cross);
     }
     let end = parts::draw_requests(canvas, cluster, &columns, top + h);
-    parts::draw_pending_pods(canvas, cluster, end)
+    parts::draw_pending_pods(canvas, cx, cluster, end)
 }
 
 /// Draws the control plane processes and each node's reported status. Returns the bottom y.
@@ -106,41 +110,11 @@ fn draw_control_plane(
     all: &[ProcessView],
     columns: &[Rect],
 ) -> i32 {
-    let roles: [fn(ActorRole) -> bool; 4] = [
-        |role| matches!(role, ActorRole::Etcd(_)),
-        |role| matches!(role, ActorRole::ApiServer(_)),
-        |role| matches!(role, ActorRole::Scheduler(_)),
-        |role| matches!(role, ActorRole::Controllers(_)),
-    ];
-    let (lang, page) = (canvas.lang, canvas.page);
-    // If there are several etcd members, draw them in their own row, because every write needs a quorum of
-    // them.
-    let members: Vec<&ProcessView> = all.iter().filter(|process| roles[0](process.role)).collect();
-    let members_height = if members.len() > 1 { parts::PROCESS_HEIGHT + 4 } else { 0 };
-    let status_y = page.y + 36 + members_height;
-    let band = page.with_y_and_height(page.y, 52 + STATUS_HEIGHT + members_height);
+    let (lang, page, rows) = (canvas.lang, canvas.page, control_plane::rows(all));
+    let status_y = page.y + 4 + control_plane::ROW_HEIGHT * to_i32(rows.len());
+    let band = page.with_y_and_height(page.y, status_y - page.y + 16 + STATUS_HEIGHT);
     canvas.draw_rect("band", band);
-    let (mut x, widths) = if canvas.narrow { (6, [50, 90, 80, 86]) } else { (134, [132; 4]) };
-    if !canvas.narrow {
-        canvas.draw_text("q", (band.x + 8, band.y + 23), 120, FigureLabel::ControlPlane.text(lang));
-    }
-    if members_height > 0 {
-        let row = Rect::new(x, band.y + 5, band.right() - x - 6, parts::PROCESS_HEIGHT);
-        for (member, rect) in members.iter().zip(row.columns(members.len(), 4)) {
-            parts::draw_process(canvas, rect, member, "");
-        }
-    }
-    for (role, w) in roles.into_iter().zip(widths).skip(usize::from(members_height > 0)) {
-        if let Some(process) = parts::find_control_plane_process(all, role) {
-            parts::draw_process(
-                canvas,
-                Rect::new(x, band.y + 5 + members_height, w, parts::PROCESS_HEIGHT),
-                process,
-                "",
-            );
-        }
-        x += w + 4;
-    }
+    control_plane::draw(canvas, cluster, &rows, band);
     canvas.draw_text("q", (band.x + 8, status_y + 13), band.w, PictureLabel::Believed.text(lang));
     for (node, column) in cluster.nodes().zip(columns) {
         machines::draw_reported_status(

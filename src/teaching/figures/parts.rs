@@ -53,13 +53,25 @@ pub(super) fn display_name(process: &ProcessView, lang: Lang) -> &str {
 
 /// Draws a process; clicking it stops or starts it. `note` is shown only while it runs.
 pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &ProcessView, note: &str) {
-    let (lang, name) = (canvas.lang, display_name(process, canvas.lang));
+    let name = display_name(process, canvas.lang);
     let label = match process.name.split_once('@') {
         Some((_, machine)) => format!("{name} ({machine})"),
         None => name.to_owned(),
     };
     let tone = if process.is_running { StatusColor::Plain } else { StatusColor::Lost };
     canvas.open_group(tone, fault_controls::process_toggle(canvas, process, &label));
+    draw_process_box(canvas, rect, process, note);
+    canvas.close_group();
+}
+
+/// Draws the box and the name of a process into the open group.
+pub(super) fn draw_process_box(
+    canvas: &mut SvgCanvas,
+    rect: Rect,
+    process: &ProcessView,
+    note: &str,
+) {
+    let (lang, name) = (canvas.lang, display_name(process, canvas.lang));
     canvas.draw_rect("box", rect);
     let note = if process.is_running { note } else { FigureLabel::Stopped.text(lang) };
     let note = if rect.h > PROCESS_HEIGHT { note } else { "" };
@@ -74,11 +86,10 @@ pub(super) fn draw_process(canvas: &mut SvgCanvas, rect: Rect, process: &Process
     } else {
         canvas.draw_text("m s c", (x + 7, y + 13), max_width - 14, note);
         canvas.draw_status_icon(
-            tone,
+            StatusColor::Lost,
             (x - text_width(note, true).min(max_width - 14) / 2 - 2, y + 9),
         );
     }
-    canvas.close_group();
 }
 
 /// Finds a matching control plane process, preferring one that is down.
@@ -217,7 +228,12 @@ pub(super) fn draw_pods(
 }
 
 /// Draws the unscheduled pods below `top`. Returns the bottom y.
-pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture, top: i32) -> i32 {
+pub(super) fn draw_pending_pods(
+    canvas: &mut SvgCanvas,
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    top: i32,
+) -> i32 {
     if cluster.waiting.is_empty() {
         return top;
     }
@@ -237,15 +253,17 @@ pub(super) fn draw_pending_pods(canvas: &mut SvgCanvas, cluster: &ClusterPicture
     canvas.draw_rect("frame", tray);
     let title = format!("{}: {}", FigureLabel::Unscheduled.text(lang), cluster.queue);
     canvas.draw_text("s c", (tray.x + 8, tray.y + 18), tray.w - 16, &title);
+    canvas.close_group();
     for (pod, cell) in visible() {
+        fault_controls::open_pod_group(canvas, cx, Some(&pod.target), StatusColor::Warning);
         draw_tile(
             canvas,
             cell.with_y_and_height(tray.y + 26, h),
             StatusColor::Warning,
             [&pod.name, &note(pod.lack)],
         );
+        canvas.close_group();
     }
-    canvas.close_group();
     tray.bottom()
 }
 
@@ -314,7 +332,7 @@ pub(super) fn draw_requests(
     let rate = PictureLabel::Rate
         .fill(lang, &[("rate", number_format::format_rate(lang, customers.rate))]);
     let text_width = if canvas.narrow { 170 } else { 220 };
-    let title = format!("{} · {rate}", PictureLabel::Customers.text(lang));
+    let title = format!("{} · {rate}", cluster.client_label);
     canvas.draw_text("", (band.x + 8, band.y + 18), text_width, &title);
     let lost = PictureLabel::Lost
         .fill(lang, &[("count", number_format::format_count(lang, customers.lost))]);
@@ -373,10 +391,16 @@ fn draw_route(canvas: &mut SvgCanvas, route: &ClientRoute, rect: Rect) {
             LayerLabel::AllFail.text(lang).to_owned()
         }
         (ElementState::Degraded, _) => LayerLabel::SomeFail.text(lang).to_owned(),
-        (ElementState::Well | ElementState::Idle | ElementState::Starting, _) => {
+        (ElementState::Idle, _) => LayerLabel::Idle.text(lang).to_owned(),
+        (ElementState::Well | ElementState::Starting, _) => {
             LayerLabel::Served.text(lang).to_owned()
         }
     };
+    let mut state = route.stop_reason.clone().unwrap_or(state);
+    if route.lost > 0 && !canvas.narrow {
+        let count = [("count", number_format::format_count(lang, route.lost))];
+        state = format!("{state} · {}", PictureLabel::Lost.fill(lang, &count));
+    }
     let path = if canvas.narrow { String::new() } else { format!(" → {}", hops.join(" → ")) };
     let tone = StatusColor::from_state(route.state);
     canvas.open_group(tone, None);

@@ -57,7 +57,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         machines::draw_down_marker(canvas, node, rect.with_y_and_height(top + 56, 64));
     }
     let end = parts::draw_requests(canvas, &cluster, &columns, top + h);
-    let height = parts::draw_pending_pods(canvas, &cluster, end);
+    let height = parts::draw_pending_pods(canvas, cx, &cluster, end);
     let mut drawn = parts::describe_picture(Picture::Cluster(Box::new(cluster)), height, lang);
     drawn.text.insert(0, "kubelet → CRI → containerd → shim → runc".to_owned());
     drawn

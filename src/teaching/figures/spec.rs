@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::dashboard::picture::LayerKind;
+use crate::dashboard::picture::{LayerKind, Plot};
 use crate::kernel::Span;
 use crate::ui_texts::figures::FigureErrorText;
 use crate::ui_texts::{Key as _, Lang};
@@ -35,6 +35,17 @@ pub struct FigureSpec {
     pub buttons: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub switches: Vec<Switch>,
+    /// The chart of the longer scene to which this one belongs.
+    #[serde(skip)]
+    pub whole_chart: Option<WholeChart>,
+}
+
+/// A chart over more time than the slider covers. The current time moves over it as a cursor.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WholeChart {
+    pub from: u64,
+    pub until: u64,
+    pub plots: Vec<Plot>,
 }
 
 /// An author-defined fault and its repair.

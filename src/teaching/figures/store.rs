@@ -73,6 +73,7 @@ fn draw_members(
     let cells = band.inset(4).with_y_and_height(band.y + 2, 84).columns(cluster.etcd.len(), 2);
     for (member, cell) in cluster.etcd.iter().zip(cells) {
         let (tone, label) = raft::role_style(member.standing);
+        let label = if member.is_deposed { PictureLabel::ThinksItLeads } else { label };
         let label = if member.is_slow { PictureLabel::SlowDisk } else { label }.text(lang);
         let process = processes.iter().find(|process| process.name == member.name);
         canvas.open_group(

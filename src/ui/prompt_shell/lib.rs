@@ -269,7 +269,7 @@ impl Workstation {
     }
 
     fn on_input(&mut self) {
-        self.kubectl_starts.0 = 0;
+        (self.kubectl_starts.0, self.network.is_name_unknown) = (0, false);
         (self.status, self.sleep_count, self.label) = (Status::Busy, 0, String::new());
     }
 
@@ -437,6 +437,9 @@ impl Workstation {
                     let text = screen_text(&bytes);
                     self.output.push(Output::Stderr(bytes));
                     self.hint_at_windows_path(&text);
+                    if std::mem::take(&mut self.network.is_name_unknown) {
+                        self.note(ShellText::OutsideCluster.text(self.lang));
+                    }
                 }
             },
             Event::Prompt { continuation: true, .. } => "> ".clone_into(&mut self.label),

@@ -20,6 +20,8 @@ pub(super) struct Network {
     /// The requests in flight, each with the local port that it went through.
     pending: BTreeMap<u64, Option<u16>>,
     listeners: BTreeMap<u16, Listener>,
+    /// Whether a host name was not resolved, and the command has not reported that yet.
+    pub(super) is_name_unknown: bool,
 }
 
 #[derive(Debug)]
@@ -120,7 +122,7 @@ impl Workstation {
 
     /// Polls the requests in flight. Returns whether any of them was answered.
     pub(super) fn poll_network(&mut self, timeline: &mut Timeline) -> bool {
-        let Network { clients, pending, listeners } = &mut self.network;
+        let Network { clients, pending, listeners, is_name_unknown } = &mut self.network;
         let count = pending.len();
         for (id, output) in if count == 0 { Vec::new() } else { clients.poll(timeline, true) } {
             let Some(port) = pending.remove(&id) else { continue };
@@ -135,6 +137,7 @@ impl Workstation {
                     NetworkReply::NotSimulated("?watch, ?follow".to_owned())
                 }
             };
+            *is_name_unknown = matches!(reply, NetworkReply::NoName | NetworkReply::NoServer);
             self.table.answer(id, reply);
         }
         self.branches.extend(clients.take_branches());

@@ -129,15 +129,19 @@ impl BrowserHost {
 
     /// Reports diagnostics for unsaved text.
     pub(crate) fn validate_text(&mut self, name: &str, text: &str) {
-        let name = match name.strip_prefix(SHELL_FILE_PREFIX).map(classify_manifest_name) {
-            None => name,
-            Some(Some(true)) => KUBECTL_EDIT_FILE,
-            Some(_) => return self.outputs.push(PageCommand::Diagnostics { found: Vec::new() }),
-        };
+        let shell_file = name.strip_prefix(SHELL_FILE_PREFIX);
+        // An empty file is no mistake yet.
+        let is_checked =
+            |file| classify_manifest_name(file) == Some(true) && !text.trim().is_empty();
+        if !shell_file.is_none_or(is_checked) {
+            return self.outputs.push(PageCommand::Diagnostics { found: Vec::new() });
+        }
+        let is_manifest = shell_file.is_some() || name == KUBECTL_EDIT_FILE;
+        let name = shell_file.map_or(name, crate::store::file_name);
         let everything = self.all_sources();
         let sources =
             |file: &str| if file == name { Ok(text.to_owned()) } else { everything.read(file) };
-        let exercise = self.grader.exercise.as_ref();
+        let exercise = self.grader.exercise.as_ref().filter(|_| !is_manifest);
         let exercise =
             exercise.filter(|exercise| exercise.learner_paths().iter().any(|path| path == name));
         let (mut diagnostics, files): (Vec<Diagnostic>, _) = if let Some(exercise) = exercise {
@@ -147,7 +151,7 @@ impl BrowserHost {
                 &WorkspaceSources { disk: &sources },
             );
             (loaded.diagnostics, loaded.files)
-        } else if name == KUBECTL_EDIT_FILE {
+        } else if is_manifest {
             let loaded = load_manifests(&[name], &sources);
             (loaded.diagnostics, loaded.files)
         } else {
@@ -156,7 +160,7 @@ impl BrowserHost {
         };
         // Show errors only: warnings would reveal an exercise's answer, or be spurious for an object checked
         // in isolation.
-        let is_strict = exercise.is_some() || name == KUBECTL_EDIT_FILE;
+        let is_strict = exercise.is_some() || is_manifest;
         diagnostics.retain(|diagnostic| {
             files.get(diagnostic.place.file).is_some_and(|file| file.name == name)
                 && (diagnostic.severity == Severity::Error || !is_strict)

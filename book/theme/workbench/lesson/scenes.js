@@ -30,11 +30,20 @@ const figureOf = (node) => JSON.parse(find(".stills", node).dataset.figure ?? ""
 /** @param {HTMLElement} node @returns {Page.Tab} */
 const tabOf = (node) => (node.matches(".komutlar") ? "shell" : "cluster");
 
+/** The setting of a table with a slider, and the chosen value. @param {HTMLElement} node @returns {[string, string] | undefined} */
+const settingOf = (node) => (node.matches(".ayar") ? [find("thead code", node).textContent, find(".secili th", node).textContent] : undefined);
+
+/** The period of the stage that a moment belongs to. @param {HTMLElement} node @returns {[number, number] | undefined} */
+function wholeOf(node) {
+  const { a, adim, son } = all("figure.sahne").find((stage) => node.matches(".an") && stage.dataset.run === node.dataset.run)?.dataset ?? {};
+  return a ? [Number(a), Number(a) + Number(adim) * Number(son)] : undefined;
+}
+
 /** Names a scene by what it shows, so that stored commands survive edits elsewhere in the chapter. @param {HTMLElement} node */
 export function idOf(node) {
   const { run, at } = node.dataset;
   const twins = scenes.filter((own) => !own.id && own.dataset.run === run && own.dataset.at === at);
-  return `${chapter}/${node.id || `${run}-${at}-${twins.indexOf(node)}`}`;
+  return `${chapter}/${node.id || `${run}-${at}-${twins.indexOf(node)}`}${settingOf(node)?.[1] ?? ""}`;
 }
 
 /**
@@ -111,7 +120,7 @@ export async function openCurrent(play = true) {
   const wasOpen = state.player?.scene === idOf(node);
   if (!wasOpen) setOpening(true);
   pending.scenes++;
-  await send({ do: "scene", id: idOf(node), ...describe(node), files, predicting: node.matches(".kilitli") });
+  await send({ do: "scene", id: idOf(node), ...describe(node), setting: settingOf(node), whole: wholeOf(node), files, predicting: node.matches(".kilitli") });
   pending.scenes--;
   settle();
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");

@@ -30,6 +30,8 @@ for (const scene of scenes.filter((own) => !own.matches(".komutlar"))) {
   }, phone.matches && scene.matches(".sekil") ? "watch due" : "watch");
   if (isMoment) fill(scene, play);
   else scene.append(make("p", "actions", play));
+  // On a phone the workbench would cover the slider, so there the button replays the chosen value.
+  if (scene.matches(".ayar")) scene.addEventListener("change", () => isVisible() && watch(scene));
 }
 askPredictions(watch);
 drawStages();

@@ -19,10 +19,12 @@ export function crop(svg, prefersMachines) {
   if (!machine) return;
   const row = extent(machine);
   const keepsMachines = row.top <= MARGIN || (selected ? extent(selected).top >= row.top : prefersMachines);
-  const [top, bottom] = keepsMachines ? [row.top - 1, row.bottom + 1] : [0, row.top - MARGIN];
+  // A pod without a node is drawn below the machines.
+  const end = selected && extent(selected).top > row.bottom ? extent(selected).bottom + 8 : row.bottom + 1;
+  const [top, bottom] = keepsMachines ? [row.top - 1, end] : [0, row.top - MARGIN];
   svg.setAttribute("viewBox", `0 ${top} ${svg.viewBox.baseVal.width} ${bottom - top}`);
   svg.classList.add("cropped");
   for (const part of svg.querySelectorAll("[data-b]")) {
-    if (extent(part).top >= row.top !== keepsMachines) part.setAttribute("visibility", "hidden");
+    if (extent(part).top >= row.top !== keepsMachines || extent(part).top > bottom) part.setAttribute("visibility", "hidden");
   }
 }

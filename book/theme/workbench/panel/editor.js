@@ -1,6 +1,6 @@
 // The editor tab: the files of the scene or the exercise, and what `kubectl edit` or `vi` opens.
 import { button, debounced, fill, find, make, prose, redraw } from "../dom.js";
-import { draftKey, keepDraft, saveDrafts, textOf } from "./drafts.js";
+import { draftKey, keepDraft, sampleManifest, saveDrafts, textOf } from "./drafts.js";
 import { emit, on, send, state } from "../engine.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
@@ -64,7 +64,7 @@ async function apply(file) {
 async function addFile() {
   let name = "manifest.yaml";
   for (let number = 2; files().some((file) => file.label === name); number++) name = `manifest-${number}.yaml`;
-  await send({ do: "save", files: { [name]: "" } });
+  await send({ do: "save", files: { [name]: sampleManifest(name.replace(".yaml", "")) } });
   emit("file", files().find((file) => file.label === name)?.name ?? name);
 }
 

@@ -1,5 +1,13 @@
-// Updates a drawing in place, so that focus, clicks and animations survive a new frame.
-import { say } from "../dom.js";
+// Parses a drawing and updates it in place, so that focus, clicks and animations survive a new frame.
+import { make, say } from "../dom.js";
+
+/** @param {string} markup A drawing of the engine. */
+export function parseDrawing(markup) {
+  const template = make("template", {});
+  // eslint-disable-next-line no-restricted-syntax -- The engine escapes all text in its drawings.
+  template.innerHTML = markup;
+  return template.content.querySelector("svg");
+}
 
 /** @param {Element} node */
 const keyOf = (node) => node.getAttribute("data-k") ?? node.getAttribute("data-b");

@@ -7,6 +7,7 @@ const card = find("#selection");
 const deselect = () => send({ do: "select", key: null });
 /** @type {Element | null} */
 let opener = null;
+let shownKey = "";
 
 /** @param {Workbench.ObjectTable} table */
 function drawTable({ kind, columns, rows }) {
@@ -17,12 +18,12 @@ function drawTable({ kind, columns, rows }) {
 }
 
 /** @param {Workbench.Selection["actions"][number]} action */
-function drawAction({ key, label, command }) {
+function drawAction({ key, label, command, fault }) {
   const node = button(label, () => {
     if (command) selectTab("shell");
     send({ do: "act", key });
     deselect();
-  }, command ? "" : "danger");
+  }, fault ? "danger" : "");
   if (command) node.append(make("code", {}, command));
   return node;
 }
@@ -38,10 +39,12 @@ function drawPart({ heading, lines }) {
 }
 
 /** @param {NonNullable<Workbench.Selection["explanation"]>} explanation */
-function drawExplanation({ parts, buttons }) {
-  // A long chain scrolls by itself, so that the actions stay in view.
-  const lines = make("div", { tabIndex: 0, role: "group", ariaLabel: "{{Neden?|Why?}}" }, ...parts.flatMap(drawPart));
-  return [...(parts.length ? [lines] : []), ...buttons.map(({ key, label }) => button(label, () => send({ do: "act", key })))];
+function drawExplanation({ parts, buttons, buttons_after: place }) {
+  const forks = buttons.map(({ key, label }) => button(label, () => {
+    selectTab("cluster");
+    send({ do: "act", key });
+  }));
+  return parts.flatMap((part, index) => [...drawPart(part), ...(index === place ? forks : [])]);
 }
 
 on("objects", (tables) => {
@@ -52,7 +55,7 @@ on("selection", (selection) => {
   const opens = card.hidden && selection;
   if (!selection && card.contains(document.activeElement) && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
   card.hidden = !selection;
-  if (!selection) return;
+  if (!selection) return void (shownKey = "");
   const { title, explanation, facts, actions, opens: key } = selection;
   const open = () => {
     selectTab("cluster");
@@ -63,7 +66,14 @@ on("selection", (selection) => {
   const why = find(".explanation", card);
   if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation) : []));
   redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
-  redraw(find(".actions", card), actions, () => [...actions].sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command))).map(drawAction));
+  const faults = actions.filter(({ fault }) => fault);
+  // A repair has no command, and comes first.
+  const others = actions.filter(({ fault }) => !fault).sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command)));
+  redraw(find(":scope > .actions", card), others, () => others.map(drawAction));
+  redraw(find("details .actions", card), faults, () => faults.map(drawAction));
+  find("details", card).hidden = !faults.length;
+  if (shownKey !== selection.key) card.scrollTo(0, 0);
+  shownKey = selection.key;
   if (!opens) return;
   opener = document.activeElement;
   card.focus({ preventScroll: true });

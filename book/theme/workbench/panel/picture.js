@@ -1,8 +1,9 @@
 // Draws the engine's picture with its headline, its views and its buttons. A click on a part selects it.
 import { crop } from "./crop.js";
+import { drawFork } from "./fork.js";
 import { button, fill, find, make, redraw, say } from "../dom.js";
 import { on, send, state } from "../engine.js";
-import { morph } from "./morph.js";
+import { morph, parseDrawing } from "./morph.js";
 import { bench, phone } from "./panel.js";
 
 const frame = find("#picture");
@@ -20,10 +21,7 @@ const capitalize = (text) => text.charAt(0).toLocaleUpperCase(document.documentE
 
 /** @param {Workbench.Picture} picture */
 function parse(picture) {
-  const template = make("template", {});
-  // eslint-disable-next-line no-restricted-syntax -- The engine escapes all text in its drawings.
-  template.innerHTML = picture.svg;
-  const svg = template.content.querySelector("svg");
+  const svg = parseDrawing(picture.svg);
   for (const part of svg?.children ?? []) {
     const key = part.getAttribute("data-b");
     const attributes = key ? { role: "button", tabindex: "0" } : { "aria-hidden": "true" };
@@ -49,13 +47,24 @@ function fit() {
   if (part && (part.top < view.top || part.bottom > view.bottom)) frame.scrollTop += Math.min(part.top - view.top, part.bottom - view.bottom + 4);
 }
 
+/** Whether a whole drawing of this height would take too much from the shell, the editor or the card. @param {number} height */
+function lacksRoom(height) {
+  const card = find("#selection");
+  const cardFits = card.hidden || card.scrollHeight + height + find("#headline").offsetHeight + find("#player").offsetHeight <= find("#panes").clientHeight;
+  return (bench.dataset.tab !== "cluster" || !cardFits) && height > bench.clientHeight * STRIP_SHARE;
+}
+
 function draw() {
   const { picture } = state;
   if (!picture) return;
   const [old, svg] = [frame.querySelector(":scope > svg"), parse(picture)];
-  if (svg && (bench.dataset.tab !== "cluster" || state.selection && svg.matches(".narrow")) && svg.viewBox.baseVal.height > bench.clientHeight * STRIP_SHARE) {
-    crop(svg, !picture.views.some(({ key, current }) => current && /services|configuration|volumes|containers/.test(key)));
-  }
+  /** @param {SVGSVGElement} drawing */
+  const shorten = (drawing) => crop(drawing, !picture.views.some(({ key, current }) => current && /services|configuration|volumes|containers/.test(key)));
+  const fork = bench.dataset.tab === "cluster" && !state.selection ? picture.fork : null;
+  // Two narrow drawings that do not fit side by side stand one above the other.
+  const isStacked = Boolean(fork) && bench.clientWidth < 650;
+  if (svg && (isStacked || lacksRoom(svg.viewBox.baseVal.height))) shorten(svg);
+  drawFork(fork, isStacked ? shorten : null);
   const height = svg?.viewBox.baseVal.height ?? 0;
   if (old && svg) morph(old, svg);
   else fill(frame, svg ?? picture.text);
@@ -66,8 +75,9 @@ function draw() {
   if (find("#spoken").textContent.replace(/\b\d+\b/g, "") !== picture.says.replace(/\b\d+\b/g, "")) say(find("#spoken"), picture.says);
   say(find("#says"), picture.says);
   say(find("#more"), picture.more);
+  say(find("#note"), picture.note ?? "");
   say(instruction, document.querySelector(".sekil.shown figcaption")?.textContent ?? "");
-  const breaks = picture.breaks.filter((own) => own.shown);
+  const breaks = picture.breaks.filter((own) => own.shown && !fork);
   order = [...new Set([...order, ...breaks.map((own) => own.key)])];
   breaks.sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key));
   redraw(find("#breaks"), breaks, () => breaks.map(({ key, label, fault }) => button(label, () => send({ do: "press", key }), fault ? "danger" : "")));
@@ -96,3 +106,4 @@ on("picture", () => {
 on("selection", draw);
 on("layout", draw);
 addEventListener("resize", draw);
+find("#selection details").addEventListener("toggle", draw);

@@ -1,6 +1,7 @@
 // Draws the verdict of an exercise, the debrief after a success, and the review of an incident.
 import { button, make, prose } from "../dom.js";
 import { send } from "../engine.js";
+import { notify } from "../panel/notices.js";
 import { present } from "../panel/panel.js";
 
 /** @param {Workbench.Verdict["checks"][number]} check @param {boolean} canShow */
@@ -13,11 +14,18 @@ function drawCheck({ held, demand, details, at }, canShow) {
   return make("li", held ? "good" : "bad", sign, make("div", {}, ...prose(demand), ...details.map((text) => make("p", "kaynak", ...prose(text))), show));
 }
 
+/** Takes back a command and all later ones, and lists them. @param {number} first @param {Workbench.Review} review */
+async function retryFrom(first, review) {
+  await send({ do: "run", text: `retry ${first}` });
+  const undone = review.commands.filter(({ number }) => number >= first).map(({ label }) => make("p", {}, make("code", {}, label)));
+  notify(false, make("p", {}, `{{Küme ${first}. komuttan önceki hâline döndü. Geri alınanlar:|The cluster is as it was before command ${first}. Undone:}}`), ...undone);
+}
+
 /** @param {Workbench.Review | null} review @returns {Page.Child[]} */
 export function drawReview(review) {
   if (!review) return [];
   const commands = review.commands.map(({ number, label, effect, verdict }) => {
-    const retry = button("{{Buradan yeniden dene|Try again from here}}", () => send({ do: "run", text: `retry ${number}` }), "plain");
+    const retry = button("{{Buradan yeniden dene|Try again from here}}", () => retryFrom(number, review), "plain");
     const result = make("p", effect === "harmful" ? "note bad" : "kaynak", verdict);
     return make("li", { value: number }, make("code", {}, label), result, retry);
   });

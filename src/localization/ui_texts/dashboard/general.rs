@@ -119,7 +119,7 @@ crate::texts! {
         ForkSame { tr: "değişiklik yapmadan buradan dal aç", en: "nothing; only open a branch here" },
         ForkHere { tr: "{at} anından", en: "from {at} on" },
         SettingTitle { tr: "Hangi ayar?", en: "Which flag?" },
-        SettingHow { tr: "Gerçek bileşenlerin bayrakları ve şimdiki değerleri.", en: "The flags of the real components, with their present values." },
+        SettingHow { tr: "Gerçek bileşenlerin bayrakları. Adıyla ya da dersteki terimle arayın.", en: "The flags of the real components. Search by name or by the course's term." },
         ValueLabel { tr: "değer", en: "value" },
         SecondsLabel { tr: "değer (saniye)", en: "value (seconds)" },
         ValueHow { tr: "Enter, koşuyu bu değerle çatallar; asıl koşu da kalır.", en: "Enter forks the run with this value; the original run is kept." },

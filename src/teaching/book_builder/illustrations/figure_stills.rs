@@ -80,6 +80,7 @@ impl LiveFigureSpec {
             keys: self.keys.clone(),
             buttons: self.buttons.clone(),
             switches: self.switches.clone(),
+            whole_chart: None,
         }
     }
 

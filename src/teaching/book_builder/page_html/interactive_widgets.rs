@@ -247,6 +247,18 @@ pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
     render_localized_slider(Lang::Tr, slider, rows)
 }
 
+/// The attributes with which the workbench replays the measured period. A table of the worst of several
+/// seeds has none, because one run would contradict it.
+fn slider_scene(slider: &SliderSpec) -> Option<String> {
+    const LEAD_IN_MILLIS: u64 = 10_000;
+    let numbers = || slider.shows.iter().filter(|_| slider.seeds <= 1);
+    let from =
+        numbers().map(|number| number.from.0.as_millis()).min()?.saturating_sub(LEAD_IN_MILLIS);
+    let until = numbers().filter_map(|number| Some(number.until.as_ref()?.0.as_millis())).max()?;
+    let (run, length) = (escape(&slider.run), until.saturating_sub(from));
+    Some(format!(" data-run=\"{run}\" data-a=\"{from}\" data-adim=\"{length}\" data-son=\"1\""))
+}
+
 /// Like [`render_slider`], for the given language.
 pub(crate) fn render_localized_slider(
     lang: Lang,
@@ -255,7 +267,11 @@ pub(crate) fn render_localized_slider(
 ) -> String {
     let mut out = format!(
         "{}<table><thead><tr><th scope=\"col\"><code>{}</code></th>",
-        render_figure_opening(("ayar", &slider.id), "", &slider.title),
+        render_figure_opening(
+            ("ayar", &slider.id),
+            &slider_scene(slider).unwrap_or_default(),
+            &slider.title
+        ),
         escape(&slider.setting)
     );
     for number in &slider.shows {

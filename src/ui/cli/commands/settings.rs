@@ -8,7 +8,7 @@ use crate::scenario::settings::{SettingInfo, SettingLookupError, find};
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::diagnostics::component_flags::SettingOrigin;
 use crate::ui_texts::settings_command::SettingsCommandText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::ui_texts::{Key as _, Lang, setting_terms};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
@@ -20,7 +20,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "settings", alias: "ayarlar", define, run };
 
 struct SettingsArgs {
-    /// A substring of the setting's name.
+    /// A substring of the setting's name or, if no name has it, words of the course's term for it.
     filter: Option<String>,
     json: bool,
 }
@@ -40,7 +40,11 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 /// JSON.
 fn list_settings(args: &SettingsArgs, screen: &mut CliScreen) -> CliExit {
     let filter = args.filter.as_deref().unwrap_or_default();
-    let simulated = printed_catalog::simulated_settings(filter);
+    let mut simulated = printed_catalog::simulated_settings(filter);
+    if simulated.is_empty() {
+        simulated = printed_catalog::simulated_settings("");
+        simulated.retain(|setting| setting_terms::matches(setting.flag, filter));
+    }
     let with_others = args.json || args.filter.is_some();
     let others = if with_others { printed_catalog::unsimulated_names(filter) } else { Vec::new() };
     if args.json {

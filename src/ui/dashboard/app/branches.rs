@@ -12,7 +12,7 @@ use crate::scenario::settings;
 use crate::scenario::steps::action_label;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::diagnostics::DiagnosticHeading;
-use crate::ui_texts::{Key as _, Lang};
+use crate::ui_texts::{Key as _, Lang, setting_terms};
 
 use super::App;
 use super::menus::prompt_actions::MenuAction;
@@ -145,30 +145,23 @@ impl UiState {
         self.set_prompt_help(DashboardText::ForkHow);
     }
 
-    /// Lists all configurable flags and highlights the overridden ones.
+    /// Lists all configurable flags, first those that the course has a term for, and highlights the overridden ones.
     pub(super) fn open_settings_menu(&mut self) {
         let Some(session) = &self.session else { return };
         let overrides = &session.timeline().run().plan().cluster.settings;
+        let term = |flag: &str| setting_terms::find(flag, self.display.lang);
+        let mut all = settings::all();
+        all.stable_sort_by_key(|setting| term(setting.flag).map_or(usize::MAX, |(rank, _)| rank));
         let mut items: Vec<MenuItem> = Vec::new();
-        for setting in settings::all() {
+        for setting in all {
             let name = setting.full_name();
             let value = overrides.get(&name).unwrap_or(&setting.default).clone();
             let action = MenuAction::OpenPrompt(PromptKind::Setting(name.clone()), value.clone());
             let role = if overrides.contains_key(&name) { Role::Accent } else { Role::Faint };
-            items.push(MenuItem::new(Text::plain(name), Text::new(role, value), action));
+            let term = term(setting.flag).map_or("", |(_, term)| term);
+            let description = Text::new(role, format!("{value:<5} ")).and(Role::Plain, term);
+            items.push(MenuItem::new(Text::plain(name), description, action));
         }
-        // Tolerations and grace periods come first because they are changed most often.
-        let priority = |item: &MenuItem| {
-            let name = item.columns[0].letters();
-            if name.contains("unreachable-toleration") {
-                0
-            } else if name.contains("toleration") || name.contains("grace-period") {
-                1
-            } else {
-                2
-            }
-        };
-        items.stable_sort_by_key(priority);
         self.open_prompt(
             PromptKind::Settings,
             DashboardText::SettingTitle,
@@ -209,7 +202,7 @@ impl UiState {
     /// time. Returns the number of the previous branch, or `None` if there is no such remedy.
     ///
     /// Errors: the changed cluster cannot be built.
-    pub(super) fn fork_with_remedy(&mut self, index: usize) -> Result<Option<usize>, String> {
+    fn fork_with_remedy(&mut self, index: usize) -> Result<Option<usize>, String> {
         let Some(session) = &self.session else { return Ok(None) };
         let remedy = session.replay_result().and_then(|result| result.remedies.remedies.get(index));
         let Some(remedy) = remedy else { return Ok(None) };

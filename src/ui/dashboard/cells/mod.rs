@@ -140,9 +140,13 @@ impl ScreenRenderer<'_> {
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };
         let middle = self.draw_frame(area, footer);
+        // A prediction is made while reading, so the text panels end above its box.
+        let docked = screen.overlay.as_ref().filter(|overlay| overlay.low);
+        let covered = docked.map_or(0, |overlay| self.overlay_area(overlay, middle).height);
+        let uncovered = Rect { height: middle.height - covered, ..middle };
         match picture {
-            Some(_) => self.draw_panels_with_picture(area, middle),
-            None => self.draw_panels(middle),
+            Some(_) => self.draw_panels_with_picture(area, uncovered),
+            None => self.draw_panels(uncovered),
         }
         if let Some(overlay) = &screen.overlay {
             self.draw_overlay(overlay, middle);

@@ -10,7 +10,8 @@ use super::styled_line::{StyledLine, display_width, wrap_styled_text};
 use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, timeline_strip};
 
 impl ScreenRenderer<'_> {
-    pub(super) fn draw_overlay(&mut self, overlay: &OverlayView, area: Rect) {
+    /// The part of `area` that an overlay covers.
+    pub(super) fn overlay_area(&self, overlay: &OverlayView, area: Rect) -> Rect {
         let popup_width = if area.width >= 120 { area.width * 3 / 4 } else { area.width };
         let padding = u16::from(overlay.low);
         let lines = {
@@ -24,12 +25,17 @@ impl ScreenRenderer<'_> {
         let input = u16::from(overlay.input.is_some());
         let content_height = u16::try_from(lines).unwrap_or(u16::MAX).saturating_add(2 + input);
         let height = content_height.clamp(3, area.height.max(3)).min(area.height);
-        let popup = Rect {
+        Rect {
             x: area.x + (area.width - popup_width) / 2,
             y: area.y + if overlay.low { area.height - height } else { (area.height - height) / 2 },
             width: popup_width,
             height,
-        };
+        }
+    }
+
+    pub(super) fn draw_overlay(&mut self, overlay: &OverlayView, area: Rect) {
+        let popup = self.overlay_area(overlay, area);
+        let (padding, input) = (u16::from(overlay.low), u16::from(overlay.input.is_some()));
         Clear.render(popup, self.buffer);
         self.buffer.set_style(popup, self.theme.ground());
         let frame = Frame::bordered()

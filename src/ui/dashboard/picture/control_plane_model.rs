@@ -40,6 +40,9 @@ pub struct EtcdMemberView {
     pub standing: EtcdMemberState,
     /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
+    /// Whether the member still acts as the leader, although another one leads in a later term.
+    #[doc(hidden)]
+    pub is_deposed: bool,
     /// Whether the member's disk has been slowed down.
     pub is_slow: bool,
     /// Whether the member counts toward the quorum, unlike a learner or a removed member.

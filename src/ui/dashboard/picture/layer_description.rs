@@ -177,5 +177,6 @@ fn describe_route(route: &ClientRoute, lang: Lang) -> String {
     let is_over = route.state < ElementState::Degraded && route.lost > 0;
     let lost = if is_over { LayerLabel::LostEarlier.pair() } else { PictureLabel::Lost.pair() };
     let lost = lost.fill(lang, &[("count", number_format::format_count(lang, route.lost))]);
-    join_parts([path.as_str(), &rate, route.outcome().text(lang), &broken, &lost])
+    let outcome = route.stop_reason.as_deref().unwrap_or(route.outcome().text(lang));
+    join_parts([path.as_str(), &rate, outcome, &broken, &lost])
 }

@@ -39,6 +39,7 @@ use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::ResponseCounts;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::page_model::Target;
 
@@ -133,6 +134,9 @@ pub struct ClusterPicture {
     pub scaler: Option<AutoscalerView>,
     /// The totals for the clients of the Services.
     pub customers: Option<ClientSummary>,
+    /// The name of the only client, or else a label for all of them.
+    #[doc(hidden)]
+    pub client_label: String,
     /// Each client's route. Set if there are several clients or a route spans several Services.
     #[doc(hidden)]
     pub routes: Vec<ClientRoute>,
@@ -213,6 +217,9 @@ pub struct NodeView {
     pub beat: Option<Span>,
     /// The node monitor grace period.
     pub grace: Span,
+    /// Whether the node lifecycle controller runs and can write the node's status.
+    #[doc(hidden)]
+    pub is_monitored: bool,
     /// The machine's fault, if any.
     pub fault: Option<MachineFault>,
     /// Whether the machine was shut down deliberately.
@@ -245,6 +252,14 @@ impl NodeView {
     pub fn is_late(&self) -> bool {
         self.belief == ReportedStatus::Unknown
             || self.beat.is_some_and(|beat| beat > HEARTBEAT_OVERDUE_AFTER)
+    }
+
+    /// The rest of the grace period, or `None` if it is over or nothing would happen at its end.
+    #[doc(hidden)]
+    pub fn time_until_unknown(&self) -> Option<Span> {
+        let rest = self.grace.saturating_sub(self.beat?);
+        (self.is_monitored && self.belief != ReportedStatus::Unknown && !rest.is_zero())
+            .then_some(rest)
     }
 
     /// The remaining fraction of the grace period, in thousandths.
@@ -322,6 +337,13 @@ impl ClusterPicture {
     /// Iterates over the nodes of all zones.
     pub fn nodes(&self) -> impl Iterator<Item = &NodeView> {
         self.zones.iter().flat_map(|zone| &zone.nodes)
+    }
+
+    /// The label of a zone, unless all machines are in one zone.
+    #[doc(hidden)]
+    pub fn zone_label(&self, zone: &ZoneView, lang: Lang) -> Option<String> {
+        (self.zones.len() > 1 && !zone.name.is_empty())
+            .then(|| PictureLabel::Zone.fill(lang, &[("zone", zone.name.as_str())]))
     }
 
     /// The number of machine slots, including unregistered machines.

@@ -13,6 +13,8 @@ pub struct ProcessView {
     /// The machine that runs the process, or an empty string if it is outside the cluster.
     pub machine: Str,
     pub is_running: bool,
+    /// Whether the process acts as the leader of etcd, of the schedulers or of the controller managers.
+    pub is_leader: bool,
     /// The time when this process's last message reached the API server, if it was recent. For a container
     /// runtime, the recipient is the kubelet.
     pub sent: Option<SimTime>,

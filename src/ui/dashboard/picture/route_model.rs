@@ -22,4 +22,6 @@ pub struct ClientRoute {
     /// Whether this client only views pages, while another client places orders through the same entry
     /// Service.
     pub views_pages: bool,
+    /// Why the client sends no requests, if the node that it runs on is down.
+    pub stop_reason: Option<String>,
 }

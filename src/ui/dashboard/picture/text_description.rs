@@ -46,13 +46,17 @@ fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static str {
     .text(lang)
 }
 
-fn describe_cluster<'a>(
+fn describe_control_plane<'a>(
     cluster: &'a ClusterPicture,
     lang: Lang,
     out: &mut Vec<PictureSentence<'a>>,
 ) {
     for member in &cluster.etcd {
-        let text = format!("{}: {}", member.name, member_state_label(member.standing, lang));
+        let state = match member.is_deposed {
+            true => PictureLabel::ThinksItLeads.text(lang),
+            false => member_state_label(member.standing, lang),
+        };
+        let text = format!("{}: {state}", member.name);
         let text =
             if member.is_cut { format!("{text}; {}", PictureLabel::Cut.text(lang)) } else { text };
         out.push((Some(&member.target), text));
@@ -69,6 +73,14 @@ fn describe_cluster<'a>(
     });
     out.extend(outage.into_iter().chain(idle).map(|key| (None, key.text(lang).to_owned())));
     out.extend(cluster.strains.iter().map(|strain| (None, strain.word.clone())));
+}
+
+fn describe_cluster<'a>(
+    cluster: &'a ClusterPicture,
+    lang: Lang,
+    out: &mut Vec<PictureSentence<'a>>,
+) {
+    describe_control_plane(cluster, lang, out);
     let heading =
         if cluster.person.is_some() { PictureLabel::Known } else { PictureLabel::Believed };
     out.push((None, format!("{}; {}:", heading.text(lang), PictureLabel::True.text(lang))));
@@ -82,7 +94,10 @@ fn describe_cluster<'a>(
     } else if cluster.is_crowded() {
         describe_zones(cluster, lang, out);
     } else {
-        cluster.nodes().for_each(|node| describe_node(node, lang, out));
+        for zone in &cluster.zones {
+            out.extend(cluster.zone_label(zone, lang).map(|label| (None, format!("{label}:"))));
+            zone.nodes.iter().for_each(|node| describe_node(node, lang, out));
+        }
     }
     for pod in &cluster.waiting {
         let key = match pod.lack {
@@ -105,7 +120,7 @@ fn describe_cluster<'a>(
         let last = cluster.seconds.iter().rev().nth(1).copied().unwrap_or_default();
         let text = format!(
             "{}: {}; {} {}, {} {}; {} / {}: {}",
-            PictureLabel::Customers.text(lang),
+            cluster.client_label,
             PictureLabel::Rate.fill(lang, &[("rate", rate)]),
             last.served,
             PictureLabel::AnsweredRate.text(lang),
@@ -151,8 +166,7 @@ fn describe_node<'a>(node: &'a NodeView, lang: Lang, out: &mut Vec<PictureSenten
     let mut parts = vec![format!("{} {}", node.name, status_label(node.belief, lang))];
     if let Some(beat) = node.beat.filter(|_| node.is_late()) {
         parts.push(PictureAltText::Beat.fill(lang, &[("secs", beat.as_secs().to_string())]));
-        let left = node.grace.saturating_sub(beat).as_secs();
-        if node.belief != ReportedStatus::Unknown && left > 0 {
+        if let Some(left) = node.time_until_unknown().map(crate::kernel::Span::as_secs) {
             parts.push(PictureAltText::GivesUp.fill(lang, &[("secs", left.to_string())]));
         }
     }

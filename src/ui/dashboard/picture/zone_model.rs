@@ -3,7 +3,7 @@
 use crate::api::Str;
 use crate::dashboard::page_model::Target;
 
-use super::NodeView;
+use super::{MachineFault, NodeView};
 
 /// The machines of one zone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,6 +19,13 @@ pub struct ZoneView {
 }
 
 impl ZoneView {
+    /// Whether all machines of the zone are powered off.
+    #[doc(hidden)]
+    pub fn is_dead(&self) -> bool {
+        !self.nodes.is_empty()
+            && self.nodes.iter().all(|node| node.fault == Some(MachineFault::Dead))
+    }
+
     /// The zone's slots in order, with `None` for unregistered machines.
     pub fn places(&self) -> Vec<Option<&NodeView>> {
         let mut slots = vec![None; self.room];

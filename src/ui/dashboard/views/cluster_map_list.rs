@@ -60,7 +60,15 @@ fn collapse_system_pods(cx: &ViewContext<'_>, list: &str, page: &mut Page) {
 
 /// Lists the machines of the whole cluster, or of one zone.
 fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
-    let zones = nodes_by_zone(cx);
+    let mut zones = nodes_by_zone(cx);
+    // Searching all pods of a large cluster is too slow for a key press, so only its nodes are searched.
+    let has_many = zones.values().map(Vec::len).sum::<usize>() > MAX_NODE_BOXES;
+    if has_many && only.is_none() && !cx.filter.is_empty() {
+        let line = |node: &Node| format!("{} {}", node.metadata.name, node_state(node).1);
+        zones
+            .values_mut()
+            .for_each(|nodes| nodes.retain(|node| cx.filter.lets_through(&line(node))));
+    }
     let nodes: usize = zones.values().map(Vec::len).sum();
     let is_large = nodes > MAX_NODE_BOXES && only.is_none();
     let mut groups = Vec::new();
@@ -88,7 +96,33 @@ fn machine_list_page(cx: &ViewContext<'_>, only: Option<&str>) -> Page {
     } else {
         vec![Block::Map(MachineMap { groups })]
     };
-    Page { title: Text::plain(format_cluster_summary(cx)), blocks }
+    let page = Page { title: Text::plain(format_cluster_summary(cx)), blocks };
+    if is_large { page } else { apply_filter(cx, page) }
+}
+
+/// Keeps the rows, pods and processes that match the filter. A pod also matches by its machine's name and
+/// state, and a machine stays if it or one of its pods matches.
+pub(super) fn apply_filter(cx: &ViewContext<'_>, mut page: Page) -> Page {
+    let keep_machine = |machine: &mut MachineBox| {
+        let title = machine.title.letters();
+        let line = |cell: &MachineBoxCell| format!("{title} {} {}", cell.name, cell.word);
+        machine.cells.retain(|cell| cx.filter.lets_through(&line(cell)));
+        !machine.cells.is_empty() || cx.filter.lets_through(&title)
+    };
+    for block in page.blocks.iter_mut().filter(|_| !cx.filter.is_empty()) {
+        if let Block::Table(table) = block {
+            let line =
+                |cells: &[Text]| cells.iter().map(Text::letters).collect::<Vec<_>>().join(" ");
+            table.rows.retain(|row| cx.filter.lets_through(&line(&row.cells)));
+        } else if let Block::Map(map) = block {
+            map.groups.iter_mut().for_each(|group| group.machines.retain_mut(keep_machine));
+            map.groups.retain(|group| !group.machines.is_empty());
+            if map.groups.is_empty() {
+                *block = Block::Prose(vec![Text::plain(ClusterMapText::NoMatch.text(cx.lang))]);
+            }
+        }
+    }
+    page
 }
 
 /// A large zone is truncated, with the nodes that are not ready listed first.

@@ -3,6 +3,7 @@
 use crate::api::{Kind, Time};
 use crate::cluster::ActorRole;
 use crate::dashboard::flow_diagram_model::FlowDiagram;
+use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::{
     ClusterPicture, ElectionMessage, ElectionPicture, LayerKind, MetricsChart, ObjectCard,
     ProcessView, StoredKey,
@@ -12,6 +13,7 @@ use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::observe::{Delivery, LoggedCall};
 use crate::runtime::Runtime;
 
+use super::details::process_detail::{is_control_plane, process_status};
 use super::diagrams::{api_call_diagram, autoscaler_chart, time_series};
 use super::{map, raft_election};
 
@@ -100,6 +102,7 @@ pub fn collect_processes(cx: &ViewContext<'_>, span: Span) -> Vec<ProcessView> {
             role,
             name: directory.name(slot),
             is_running: is_up && sim.state(slot) == ActorState::Running,
+            is_leader: is_control_plane(role) && process_status(cx, slot).0 == Role::Leader,
             sent: deliveries
                 .iter()
                 .find(|delivery| delivery.from == slot && is_peer(delivery.to))

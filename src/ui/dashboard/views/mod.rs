@@ -74,11 +74,11 @@ pub use map::pod_interior;
 pub(crate) use metrics::is_autoscaling_scenario;
 pub use replayed::Replayed;
 pub(crate) use replayed::remedy_index;
-pub(crate) use why::replayed_causes_page;
 pub use why::{
     causes_page, latest_events_page, recent_activity_page, replayed_explanation_blocks,
     side_panel_blocks, target_subject,
 };
+pub(crate) use why::{replayed_causes_page, whole_cluster};
 
 use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;

@@ -113,9 +113,12 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
         head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
-        // Keep the headline's detail line if the run failed and the headline names a problem, because that
-        // line already contains the diagnosis.
-        if is_healthy || head.more.is_empty() || report.verdict.status != VerdictStatus::Failed {
+        // Keep the headline's detail line only if it diagnoses the problem for which the run failed. An unmet
+        // expectation may have nothing to do with the state at the end.
+        let is_unmet = |number| report.verdict.expectation(number) == VerdictStatus::Failed;
+        let is_diagnosed = report.verdict.status == VerdictStatus::Failed
+            && (cx.hides_answers || !(0..run.plan().expect.len()).any(is_unmet));
+        if is_healthy || head.more.is_empty() || !is_diagnosed {
             head.more = reason;
         }
         return;

@@ -14,6 +14,11 @@ use crate::ui_texts::dashboard::views::why::CauseViewText;
 use super::Replayed;
 use super::shared_helpers::{process_name, role_for_severity};
 
+/// The target that stands for the cluster as a whole.
+pub(crate) fn whole_cluster() -> Target {
+    Target::Named("cluster/all".to_owned())
+}
+
 /// The subject of the explanation of something that the user can select.
 pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> {
     match target {
@@ -23,6 +28,7 @@ pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> 
         Target::Message(event) | Target::Call(event) => {
             cx.seen.facts.behind(*event).map(Subject::Fact)
         }
+        Target::Named(_) if *target == whole_cluster() => Some(Subject::Cluster),
         Target::Named(name) => Subject::client(
             cx.run,
             name.trim_start_matches(super::details::request_details::TARGET_PREFIX),
@@ -73,7 +79,12 @@ pub(crate) fn replayed_causes_page(
         .unwrap_or_default();
     let prose = |text: String| Block::Prose(vec![Text::new(Role::Faint, text)]);
     let mut blocks = explanation_blocks(cx, &explanation, replayed);
+    let is_cluster = *target == whole_cluster();
     let note = match explanation.chain.len() {
+        0 if is_cluster && !cx.hides_answers && explanation.is_well() => {
+            blocks.insert(0, prose(CauseViewText::NothingWrong.text(cx.lang).to_owned()));
+            None
+        }
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
         1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
@@ -87,6 +98,7 @@ pub(crate) fn replayed_causes_page(
             fact_sentence::object_name(*kind, key)
         }
         Target::Process(slot) => process_name(cx, *slot),
+        Target::Named(_) if is_cluster => CauseViewText::Cluster.text(cx.lang).to_owned(),
         Target::Fact(_)
         | Target::Message(_)
         | Target::Call(_)

@@ -1,22 +1,21 @@
-//! The explanation shown for the selected object, and the forks of its remedies.
+//! The explanation shown for the selected object, with a button for each of its remedies.
 
 use prova_dashboard::page_model::{Block, ChainLink, Role};
 use prova_dashboard::views::{replayed_explanation_blocks, target_subject};
 use prova_kernel::{SimTime, Span};
-use prova_narration::explanation::{Subject, top_level_owner};
+use prova_narration::explanation::Subject;
 use prova_ui_texts::Key as _;
-use prova_ui_texts::dashboard::views::why::CauseViewText;
 use serde_json::{Value, json};
 
 use super::objects::{find_target, tone_of};
 use super::{Source, Workbench};
+use crate::texts::WebMessage;
 
-const RETURN: &str = "return";
 /// How long remedies are judged after the last step of a scene or a student. A failed node's pods are replaced
 /// within this time.
 const AFTERMATH: Span = Span::mins(10);
 
-fn remedy_key(index: usize) -> String {
+pub(super) fn remedy_key(index: usize) -> String {
     format!("remedy/{index}")
 }
 
@@ -33,7 +32,7 @@ fn line_view(link: &ChainLink, is_tree: bool) -> Value {
 impl Workbench {
     /// Returns `None` while the learner has to find the cause or to make a prediction. The selected object's
     /// card then shows only its own state.
-    fn explained_subject(&self) -> Option<Subject> {
+    pub(super) fn explained_subject(&self) -> Option<Subject> {
         let is_predicting =
             matches!(&self.open.source, Source::Scene(request) if request.predicting);
         let cx = self.host.app.visible_state().filter(|cx| !cx.hides_answers && !is_predicting)?;
@@ -53,13 +52,6 @@ impl Workbench {
         self.host.app.request_replays(subject, until);
     }
 
-    /// Each remedy with its measured effect, the best first.
-    fn remedies(&self, subject: &Subject) -> Vec<String> {
-        let result = self.host.app.replayed(subject).result;
-        let remedies = result.into_iter().flat_map(|result| &result.remedies.remedies);
-        remedies.map(|remedy| remedy.text(self.host.lang())).collect()
-    }
-
     pub(super) fn explanation_view(&self) -> Option<Value> {
         let (cx, subject) = (self.host.app.visible_state()?, self.explained_subject()?);
         let (mut heading, mut parts) = (String::new(), Vec::new());
@@ -74,40 +66,18 @@ impl Workbench {
                 parts.push(json!({ "heading": heading, "lines": lines }));
             }
         }
-        let button = |key: &str, text: CauseViewText, remedy: &str| json!({ "key": key, "label": text.fill(cx.lang, &[("remedy", remedy)]) });
-        let forks = self.remedies(&subject).into_iter().enumerate();
-        let forks = forks
-            .map(|(index, remedy)| button(&remedy_key(index), CauseViewText::OpenFork, &remedy));
-        let back = self.open.fork.iter().map(|fork| button(RETURN, CauseViewText::Back, fork));
-        Some(json!({ "parts": parts, "buttons": forks.chain(back).collect::<Value>() }))
-    }
-
-    /// The key that selects the workload of the selected object.
-    fn owner_key(&self) -> Option<String> {
-        let Subject::Object(kind, key) = self.explained_subject()? else { return None };
-        let (kind, key) = top_level_owner(self.host.app.visible_state()?.run, (kind, key));
-        Some(format!("{}/{}/{}", kind.name(), key.namespace, key.name))
-    }
-
-    /// Replays the run up to the same time with a remedy, or returns to the original run.
-    pub(super) fn fork_or_return(&mut self, key: &str) -> Result<(), String> {
-        let (owner, subject) = (self.owner_key(), self.explained_subject());
-        let remedies = subject.map(|subject| self.remedies(&subject)).unwrap_or_default();
-        let chosen = remedies.into_iter().enumerate().find(|(index, _)| remedy_key(*index) == key);
-        if let Some((index, remedy)) = chosen {
-            self.host.app.fork_with_remedy(index)?;
-            self.open.fork = Some(remedy);
-        } else if key == RETURN && self.open.fork.take().is_some() {
-            self.host.app.leave_fork();
-        } else {
-            return Ok(());
-        }
-        (self.open.is_playing, self.host.expected_digest) = (false, None);
-        self.finish_seek();
-        // The other run may have other pods, and the card must stay open for the way back.
-        if self.explained_subject().is_none() {
-            self.open.selected = owner;
-        }
-        Ok(())
+        let result = self.host.app.replayed(&subject).result;
+        let remedies = result.into_iter().flat_map(|result| &result.remedies.remedies).enumerate();
+        let buttons = remedies.map(|(index, remedy)| {
+            let label = WebMessage::OpenFork.fill(cx.lang, &[("remedy", remedy.change(cx.lang))]);
+            json!({ "key": remedy_key(index), "label": label })
+        });
+        // The buttons follow the list of remedies, which is before the causal chain.
+        let heading = result.and_then(|result| result.remedies.heading(cx.lang));
+        let heading = heading.map(|heading| heading.trim_end_matches(':'));
+        let position = parts.iter().position(|part| part["heading"].as_str() == heading);
+        Some(
+            json!({ "parts": parts, "buttons": buttons.collect::<Value>(), "buttons_after": position }),
+        )
     }
 }

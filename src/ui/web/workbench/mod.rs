@@ -6,7 +6,8 @@
 //! | `opening` | opens scenes, exercises and links |
 //! | `player` | the clock, faults and undo |
 //! | `picture` `objects` | the figure; the object tables and the selection |
-//! | `explanation` | the causal explanation of the selected object; the forks of its remedies |
+//! | `explanation` | the causal explanation of the selected object |
+//! | `fork` | the fork of a remedy, beside the run |
 //! | `terminal` | keys from a terminal emulator, and escape sequences for it |
 //! | `files` `saved_work` | the editor's files; saving the student's work in browser storage |
 //! | `course` `exam` | verdicts, practice, predictions, quizzes and progress; exams |
@@ -15,6 +16,7 @@ mod course;
 mod exam;
 mod explanation;
 mod files;
+mod fork;
 mod objects;
 mod opening;
 mod picture;
@@ -100,8 +102,12 @@ struct Activity {
     selected: Option<String>,
     /// The end of a scene's scenario, before its run was extended.
     scenario_end: Option<SimTime>,
-    /// The remedy of the open fork, with its measured effect.
-    fork: Option<String>,
+    /// The fork that is shown beside the run.
+    fork: Option<fork::Fork>,
+    /// Whether the student's latest change removed scripted steps that had already run.
+    has_rewritten_past: bool,
+    /// Whether an incident is open and its verdict is a pass.
+    is_repaired: bool,
     /// The last submitted answers. The next field holds the errors of those that were rejected.
     answers: Texts,
     answer_errors: Texts,
@@ -172,6 +178,7 @@ impl Workbench {
             Request::Press { key } => self.press(&key)?,
             Request::Select { key } => self.open.selected = key,
             Request::Act { key } => self.act(&key)?,
+            Request::CloseFork => self.close_fork(),
             Request::Undo => self.undo()?,
             Request::Reset => self.reset()?,
             Request::Input { data } => self.handle_terminal_input(&data),

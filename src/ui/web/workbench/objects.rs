@@ -1,11 +1,11 @@
 //! The tables of objects, and the selected node, pod, process or object with its actions.
 
-use prova_api::{Kind, ObjectKey, rbac};
+use prova_api::{Kind, Object, ObjectKey, rbac};
+use prova_dashboard::app::App;
 use prova_dashboard::page_model::{Block, Page, PageRow, Role, Target, Text};
-use prova_dashboard::picture::{LayerKind, PodDisplayState};
 use prova_dashboard::view_context::ViewContext;
-use prova_dashboard::views::{VIEWS, figure_models, find_view, pod_interior};
-use prova_kernel::StableSort as _;
+use prova_dashboard::views::{VIEWS, find_view, pod_interior};
+use prova_kernel::{ActorState, StableSort as _};
 use prova_ui_texts::Key as _;
 use prova_ui_texts::escaping::shell_quote;
 use serde_json::{Value, json};
@@ -92,13 +92,12 @@ fn facts(cx: &ViewContext<'_>, target: &Target) -> Option<Vec<(String, String)>>
     Some(pairs.into_iter().map(|(name, text)| (name, text.letters())).collect())
 }
 
-fn is_on_dead_machine(cx: &ViewContext<'_>, target: &Target) -> bool {
-    figure_models::cluster_model(cx, LayerKind::Machines).is_some_and(|cluster| {
-        cluster
-            .nodes()
-            .flat_map(|node| &node.pods)
-            .any(|pod| pod.target == *target && pod.look == PodDisplayState::Gone)
-    })
+/// Whether a pod is bound to a node whose machine is running.
+fn is_on_running_machine(cx: &ViewContext<'_>, key: &ObjectKey) -> bool {
+    let Some(Object::Pod(pod)) = cx.seen.model.get(Kind::Pod, key) else { return false };
+    let sim = cx.run.sim();
+    let runtime = sim.world().runtime_of(&pod.spec.node_name);
+    runtime.is_some_and(|slot| sim.state(slot) == ActorState::Running)
 }
 
 impl Workbench {
@@ -140,7 +139,8 @@ impl Workbench {
             }
             let describe =
                 (WebMessage::Describe, format!("describe {}", kind.name().to_ascii_lowercase()));
-            let logs = (*kind == Kind::Pod).then(|| (WebMessage::Logs, "logs".to_owned()));
+            let has_logs = *kind == Kind::Pod && is_on_running_machine(&cx, key);
+            let logs = has_logs.then(|| (WebMessage::Logs, "logs".to_owned()));
             offers.extend([describe].into_iter().chain(logs).map(|(label, verb)| Offer {
                 label: label.text(cx.lang).to_owned(),
                 steps: Vec::new(),
@@ -156,12 +156,6 @@ impl Workbench {
             steps: vec![step],
             command,
         }));
-        // On a machine that is down, no further fault can be injected and no log can be read.
-        if target.is_some_and(|target| is_on_dead_machine(&cx, &target)) {
-            offers.retain(|offer| {
-                offer.command.as_ref().is_some_and(|line| !line.starts_with("kubectl logs"))
-            });
-        }
         offers.retain(|offer| offer.command.is_some() || !app.is_in_incident());
         offers
     }
@@ -170,7 +164,10 @@ impl Workbench {
         let (cx, key) = (self.host.app.visible_state()?, self.open.selected.as_ref()?);
         let page = find_target(&cx, key).and_then(|target| detail_page(&cx, &target));
         let offers = Some(self.offers()).filter(|offers| page.is_some() || !offers.is_empty())?;
-        let action = |offer: &Offer| json!({ "key": offer.key(), "label": offer.label, "command": offer.command });
+        let action = |offer: &Offer| {
+            let is_fault = offer.steps.iter().any(|step| App::is_fault(step));
+            json!({ "key": offer.key(), "label": offer.label, "command": offer.command, "fault": is_fault })
+        };
         Some(json!({
             "key": key,
             "explanation": self.explanation_view(),
@@ -199,7 +196,7 @@ impl Workbench {
         match self.offers().into_iter().find(|offer| offer.key() == key) {
             Some(Offer { command: Some(line), .. }) => self.run_lines(&line),
             Some(Offer { steps, .. }) => self.perform(&steps),
-            None => self.fork_or_return(key),
+            None => self.open_fork(key),
         }
     }
 }

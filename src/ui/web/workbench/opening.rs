@@ -3,7 +3,7 @@
 use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_course::scene_marks::SceneMarks;
 use prova_dashboard::page_model::Role;
-use prova_figures::FigureSpec;
+use prova_figures::{FigureSpec, WholeChart};
 use prova_kernel::SimTime;
 use prova_ui_texts::Key as _;
 use prova_ui_texts::incidents::IncidentText;
@@ -46,6 +46,9 @@ impl Workbench {
         self.open =
             Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };
         self.open.scenario_end = Some(end);
+        if let Some((name, value)) = &requested.setting {
+            self.host.app.change_scratch_setting(name, value)?;
+        }
         let (mut at, mut until) =
             (self.resolve(requested.at.as_ref())?, self.resolve(requested.until.as_ref())?);
         let mut lead_in =
@@ -64,6 +67,7 @@ impl Workbench {
         let until = millis_of(until).saturating_add(requested.after).min(millis_of(end));
         let from = self.resolve(requested.from.as_ref())?.map_or(lead_in, millis_of).min(until);
         self.open.source = Source::Scene(Box::new(requested.clone()));
+        let whole = requested.whole;
         let Scene {
             id, scenario, kind, layer, pace, keys, buttons, switches, actions, script, ..
         } = requested;
@@ -86,6 +90,7 @@ impl Workbench {
                 self.remove_script();
             }
             self.replace_steps(&self.open.given_steps.clone(), end)?;
+            self.open.spec.whole_chart = whole.and_then(|period| self.whole_chart(period));
             self.open.is_playing = at.is_none() && !self.host.app.look().still;
             self.host
                 .app
@@ -93,6 +98,16 @@ impl Workbench {
             self.greet();
         }
         Ok(())
+    }
+
+    /// The chart of the longer scene with this period, if the open scene is a chart within it.
+    fn whole_chart(&mut self, (start, end): (u64, u64)) -> Option<WholeChart> {
+        let spec = &self.open.spec;
+        if spec.kind != "chart" || spec.until < start || end <= spec.from {
+            return None;
+        }
+        let (from, until) = (start.min(spec.from), end.max(spec.until));
+        Some(WholeChart { from, until, plots: self.host.app.chart_until(time_of(until))?.plots })
     }
 
     fn find_frame(&mut self, goal: &SceneGoal) -> Result<SimTime, String> {

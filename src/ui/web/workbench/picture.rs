@@ -3,9 +3,10 @@
 use prova_api::Kind;
 use prova_dashboard::picture::LayerKind;
 use prova_dashboard::view_context::ViewContext;
-use prova_figures::{FaultToggle, RenderOptions, draw_live, suitable_kind};
+use prova_figures::{FaultToggle, FigureFrame, RenderOptions, draw_live, suitable_kind};
 use prova_kernel::StableSort as _;
 use prova_ui_texts::Key as _;
+use prova_ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use serde_json::{Value, json};
 
 use super::{Source, Workbench};
@@ -72,11 +73,12 @@ impl Workbench {
 
     pub(super) fn picture_view(&mut self) -> Option<Value> {
         self.open.toggles.clear();
+        let fork = self.fork_view();
         let (app, spec) = (&self.host.app, &self.open.spec);
         let cx = ViewContext { inside: self.open.opened_pod.as_ref(), ..app.visible_state()? };
         let options = RenderOptions {
             lang: cx.lang,
-            narrow: self.is_narrow,
+            narrow: self.is_narrow || fork.is_some(),
             reserved_height: self.open.reserved_height,
         };
         let mut frame = draw_live(&cx, spec, options);
@@ -89,6 +91,7 @@ impl Workbench {
             frame.text = frame.text.replace(&frame.headline, "").replace(&frame.detail, "");
             (frame.headline, frame.detail) = (exercise.title.clone(), String::new());
         }
+        self.announce_repair(&mut frame);
         let mut buttons: Vec<&String> = spec.buttons.iter().collect();
         if buttons.is_empty() && app.current_exercise_id().is_none() {
             let prefix = if spec.kind == "raft" { "etcd" } else { "node:" };
@@ -107,9 +110,24 @@ impl Workbench {
             "svg": frame.svg, "says": frame.headline, "more": frame.detail, "text": frame.text,
             "breaks": frame.toggles.iter().map(button).collect::<Value>(),
             "views": self.views(&cx).into_iter().map(view).collect::<Value>(),
+            "note": self.open.has_rewritten_past.then(|| WebMessage::ScriptReplaced.text(cx.lang)),
+            "fork": fork,
         });
         (self.open.reserved_height, self.open.toggles) = (frame.reserved_height, frame.toggles);
         Some(picture)
+    }
+
+    /// Puts the repair of a solved incident in the headline. The cluster may have other oddities, which the
+    /// student did not have to repair.
+    fn announce_repair(&self, frame: &mut FigureFrame) {
+        let lang = self.host.lang();
+        if self.open.is_repaired {
+            let finding =
+                std::mem::replace(&mut frame.headline, WebMessage::Repaired.text(lang).to_owned());
+            if finding != PictureHeadline::Calm.text(lang) {
+                frame.detail = WebMessage::AlsoSeen.fill(lang, &[("finding", finding)]);
+            }
+        }
     }
 
     /// Performs a button's action. A button whose target no longer exists does nothing.

@@ -59,9 +59,23 @@ impl Workbench {
 
     pub(super) fn replace_steps(&mut self, steps: &[Step], end: SimTime) -> Result<(), String> {
         self.host.app.replace_actions(steps, end)?;
+        self.forget_derived_runs();
         self.open.last_step = steps.last().cloned();
         self.open.undo_counts.retain(|count| *count < steps.len());
         Ok(())
+    }
+
+    /// Drops what was derived from the run's steps, because they have changed.
+    fn forget_derived_runs(&mut self) {
+        self.close_fork();
+        (self.open.spec.whole_chart, self.open.has_rewritten_past) = (None, false);
+    }
+
+    fn has_script_begun(&self) -> bool {
+        let timeline = self.host.app.timeline();
+        timeline.is_some_and(|(_, line)| {
+            line.run().plan().steps.iter().any(|step| step.at <= self.now())
+        })
     }
 
     fn is_command_waiting(&self) -> bool {
@@ -70,7 +84,11 @@ impl Workbench {
 
     pub(super) fn wake_millis(&self) -> Option<u64> {
         let app = &self.host.app;
-        if app.is_chasing() || app.is_prompt_busy() || self.host.grader.is_awaited_or_reviewing() {
+        if app.is_chasing()
+            || self.is_fork_behind()
+            || app.is_prompt_busy()
+            || self.host.grader.is_awaited_or_reviewing()
+        {
             Some(0)
         } else if self.open.is_playing {
             Some(if self.shows_picture { FRAME_MILLIS } else { POLL_MILLIS })
@@ -162,6 +180,7 @@ impl Workbench {
         let last = self.steps().pop();
         if self.open.last_step != last && !self.host.app.is_in_incident() {
             self.open.last_step = last;
+            self.forget_derived_runs();
             self.adapt_pace(WRITE_PACE);
             self.play_aftermath();
         }
@@ -186,17 +205,12 @@ impl Workbench {
     /// node fault removes it. A recovery, or a fault on a pod that the script created, would make no sense
     /// without the script's effects.
     fn replaces_script(&self, fault: &[String]) -> bool {
-        let (Source::Scene(shown), Some((_, timeline))) =
-            (&self.open.source, self.host.app.timeline())
-        else {
-            return false;
-        };
-        let has_begun = timeline.run().plan().steps.iter().any(|step| step.at <= self.now());
+        let Source::Scene(shown) = &self.open.source else { return false };
         let breaks_node = |step: &String| step.contains("node(") && !step.starts_with("recover");
         let is_first = !self.open.is_unscripted && !self.is_changed();
         shown.script == Script::Replaceable
             && is_first
-            && (!has_begun || fault.iter().all(breaks_node))
+            && (!self.has_script_begun() || fault.iter().all(breaks_node))
     }
 
     /// Injects or clears a fault. Any steps after the current time are discarded, as they are for an API
@@ -204,6 +218,7 @@ impl Workbench {
     pub(super) fn perform(&mut self, fault: &[String]) -> Result<(), String> {
         let (now, mut steps) = (self.now(), self.steps());
         let replaces_script = self.replaces_script(fault);
+        let rewrites_past = replaces_script && self.has_script_begun();
         if replaces_script {
             self.remove_script();
         }
@@ -221,6 +236,8 @@ impl Workbench {
             }
         }
         self.open.last_step = self.steps().pop();
+        self.forget_derived_runs();
+        self.open.has_rewritten_past = rewrites_past;
         let is_about_node = fault.iter().any(|step| step.contains("node("));
         self.adapt_pace(if is_about_node {
             FAULT_PACE

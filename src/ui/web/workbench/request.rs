@@ -28,6 +28,7 @@ pub(super) enum Request {
     Press { key: String },
     Select { key: Option<String> },
     Act { key: String },
+    CloseFork,
     Undo,
     Reset,
     Input { data: String },
@@ -77,6 +78,10 @@ pub(super) struct Scene {
     pub(super) at: Option<Moment>,
     pub(super) shows: Option<SceneGoal>,
     pub(super) pace: Option<u64>,
+    /// A setting and the value that it has in this scene.
+    pub(super) setting: Option<(String, String)>,
+    /// The period of the longer scene that this one belongs to. A chart shows all of it.
+    pub(super) whole: Option<(u64, u64)>,
     pub(super) keys: Vec<String>,
     pub(super) buttons: Vec<String>,
     pub(super) switches: Vec<Switch>,

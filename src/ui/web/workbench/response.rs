@@ -9,8 +9,14 @@ impl Workbench {
     pub(super) fn build_response(&mut self) -> Value {
         self.settle();
         self.request_replays();
+        self.advance_fork();
         let exercise = self.exercise_view();
         self.echo_news(&exercise);
+        let is_repaired =
+            self.host.app.is_in_incident() && exercise["verdict"]["status"] == "passed";
+        if std::mem::replace(&mut self.open.is_repaired, is_repaired) != is_repaired {
+            self.open.drawn = None;
+        }
         let mut parts = vec![
             ("player", self.player_view()),
             ("files", self.files_view()),

@@ -49,6 +49,7 @@ crate::texts! {
         },
         ControlPlane { tr: "Kontrol düzlemi", en: "Control plane" },
         Nodes { tr: "Düğümler", en: "Nodes" },
+        NoMatch { tr: "Süzgece uyan bir makine ya da pod yok.", en: "No machine or pod matches the filter." },
         Zone { tr: "Bölge: {zone}", en: "Zone: {zone}" },
         Waiting { tr: "Bekleyenler", en: "Waiting" },
         WithoutNode { tr: "düğümü olmayan {count} pod", en: "{count} pod(s) without a node" },

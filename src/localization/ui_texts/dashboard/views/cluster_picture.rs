@@ -13,6 +13,10 @@ crate::texts! {
         Known { tr: "nöbetçinin bildiği", en: "what the person on duty knows" },
         True { tr: "gerçek", en: "the truth" },
         Customers { tr: "müşteriler", en: "customers" },
+        AllClients { tr: "tüm istemciler", en: "all clients" },
+        ClientStopped { tr: "{node} durduğu için istek göndermiyor", en: "sends nothing: {node} is down" },
+        Zone { tr: "{zone} bölgesi", en: "zone {zone}" },
+        ThinksItLeads { tr: "kendince lider", en: "thinks it leads" },
         Rate { tr: "{rate} istek/s", en: "{rate} request(s)/s" },
         Lost { tr: "{count} kayıp", en: "{count} lost" },
         Answered { tr: "yanıt", en: "served" },
@@ -116,6 +120,7 @@ crate::texts! {
         NotSeen { tr: "Nöbetçi bunu henüz görmedi.", en: "The person on duty has not seen it yet." },
         OneByOne { tr: "Bunları birinin tek tek, elle başlatması gerekir.", en: "Only a person starts them, one by one." },
         StaleMore { tr: "Konteynerler çalışıyor; ama {count} adreste artık kimse yok.", en: "The containers run, but {count} (address|addresses) (leads|lead) to nobody any more." },
+        Diverged { tr: "Veritabanları birbirini tutmuyor.", en: "The databases have diverged." },
         Drifts {
             tr: "Siparişler {count} veritabanına dağılıyor ({orders}); hiçbirinde tamamı yok.",
             en: "Orders go to {count} databases ({orders}); none of them has all.",
@@ -197,6 +202,11 @@ crate::texts! {
             tr: "Orada uygulama podu yok.",
             en: "No application has a pod there.",
         },
+        UnheardLostHere {
+            tr: "{node} makinesine giden istekler yanıtsız kalıyor.",
+            en: "Requests to {node} get no answer.",
+        },
+        ZoneDead { tr: "{zone} bölgesi çöktü: {names}.", en: "Zone {zone} is down: {names}." },
         ManyDead { tr: "{count} makine öldü: {names}.", en: "{count} machines are dead: {names}." },
         ManyDeadMore {
             tr: "Kubernetes şimdiye dek {known} makinenin öldüğünü fark etti.",
@@ -372,8 +382,8 @@ crate::texts! {
 crate::texts! {
     /// Event log lines below the picture.
     pub enum PictureLogText {
-        Lost { tr: "müşteri → {name}: yanıt yok", en: "customer → {name}: no answer" },
-        LostAt { tr: "müşteri → {name} → {node}: yanıt yok", en: "customer → {name} → {node}: no answer" },
+        Lost { tr: "{client} → {name}: yanıt yok", en: "{client} → {name}: no answer" },
+        LostAt { tr: "{client} → {name} → {node}: yanıt yok", en: "{client} → {name} → {node}: no answer" },
         Fault { tr: "arıza", en: "fault" },
         Failed { tr: "komut başarısız: {why}", en: "the command failed: {why}" },
         Elected { tr: "{name} lider seçildi, dönem {term}", en: "{name} was elected leader, term {term}" },

@@ -27,8 +27,11 @@ crate::texts! {
             tr: "{key}: seçili çözümü (seçim yoksa ilkini) bu koşunun yanında bir dal olarak açar",
             en: "{key}: open the selected remedy, or else the first, beside this run",
         },
-        Back { tr: "Asıl koşuya dön. Bu daldaki değişiklik: {remedy}", en: "Back to the original run. This fork has {remedy}" },
-        OpenFork { tr: "Dal olarak aç: {remedy}", en: "Open as a fork: {remedy}" },
+        NothingWrong {
+            tr: "Kümede şu an bir sorun yok. Bir podun ya da düğümün geçmişi için onu seçip yeniden sorun.",
+            en: "Nothing is wrong in the cluster now. For the history of a pod or a node, select it and ask again.",
+        },
+        Cluster { tr: "küme", en: "cluster" },
         NotAsWanted { tr: "Kümede bir şey istenen durumda değil.", en: "Something in the cluster is not as wanted." },
         Alone {
             tr: "Bunun bilinen bir nedeni yok: hikâye burada başlıyor.",

@@ -167,7 +167,17 @@ impl Explainer<'_> {
             machines.map(|name| (machine_fault(self.run, name), name)).collect();
         machines.stable_sort_by_key(|(fault, _)| (fault.is_none(), *fault));
         let nodes = machines.into_iter().filter_map(|(_, name)| self.node_problem(name));
-        let applications = self.application_findings().filter_map(Finding::into_classified);
+        let operated = crate::api::prometheus_operator::KINDS.into_iter();
+        let operated = operated.flat_map(|kind| self.model.all(kind));
+        let applications = (self.application_findings())
+            .chain(operated.filter_map(|object| self.object_finding(object)))
+            .chain((!self.run.is_large()).then(|| self.blocked_pod()).flatten());
+        // A remark that has a problem as its reason counts as a problem, as in `Explanation::is_well`.
+        let applications = applications.filter_map(|finding| {
+            let is_problem = finding.level == FindingLevel::Remark && finding.root().is_some();
+            let level = if is_problem { FindingLevel::Problem } else { finding.level };
+            finding.at_level(level).into_classified()
+        });
         // Examine pods separately, because a workload's finding names only one of its pods and may be cut off
         // by the limit.
         let unsettled = self.unsettled_pods().chain(self.client_problems());

@@ -5,16 +5,17 @@ use std::sync::Arc;
 
 use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::page_model::{Role, Target};
+use crate::dashboard::picture::MetricsChart;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::capitalize_sentence;
+use crate::dashboard::views::{capitalize_sentence, figure_models};
 use crate::kernel::{SimTime, Span};
 use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::{Plan, parse_action, parse_live_action};
 
 use crate::dashboard::app::App;
-use crate::dashboard::app::menus::action_menu::{action_command_line, menu_entries};
+use crate::dashboard::app::menus::action_menu::{action_command_line, is_fault, menu_entries};
 use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_scenario};
 
 /// How long a run opened for experimenting (a scratch run) continues after the end of its scenario.
@@ -165,16 +166,31 @@ impl App {
         Some(ViewContext { chosen: None, inside: None, known: cx.seen, ..cx })
     }
 
-    /// Replays the run up to the current time in a new branch, with one of the remedies that were found.
+    /// Starts the scratch run again with another value of a setting.
     ///
-    /// Errors: the changed cluster cannot be built.
-    pub fn fork_with_remedy(&mut self, index: usize) -> Result<(), String> {
-        self.ui.fork_with_remedy(index).map(|_| ())
+    /// Errors: the value is invalid, or the setting is unknown.
+    pub fn change_scratch_setting(&mut self, name: &str, value: &str) -> Result<(), String> {
+        self.ui.fork_with_setting(name, value)?;
+        self.ui.notice = None;
+        if let Some(session) = &mut self.ui.session {
+            session.is_scratch = false;
+        }
+        Ok(())
     }
 
-    /// Returns to the first branch, at the current time.
-    pub fn leave_fork(&mut self) {
-        self.ui.switch_to_branch(0);
+    /// Simulates ahead, without moving the cursor, and returns the chart of the run at or after `until`.
+    pub fn chart_until(&mut self, until: SimTime) -> Option<MetricsChart> {
+        let session = self.ui.session.as_mut()?;
+        let steps = session.batch_size();
+        while session.timeline().frontier().at < until && session.timeline_mut().explore(steps) {}
+        let (cx, run) = (self.visible_state()?, self.ui.session.as_ref()?.timeline().known());
+        let seen = run.seen()?;
+        Some(figure_models::chart_model(&ViewContext { run, seen, known: seen, ..cx }))
+    }
+
+    /// Whether a step injects a fault.
+    pub fn is_fault(step: &str) -> bool {
+        is_fault(step)
     }
 
     /// Whether the headline must be hidden, because it would reveal the cause that the learner has to find.

@@ -4,11 +4,11 @@ use crate::api::Kind;
 use crate::dashboard::cells::paging;
 use crate::dashboard::key_press::Key;
 use crate::dashboard::page_model::{Page, Role, SizeTier, Target};
-use crate::dashboard::picture::{LayerKind, Picture};
+use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
-use crate::dashboard::views::{VIEWS, pod_interior, remedy_index};
+use crate::dashboard::views::{VIEWS, pod_interior, remedy_index, whole_cluster};
 use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -285,7 +285,9 @@ impl App {
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
         let target = target.filter(|target| remedy_index(target).is_none());
-        let target = self.unselected_election_subject().or(target);
+        // The row of a kind has no causes of its own, so the answer is about the problems in the headline.
+        let is_kind = matches!(&target, Some(Target::Named(name)) if name.starts_with("kind/"));
+        let target = self.unselected_subject().or(is_kind.then(whole_cluster)).or(target);
         let lang = self.ui.display.lang;
         let Some(session) = &mut self.ui.session else { return };
         // On a detail page with no selected row, explain the page's subject.
@@ -300,15 +302,20 @@ impl App {
         }
     }
 
-    /// The etcd member mentioned in the Raft election's headline, or `None` if the user has selected
-    /// something.
-    fn unselected_election_subject(&mut self) -> Option<Target> {
+    /// The etcd member in the headline of a Raft election, or the whole cluster if the map has nothing to
+    /// point at. `None` if the user has selected something.
+    fn unselected_subject(&mut self) -> Option<Target> {
         let session = self.ui.session.as_deref()?;
         if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {
             return None;
         }
         let page = self.cached_page(Focus::Main);
-        let Picture::Ballot(election) = page.picture()? else { return None };
+        let picture = page.picture()?;
+        if let Picture::Cluster(cluster) = picture {
+            let is_plain = picture.focus().is_none() && !matches!(cluster.layer, Layer::Chains(_));
+            return is_plain.then(whole_cluster);
+        }
+        let Picture::Ballot(election) = picture else { return None };
         election.headline_member().map(|member| member.target.clone())
     }
 

@@ -4,8 +4,9 @@ use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
 use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Role, Target, Text};
 use crate::dashboard::screen_model::Focus;
-use crate::kernel::Slot;
+use crate::kernel::{ActorState, Slot, StableSort as _};
 use crate::narration::fact_sentence;
+use crate::scenario::faults::FAULTS;
 use crate::scenario::parse_live_action;
 use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -93,7 +94,56 @@ pub(in crate::app) fn menu_entries(session: &OpenScenario, target: &Target) -> V
         | Target::Moment(_)
         | Target::Named(_) => None,
     };
-    selected.map(|selected| Action::offers(&selected)).unwrap_or_default()
+    let Some(selected) = selected else { return Vec::new() };
+    let mut offers = Action::offers(&selected);
+    offers.retain(|offer| is_possible(session, (target, &selected), &offer.words));
+    offers.stable_sort_by_key(|offer| !matches!(keyword(&offer.words), "recover" | "resume"));
+    offers
+}
+
+fn keyword(step: &str) -> &str {
+    step.split('(').next().unwrap_or(step)
+}
+
+/// Whether a step injects a fault.
+pub(in crate::app) fn is_fault(step: &str) -> bool {
+    FAULTS.contains(&keyword(step)) && !matches!(keyword(step), "recover" | "resume" | "heal")
+}
+
+/// Whether a step can have an effect now. Only what is running can fail.
+fn is_possible(
+    session: &OpenScenario,
+    (target, selected): (&Target, &SelectedTarget),
+    step: &str,
+) -> bool {
+    if !is_fault(step) && keyword(step) != "write" {
+        return true;
+    }
+    let (observation, sim) = (session.observation(), session.timeline().run().sim());
+    let runs = |process: &str, node: &str| {
+        let slot = observation.directory.find(&format!("{process}@{node}"));
+        slot.is_some_and(|slot| sim.state(slot) == ActorState::Running)
+    };
+    let is_node_up = |node: &str| {
+        sim.world().runtime_of(node).is_some_and(|slot| sim.state(slot) == ActorState::Running)
+    };
+    match selected {
+        SelectedTarget::Node { name, .. } if step.contains("kubelet(") => runs("kubelet", name),
+        SelectedTarget::Node { name, .. } if step.contains("proxy(") => runs("kube-proxy", name),
+        SelectedTarget::Node { state, .. }
+        | SelectedTarget::Process { state, .. }
+        | SelectedTarget::Member { state, .. } => *state == ActorState::Running,
+        SelectedTarget::Pod { node, .. } => {
+            let Target::Object(kind, key) = target else { return false };
+            let pod = observation.model.get(*kind, key).and_then(Pod::of);
+            let mut containers = pod.iter().flat_map(|pod| &pod.status.container_statuses);
+            node.as_deref().is_some_and(is_node_up)
+                && (step.contains("node(")
+                    || containers.any(|status| status.state.running.is_some()))
+        }
+        SelectedTarget::Deployment { replicas, .. } => *replicas > 0,
+        SelectedTarget::Object(_) => true,
+    }
 }
 
 /// Handles worker nodes only. Control plane machines are selected through their processes.

@@ -200,10 +200,12 @@ fn draw_pod_tile(
     };
     let mut name = pod.name.clone();
     if let Some(version) = &pod.version {
-        name = format!(
-            "{} {version}",
-            truncate(&name, columns.saturating_sub(3 + display_width(version)))
-        );
+        // In a narrow tile, the version alone says more than the first letter of the name.
+        name = match columns.checked_sub(2 + display_width(version)) {
+            None => name,
+            Some(0..=2) => version.clone(),
+            Some(rest) => format!("{} {version}", truncate(&name, rest - 1)),
+        };
     }
     let end = match wait {
         Some(wait) => format!(" {} s", wait.remaining_secs()),

@@ -6,6 +6,7 @@ use crate::dashboard::picture::{
     ClusterPicture, ElectedComponent, EtcdMemberState, EtcdMemberView, MachineFault, NodeView,
     ReportedStatus,
 };
+use crate::kernel::Span;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
@@ -182,17 +183,17 @@ pub(super) fn draw_countdown(
 
 const MIN_COUNTDOWN_BAR_WIDTH: usize = 3;
 
-/// Draws the time left until a node without heartbeats is marked Unknown.
+/// Draws the time left until a node without heartbeats is marked Unknown, if that countdown runs.
 pub(super) fn draw_grace_period(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
     available_width: usize,
     node: &NodeView,
 ) {
-    let secs = node.grace.saturating_sub(node.beat.unwrap_or_default()).as_secs();
+    let Some(secs) = node.time_until_unknown().map(Span::as_secs) else { return };
     let ends = [format!(" {secs} s → Unknown"), " → Unknown".to_owned(), " → ?".to_owned()];
     let fits = |text: &&String| MIN_COUNTDOWN_BAR_WIDTH + display_width(text) <= available_width;
-    let end = ends.iter().filter(|_| node.belief != ReportedStatus::Unknown).find(fits);
+    let end = ends.iter().find(fits);
     let bar = available_width - end.map_or(0, |text| display_width(text));
     let left = usize::try_from(node.left()).unwrap_or(0) * bar / 1_000;
     let left = if node.left() > 0 { left.max(1) } else { 0 };

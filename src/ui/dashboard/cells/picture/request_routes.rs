@@ -132,6 +132,10 @@ fn format_route(
     let is_short = routes.iter().any(|other| other.hops.len() > route.hops.len());
     let outcome = (form == 0 || is_short).then(|| route.outcome().text(lang));
     let lost = (route.lost > 0 && (form < 3 || is_failing)).then_some(lost);
+    if let Some(reason) = &route.stop_reason {
+        parts.push(plain(format!(" ▲ {reason}"), Tint::Wait));
+        return parts;
+    }
     match (route.state, outcome, lost) {
         (ElementState::Idle, ..) => {}
         (_, None, Some(lost)) if is_failing => parts.push(plain(format!(" ✖ {lost}"), tint)),

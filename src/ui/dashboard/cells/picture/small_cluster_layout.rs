@@ -1,11 +1,13 @@
 //! The layout for one to six machines, with every pod labelled.
 
+use crate::dashboard::cells::screen_chrome::truncate_start;
+use crate::dashboard::cells::styled_line::display_width;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ClusterPicture, EtcdMemberState, EtcdMemberView, MachineFault, PendingReason, WriteOutage,
 };
-use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::administrator_knowledge;
 use super::api_server_connections::draw_connections;
@@ -108,7 +110,8 @@ pub(super) fn draw_small_cluster(
     frame: PictureBounds,
     cluster: &ClusterPicture,
 ) {
-    let rows = layout_rows(frame, client_rows(cluster));
+    let mut rows = layout_rows(frame, client_rows(cluster));
+    let zone_row = reserve_zone_row(&mut rows, cluster, canvas.lang);
     let to_rect = |(x, width)| CellRect { x, y: rows.node, width, height: rows.node_height };
     let rects: Vec<CellRect> =
         machine_columns(canvas.width(), cluster).into_iter().map(to_rect).collect();
@@ -165,7 +168,45 @@ pub(super) fn draw_small_cluster(
             }
         }
     }
+    zone_row.into_iter().for_each(|y| draw_zone_labels(canvas, y, cluster, &rects));
     draw_clients(canvas, frame.bottom, cluster);
+}
+
+/// Takes a row below the machines for the names of the zones, from the requests or else from the machines.
+fn reserve_zone_row(rows: &mut LayerRows, cluster: &ClusterPicture, lang: Lang) -> Option<usize> {
+    cluster.zones.iter().find_map(|zone| cluster.zone_label(zone, lang))?;
+    if rows.client_row > rows.requests + 1 {
+        rows.requests += 1;
+    } else if rows.node_height > 3 {
+        rows.node_height -= 1;
+    } else {
+        return None;
+    }
+    Some(rows.requests - 1)
+}
+
+/// Draws a bracket with the zone's name under the machines of each zone.
+fn draw_zone_labels(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    cluster: &ClusterPicture,
+    mut rects: &[CellRect],
+) {
+    for zone in &cluster.zones {
+        let (in_zone, rest) = rects.split_at(zone.nodes.len());
+        rects = rest;
+        let (Some(first), Some(last), Some(label)) =
+            (in_zone.first(), in_zone.last(), cluster.zone_label(zone, canvas.lang))
+        else {
+            continue;
+        };
+        let width = last.x + last.width - first.x - 2;
+        let label = if display_width(&label) + 2 <= width { label } else { zone.name.to_string() };
+        // Zone names differ in their endings, so a long one loses its start.
+        let label = format!(" {} ", truncate_start(&label, width - 2));
+        let tint = if zone.is_dead() { Tint::Lost } else { Tint::Quiet };
+        canvas.draw_text(first.x, y, &format!("└{label:─^width$}┘"), tint);
+    }
 }
 
 /// Draws etcd, the reported node statuses and the connections to the machines.
@@ -231,18 +272,24 @@ fn draw_etcd_members(
             EtcdMemberState::Dead => (PictureLabel::Dead, Tint::Lost),
             EtcdMemberState::Frozen => (PictureLabel::Frozen, Tint::Wait),
         };
+        let role = match PictureLabel::ThinksItLeads.text(canvas.lang) {
+            _ if !member.is_deposed => key.text(canvas.lang).to_owned(),
+            text if display_width(text) + 5 <= width => text.to_owned(),
+            _ => format!("{}?", key.text(canvas.lang)),
+        };
+        let tint = if member.is_deposed { Tint::Wait } else { tint };
         let edge = if member.is_cut { Tint::Wait } else { edge };
         let broken = member.standing.is_down() || member.is_cut;
         canvas.draw_border((x, y), (width, 3), edge, broken);
         canvas.draw_text(x + 2, y, &format!(" {} ", member.name), Tint::Text);
-        canvas.draw_text(x + 2, y + 1, &format!("{mark} {}", key.text(canvas.lang)), tint);
+        canvas.draw_text(x + 2, y + 1, &format!("{mark} {role}"), tint);
         canvas.add_selectable_region((x + 3, y), (member.name.chars().count(), 1), &member.target);
         if member.is_cut {
             canvas.draw_barrier((x, y + 2), width, "✂", PictureLabel::Cut.text(canvas.lang));
         } else if member.is_slow && !broken {
             canvas.draw_barrier((x, y + 2), width, "▲", PictureLabel::SlowDisk.text(canvas.lang));
         }
-        if member.standing == EtcdMemberState::Leader && !member.is_cut {
+        if member.standing == EtcdMemberState::Leader && !member.is_cut && !member.is_deposed {
             canvas.draw_text(x + width / 2, link_row, "┃", Tint::Live);
         }
         x += width + 4;

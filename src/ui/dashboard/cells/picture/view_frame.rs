@@ -268,7 +268,7 @@ pub(super) fn draw_client_summary(
     let Some(clients) = cluster.customers else { return };
     let width = canvas.width().saturating_sub(4);
     canvas.fill_background((2, y), (width, 1), Tint::Band);
-    let x = canvas.draw_text(4, y, PictureLabel::Customers.text(canvas.lang), Tint::Quiet);
+    let x = canvas.draw_text(4, y, &cluster.client_label, Tint::Quiet);
     let rate = crate::narration::number_format::format_rate(canvas.lang, clients.rate);
     let x = canvas.draw_text(
         x + 2,

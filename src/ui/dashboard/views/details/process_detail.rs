@@ -5,9 +5,11 @@ use crate::dashboard::page_model::{Block, ChainLink, MachineBoxCell, Page, Role,
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format;
+use crate::observe::{Fact, FactKind};
 use crate::raft::Role as RaftRole;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::wire::Note;
 
 use crate::views::shared_helpers::{fact_summary, is_process_running, process_name};
 
@@ -95,7 +97,7 @@ fn etcd_status(cx: &ViewContext<'_>, number: u32) -> (Role, String) {
     (role, ClusterMapText::Term.fill(cx.lang, &args))
 }
 
-/// Shows the state and latest actions of a process.
+/// Shows the state, faults and latest actions of a process.
 pub(crate) fn build_page(cx: &ViewContext<'_>, slot: Slot) -> Page {
     let directory = &cx.seen.directory;
     let (role, status) = process_status(cx, slot);
@@ -107,10 +109,18 @@ pub(crate) fn build_page(cx: &ViewContext<'_>, slot: Slot) -> Page {
     if let Some(host) = directory.machine_of(slot) {
         pairs.push((label(ClusterMapText::Machine), Text::plain(host.name.as_str())));
     }
+    // A change of an object is recorded for the etcd member that committed it, but it is not that member's
+    // event. A fault is recorded for whoever injected it.
+    let is_member = matches!(directory.role(slot), Some(ActorRole::Etcd(_)));
+    let is_own = |fact: &Fact| match &fact.what {
+        FactKind::Noted(Note::Fault { actors, .. }) => actors.contains(&slot),
+        FactKind::Noted(_) => fact.actor == slot,
+        FactKind::Changed(_) => fact.actor == slot && !is_member,
+    };
     let facts = &cx.seen.facts;
     let mut links: Vec<ChainLink> = facts
         .iter()
-        .filter(|(_, fact)| fact.actor == slot)
+        .filter(|(_, fact)| is_own(fact))
         .map(|(id, fact)| ChainLink {
             target: Some(Target::Fact(id)),
             depth: 0,

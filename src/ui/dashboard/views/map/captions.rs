@@ -17,6 +17,7 @@ use crate::ui_texts::dashboard::views::why::CauseViewText;
 use crate::ui_texts::{Key, Lang};
 
 use super::control_plane_degradation::degradation;
+use super::custom_resources::{describe_missing_operator, is_about_custom_resource};
 use super::layers::target_pod;
 use super::machine_captions::{format_node_names, machine_caption};
 use super::pod_states::display_name;
@@ -304,6 +305,9 @@ fn application_caption(
                 .filter(|recent| recent.lost > 0)?;
             let args = [("served", recent.served.to_string()), ("lost", recent.lost.to_string())];
             fill(PictureHeadline::Losing, PictureHeadline::LosingMore, lang, &args)
+        }
+        Condition::Other if is_about_custom_resource(finding) => {
+            (describe_missing_operator(cx)?, String::new())
         }
         Condition::RollingOut => {
             let rollout = cluster.rollout.as_ref()?;

@@ -4,17 +4,44 @@
 use crate::api::{Kind, Object, ObjectKey};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
-    ClusterPicture, Countdown, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
+    ClusterPicture, Countdown, MachineFault, NodeView, ReportedStatus, TimeoutKind,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::explanation::{Wait, WaitKind, node_timeouts, pod_timeout};
+use crate::narration::explanation::{
+    Condition, Finding, Wait, WaitKind, node_timeouts, pod_timeout,
+};
 
 use super::layers::target_pod;
 
 /// In a large cluster, only this many unreachable nodes are checked.
 const MAX_UNREACHABLE_NODES: usize = 3;
 
-pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Countdown> {
+/// Adds the countdowns that can run. Those of the controllers need a controller manager that leads and can
+/// write. An election of etcd is too short to matter.
+pub(super) fn add_countdowns(
+    cx: &ViewContext<'_>,
+    findings: &[Finding],
+    cluster: &mut ClusterPicture,
+) {
+    let has_controllers = !findings.iter().any(|finding| {
+        matches!(
+            finding.condition,
+            Condition::NoApiServer
+                | Condition::NoQuorum { .. }
+                | Condition::EtcdFull
+                | Condition::EtcdUnreachable
+                | Condition::NoControllers
+        )
+    });
+    if !has_controllers {
+        let nodes = cluster.zones.iter_mut().flat_map(|zone| &mut zone.nodes);
+        nodes.for_each(|node| node.is_monitored = false);
+        cluster.scaler.iter_mut().for_each(|scaler| scaler.next = None);
+    }
+    cluster.countdowns = collect_countdowns(cx, cluster);
+}
+
+fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Countdown> {
     let is_crowded = cluster.is_crowded();
     let nodes =
         cluster.nodes().filter(|node| !is_crowded || node.belief == ReportedStatus::Unknown);
@@ -26,6 +53,7 @@ pub(super) fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture)
             continue;
         };
         let waits = node_timeouts(cx.run, object, !is_crowded).into_iter();
+        let waits = waits.filter(|_| node.is_monitored);
         result.extend(
             waits.filter_map(|wait| build_countdown(cx, (&node.target, &node.name), &wait)),
         );
@@ -51,13 +79,12 @@ fn build_countdown(
     Some(Countdown { timeout, target: at.clone(), name: name.to_owned(), remaining, total })
 }
 
-/// Returns the countdowns for pod grace periods and restart back-offs. The node must be Ready, because its
-/// kubelet enforces them.
+/// Returns the countdowns for pod grace periods and restart back-offs. The kubelet enforces them, so it
+/// must be running.
 fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
-    let pods = node
-        .pods
-        .iter()
-        .filter(|pod| node.belief == ReportedStatus::Ready && pod.look != PodDisplayState::Gone);
+    let has_kubelet = node.belief == ReportedStatus::Ready
+        && matches!(node.fault, None | Some(MachineFault::Cut | MachineFault::ProxyDead));
+    let pods = node.pods.iter().filter(|_| has_kubelet);
     let countdowns = pods.filter_map(|view| {
         build_countdown(
             cx,

@@ -5,6 +5,7 @@ use crate::controllers::prometheus_operator::{operator_container, set_of};
 use crate::dashboard::picture::{ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
+use crate::narration::explanation::Finding;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::map_layers::{LayerHeadline, LayerLabel};
 
@@ -43,6 +44,10 @@ fn build_card(cx: &ViewContext<'_>, object: &Object) -> ObjectCard {
             (LayerLabel::NoOperator.text(lang).to_owned(), ElementState::Degraded);
     }
     card
+}
+
+pub(super) fn is_about_custom_resource(finding: &Finding) -> bool {
+    finding.object.as_ref().is_some_and(|(kind, _)| prometheus_operator::KINDS.contains(kind))
 }
 
 /// Describes a custom resource that has too few ready pods while its operator is not running.

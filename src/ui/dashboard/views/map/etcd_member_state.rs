@@ -15,10 +15,13 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
     let member = |(number, index): (u32, usize)| {
         let member = world.etcd_member(index)?;
         let slot = directory.slot(ActorRole::Etcd(number));
+        // The map shows each member's own view, so a leader that has not heard of its successor still leads.
+        let standing = member_role(cx, (slot, member), Some(slot));
         Some(EtcdMemberView {
             target: Target::Process(slot),
             name: directory.name(slot),
-            standing: member_role(cx, (slot, member), leader),
+            standing,
+            is_deposed: standing == EtcdMemberState::Leader && leader != Some(slot),
             votes: current_voters(cx).is_none_or(|voters| voters.contains(member.node().id())),
             is_cut: is_partitioned(cx, slot),
             is_slow: member.disk().fsync() != member.config().fsync,

@@ -12,7 +12,7 @@ use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::{HeadlineText, describe_finding};
-use super::custom_resources::describe_missing_operator;
+use super::custom_resources::{describe_missing_operator, is_about_custom_resource};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
 pub(super) fn build_headline(
@@ -37,6 +37,7 @@ pub(super) fn build_headline(
         Condition::StaleConfiguration(..) => {
             !is_changing && (shows_configuration || !cx.hides_answers)
         }
+        Condition::Other if is_about_custom_resource(finding) => !is_changing,
         Condition::Other => !is_changing || !cx.hides_answers,
         condition => !is_changing || *condition != Condition::Settling,
     });
@@ -70,7 +71,8 @@ pub(super) fn build_headline(
         Some(impact) => [Some(impact), countdown, Some(detail), assumption],
         None => [startup.or(Some(detail)), countdown, None, assumption],
     };
-    let parts = [describe_missing_operator(cx)].into_iter().chain(parts).flatten();
+    let operator = describe_missing_operator(cx).filter(|operator| *operator != summary);
+    let parts = [operator].into_iter().chain(parts).flatten();
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     Headline { says: summary, more: parts.join(" "), step: String::new() }
 }

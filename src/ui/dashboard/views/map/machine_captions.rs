@@ -4,7 +4,7 @@ use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
 };
 use crate::kernel::Span;
-use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
+use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -101,14 +101,25 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
     let down: Vec<&NodeView> = cluster.nodes().filter(down).collect();
     let detected = down.iter().filter(|node| node.belief != ReportedStatus::Ready).count();
     let [node] = down[..] else {
-        let args = [("count", down.len().to_string()), ("names", format_node_names(&down))];
+        let zone = cluster.zones.iter().find(|zone| {
+            zone.is_dead()
+                && zone.nodes.len() == down.len()
+                && cluster.zone_label(zone, lang).is_some()
+        });
+        let summary =
+            if zone.is_some() { PictureHeadline::ZoneDead } else { PictureHeadline::ManyDead };
+        let args = [
+            ("count", down.len().to_string()),
+            ("names", format_node_names(&down)),
+            ("zone", zone.map(|zone| zone.name.to_string()).unwrap_or_default()),
+        ];
         let detail = if detected == 0 {
             PictureHeadline::ManyUnheard
         } else {
             PictureHeadline::ManyDeadMore
         };
         let detail = detail.fill(lang, &[("known", detected.to_string())]);
-        return (!down.is_empty()).then(|| (PictureHeadline::ManyDead.fill(lang, &args), detail));
+        return (!down.is_empty()).then(|| (summary.fill(lang, &args), detail));
     };
     let name = [("node", node.name.as_str())];
     let summary = match (node.fault, detected) {
@@ -125,7 +136,12 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
             describe_pod_impact(cluster, node, lang)
         }
     } else if node.answers.lost > 0 {
-        PictureHeadline::UnheardLost.fill(lang, &name)
+        let mut clients = cluster.routes.iter().map(|route| route.name.as_str());
+        let customers = PictureLabel::Customers.text(lang);
+        match cluster.client_label == customers || clients.any(|client| client == customers) {
+            true => PictureHeadline::UnheardLost.fill(lang, &name),
+            false => PictureHeadline::UnheardLostHere.fill(lang, &name),
+        }
     } else {
         let args = [("secs", format_secs(node.beat)), ("grace", node.grace.as_secs().to_string())];
         PictureHeadline::UnheardMore.fill(lang, &args)

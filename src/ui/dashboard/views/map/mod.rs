@@ -46,8 +46,11 @@ use crate::dashboard::picture::{
     ClientSummary, ClusterPicture, LayerKind, MAX_NODE_CARDS, Picture, PodDisplayState,
 };
 use crate::dashboard::view_context::ViewContext;
+use crate::narration::client_names::client_name;
 use crate::narration::explanation::leading_findings;
+use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map as words;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
@@ -61,7 +64,8 @@ pub(super) const VIEW: View = View::new("map", Some('1'), (words::NAME, words::H
 /// Opens a layer, or lists the machines of the cluster or of one zone with everything that runs on them.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     if let Some(plan) = &cx.run.plan().by_hand {
-        return tables_without_kubernetes::detail_page(cx, plan, target);
+        let page = tables_without_kubernetes::detail_page(cx, plan, target)?;
+        return Some(cluster_map_list::apply_filter(cx, page));
     }
     if let Some(subject) =
         LayerKind::ALL.into_iter().find(|topic| topic.selection_target() == *target)
@@ -88,7 +92,9 @@ fn opened_pod(target: &Target) -> Option<Target> {
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
-    page_for_topic(cx, None)
+    // A picture has no lines to filter, so the list takes its place while there is a filter.
+    let list = || detail_page(cx, &Target::Named("machines".to_owned()));
+    (!cx.filter.is_empty()).then(list).flatten().unwrap_or_else(|| page_for_topic(cx, None))
 }
 
 /// Builds the map with the given layer, or selects a layer automatically.
@@ -128,6 +134,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         held: findings.iter().find_map(missing_pods::blocked_drain),
         rollout: workload_state::first_rollout(cx, &sets, &versions),
         customers: client_totals(cx),
+        client_label: client_label(cx),
         seconds: cx.seen.flow.seconds().collect(),
         log: recent_events::recent_entries(cx),
         etcd: etcd_member_state::collect_member_states(cx),
@@ -146,7 +153,7 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
         cluster.loss = recent_events::last_lost_request(cx);
     }
     cluster.routes = request_routes::build_routes(cx, &cluster);
-    cluster.countdowns = countdowns::collect_countdowns(cx, &cluster);
+    countdowns::add_countdowns(cx, &findings, &mut cluster);
     cluster.layer = layers::build_layer(cx, (&cluster, &findings), subject);
     cluster.news = recent_events::entries_to_highlight(cx, &cluster);
     cluster.head = headline::build_headline(cx, &cluster, &findings);
@@ -157,6 +164,13 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
 fn first_overloaded_workload(cluster: &ClusterPicture) -> Option<String> {
     let mut pods = cluster.nodes().flat_map(|node| &node.pods);
     pods.find(|pod| pod.look == PodDisplayState::Full && !pod.lags).map(|pod| pod.name.clone())
+}
+
+fn client_label(cx: &ViewContext<'_>) -> String {
+    match cx.run.sim().world().clients() {
+        [only] => client_name(cx.lang, &only.client().name).to_owned(),
+        _ => PictureLabel::AllClients.text(cx.lang).to_owned(),
+    }
 }
 
 fn client_totals(cx: &ViewContext<'_>) -> Option<ClientSummary> {

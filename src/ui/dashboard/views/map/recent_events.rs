@@ -5,6 +5,7 @@ use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::narration::client_names::client_name;
 use crate::narration::explanation::{machine_fault, waits_before};
 use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
@@ -167,7 +168,8 @@ fn format_event_line(
             let entry = Some(field("node")).filter(|entry| machine_fault(cx.run, entry).is_some());
             let node = if node.is_empty() { entry.unwrap_or_default().to_owned() } else { node };
             let key = if node.is_empty() { PictureLogText::Lost } else { PictureLogText::LostAt };
-            Some((true, key.fill(lang, &[("name", name()?), ("node", node)])))
+            let client = client_name(lang, field("client")).to_owned();
+            Some((true, key.fill(lang, &[("client", client), ("name", name()?), ("node", node)])))
         }
         "hand.set-up" | "hand.first-table" => None,
         manual if manual.starts_with("hand.") => Some((false, format_fact(fields, lang).1)),

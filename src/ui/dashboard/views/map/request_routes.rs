@@ -1,12 +1,15 @@
 //! Collects the route of each client's requests, and the Service at which they fail.
 
 use crate::api::{ObjectKey, Str};
+use crate::cluster::ActorRole;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState, MachineFault};
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::shared_helpers::display_key;
+use crate::dashboard::views::shared_helpers::{display_key, is_process_running};
 use crate::kernel::{OrderedSet, Span};
 use crate::narration::client_names::client_name;
 use crate::traffic::TrafficGenerator;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 const RECENT_LOSS_WINDOW: Span = Span::secs(3);
 
@@ -14,8 +17,9 @@ const RECENT_LOSS_WINDOW: Span = Span::secs(3);
 /// summary is sufficient.
 pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<ClientRoute> {
     let clients = cx.run.sim().world().clients();
-    let is_simple =
-        clients.len() < 2 && clients.iter().all(|traffic| traffic.client().through.is_empty());
+    let is_simple = clients.len() < 2
+        && clients.iter().all(|traffic| traffic.client().through.is_empty())
+        && (clients.is_empty() || stop_reason(cx, 0).is_none());
     if is_simple || cluster.customers.is_none() {
         return Vec::new();
     }
@@ -23,8 +27,11 @@ pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Ve
         .nodes()
         .filter(|node| matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen)));
     let down: OrderedSet<&Str> = down.map(|node| &node.name).collect();
-    let per_client: Vec<ClientRoute> =
-        clients.iter().map(|traffic| client_route(cx, traffic, &down)).collect();
+    let route = |(number, traffic): (u32, &TrafficGenerator)| ClientRoute {
+        stop_reason: stop_reason(cx, number),
+        ..client_route(cx, traffic, &down)
+    };
+    let per_client: Vec<ClientRoute> = (0..).zip(clients).map(route).collect();
     if per_client.len() > 2 && per_client.iter().any(|route| route.hops.len() > 1) {
         merge_routes(per_client)
     } else {
@@ -32,11 +39,21 @@ pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Ve
     }
 }
 
+/// Names the node that a client runs on, if the client has stopped with it.
+fn stop_reason(cx: &ViewContext<'_>, client: u32) -> Option<String> {
+    let slot = cx.seen.directory.slot(ActorRole::Traffic(client));
+    let machine = cx.seen.directory.machine_of(slot).filter(|_| !is_process_running(cx, slot))?;
+    Some(PictureLabel::ClientStopped.fill(cx.lang, &[("node", machine.name.as_str())]))
+}
+
 /// Merges the routes that pass through the same Services, keeping the first client's name.
 fn merge_routes(per_client: Vec<ClientRoute>) -> Vec<ClientRoute> {
     let mut routes: Vec<ClientRoute> = Vec::new();
     for route in per_client {
-        let Some(merged) = routes.iter_mut().find(|other| other.hops == route.hops) else {
+        let is_alike = |other: &&mut ClientRoute| {
+            other.hops == route.hops && other.stop_reason == route.stop_reason
+        };
+        let Some(merged) = routes.iter_mut().find(is_alike) else {
             routes.push(route);
             continue;
         };
@@ -86,6 +103,7 @@ fn client_route(
         lost: cx.seen.metrics.requests_of(Some(&client.name)).1,
         views_pages: client.through.is_empty()
             && cx.run.sim().world().clients().iter().any(orders_here),
+        stop_reason: None,
     }
 }
 

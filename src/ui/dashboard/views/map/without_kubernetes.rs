@@ -10,6 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::natural_sort_key;
 use crate::hosts::{AdminActivity, CurrentAdminTask, ManualContainer, ManualDeployment};
 use crate::kernel::{ActorState, OrderedMap, SimTime, Span, StableSort as _};
+use crate::narration::explanation::{FindingLevel, leading_findings};
 use crate::narration::number_format;
 use crate::observe::ResponseCounts;
 use crate::runner::host_containers;
@@ -19,7 +20,8 @@ use crate::ui_texts::dashboard::views::cluster_picture::{ManualOperationText, Pi
 use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 
 use super::{
-    client_totals, last_step_sentence, node_states, recent_events, tables_without_kubernetes,
+    captions, client_label, client_totals, last_step_sentence, node_states, recent_events,
+    tables_without_kubernetes,
 };
 
 /// A container whose requests wait longer than this is shown as overloaded.
@@ -34,6 +36,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
     let mut cluster = ClusterPicture {
         zones,
         customers: client_totals(cx),
+        client_label: client_label(cx),
         seconds: cx.seen.flow.seconds().collect(),
         log: recent_events::recent_entries(cx),
         ..ClusterPicture::default()
@@ -101,6 +104,7 @@ fn build_machine(
         belief: ReportedStatus::Ready,
         beat: None,
         grace: Span::ZERO,
+        is_monitored: false,
         fault,
         was_shut_down: false,
         cordoned: false,
@@ -302,7 +306,7 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
         databases.iter().map(|count| number_format::format_count(lang, *count)).collect();
     let diverged = ManualOperationText::Drifts
         .fill(lang, &[("count", databases.len().to_string()), ("orders", orders.join(", "))]);
-    let served = recent.served.to_string();
+    let (served, findings) = (recent.served.to_string(), leading_findings(cx.run, lang));
     let (summary, detail) = if recent.lost > 0 {
         let summary = PictureHeadline::Losing.fill(lang, &[("lost", recent.lost.to_string())]);
         let detail = match stale {
@@ -310,16 +314,18 @@ fn all_running_headline(cx: &ViewContext<'_>, cluster: &ClusterPicture, stale: u
             _ => ManualOperationText::StaleMore.fill(lang, &[("count", stale.to_string())]),
         };
         (summary, detail)
+    } else if databases.len() > 1 {
+        (ManualOperationText::Diverged.text(lang).to_owned(), diverged)
+    } else if let Some(problem) = findings.iter().find(|found| found.level == FindingLevel::Problem)
+    {
+        captions::describe_finding(cx, cluster, (problem, &findings))
     } else {
         let rate = number_format::format_rate(
             lang,
             cluster.customers.map_or(0, |customers| customers.rate),
         );
         let healthy = PictureHeadline::CalmServed.fill(lang, &[("rate", rate)]);
-        (
-            PictureHeadline::Calm.text(lang).to_owned(),
-            if databases.len() > 1 { diverged } else { healthy },
-        )
+        (PictureHeadline::Calm.text(lang).to_owned(), healthy)
     };
     Headline { says: summary, more: detail, step: String::new() }
 }

@@ -1,8 +1,8 @@
 //! Collects the state of Deployment rollouts and of the autoscaler.
 
 use crate::api::{
-    Deployment, HorizontalPodAutoscaler, Kind, ObjectKey, ReplicaSet, Resource as _, Str,
-    well_known_constants,
+    Deployment, HorizontalPodAutoscaler, Kind, ObjectKey, ObjectMeta, ReplicaSet, Resource as _,
+    Str, well_known_constants,
 };
 use crate::dashboard::picture::{AutoscalerView, RolloutView};
 use crate::dashboard::view_context::ViewContext;
@@ -11,7 +11,7 @@ use crate::kernel::{OrderedMap, StableSort as _};
 
 use super::pod_states::VersionLabels;
 
-/// The non-empty ReplicaSets of each Deployment that has more than one, oldest revision first.
+/// The ReplicaSets of each Deployment whose rollout is not complete, oldest revision first.
 pub(super) type RollingReplicaSets<'a> = OrderedMap<ObjectKey, Vec<(u64, &'a ReplicaSet)>>;
 
 pub(super) fn rolling_replica_sets<'a>(
@@ -23,8 +23,7 @@ pub(super) fn rolling_replica_sets<'a>(
         let set = |name: &Str| {
             let key = ObjectKey::new(owner.namespace.clone(), name.clone());
             let set = model.get(Kind::ReplicaSet, &key).and_then(ReplicaSet::of)?;
-            let revision = set.metadata.annotations.get(&well_known_constants::ANNOTATION_REVISION);
-            Some((revision.and_then(|text| text.parse().ok()).unwrap_or(0), &**set))
+            Some((revision(&set.metadata), &**set))
         };
         let mut sets: Vec<(u64, &ReplicaSet)> = names.iter().filter_map(set).collect();
         sets.stable_sort_by_key(|(revision, set)| (*revision, &set.metadata.name));
@@ -32,7 +31,42 @@ pub(super) fn rolling_replica_sets<'a>(
     };
     // Large clusters do not draw pod versions, so only the rollout in the headline is needed.
     let max = if is_large { 1 } else { usize::MAX };
-    model.backlog().rolling().filter_map(sorted_sets).take(max).collect()
+    let mut all: RollingReplicaSets<'a> =
+        model.backlog().rolling().filter_map(sorted_sets).take(max).collect();
+    let unfinished =
+        model.of::<Deployment>().filter_map(|deployment| last_two_sets(cx, deployment));
+    for (key, sets) in unfinished.take(max - all.len()) {
+        all.entry(key).or_insert(sets);
+    }
+    all
+}
+
+fn revision(meta: &ObjectMeta) -> u64 {
+    let text = meta.annotations.get(&well_known_constants::ANNOTATION_REVISION);
+    text.and_then(|text| text.parse().ok()).unwrap_or(0)
+}
+
+/// The previous and the current ReplicaSet of a Deployment whose new pods are not all available yet. The
+/// previous one may be empty long before that, for example if a new pod is on a node that has failed.
+fn last_two_sets<'a>(
+    cx: &ViewContext<'a>,
+    deployment: &'a Deployment,
+) -> Option<(ObjectKey, Vec<(u64, &'a ReplicaSet)>)> {
+    let (meta, status) = (&deployment.metadata, &deployment.status);
+    let is_unfinished = status.available_replicas < deployment.spec.replicas
+        && revision(meta) > 1
+        && status.conditions.get("Progressing")?.reason != "NewReplicaSetAvailable";
+    if !is_unfinished {
+        return None;
+    }
+    let named =
+        cx.seen.model.objects_with_name_prefix(Kind::ReplicaSet, (&meta.namespace, &meta.name));
+    let owned = (named.filter_map(ReplicaSet::of))
+        .filter(|set| set.metadata.controller().is_some_and(|owner| owner.uid == meta.uid));
+    let mut sets: Vec<(u64, &ReplicaSet)> =
+        owned.map(|set| (revision(&set.metadata), &**set)).collect();
+    sets.stable_sort_by_key(|(revision, _)| *revision);
+    Some((meta.key(), sets.split_off(sets.len().checked_sub(2)?)))
 }
 
 /// The version label of each ReplicaSet that is part of a rollout.

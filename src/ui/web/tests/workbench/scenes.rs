@@ -70,22 +70,43 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     let is_toleration =
         |button: &&serde_json::Value| button.to_string().contains("toleration-seconds");
     let fork = items(&original["buttons"]).iter().find(is_toleration).expect("a remedy");
+
+    let (player, link) = (bench.state["player"].clone(), bench.share());
+    bench.send(json!({"do": "act", "key": fork["key"]}));
+    let picture = bench.state["picture"].clone();
     // The figure is that of the scenario, and not of the extended run.
-    assert_has(&fork["label"], "lost instead of 1,161");
+    assert_has(&picture["fork"]["results"][0], "1,161 lost");
+    assert_ne!(picture["fork"]["results"][0], picture["fork"]["results"][1]);
+    assert_has(&picture["fork"]["picture"]["svg"], "Terminating");
+    assert!(!picture["svg"].to_string().contains("Terminating"), "{picture}");
+    assert_eq!((bench.state["player"].clone(), bench.share()), (player, link));
 
-    let (at, link) = (bench.state["player"]["at"].clone(), bench.share());
-    bench.call(json!({"do": "act", "key": fork["key"]}));
-    let forked = bench.state["selection"]["explanation"].clone();
-    assert_eq!(bench.state["player"]["at"], at);
-    assert!(!forked.to_string().contains("not been evicted yet"), "{forked}");
-    bench.call(json!({"do": "select", "key": null}));
-    let shared = bench.share();
-    assert!(shared != link && shared.ends_with(&TestPage::open(&shared).digest()));
+    bench.send(json!({"do": "seek", "at": 30_000}));
+    assert_has(&bench.state["picture"]["fork"]["picture"]["says"], "All is well");
+    bench.call(json!({"do": "press", "key": "node:n1"}));
+    assert!(bench.state["picture"]["fork"].is_null(), "the fork lacks the new fault");
+}
 
-    bench.call(json!({"do": "select", "key": "node:n2"}));
-    let back = items(&forked["buttons"]).last().expect("a way back");
-    bench.call(json!({"do": "act", "key": back["key"]}));
-    assert_has(&bench.state["selection"]["explanation"], "not been evicted yet");
+#[test]
+fn a_late_fault_says_that_it_replaces_the_scripted_one() {
+    for (at, is_noted) in [("50s", false), ("70s", true)] {
+        let mut bench = Bench::open(
+            json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": at, "script": "replaceable"}),
+        );
+        bench.send(json!({"do": "press", "key": "node:n1"}));
+        assert_eq!(bench.state["picture"]["note"].is_string(), is_noted, "{at}");
+    }
+}
+
+#[test]
+fn without_a_quorum_no_component_leads_and_no_node_counts_down() {
+    let bench = Bench::open(
+        json!({"do": "scene", "id": "a", "scenario": "quorum-loss", "kind": "map", "at": "90s"}),
+    );
+    let picture = &bench.state["picture"];
+    assert_has(&picture["text"], "scheduler-1: no leader");
+    assert_has(&picture["svg"], "no heartbeat");
+    assert!(!picture.to_string().contains("Unknown"), "{picture}");
 }
 
 #[test]

@@ -1,0 +1,185 @@
+//! Tests that the map hides nothing that matters, and that its menus offer what is possible.
+
+use prova::api::Kind;
+use prova::dashboard::app::{App, DisplayOptions};
+use prova::dashboard::page_model::{SizeTier, Target};
+use prova::dashboard::picture::LayerKind;
+use prova::dashboard::view_context::{TextFilter, ViewContext};
+use prova::dashboard::views::figure_models::cluster_model;
+use prova::kernel::SimTime;
+use prova::lab::{Run, RunOptions};
+use prova::narration::explanation::{FindingLevel, Subject, diagnose_object, explain};
+use prova::texts::Lang;
+
+use crate::stage::{English, keys, open, open_text, screen_text};
+use crate::{common, size};
+
+fn wide() -> DisplayOptions {
+    DisplayOptions { size: (120, 36), ..English::options() }
+}
+
+fn screen_after(app: &mut App, line: &str) -> String {
+    keys(app, line);
+    screen_text(app)
+}
+
+/// The headline of the map and its detail.
+fn headline(run: &Run, hides_answers: bool) -> Option<(String, String)> {
+    let seen = run.seen()?;
+    let cx = ViewContext {
+        run,
+        seen,
+        known: seen,
+        lang: Lang::En,
+        ascii: false,
+        tier: SizeTier::Wide,
+        chosen: None,
+        inside: None,
+        raw: false,
+        filter: &TextFilter::default(),
+        asks: false,
+        hides_answers,
+    };
+    cluster_model(&cx, LayerKind::Machines).map(|map| (map.head.says, map.head.more))
+}
+
+/// A problem that `explain` reports for the cluster, or for one of its workloads or custom resources.
+fn reported_problem(run: &Run) -> Option<String> {
+    let cluster = explain(run, &Subject::Cluster, Lang::En);
+    let findings = cluster.findings().into_iter().map(|(_, finding)| finding.clone());
+    let objects = run.seen()?.model.everything().filter(|object| {
+        object.meta().controller().is_none()
+            && (object.template().is_some() || matches!(object.kind(), Kind::Custom(_)))
+    });
+    let of_objects =
+        objects.filter_map(|object| diagnose_object(run, (object.kind(), &object.key()), Lang::En));
+    findings
+        .chain(of_objects)
+        .find(|finding| finding.level == FindingLevel::Problem)
+        .map(|finding| finding.text)
+}
+
+#[test]
+fn all_is_well_never_stands_beside_a_problem() {
+    const MOMENTS: u64 = 60;
+    let sample = ["operator", "before-kubernetes-two", "job", "missing-config", "where-data-lives"];
+    let names =
+        if size::is_full() { common::scenario_names() } else { sample.map(String::from).into() };
+    let (mut calm, mut troubled, mut faults) = (0, 0, Vec::new());
+    for name in names {
+        let plan = common::load_builtin_plan(&name);
+        if plan.is_etcd_alone() || plan.cluster.nodes.len() > 60 {
+            continue;
+        }
+        let end = plan.until.as_nanos();
+        let mut run = Run::new(plan, RunOptions::default()).expect("a checked plan");
+        for moment in 1..MOMENTS {
+            run.play_until(SimTime::from_nanos(end / MOMENTS * moment));
+            let problem = reported_problem(&run);
+            troubled += usize::from(problem.is_some());
+            for hides_answers in [false, true] {
+                let Some((says, more)) = headline(&run, hides_answers) else { continue };
+                if hides_answers && format!("{says} {more}").contains("its operator") {
+                    faults.push(format!(
+                        "{name} at {}: the cause is shown: {says} {more}",
+                        run.now()
+                    ));
+                }
+                if says == "All is well." {
+                    calm += 1;
+                    let contradiction =
+                        problem.clone().or(more.contains("none of them").then_some(more));
+                    faults.extend(
+                        contradiction.map(|text| format!("{name} at {}: {text}", run.now())),
+                    );
+                }
+            }
+        }
+    }
+    assert!(calm > 20 && troubled > 20, "{calm} calm and {troubled} troubled moments");
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+const ZONE_FAILS_IN_A_ROLLOUT: &str = r##"(title: "t", until: "8m",
+    cluster: (nodes: [(name: "a", count: 2, zone: "a"), (name: "b", count: 2, zone: "b"), (name: "c", count: 2, zone: "c")]),
+    apply: [inline(r#"
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 6, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "nginx:1.26", readinessProbe: {httpGet: {port: 80}, initialDelaySeconds: 10}}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{port: 80}]}}
+"#)],
+    traffic: [(name: "users", service: "web", rate: constant(2))],
+    steps: [(at: "60s", do: set_image("deployment/web", "nginx:1.27")), (at: "70s", do: crash(zone("b")))])"##;
+
+#[test]
+fn map_names_zones_and_clients_and_shows_a_rollout_until_it_is_complete() {
+    let mut app = open_text(ZONE_FAILS_IN_A_ROLLOUT, wide());
+    // The old pods are gone at 430 s, and their replacements are not ready yet.
+    for (at, is_rolling) in [(130, true), (430, true), (475, false)] {
+        let text = screen_after(&mut app, &format!("g {at}s enter"));
+        assert_eq!(text.contains("web  1.26"), is_rolling, "{text}");
+        for part in ["Zone b is down", "─ zone a ─", "─ zone c ─", "users  2 requests/s"] {
+            assert!(text.contains(part) && !text.contains("customer"), "{part}: {text}");
+        }
+    }
+}
+
+#[test]
+fn map_and_menus_tell_what_is_true_now() {
+    let rows = [
+        ("isolated-leader", "g 61400ms enter 1", "★ thinks it leads", "All is well"),
+        ("quorum-loss", "g 90s enter 1", "no majority", "→ Unknown"),
+        ("leader-election", "g 70s enter 1 down enter", "etcd-3 crashed", "deployment/"),
+        ("leader-election", "g 70s enter 1 down m", "recover(etcd(3))", "destroy its disk"),
+        ("node-failure", "g 70s enter 1 down m", "start again", "crash only the kubelet"),
+        ("node-failure", "g 70s enter 1 / database enter", "database-", "frontend-"),
+        ("node-failure", "g 70s enter 1 / database enter esc", "the truth", "database-"),
+        ("node-failure", "g 30s enter 1 w", "Nothing is wrong", "node/n1"),
+        ("node-failure", "g 110s enter 2 w", "node/n2 is not Ready", "Nothing is recorded"),
+        (
+            "node-failure",
+            "g 50s enter : set space default-unreachable-toleration-seconds=30 enter end",
+            "Not met",
+            "All is well",
+        ),
+        (
+            "scale-up",
+            "g 50s enter : do space crash(node(\"n1\")) enter g 60s enter 1",
+            "n1 is down",
+            "All is well",
+        ),
+    ];
+    for (scenario, line, shown, absent) in rows {
+        let text = screen_after(&mut open(scenario, wide()), line);
+        assert!(text.contains(shown) && !text.contains(absent), "{scenario}, {line}:\n{text}");
+    }
+}
+
+#[test]
+fn a_repair_comes_first_and_a_pod_without_a_node_has_no_faults() {
+    let mut app = open("add-node", wide());
+    keys(&mut app, "g 100s enter");
+    let model = &app.timeline().expect("a run").1.run().seen().expect("an observation").model;
+    let steps = |target| app.offered_actions(&target).into_iter().map(|(_, step, _)| step);
+    let pending = model.backlog().waiting().next().expect("a pending pod").clone();
+    assert!(steps(Target::Object(Kind::Pod, pending)).all(|step| step.starts_with("delete(")));
+    let off = Target::Object(Kind::Node, prova::api::ObjectKey::new("", "n3"));
+    assert_eq!(steps(off).next().as_deref(), Some("recover(node(\"n3\"))"));
+}
+
+#[test]
+fn settings_are_found_by_the_terms_of_the_course() {
+    let all = prova::scenario::settings::all();
+    for (flag, _) in prova::texts::setting_terms::TERMS {
+        assert!(all.iter().any(|setting| setting.flag == *flag), "{flag} is no setting");
+    }
+    let rows = [
+        ("tolerans space süresi", "default-unreachable-toleration-seconds"),
+        ("fark space etme", "node-monitor-grace-period"),
+        ("secim space zaman", "election-timeout"),
+    ];
+    for (typed, flag) in rows {
+        let mut app = open("node-failure", DisplayOptions::default());
+        let text = screen_after(&mut app, &format!("c enter {typed} enter"));
+        assert!(text.contains(flag) && text.contains("değer"), "{text}");
+    }
+}
