@@ -3,25 +3,13 @@ import { send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 
 /** A manifest that works in every cluster, for a new file. @param {string} name */
-export const sampleManifest = (name) => `# {{Dilediğiniz gibi değiştirin, sonra Uygula’ya basın.|Change it as you like, then press Apply.}}
-apiVersion: apps/v1
-kind: Deployment
-metadata:
-  name: ${name}
-spec:
-  replicas: 2
-  selector:
-    matchLabels:
-      app: ${name}
-  template:
-    metadata:
-      labels:
-        app: ${name}
-    spec:
-      containers:
-        - name: web
-          image: nginx:1.27
-`;
+export const sampleManifest = (name) => [
+  "# {{Dilediğiniz gibi değiştirin, sonra Uygula’ya basın.|Change it as you like, then press Apply.}}",
+  `apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: ${name}`,
+  `spec:\n  replicas: 2\n  selector:\n    matchLabels:\n      app: ${name}`,
+  `  template:\n    metadata:\n      labels:\n        app: ${name}`,
+  "    spec:\n      containers:\n        - name: web\n          image: nginx:1.27\n",
+].join("\n");
 
 /** @param {Workbench.File} file */
 export const draftKey = (file) => `draft:${state.exercise?.id ?? state.player?.scene}:${file.name}`;
