@@ -74,7 +74,7 @@ fn items_at_cursor(run: &Run, view: Option<&str>, lang: Lang) -> Vec<String> {
     let ((index, page), Some(seen)) = (resolve_view(run.plan(), view), run.seen()) else {
         return Vec::new();
     };
-    page_items(&VIEWS[index].page(&ViewContext {
+    let cx = ViewContext {
         run,
         seen,
         known: seen,
@@ -87,7 +87,8 @@ fn items_at_cursor(run: &Run, view: Option<&str>, lang: Lang) -> Vec<String> {
         filter: &TextFilter::default(),
         asks: false,
         hides_answers: false,
-    }))
+    };
+    page_items(&VIEWS[index].page(&cx), run.now())
 }
 
 /// The browser's clock counts whole milliseconds.

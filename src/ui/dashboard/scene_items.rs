@@ -5,15 +5,17 @@
 
 use std::fmt::Debug;
 
+use crate::kernel::SimTime;
+
 use super::page_model::{Block, Page, Target, Text};
 use super::picture::{
     ClusterPicture, ElectionPicture, Layer, ObjectCard, Picture, PodDisplayState, PodOrClientTile,
     PodView, StepCurve,
 };
 
-/// The items of a page, in lowercase.
-pub fn page_items(page: &Page) -> Vec<String> {
-    let mut items = Vec::new();
+/// The items of a page at the time `now`, in lowercase.
+pub fn page_items(page: &Page, now: SimTime) -> Vec<String> {
+    let mut items = vec![format!("clock seconds={}", now.as_secs())];
     for block in &page.blocks {
         match block {
             Block::Picture(Picture::Cluster(cluster)) => add_cluster(cluster, &mut items),
@@ -76,6 +78,7 @@ fn add_cluster(cluster: &ClusterPicture, items: &mut Vec<String>) {
             clients.late.served, clients.late.lost, clients.lost
         )
     }));
+    items.extend(cluster.routes.iter().map(|route| format!("route {:?}", route.state)));
     items.extend(cluster.countdowns.iter().map(|countdown| {
         format!(
             "countdown {} {:?} left={}",
