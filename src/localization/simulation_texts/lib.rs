@@ -107,7 +107,11 @@ impl LocalizedText {
 ///
 /// Plurals agree with the nearest preceding numeric argument: `{count} pod(s)` gives `1 pod` and `2 pods`.
 /// Other forms are written `(singular|plural)`: `entr(y|ies)`, `(is|are)`.
+///
+/// Turkish needs another sentence for "none of them" and for "the only one". Such variants follow the
+/// template as `¦ ready=0 all=1: sentence`, and the first one whose arguments all have these values is used.
 pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> String {
+    let template = select_variant(template, args);
     let mut out = String::with_capacity(template.len() + 32);
     let (mut rest, mut whole) = (template, None);
     let mut number = english_plurals::GrammaticalNumber::Unknown;
@@ -141,6 +145,15 @@ pub fn fill_placeholders<V: AsRef<str>>(template: &str, args: &[(&str, V)]) -> S
     }
     number.push_inflected(rest, &mut out);
     out
+}
+
+fn select_variant<'t, V: AsRef<str>>(template: &'t str, args: &[(&str, V)]) -> &'t str {
+    let Some((general, variants)) = template.split_once(" ¦ ") else { return template };
+    let holds = |condition: &str| {
+        args.iter().any(|(name, value)| condition.split_once('=') == Some((name, value.as_ref())))
+    };
+    let mut variants = variants.split(" ¦ ").filter_map(|variant| variant.split_once(": "));
+    variants.find(|(when, _)| when.split(' ').all(holds)).map_or(general, |(_, sentence)| sentence)
 }
 
 /// Returns the Turkish possessive suffix of a number, as in "14'ü" (14 of them). The suffix depends on the
@@ -311,6 +324,15 @@ mod tests {
             fill_placeholders("{all} podun {ready:part}", &[("all", "9"), ("ready", ready)])
         };
         assert_eq!([fill("8"), fill("9")], ["9 podun 8'i", "9 podun hepsi"]);
+    }
+
+    #[test]
+    fn first_variant_whose_conditions_all_hold_replaces_the_template() {
+        let template =
+            "{all} podun {ready:part} ¦ all=1 ready=0: tek pod değil ¦ ready=0: {all}: hiçbiri";
+        let fill = |all, ready| fill_placeholders(template, &[("all", all), ("ready", ready)]);
+        let filled = [fill("3", "1"), fill("1", "0"), fill("10", "0"), fill("20", "10")];
+        assert_eq!(filled, ["3 podun 1'i", "tek pod değil", "10: hiçbiri", "20 podun 10'u"]);
     }
 
     #[test]

@@ -39,7 +39,7 @@ crate::texts! {
             en: "{machine} is up, but {count} of its containers (is|are) not running: {names}",
         },
         Unanswered {
-            tr: "{client}: son {all} isteğin {lost:part} yanıtsız kaldı",
+            tr: "{client}: son {all} isteğin {lost:part} yanıtsız kaldı ¦ all=1: {client}: son istek yanıtsız kaldı",
             en: "{client}: {lost} of the last {all} request(s) got no answer",
         },
         Untold {
@@ -354,7 +354,7 @@ crate::texts! {
         Seeds { tr: "tohumlar: {seeds}", en: "seeds: {seeds}" },
         Look { tr: "birine bakın: {command}", en: "look at one: {command}" },
         Shrunk {
-            tr: "en kısa karşı örnek (tohum {seed}): {all} adımın {count:possessive} yetiyor; bunlardan herhangi biri silinince hata kayboluyor",
+            tr: "en kısa karşı örnek (tohum {seed}): {all} adımın {count:possessive} yetiyor; bunlardan herhangi biri silinince hata kayboluyor ¦ count=0: en kısa karşı örnek (tohum {seed}): hata hiçbir adım olmadan da çıkıyor ¦ count=1: en kısa karşı örnek (tohum {seed}): tek adım yetiyor; o da silinince hata kayboluyor",
             en: "the smallest counterexample (seed {seed}): {count} of {all} step(s) (is|are) enough; without any one of them the failure is gone",
         },
         ShrunkToNothing {

@@ -53,7 +53,7 @@ crate::texts! {
         Because { tr: "çünkü", en: "because" },
         Besides { tr: "ayrıca", en: "and" },
         After { tr: "öncesi:", en: "after" },
-        Votes { tr: "{term} numaralı dönemde {process} şu üyelerin oyunu aldı: {voters} ({all} üyeden {votes:possessive})", en: "in term {term}, {process} got the votes of {voters} ({votes} of {all})" },
+        Votes { tr: "{term} numaralı dönemde {process} şu üyelerin oyunu aldı: {voters} ({all} üyeden {votes:possessive}) ¦ all=1: {term} numaralı dönemde {process} tek üyeydi; kendi oyu yetti", en: "in term {term}, {process} got the votes of {voters} ({votes} of {all})" },
         Transfer { tr: "önceki lider, liderliği {process} üyesine devretti", en: "the previous leader transferred the leadership to {process}" },
         RefusedVote { tr: "{voter}, {candidate} üyesine {term} numaralı dönem için oy vermedi: {reason}", en: "{voter} refused {candidate} its vote for term {term}: {reason}" },
         RefusedPreVote { tr: "{voter}, {candidate} üyesine {term} numaralı dönem için ön oy vermedi: {reason}", en: "{voter} refused {candidate} its pre-vote for term {term}: {reason}" },

@@ -43,15 +43,24 @@ fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
         Some((label, observed)) => {
             // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to
             // its subject.
-            let subject =
-                label.rsplit_once('(').map_or(label, |(_, rest)| rest.trim_end_matches(')'));
-            let subject =
-                if subject.is_empty() || label.starts_with("answer(") { label } else { subject };
-            format!("{subject}: {}", describe_observed(observed, lang))
+            let observed = describe_observed(observed, lang);
+            match predicate_subject(label) {
+                "" => observed,
+                subject => format!("{subject}: {observed}"),
+            }
         }
         None => part.to_owned(),
     };
     parts.split("; `").map(part).collect::<Vec<_>>().join("; ")
+}
+
+/// The text between the parentheses of a predicate's label, inside any `not(…)`.
+fn predicate_subject(label: &str) -> &str {
+    match label.strip_suffix(')').and_then(|label| label.split_once('(')) {
+        Some(("not", inner)) => predicate_subject(inner),
+        Some((_, subject)) => subject,
+        None => label,
+    }
 }
 
 /// Describes an observed value such as `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]` or an
@@ -147,7 +156,8 @@ mod tests {
             ),
             ("12", "12 olay"),
             ("`event(Killing)`: not seen", "Killing: görülmedi"),
-            ("`pods()`: 2 pods; `leader(etcd)`: no leader", "pods(): 2 pod; etcd: lider yok"),
+            ("`pods()`: 2 pods; `leader(etcd)`: no leader", "2 pod; etcd: lider yok"),
+            ("`not(answer(kubectl get (a)))`: not seen", "kubectl get (a): görülmedi"),
             ("Ready=True (KubeletReady)", "Ready=True (KubeletReady)"),
         ];
         for (observed, expected) in rows {

@@ -83,11 +83,9 @@ impl DumpedImages {
             return Some(PullErrorKind::WrongPlatform.with_message(WRONG_PLATFORM));
         }
         if let Some(error) = nonexistent_image_error(image).filter(|_| !self.has_private_mirror) {
-            return Some(error.kind.with_message(format!(
-                "{} [prova] If this image exists, declare it in the scenario's cluster with \
-                 images: {{\"{image}\": ()}}, or pass --set image-registry-public=false",
-                error.message
-            )));
+            // The page of this code says, in the reader's language, what to do if the image does exist.
+            let message = format!("{} [prova] prova explain P0223", error.message);
+            return Some(error.kind.with_message(message));
         }
         permanent_pull_error(image).filter(|error| {
             if error.kind == PullErrorKind::WrongPlatform {

@@ -47,10 +47,12 @@ codes! {
               "if your nodes can pull them: --set image-registry-public=false";
         page: "Prova imajların çekilebildiğini varsayar. Yalnızca çekilemeyeceği adından anlaşılanlar bunun \
                dışındadır: Docker Hub'dan kaldırılan sürümlü Bitnami etiketleri, eski biçimdeki imajlar, resmî \
-               imajların yanlış yazılmış adları ve `localhost` üzerindeki depolar.",
+               imajların yanlış yazılmış adları ve `localhost` üzerindeki depolar. Böyle bir imaj gerçekte varsa onu \
+               senaryonun `cluster.images` alanına yazın ya da `--set image-registry-public=false` verin.",
               "Prova assumes that images can be pulled, except where the name shows otherwise: versioned Bitnami \
                tags, which were withdrawn from Docker Hub, images in an obsolete format, misspelled official \
-               images, and registries on `localhost`.";
+               images, and registries on `localhost`. If such an image does exist, list it in the scenario's \
+               `cluster.images`, or pass `--set image-registry-public=false`.";
     }
 }
 

@@ -54,7 +54,7 @@ crate::texts! {
             en: "Meanwhile, {count} workload(s) (is|are) down for a while: {names}.",
         },
         Removable {
-            tr: "{all} düğümden {count:possessive} aynı anda çıkarılabilir: {names}.",
+            tr: "{all} düğümden {count:possessive} aynı anda çıkarılabilir: {names}. ¦ count=0: Hiçbir düğüm çıkarılamaz. ¦ all=1: Tek düğüm çıkarılabilir: {names}.",
             en: "{count} of {all} nodes can be removed: {names}.",
         },
         NoneRemovable {
@@ -64,7 +64,7 @@ crate::texts! {
         RolledOut { tr: "Güncelleme {time} içinde bitiyor.", en: "It finishes in {time}." },
         NotRolledOut { tr: "Güncelleme bitmiyor.", en: "It does not finish." },
         NoneLost { tr: "{all} isteğin hiçbiri kaybolmuyor.", en: "None of {all} requests is lost." },
-        Lost { tr: "{all} istekten {count:possessive} kayboluyor.", en: "Of {all} requests, {count} (is|are) lost." },
+        Lost { tr: "{all} istekten {count:possessive} kayboluyor. ¦ count=0: Hiçbir istek kaybolmuyor.", en: "Of {all} requests, {count} (is|are) lost." },
         FailAnyway {
             tr: "İstekler güncelleme olmadan da başarısız oluyor.",
             en: "Requests fail even without it.",
@@ -124,7 +124,7 @@ crate::texts! {
         ControlPlane { tr: "kontrol düzlemi", en: "the control plane" },
         Stops { tr: "duruyor", en: "stops" },
         ControlPlaneLost {
-            tr: "{all} kontrol düzlemi düğümünden {count:possessive} kaybediliyor; etcd çoğunluğu yitiriyor",
+            tr: "{all} kontrol düzlemi düğümünden {count:possessive} kaybediliyor; etcd çoğunluğu yitiriyor ¦ all=1: tek kontrol düzlemi düğümü kaybediliyor; etcd çoğunluğu yitiriyor",
             en: "{count} of {all} control plane node(s) (is|are) lost, which leaves etcd without a quorum",
         },
         UntilNodeIsBack { tr: "düğüm geri gelene kadar hizmet dışı", en: "down until the node is back" },
@@ -180,7 +180,7 @@ crate::texts! {
             en: "cannot be drained: budget {budget} refuses the eviction for ever",
         },
         BudgetNumbers {
-            tr: "{all} poddan {healthy:possessive} sağlıklı; bütçe en az {needed} pod istiyor",
+            tr: "{all} poddan {healthy:possessive} sağlıklı; bütçe en az {needed} pod istiyor ¦ healthy=0: sağlıklı pod yok; bütçe en az {needed} pod istiyor ¦ all=1: tek pod var, o da sağlıklı; bütçe en az {needed} pod istiyor",
             en: "{healthy} of {all} pod(s) (is|are) healthy, and the budget needs {needed}",
         },
         BudgetNeverAllows {
@@ -240,7 +240,7 @@ crate::texts! {
         },
         ApplyRefused { tr: "uygulanamıyor", en: "is refused" },
         PlacedOf {
-            tr: "{wanted} podundan {placed:possessive} yerleşiyor",
+            tr: "{wanted} podundan {placed:possessive} yerleşiyor ¦ wanted=1 placed=0: tek podu yerleşemiyor ¦ placed=0: {wanted} podundan hiçbiri yerleşemiyor ¦ wanted=1: tek podu yerleşiyor",
             en: "gets {placed} of {wanted} pod(s) scheduled",
         },
         RunsOn { tr: "{count} pod: {nodes}", en: "{count} pod(s) on {nodes}" },
@@ -319,7 +319,7 @@ crate::texts! {
             en: "{object}: at least {count} more replicas would fit.",
         },
         SomeSeeds {
-            tr: "{seeds} denemeden {count:possessive} böyle sonuçlanıyor.",
+            tr: "{seeds} denemeden {count:possessive} böyle sonuçlanıyor. ¦ seeds=1: Tek deneme böyle sonuçlanıyor.",
             en: "This happens with {count} of {seeds} seeds.",
         },
         OutageRange {

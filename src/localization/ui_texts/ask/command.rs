@@ -290,7 +290,7 @@ crate::texts! {
             en: "The control plane is not in the dump, and outlives the loss.",
         },
         Classes {
-            tr: "Bölgesi ve boyutu aynı, podları benzer düğümler bir sınıf sayılır. En risklisinden başlanarak {all} sınıfın {played:part} denendi.",
+            tr: "Bölgesi ve boyutu aynı, podları benzer düğümler bir sınıf sayılır. En risklisinden başlanarak {all} sınıfın {played:part} denendi. ¦ all=1: Bölgesi ve boyutu aynı, podları benzer düğümler bir sınıf sayılır. Tek sınıf vardı, o da denendi.",
             en: "Nodes of the same zone and size with similar pods are one class. Of {all} class(|es), {played} (was|were) simulated, the riskiest first.",
         },
         OtherClasses {

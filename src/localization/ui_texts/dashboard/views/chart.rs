@@ -18,7 +18,7 @@ crate::texts! {
         Calculation { tr: "Ölçekleyicinin (HPA) son hesabı", en: "The autoscaler's (HPA) latest calculation" },
         Nothing { tr: "Henüz çizilecek bir şey yok.", en: "There is nothing to plot yet." },
         Receives { tr: "saniyede {rate} istek geliyor", en: "{rate} requests arrive per second" },
-        ReadyOf { tr: "{wanted} podun {ready:part} hazır", en: "{ready} of {wanted} pod(s) ready" },
+        ReadyOf { tr: "{wanted} podun {ready:part} hazır ¦ wanted=0: pod istenmiyor ¦ wanted=1 ready=0: tek pod hazır değil ¦ ready=0: {wanted} podun hiçbiri hazır değil ¦ wanted=1: {ready} pod hazır", en: "{ready} of {wanted} pod(s) ready" },
         Totals {
             tr: "Şimdiye kadar {served} istek yanıtlandı, {lost} istek kayboldu.",
             en: "So far {served} request(s) (was|were) answered and {lost} lost.",

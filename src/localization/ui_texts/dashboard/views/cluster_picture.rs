@@ -173,7 +173,7 @@ crate::texts! {
             tr: "İsteklerine 403 yanıtı geliyor; rolü ya da rol bağı değişmiş.",
             en: "The API server answers it with 403; its role or its binding has changed.",
         },
-        WarmingUp { tr: "{pods} podun {running:part} çalışıyor, {ready:possessive} hazır.", en: "Running: {running} of {pods}; with its program started up: {ready}." },
+        WarmingUp { tr: "{pods} podun {running:part} çalışıyor, {ready:possessive} hazır. ¦ pods=1: Pod çalışıyor, ama henüz hazır değil. ¦ running=1 ready=0: {pods} podun biri çalışıyor, ama o da henüz hazır değil. ¦ ready=0: {pods} podun {running:part} çalışıyor, ama henüz hiçbiri hazır değil.", en: "Running: {running} of {pods}; with its program started up: {ready}." },
         StartingMore { tr: "Çalışan pod: {ready}/{pods}.", en: "Running pods: {ready} of {pods}." },
         Unheard { tr: "{node} öldü. Kubernetes bunu henüz bilmiyor.", en: "{node} is dead. Kubernetes does not know yet." },
         UnheardMore {
@@ -371,7 +371,7 @@ crate::texts! {
     pub enum PictureAltText {
         Beat { tr: "son yaşam sinyali {secs} s önce", en: "last heartbeat {secs} s ago" },
         GivesUp { tr: "{secs} s daha ses gelmezse Unknown sayılacak", en: "after {secs} s more of silence it will be Unknown" },
-        LostHere { tr: "buraya gelen {all} isteğin {lost:part} kayboldu", en: "{lost} of {all} request(s) lost here" },
+        LostHere { tr: "buraya gelen {all} isteğin {lost:part} kayboldu ¦ lost=0: buraya gelen isteklerin hiçbiri kaybolmadı ¦ all=1: buraya gelen tek istek kayboldu", en: "{lost} of {all} request(s) lost here" },
         Works { tr: "çalışıyor", en: "running" },
         Starts { tr: "başlıyor, %{percent}", en: "starts, {percent}%" },
         Ends { tr: "sonlanıyor", en: "ends" },

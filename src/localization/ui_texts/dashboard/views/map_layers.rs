@@ -130,7 +130,7 @@ crate::texts! {
         MostPagesNoOrders { tr: "Çoğu sayfa açılıyor, siparişler başarısız ({name}).", en: "Most pages load, but orders fail at {name}." },
         NoEndpoints { tr: "{name} servisinin hiç ucu (endpoint) yok.", en: "The Service {name} has no endpoints." },
         NoEndpointsMore { tr: "Gelen istekleri yanıtlayacak pod yok.", en: "No pod answers the requests that it gets." },
-        AwaitsOperator { tr: "{name} kayıtlı, ama operatörü çalışmıyor.", en: "{name} is stored, but its operator is not running." },
+        AwaitsOperator { tr: "“{name}” adlı {kind} nesnesi kayıtlı, ama operatörü çalışmıyor.", en: "{kind} “{name}” is stored, but its operator is not running." },
         StaleConfiguration { tr: "{name} eski yapılandırmayla çalışıyor.", en: "{name} runs with stale configuration." },
         StaleUntilRestart { tr: "{source} değişti; pod yeni değeri yeniden başlayınca görür.", en: "{source} has changed; the pod sees that when it restarts." },
     }

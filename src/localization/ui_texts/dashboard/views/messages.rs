@@ -24,7 +24,7 @@ crate::texts! {
             en: "A column is a process, an arrow a message; time runs from top to bottom. Each arrow is labelled with the message's name and its latency; ✖ marks a lost one. The causes and consequences of the selected message are highlighted.",
         },
         Shown {
-            tr: "son {count} ileti, {lost:possessive} kayıp",
+            tr: "son {count} ileti, {lost:possessive} kayıp ¦ lost=0: son {count} ileti, kayıp yok ¦ count=1: son ileti kayıp",
             en: "the last {count} message(s), {lost} of them lost",
         },
         Hidden {

@@ -36,8 +36,15 @@ pub(super) fn describe_finding(
     cluster: &ClusterPicture,
     (finding, findings): (&Finding, &[Finding]),
 ) -> HeadlineText {
-    let sentence =
-        |clause: &str| format!("{}.", capitalize_sentence(clause, cx.lang).trim_end_matches('.'));
+    // The name of an object keeps its spelling at the start of a sentence.
+    let sentence = |clause: &str| {
+        let mut objects =
+            std::iter::once(finding).chain(&finding.reasons).flat_map(|part| &part.object);
+        let is_name =
+            objects.any(|(_, key)| clause.split([' ', ',', ':']).next() == Some(key.name.as_str()));
+        let clause = if is_name { clause.to_owned() } else { capitalize_sentence(clause, cx.lang) };
+        format!("{}.", clause.trim_end_matches('.'))
+    };
     let reason = finding.main_reason().map(|reason| sentence(&reason));
     let is_about_application = finding.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::Node)
         || finding.condition == Condition::RequestsLost;

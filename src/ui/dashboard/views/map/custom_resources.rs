@@ -58,8 +58,9 @@ pub(super) fn describe_missing_operator(cx: &ViewContext<'_>) -> Option<String> 
     };
     let kinds = prometheus_operator::KINDS.into_iter();
     let object = kinds.flat_map(|kind| cx.seen.model.all(kind)).find(lacks_pods)?;
+    let args = [("kind", object.kind().name().to_string()), ("name", display_key(&object.key()))];
     (!cx.hides_answers && ready_operator(cx).is_none())
-        .then(|| LayerHeadline::AwaitsOperator.fill(cx.lang, &[("name", title(object))]))
+        .then(|| LayerHeadline::AwaitsOperator.fill(cx.lang, &args))
 }
 
 fn title(object: &Object) -> String {
