@@ -81,3 +81,18 @@ fn the_answer_names_the_kinds_that_the_dump_lacks() {
     assert!(line.contains("ValidatingWebhookConfiguration"), "{line}");
     assert!(!line.contains("PodDisruptionBudget") && !line.contains("CSINode"), "{line}");
 }
+
+#[test]
+fn commands_suggested_for_manifests_lead_to_an_answer() {
+    let dir = crate::dir_with_file("ask-manifests", "web.yaml", crate::MANIFEST);
+    assert!(stderr_text(&run_in_english("ask missing.yaml", &dir)).contains("prova ask --how"));
+    let refused = run_in_english("ask web.yaml", &dir);
+    assert_eq!(process_exit_code(&refused), 3);
+    let advice = stderr_text(&refused);
+    let line = advice.lines().find_map(|line| line.trim().strip_prefix("prova ")).expect(&advice);
+    let (command, file) = line.split_once(" > ").unwrap();
+    let words: Vec<&str> = command.split(' ').collect();
+    std::fs::write(dir.join(file), crate::prova(&words, &dir).stdout).unwrap();
+    let answer = run_in_english(&format!("ask {file} remove-nodes"), &dir);
+    assert_eq!(process_exit_code(&answer), 0, "{}{}", stdout_text(&answer), stderr_text(&answer));
+}

@@ -3,6 +3,14 @@
 crate::texts! {
     /// Messages about the contents and the limitations of a cluster dump.
     pub enum DumpText {
+        FromManifests {
+            tr: "Elinizde yalnızca bildirim dosyaları varsa küme gerekmez. Prova onları benzetilmiş bir kümede çalıştırır; o kümenin dökümünü alıp sorun:\n  prova kubectl {files} -- {get} kume.yaml\n  prova ask kume.yaml",
+            en: "If you have only manifests, you need no cluster. Prova runs them on a simulated one; dump that, and ask about the dump:\n  prova kubectl {files} -- {get} cluster.yaml\n  prova ask cluster.yaml",
+        },
+        HowToDump {
+            tr: "Bir kümenin dökümünü alan komutu `prova ask --how` yazar. Kümeniz yoksa bildirim dosyalarınızla başlayın: prova ask dukkan.yaml",
+            en: "`prova ask --how` prints the command that dumps a cluster. If you have no cluster, start from your manifests: prova ask shop.yaml",
+        },
         MissingKinds {
             tr: "Dökümde şu türlerden hiç nesne yok: {names}. Kümede varsa yanıtı değiştirebilirler (prova ask --how).",
             en: "The dump has no {names}. If the cluster has any, they can change the answer (prova ask --how).",

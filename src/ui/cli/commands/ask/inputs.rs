@@ -11,10 +11,11 @@ use crate::cli::{catalog_option, windows_support};
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{SourceFiles, Sources as _};
-use crate::ui_texts::Lang;
-use crate::ui_texts::ask::AskCommandText;
+use crate::ui_texts::ask::{AskCommandText, DumpText};
 use crate::ui_texts::cli::CliMessage;
-use crate::ui_texts::diagnostics::cluster_dump::VALUES_DROPPED;
+use crate::ui_texts::diagnostics::cluster_dump::{NOT_A_DUMP, VALUES_DROPPED};
+use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::arguments::{AskArgs, AskFormat};
 use super::print_error;
@@ -34,18 +35,18 @@ pub(super) fn load_inputs(
     let (lang, mut sources) = (screen.lang, InputSources::new(screen.lang));
     let names = sources
         .resolve_dump_names(&windows_support::expand_input_wildcards(&args.dump_paths), lang);
+    let names = names.map_err(|error| {
+        let text = format!("{}\n  {}", error.0, DumpText::HowToDump.text(lang));
+        print_error(&text, CliExit::Io, screen)
+    })?;
     let mut resolve = |paths: &[String]| {
         sources.resolve_input_names(&windows_support::expand_input_wildcards(paths), lang)
     };
-    let names = names.and_then(|names| {
-        Ok((
-            names,
-            resolve(&args.manifest_paths())?,
-            catalog_option::list_catalog_files(&screen.catalog, lang)?,
-        ))
+    let others = resolve(&args.manifest_paths()).and_then(|manifests| {
+        Ok((manifests, catalog_option::list_catalog_files(&screen.catalog, lang)?))
     });
-    let (names, manifests, catalog) =
-        names.map_err(|error| print_error(&error.0, CliExit::Io, screen))?;
+    let (manifests, catalog) =
+        others.map_err(|error| print_error(&error.0, CliExit::Io, screen))?;
     let mut inputs = AskInputs { manifests, catalog, ..AskInputs::default() };
     inputs.skipped_folders = crate::cli::skipped_folders::skipped_folders_note(
         &args.manifest_paths(),
@@ -63,6 +64,9 @@ pub(super) fn load_inputs(
     drop(loading);
     let Some(dump) = loaded.value else {
         show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);
+        if loaded.diagnostics.iter().any(|diagnostic| diagnostic.code.code == NOT_A_DUMP.code) {
+            screen.error(&manifest_advice(&args.dump_paths, lang));
+        }
         return Err(if names.iter().all(|name| sources.read(name).is_ok()) {
             CliExit::Invalid
         } else {
@@ -97,6 +101,13 @@ pub(super) fn load_inputs(
         remarks: format_remarks(loaded.diagnostics, &loaded.files, lang),
         sources,
     })
+}
+
+/// The commands that turn manifests into a dump.
+fn manifest_advice(paths: &[String], lang: Lang) -> String {
+    let files: Vec<String> = paths.iter().map(|path| shell_quote(path).to_string()).collect();
+    let get = super::DUMP_COMMAND.trim_start_matches("kubectl ");
+    localize!(lang, DumpText::FromManifests, files = files.join(" "), get = get)
 }
 
 /// Formats warnings as normal diagnostics and notes as plain sentences. Omits the note about dropped values,
