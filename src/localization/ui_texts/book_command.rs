@@ -31,6 +31,19 @@ crate::texts! {
             tr: "kitap http://127.0.0.1:{port}{path} adresinde; durdurmak için Ctrl-C",
             en: "the book is at http://127.0.0.1:{port}{path}; Ctrl-C ends",
         },
+        Preparing {
+            tr: "Kitaptaki koşular oynatılıyor; bu bir iki dakika sürebilir. Adresi şimdiden açabilirsiniz.",
+            en: "The book's runs are being replayed, which can take a minute or two. You can open the address now.",
+        },
+        PreparingPage {
+            tr: "Kitap hazırlanıyor: {ended} koşu oynatıldı. Bitince bu sayfa kendiliğinden açılır.",
+            en: "The book is being prepared: {ended} run(s) replayed. This page will open it when it is ready.",
+        },
+        Ready { tr: "kitap hazır", en: "the book is ready" },
+        NoPort {
+            tr: "{port} portu açılamadı ({why}); --port ile başka bir port seçin",
+            en: "cannot listen on port {port} ({why}); choose another with --port",
+        },
         NeedsFeature {
             tr: "sayfaları üretmek için: cargo run --release --features book -- book build",
             en: "to build the pages: cargo run --release --features book -- book build",
@@ -77,8 +90,8 @@ crate::texts! {
     /// Messages about the site's output directory and simulator engine.
     pub enum SiteMessage {
         Out {
-            tr: "Sitenin yazılacağı klasör (öntanımlı: target/book)",
-            en: "Folder to write the site to; default: target/book",
+            tr: "Sitenin yazılacağı klasör (öntanımlı: target/book; serve için geçici bir klasör)",
+            en: "Folder to write the site to; default: target/book, or a temporary one for serve",
         },
         Engine {
             tr: "Tarayıcıda çalışan motorun klasörü (öntanımlı: target/web-engine ya da programa gömülü olan)",

@@ -174,3 +174,38 @@ fn book_build_generates_dashboard_links_and_preserves_output_on_failure() {
     assert_eq!(read(&site, "ek-kubectl.html"), page);
     assert_eq!(file_names(&dir.join("target")), ["book"]);
 }
+
+#[cfg(unix)]
+#[test]
+fn serve_prints_the_address_first_and_leaves_no_audit_and_no_files() {
+    use std::io::{BufRead as _, Read as _, Write as _};
+
+    let dir = test_dir("site-serve");
+    std::fs::create_dir(dir.join("tmp")).unwrap();
+    let before = file_names(&dir);
+    let mut command = super::command("prova book serve --only sozluk --port 0", &dir);
+    let mut child = command.env("TMPDIR", dir.join("tmp")).spawn().unwrap();
+    let mut lines =
+        std::io::BufReader::new(child.stdout.take().unwrap()).lines().map_while(Result::ok);
+    let first = lines.next().unwrap_or_default();
+    let get = || {
+        let mut stream = std::net::TcpStream::connect(first.split('/').nth(2)?).ok()?;
+        stream.write_all(b"GET /en/ HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n").ok()?;
+        let mut page = String::new();
+        stream.read_to_string(&mut page).ok().map(|_| page)
+    };
+    let (early, second, late) =
+        (get().unwrap_or_default(), lines.next(), get().unwrap_or_default());
+    crate::send_signal("TERM", &child);
+    child.wait().unwrap();
+    assert!(first.starts_with("the book is at http://127.0.0.1:"), "{first}");
+    // The site may be ready before the first request arrives.
+    assert!(
+        early.contains("being prepared") && early.contains("refresh")
+            || early.contains("14-ariza-gunu"),
+        "{early}"
+    );
+    assert_eq!(second.as_deref(), Some("the book is ready"));
+    assert!(late.contains("14-ariza-gunu") && lines.next().is_none(), "{late}");
+    assert!(file_names(&dir) == before && file_names(&dir.join("tmp")).is_empty());
+}

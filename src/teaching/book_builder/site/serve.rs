@@ -1,27 +1,55 @@
 //! A small HTTP server for the built book, on localhost only.
 
 use std::path::{Component, Path, PathBuf};
+use std::thread::JoinHandle;
 use std::time::Duration;
 
 use prova_apimachinery::message::Response;
 use prova_http_server::{HttpServer, ServerEvent};
 
-/// Serves `folder` on 127.0.0.1 until the process ends.
+use crate::ui_texts::Lang;
+
+const HTML: &str = "text/html; charset=utf-8";
+
+/// Serves `folder` on 127.0.0.1 in a thread that never ends, and returns the port and that thread.
+///
+/// While `progress` returns a sentence, the site is still being built. Every request then gets a page that
+/// shows the sentence, in the language of the requested edition, and reloads itself.
 ///
 /// Errors: the port cannot be bound.
-pub fn serve(folder: &Path, port: u16) -> Result<(), String> {
-    let mut server = HttpServer::start_http(port).map_err(|error| error.to_string())?;
-    while let Some(event) = server.wait_for_event(Duration::MAX) {
-        let ServerEvent::Request(id, request) = event else { continue };
-        let file = resolve_path(folder, &request.target);
-        let (status, content_type, body) = match std::fs::read(&file) {
-            Ok(bytes) => (200, content_type(&file), bytes),
-            Err(_) => (404, "text/html; charset=utf-8", not_found_page(folder, &request.target)),
-        };
-        let content_type = content_type.to_owned();
-        server.respond(id, Response { status, content_type, body, ..Response::default() });
-    }
-    Ok(())
+pub fn serve(
+    folder: PathBuf,
+    port: u16,
+    progress: impl Fn(Lang) -> Option<String> + Send + 'static,
+) -> std::io::Result<(u16, JoinHandle<()>)> {
+    let mut server = HttpServer::start_http(port)?;
+    let port = server.address().port();
+    let thread = std::thread::Builder::new().spawn(move || {
+        while let Some(event) = server.wait_for_event(Duration::MAX) {
+            let ServerEvent::Request(id, request) = event else { continue };
+            let lang = if request.target.starts_with("/en/") { Lang::En } else { Lang::Tr };
+            let file = resolve_path(&folder, &request.target);
+            let (status, content_type, body) = match (progress(lang), std::fs::read(&file)) {
+                (Some(sentence), _) => (503, HTML, progress_page(&sentence, lang)),
+                (None, Ok(bytes)) => (200, content_type(&file), bytes),
+                (None, Err(_)) => (404, HTML, not_found_page(&folder, &request.target)),
+            };
+            let content_type = content_type.to_owned();
+            server.respond(id, Response { status, content_type, body, ..Response::default() });
+        }
+    })?;
+    Ok((port, thread))
+}
+
+fn progress_page(sentence: &str, lang: Lang) -> Vec<u8> {
+    let head =
+        r#"<meta http-equiv="refresh" content="1"><meta name="color-scheme" content="light dark">"#;
+    let style = "font: 1.25rem system-ui; margin: 30vh 1rem; text-align: center";
+    let (code, body) = (lang.code(), format!("<h1>Prova</h1><p>{sentence}</p>"));
+    format!(
+        "<!doctype html><html lang={code}>{head}<title>Prova</title><body style='{style}'>{body}"
+    )
+    .into()
 }
 
 /// The edition's 404 page, with a `<base>` element so that its links work at any URL.
@@ -44,7 +72,7 @@ fn resolve_path(folder: &Path, url: &str) -> PathBuf {
 
 fn content_type(file: &Path) -> &'static str {
     match file.extension().and_then(|extension| extension.to_str()) {
-        Some("html") => "text/html; charset=utf-8",
+        Some("html") => HTML,
         Some("css") => "text/css; charset=utf-8",
         Some("js") => "text/javascript; charset=utf-8",
         Some("svg") => "image/svg+xml",

@@ -17,6 +17,8 @@ use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::SubcommandSpec;
+#[cfg(feature = "book")]
+use super::book_site::BookSiteTarget;
 use crate::cli::clap_command_tree::{flag, possible_values, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
@@ -92,7 +94,7 @@ enum BookTask {
     Check,
     /// Check, then build the pages.
     Build,
-    /// Check, build, then serve the pages locally.
+    /// Build the pages without checking the claims, and serve them locally.
     Serve,
 }
 
@@ -104,28 +106,66 @@ pub(super) fn is_checkout() -> bool {
 /// Runs `prova book build` and `prova book serve`.
 #[cfg(feature = "book")]
 fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    if args.task == BookTask::Serve {
+        return serve(args, matches, screen).unwrap_or_else(|exit| exit);
+    }
     let [out, engine] = ["out", "engine"].map(|name| shared_options::string_value(matches, name));
-    let site = match super::book_site::BookSiteTarget::prepare(
-        out.as_deref(),
-        engine.as_deref(),
-        screen,
-    ) {
+    let site = match BookSiteTarget::prepare(out.as_deref(), engine.as_deref(), screen) {
         Ok(site) => site,
         Err(exit) => return exit,
     };
-    // Remove the unpacked book before starting the server, because the server runs until a signal terminates
-    // the process.
-    let exit = check_book(args, screen, |root, editions, screen| {
-        if !matches.get_flag("students") {
-            return site.build(root, editions, screen);
+    check_book(args, screen, |root, editions, screen| {
+        let exit = site.build(root, editions, matches.get_flag("students"), screen);
+        if exit == CliExit::Success {
+            site.print_location(screen);
         }
-        let editions: Vec<_> = editions.iter().map(|edition| edition.for_students()).collect();
-        site.build(root, &Vec::from_iter(&editions), screen)
+        exit
+    })
+}
+
+/// Listens at once, then builds the site. A reader needs the runs that the pages show, but no audit.
+#[cfg(feature = "book")]
+fn serve(
+    args: &BookArgs,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    use std::sync::atomic::{AtomicBool, Ordering};
+
+    let temporary = temporary_dirs::uninterrupted(|dirs| {
+        let dir = tempfile::Builder::new().prefix("prova-site-").tempdir();
+        dir.inspect(|dir| dirs.push(dir.path().to_owned()))
     });
-    if exit != CliExit::Success || args.task != BookTask::Serve {
-        return exit;
+    let parent = std::env::temp_dir().display().to_string();
+    let temporary = temporary.map_err(|error| write_error_mapper(&parent)(error).report(screen))?;
+    let [out, engine] = ["out", "engine"].map(|name| shared_options::string_value(matches, name));
+    let out = out.unwrap_or_else(|| temporary.path().join("site").display().to_string());
+    let site = BookSiteTarget::prepare(Some(&out), engine.as_deref(), screen)?;
+    let (mut book, unpacked) = read_book(args, screen)?;
+    let report_faults = |book: &BookSources, screen: &mut CliScreen| {
+        book.faults.iter().for_each(|fault| screen.error(&fault.to_string()));
+        if book.faults.is_empty() { Ok(()) } else { Err(CliExit::Failed) }
+    };
+    report_faults(&book, screen)?;
+    let port = matches.get_one::<u16>("port").copied().unwrap_or(3000);
+    let is_built = std::sync::Arc::new(AtomicBool::new(false));
+    let server = site.listen(port, &book, is_built.clone(), screen)?;
+    let progress = progress_spinner(&book, screen);
+    book.play();
+    let english = book.has_english_edition().then(|| book.english());
+    let editions: Vec<&BookSources> = std::iter::once(&book).chain(&english).collect();
+    progress.finish_and_clear();
+    editions.iter().try_for_each(|edition| report_faults(edition, screen))?;
+    let exit = site.build(&book.root, &editions, matches.get_flag("students"), screen);
+    if exit != CliExit::Success {
+        return Err(exit);
     }
-    site.serve(matches.get_one::<u16>("port").copied().unwrap_or(3000), screen)
+    drop(unpacked);
+    is_built.store(true, Ordering::SeqCst);
+    screen.write_line(BookMessage::Ready.text(screen.lang));
+    screen.flush();
+    site.warn_without_engine(screen);
+    Ok(server.join().map_or(CliExit::Bug, |()| CliExit::Success))
 }
 
 #[cfg(not(feature = "book"))]
@@ -137,7 +177,6 @@ fn build(args: &BookArgs, _matches: &ArgMatches, screen: &mut CliScreen) -> CliE
 }
 
 fn unpack_book(screen: &mut CliScreen) -> Result<UnpackedBook, CliExit> {
-    screen.print_info(BookMessage::NoBook.text(screen.lang));
     let parent = std::env::temp_dir();
     let unpacked = temporary_dirs::uninterrupted(|dirs| {
         UnpackedBook::unpack_in(&parent).inspect(|book| dirs.push(book.root().to_owned()))
@@ -146,22 +185,33 @@ fn unpack_book(screen: &mut CliScreen) -> Result<UnpackedBook, CliExit> {
         .map_err(|error| write_error_mapper(&parent.display().to_string())(error).report(screen))
 }
 
+/// Reads the book of the checkout, or else the built-in one, whose files exist until they are dropped.
+fn read_book(
+    args: &BookArgs,
+    screen: &mut CliScreen,
+) -> Result<(BookSources, Option<UnpackedBook>), CliExit> {
+    let unpacked = (!is_checkout()).then(|| unpack_book(screen)).transpose()?;
+    let mut book = BookSources::read(unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root));
+    if let Err(name) = book.select(&args.only) {
+        screen.error(&BookMessage::NoPage.fill(screen.lang, &[("name", name)]));
+        return Err(CliExit::Usage);
+    }
+    Ok((book, unpacked))
+}
+
 /// Runs and checks the book. If there are no errors, calls `on_success` with its root and editions.
 fn check_book(
     args: &BookArgs,
     screen: &mut CliScreen,
     on_success: impl FnOnce(&Path, &[&BookSources], &mut CliScreen) -> CliExit,
 ) -> CliExit {
-    let unpacked = match (!is_checkout()).then(|| unpack_book(screen)).transpose() {
-        Ok(unpacked) => unpacked,
+    if !is_checkout() {
+        screen.print_info(BookMessage::NoBook.text(screen.lang));
+    }
+    let (mut book, _unpacked) = match read_book(args, screen) {
+        Ok(read) => read,
         Err(exit) => return exit,
     };
-    let root = unpacked.as_ref().map_or(Path::new("."), UnpackedBook::root);
-    let mut book = BookSources::read(root);
-    if let Err(name) = book.select(&args.only) {
-        screen.error(&BookMessage::NoPage.fill(screen.lang, &[("name", name)]));
-        return CliExit::Usage;
-    }
     let progress = progress_spinner(&book, screen);
     book.play();
     let english = (args.edition != Some(Lang::Tr)).then(|| book.english());
@@ -195,7 +245,7 @@ fn check_book(
         return CliExit::Failed;
     }
     let english = english.as_ref().filter(|edition| edition.has_english_edition());
-    on_success(root, &Vec::from_iter([&book].into_iter().chain(english)), screen)
+    on_success(&book.root, &Vec::from_iter([&book].into_iter().chain(english)), screen)
 }
 
 /// Shows the number of finished runs on a terminal.

@@ -1,9 +1,13 @@
-//! Locates the browser engine for `prova book build`, and replaces the site's directory.
+//! Locates the browser engine for `prova book build`, replaces the site's directory, and serves it.
 
 use std::io;
 use std::path::{Component, Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread::JoinHandle;
 
 use crate::book_builder::build::build_edition;
+use crate::book_builder::serve::serve;
 use crate::book_builder::site_inventory;
 use crate::book_builder::source_loader::BookSources;
 use crate::book_builder::web_engine::WebEngine;
@@ -11,6 +15,7 @@ use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write;
 use crate::cli::output::console::CliScreen;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::temporary_dirs::uninterrupted;
 use crate::ui_texts::book_command::{BookMessage, SiteMessage};
 use crate::ui_texts::cli::CliMessage;
@@ -81,8 +86,13 @@ impl BookSiteTarget {
         &self,
         root: &Path,
         editions: &[&BookSources],
+        for_students: bool,
         screen: &mut CliScreen,
     ) -> CliExit {
+        if for_students {
+            let editions: Vec<_> = editions.iter().map(|edition| edition.for_students()).collect();
+            return self.build(root, &Vec::from_iter(&editions), false, screen);
+        }
         // Check again: a file may have been added during the runs.
         if let Err(error) = self.check_folder(screen.lang) {
             return report_error(&error, screen);
@@ -99,13 +109,21 @@ impl BookSiteTarget {
         if let Err(error) = built {
             return write_error_mapper(&self.name)(error).report(screen);
         }
+        CliExit::Success
+    }
+
+    /// Prints where the site was written.
+    pub(super) fn print_location(&self, screen: &mut CliScreen) {
         let edition = self.edition_path(screen.lang).trim_end_matches('/');
         let folder = format!("{}{edition}", self.name.trim_end_matches(['/', '\\']));
         screen.write_line(&BookMessage::Built.fill(screen.lang, &[("folder", folder)]));
+        self.warn_without_engine(screen);
+    }
+
+    pub(super) fn warn_without_engine(&self, screen: &mut CliScreen) {
         if self.engine.is_none() {
             screen.print_info(SiteMessage::NoEngine.text(screen.lang));
         }
-        CliExit::Success
     }
 
     fn write(&self, root: &Path, editions: &[&BookSources], site: &Path) -> io::Result<()> {
@@ -124,18 +142,31 @@ impl BookSiteTarget {
         if lang == Lang::En && self.folder.join("en/index.html").is_file() { "/en/" } else { "" }
     }
 
-    /// Serves the built site until the process ends.
-    pub(super) fn serve(&self, port: u16, screen: &mut CliScreen) -> CliExit {
-        let args = [("port", &*port.to_string()), ("path", self.edition_path(screen.lang))];
-        screen.write_line(&BookMessage::Serving.fill(screen.lang, &args));
+    /// Starts the server and prints its address. Until `is_built` is set, it shows the progress of the runs.
+    ///
+    /// Errors: the exit code, after the reason has been printed.
+    pub(super) fn listen(
+        &self,
+        port: u16,
+        book: &BookSources,
+        is_built: Arc<AtomicBool>,
+        screen: &mut CliScreen,
+    ) -> Result<JoinHandle<()>, CliExit> {
+        let (runs, lang) = (book.runs.clone(), screen.lang);
+        let progress = move |lang| {
+            let args = [("ended", runs.read()[0].to_string())];
+            (!is_built.load(Ordering::SeqCst)).then(|| BookMessage::PreparingPage.fill(lang, &args))
+        };
+        let (port, thread) = serve(self.folder.clone(), port, progress).map_err(|error| {
+            let args = [("port", port.to_string()), ("why", describe_io_error(&error, lang))];
+            report_error(&BookMessage::NoPort.fill(lang, &args), screen)
+        })?;
+        let path = if lang == Lang::En && book.has_english_edition() { "/en/" } else { "" };
+        let args = [("port", &*port.to_string()), ("path", path)];
+        screen.write_line(&BookMessage::Serving.fill(lang, &args));
         screen.flush();
-        match crate::book_builder::serve::serve(&self.folder, port) {
-            Ok(()) => CliExit::Success,
-            Err(error) => {
-                screen.error(&error);
-                CliExit::Io
-            }
-        }
+        screen.print_info(BookMessage::Preparing.text(lang));
+        Ok(thread)
     }
 }
 
