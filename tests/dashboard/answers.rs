@@ -99,6 +99,32 @@ fn two_way_answers_are_judged_and_corrected_together() {
 }
 
 #[test]
+fn choices_are_picked_with_digits_and_arrows_and_kept_with_enter() {
+    let id = "01-b-gece-nobeti";
+    let mut app = open(id);
+    let written = type_keys(&mut app, "1 enter 7 enter 2 enter down down enter 1 2 enter");
+    assert_eq!(written, ["cokme=küme", "elektrik=siz", "kopya=siz", "surum=siz"]);
+    let text =
+        verdict(&mut app, id, r#"(cokme: "küme", elektrik: "siz", kopya: "siz", surum: "siz")"#);
+    assert!(text.contains("4 yanıtınızdan en az biri") && !text.contains("0/1"), "{text}");
+    let written = type_keys(&mut app, "enter enter enter 1 enter enter");
+    assert_eq!(written, ["cokme=küme", "elektrik=siz", "kopya=küme", "surum=siz"]);
+}
+
+#[test]
+fn hint_key_needs_no_escape_unless_an_answer_begins_with_it() {
+    for (id, line, hints) in [
+        ("01-b-gece-nobeti", "h", 1),
+        ("01-b-gece-nobeti", "enter h", 1),
+        ("01-c-bakim-gecesi", "h", 0),
+    ] {
+        let mut app = open(id);
+        keys(&mut app, line);
+        assert_eq!(app.progress().exercises.get(id).map_or(0, |record| record.hint), hints, "{id}");
+    }
+}
+
+#[test]
 fn minutes_are_understood_in_the_box_and_in_the_file() {
     let id = "01-c-bakim-gecesi";
     let mut app = open(id);

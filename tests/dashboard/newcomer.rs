@@ -122,8 +122,8 @@ fn answer_choices_use_the_selected_language() {
     let id = "01-b-gece-nobeti";
     let mut app = open_exercise(id, "start.ron", small_screen_options());
     keys(&mut app, "enter");
-    assert!(screen_text(&mut app).contains("Şunlardan birini yazın: küme · siz"));
+    assert!(screen_text(&mut app).contains("2) siz"));
     keys(&mut app, "esc L enter");
-    assert!(screen_text(&mut app).contains("Type one of these: cluster · you"));
+    assert!(screen_text(&mut app).contains("2) you"));
     assert!(app.effects().contains(&HostEffect::Sit(id.to_owned())), "the host judges it again");
 }

@@ -15,8 +15,8 @@ crate::texts! {
             tr: "{number} saniye olarak anlaşıldı; dakika demek istediyseniz “{number} dk” yazın",
             en: "read as {number} seconds; if you meant minutes, write “{number} min”",
         },
-        TwoWay { tr: "İki seçenekli {count} soru", en: "The {count} questions with two choices" },
-        SomeWrong { tr: "{answers}: en az biri yanlış", en: "{answers}: at least one is wrong" },
+        TwoWay { tr: "{count} yanıtınızdan en az biri yanlış", en: "At least one of your {count} answers is wrong" },
+        SomeWrong { tr: "{answers}. Hangisi olduğunu söylemek doğru yanıtı ele verirdi.", en: "{answers}. Saying which would give its answer away." },
     }
 }
 
@@ -84,6 +84,18 @@ impl Exercise {
             std::iter::once(yes_or_no).chain(listed).filter(|_| right.parse::<u64>().is_err());
         let found = lists.find(|words| words.len() > 1 && words.contains(&right));
         found.into_iter().flatten().map(str::to_owned).collect()
+    }
+
+    /// Whether an answer to one of the questions may begin with `ch`.
+    pub fn may_answer_begin_with(&self, ch: char) -> bool {
+        let begins = |word: &String| fold_case_and_diacritics(word).starts_with(ch);
+        let may_begin = |question: &ExerciseQuestion| match (&question.is, self.choices(question)) {
+            (ExpectedAnswer::Text(text), choices) if choices.is_empty() => {
+                text.is.parse::<u64>().is_err()
+            }
+            (_, choices) => choices.iter().any(begins),
+        };
+        self.questions.iter().any(may_begin)
     }
 
     /// Errors: the question offers choices, and `answer` is none of them in either language.

@@ -178,6 +178,12 @@ impl GradeReport {
         });
     }
 
+    /// The merged result of the two-choice questions. A count of passed results would be wrong beside it.
+    #[doc(hidden)]
+    pub fn joined_answers(&self) -> Option<&CheckResult> {
+        self.lines.iter().find(|line| line.name.is_empty() && line.sides.is_some())
+    }
+
     /// Adds the English terms to a Turkish verdict, because the learner may not yet have read the chapter
     /// that introduces them.
     pub(super) fn add_english_terms(&mut self, lang: Lang) {

@@ -59,7 +59,9 @@ pub(super) fn print_exercise_verdict(
     if !verdict.passed() {
         let passed = verdict.lines.iter().filter(|line| line.held).count();
         let args = [("held", passed.to_string()), ("all", verdict.lines.len().to_string())];
-        let head = format!("{}: {}", exercise.id, ExercisePanelText::NotHeld.fill(lang, &args));
+        let joined = verdict.joined_answers();
+        let key = joined.map_or(ExercisePanelText::NotHeld, |_| ExercisePanelText::NotRightYet);
+        let head = format!("{}: {}", exercise.id, key.fill(lang, &args));
         let head = screen.styled(&head, CliTextStyle::Bad);
         screen.write_line(&head);
     } else if exercise.needs_more_seeds() {

@@ -4,7 +4,8 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect};
 use ratatui::widgets::{Block as Frame, BorderType, Clear, Widget as _};
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Focus, OverlayView, tier_for_screen_size};
+use crate::dashboard::screen_model::{Focus, KeyHint, OverlayView, tier_for_screen_size};
+use crate::ui_texts::dashboard::command_labels::QUIT_BAR;
 
 use super::styled_line::{StyledLine, display_width, wrap_styled_text};
 use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, timeline_strip};
@@ -104,28 +105,33 @@ impl ScreenRenderer<'_> {
         self.hits.push(ClickableRegion { area, what: HitTarget::Strip });
     }
 
-    /// Draws the bar of key hints. Hints that do not fit are replaced by the help key.
+    /// Draws the bar of key hints. Hints that do not fit are replaced by the help key, but from 80 columns on
+    /// the key that quits always stays.
     pub(super) fn draw_key_bar(&mut self, area: Rect) {
-        let (hints, more) = (&self.screen.bar, &self.screen.more);
-        let available_width = usize::from(area.width);
-        let remaining_width = |from: usize| -> usize {
-            hints[from..]
-                .iter()
-                .map(|hint| display_width(&hint.key) + display_width(&hint.word) + 3)
-                .sum()
+        let width = |hint: &&KeyHint| display_width(&hint.key) + display_width(&hint.word) + 3;
+        // The last hint needs no gap after it.
+        let fits = |hints: &[&KeyHint]| {
+            hints.iter().map(width).sum::<usize>() <= usize::from(area.width) + 2
         };
-        let mut line = StyledLine::default();
-        for (index, hint) in hints.iter().enumerate() {
-            let hint_width = display_width(&hint.key) + display_width(&hint.word) + 3;
-            let all_fit = line.width() + remaining_width(index) <= available_width + 2;
-            let last = display_width(&more.key) + display_width(&more.word) + 1;
-            if !all_fit && line.width() + hint_width + last > available_width {
-                line.push(Role::Key, more.key.as_str());
-                line.push(Role::Plain, format!(" {}", more.word));
-                break;
+        let mut hints: Vec<&KeyHint> = self.screen.bar.iter().collect();
+        if !fits(&hints) {
+            let quit = QUIT_BAR.template(self.screen.lang);
+            hints.push(&self.screen.more);
+            while !fits(&hints)
+                && let Some(last) = hints[..hints.len() - 1]
+                    .iter()
+                    .rposition(|hint| hint.word != quit || area.width < 80)
+            {
+                hints.remove(last);
             }
+        }
+        let mut line = StyledLine::default();
+        for hint in hints {
             line.push(Role::Key, hint.key.as_str());
-            line.push(Role::Plain, format!(" {}  ", hint.word));
+            line.push(
+                Role::Plain,
+                format!(" {}{}", hint.word, if *hint == self.screen.more { "" } else { "  " }),
+            );
         }
         self.draw_line(area, &line, None);
     }

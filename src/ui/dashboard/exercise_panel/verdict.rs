@@ -38,6 +38,8 @@ impl TaskPanel<'_> {
                 ExercisePanelText::Held
             };
             Text::state(Role::Good, message.fill(lang, &args), self.ascii)
+        } else if verdict.joined_answers().is_some() {
+            Text::state(Role::Bad, ExercisePanelText::NotRightYet.text(lang), self.ascii)
         } else {
             Text::state(Role::Bad, ExercisePanelText::NotHeld.fill(lang, &args), self.ascii)
         };

@@ -4,13 +4,15 @@ use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::prediction_checks::shuffled_options;
 use crate::course::typed_answers::parse_quantity;
 use crate::dashboard::app::HostEffect;
-use crate::dashboard::app::menus::prompt_overlay::PromptKind;
+use crate::dashboard::app::menus::prompt_actions::MenuAction;
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::OrderedSet;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::Exercises;
 use super::open_exercise::ExerciseSession;
@@ -30,7 +32,7 @@ impl Exercises {
         self.exercise_session.as_ref().map_or(name, |session| session.exercise.name_in(name, file))
     }
 
-    /// Opens an input line for a question. The answer is written to the learner's file.
+    /// Opens an input line for a question, with a list of its choices. The answer is written to the learner's file.
     pub(super) fn prompt_for_answer(&self, ui: &mut UiState, name: &str) {
         let lang = ui.display.lang;
         let question = |session: &ExerciseSession| {
@@ -52,18 +54,23 @@ impl Exercises {
             ExpectedAnswer::Text(expected) if expected.is.parse::<u64>().is_ok() => {
                 ExercisePanelText::AnswerCount
             }
-            ExpectedAnswer::Text(_) if !choices.is_empty() => ExercisePanelText::AnswerChoice,
             ExpectedAnswer::Text(_) => ExercisePanelText::AnswerWord,
             ExpectedAnswer::Order(_) => ExercisePanelText::AnswerOrder,
         };
         let (title, label) =
             (ExercisePanelText::AnswerTitle.text(lang), ExercisePanelText::AnswerLabel.text(lang));
-        ui.open_prompt_with_title(
-            PromptKind::Answer(question.name.clone()),
-            title,
-            Some(label),
-            Vec::new(),
-        );
+        let help =
+            if choices.is_empty() { help.text(lang) } else { GuidedPathText::ChooseOne.text(lang) };
+        let item = |(number, word): (usize, String)| {
+            let label = Text::new(Role::Key, format!("{number}) ")).and(Role::Plain, word.as_str());
+            MenuItem::new(
+                label,
+                Text::default(),
+                MenuAction::Answer { question: name.to_owned(), word },
+            )
+        };
+        let items = (1..).zip(choices).map(item).collect();
+        ui.open_prompt_with_title(PromptKind::Answer(name.to_owned()), title, Some(label), items);
         if let Some(overlay) = &mut ui.overlay {
             overlay.text = vec![Text::plain(question.ask.as_str())];
             if let ExpectedAnswer::Order(ordered) = &question.is {
@@ -74,7 +81,6 @@ impl Exercises {
                 };
                 overlay.text.extend(offered.map(line));
             }
-            let help = help.fill(lang, &[("choices", choices.join(" · "))]);
             overlay.text.push(Text::new(Role::Faint, help));
         }
     }

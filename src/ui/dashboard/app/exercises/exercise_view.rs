@@ -189,6 +189,9 @@ fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
         Some((seed, _)) => {
             ("failed", ExercisePanelText::SeedBroken.fill(lang, &[("seed", seed.to_string())]))
         }
+        None if verdict.joined_answers().is_some() => {
+            ("failed", ExercisePanelText::NotRightYet.text(lang).to_owned())
+        }
         None if !verdict.passed() => ("failed", ExercisePanelText::NotHeld.fill(lang, &counts)),
         None if has_seeds && !seeds.is_done() => {
             let args = [

@@ -408,6 +408,8 @@ fn save_notice(attempt: &ExerciseAttempt, lang: Lang) -> (Role, String) {
     if !verdict.open.is_empty() {
         let args = [("count", verdict.open.len().to_string())];
         return (Role::Waiting, ExercisePanelText::SavedOpen.fill(lang, &args));
+    } else if let Some(line) = verdict.joined_answers() {
+        return (Role::Bad, ExercisePanelText::SavedJoined.fill(lang, &[("demand", &line.demand)]));
     }
     let passed = verdict.lines.iter().filter(|line| line.held).count();
     let args = vec![("held", passed.to_string()), ("all", verdict.lines.len().to_string())];

@@ -40,6 +40,11 @@ pub(in crate::app) enum MenuAction {
     CompareWithBranch(usize),
     OpenExercise(String),
     ResetExercise,
+    /// Answers a question of the exercise with one of its choices.
+    Answer {
+        question: String,
+        word: String,
+    },
     /// Opens one of the learner's files in the editor.
     Edit(String),
     /// Overwrites the learner's file.
@@ -95,7 +100,7 @@ impl App {
         let Some(overlay) = self.ui.overlay.take() else { return };
         let item = overlay.selected_item().map(|item: &MenuItem| item.action.clone());
         let input = overlay.typed.trim().to_owned();
-        if input.is_empty() && matches!(overlay.kind, PromptKind::Answer(_)) {
+        if input.is_empty() && item.is_none() && matches!(overlay.kind, PromptKind::Answer(_)) {
             // Questions come in sequence, so ignore an empty answer and keep the prompt open.
             self.ui.overlay = Some(overlay);
             return;
@@ -285,6 +290,9 @@ impl App {
                 Ok(())
             }
             MenuAction::OpenExercise(id) => self.sit(&id),
+            MenuAction::Answer { question, word } => {
+                self.handle_prompt_input(&PromptKind::Answer(question), &word)
+            }
             MenuAction::ResetExercise => {
                 self.ui.effects.push(HostEffect::Again);
                 Ok(())

@@ -1,8 +1,10 @@
 //! The answer box, which asks an exercise's questions in sequence. It also prevents text that is typed before
 //! the first question or after the last from acting as hot keys.
 
-use crate::dashboard::app::menus::prompt_overlay::PromptKind;
+use crate::dashboard::app::menus::prompt_actions::MenuAction;
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{Role, Text};
@@ -60,12 +62,23 @@ impl Exercises {
         let name = session.round.remaining.remove(0);
         let record = self.progress.exercises.get(&session.exercise.id);
         let given = record.and_then(|record| record.prediction.get(&name));
-        let given = given
-            .map(|answer| ExercisePanelText::Given.fill(ui.display.lang, &[("answer", answer)]));
+        let given =
+            given.map(|answer| session.exercise.other_words.get(answer).unwrap_or(answer).clone());
         self.prompt_for_answer(ui, &name);
-        if let Some(overlay) = &mut ui.overlay {
-            overlay.text.extend(given.map(|given| Text::new(Role::Faint, given)));
-        }
+        let (Some(overlay), Some(given)) = (&mut ui.overlay, given) else { return };
+        // The earlier choice is selected, so that Enter keeps it.
+        let is_given = |item: &MenuItem| matches!(&item.action, MenuAction::Answer { word, .. } if *word == given);
+        overlay.selected = overlay.items.iter().position(is_given);
+        let given = ExercisePanelText::Given.fill(ui.display.lang, &[("answer", given)]);
+        overlay.text.push(Text::new(Role::Faint, given));
+    }
+
+    /// Whether `press` asks for a hint and cannot be the first letter of an answer.
+    fn is_hint_key(&self, ui: &UiState, press: KeyPress) -> bool {
+        let starts_answer =
+            |ch| self.exercise().is_some_and(|exercise| exercise.may_answer_begin_with(ch));
+        ui.keys.command_of(press) == Some(Command::Hint)
+            && !press.typed().is_some_and(starts_answer)
     }
 
     /// Whether letter keys are answer input rather than hot keys. This is the case just after a round of
@@ -107,22 +120,29 @@ impl Exercises {
             .is_some_and(|overlay| matches!(overlay.kind, PromptKind::Answer(_)));
         let Some(session) = &mut self.exercise_session else { return false };
         session.round.is_escaped = press.key == Key::Esc && (is_guarded || is_in_box);
-        if !is_guarded {
-            return false;
-        }
         let is_judging = session.round.is_over && matches!(session.status, GradingStatus::Judging);
+        let is_box_empty =
+            is_in_box && ui.overlay.as_ref().is_some_and(|overlay| overlay.typed.is_empty());
+        if (is_box_empty || is_guarded && !is_judging) && self.is_hint_key(ui, press) {
+            self.show_next_hint(ui);
+            return true;
+        } else if !is_guarded {
+            return is_box_empty && select_choice(ui, press);
+        }
         if press.typed().is_some_and(char::is_alphanumeric)
             || is_judging && matches!(press.key, Key::Enter | Key::Letter(' '))
         {
             if self.begin_answer_round(ui, None) {
-                return false;
+                return select_choice(ui, press);
             }
             ui.notify(Role::Unknown, ExercisePanelText::AllAnswered.text(ui.display.lang));
             return true;
         }
         // Any other key clears `is_over` unless it scrolls, because the learner is no longer typing answers.
-        session.round.is_over &=
-            matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
+        if let Some(session) = &mut self.exercise_session {
+            session.round.is_over &=
+                matches!(press.key, Key::Up | Key::Down | Key::PageUp | Key::PageDown);
+        }
         press.key == Key::Esc
     }
 
@@ -131,4 +151,16 @@ impl Exercises {
         let status = self.exercise_session.as_ref().map(|session| &session.status);
         matches!(status, Some(GradingStatus::Judged(attempt)) if attempt.verdict.open.is_empty())
     }
+}
+
+/// Selects the choice whose number is pressed, as in a quiz. Returns whether the key was consumed.
+fn select_choice(ui: &mut UiState, press: KeyPress) -> bool {
+    let overlay = ui.overlay.as_mut().filter(|overlay| !overlay.items.is_empty());
+    let (Some(overlay), Some(digit)) = (overlay, press.typed().and_then(|ch| ch.to_digit(10)))
+    else {
+        return false;
+    };
+    let index = (1..).take(overlay.items.len()).position(|number| number == digit);
+    overlay.selected = index.or(overlay.selected);
+    true
 }

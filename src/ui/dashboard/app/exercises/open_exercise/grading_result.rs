@@ -18,6 +18,8 @@ use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use super::super::Exercises;
 use super::{close_stale_overlay, save_notice, scenario_for_attempt};
 
+const FIRST_CHAPTER: &str = "01-orkestra-sefi";
+
 impl Exercises {
     pub(super) fn on_graded(
         &mut self,
@@ -126,6 +128,14 @@ impl Exercises {
                 let is_first = old.is_none();
                 if let Some(old) = old {
                     session.inherit_state_from(*old);
+                }
+                // The first chapter introduces only nodes and pods, so its exercises show no other layer.
+                let has_nodes = session.timeline().run().plan().by_hand.is_none();
+                if has_nodes
+                    && session.view == 0
+                    && exercise_session.exercise.chapter == FIRST_CHAPTER
+                {
+                    session.show_scene_view(Some("map:machines"));
                 }
                 ui.session = Some(Box::new(session));
                 ui.open_count += 1;
