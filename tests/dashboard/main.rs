@@ -23,6 +23,7 @@ mod map_layers;
 mod map_truth;
 mod newcomer;
 mod notes;
+mod notes_appendix;
 mod picture;
 mod practice;
 mod remedies;

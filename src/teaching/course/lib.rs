@@ -41,11 +41,11 @@ mod saved_progress;
 mod solution_rules;
 
 // Re-export these modules so that their public paths do not depend on the folder layout.
-#[doc(hidden)]
-pub use assets::glossary;
 pub use assets::{
     course_note_corrections, embedded_assets, ron_loader, scenario_translations, topic_to_run_table,
 };
+#[doc(hidden)]
+pub use assets::{glossary, notes_appendix, recaps};
 pub use exercises::{
     exercise_author_checks, exercise_schema, exercise_translation, learner_answers,
     solution_variants,

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use prova_course::embedded_assets::{self, EmbeddedSources};
+use prova_course::notes_appendix::NOTES_APPENDIX;
 use prova_course::scenario_translations::ScenarioTranslations;
 use prova_course::{practice, ron_loader};
 use prova_dashboard::app::LoadedScenario;
@@ -145,6 +146,9 @@ impl BrowserHost {
         match link {
             LinkTarget::Resume => self.app.resume_course(None),
             LinkTarget::Home => self.app.show_course_overview(),
+            LinkTarget::Lesson(name) if name == NOTES_APPENDIX => {
+                self.app.resume_course(Some(&name))
+            }
             LinkTarget::Lesson(name) => self.app.resume_course(Some(chapter(&name)?)),
             LinkTarget::Quiz(name) => self.app.open_quiz(chapter(&name)?),
             LinkTarget::Exercise(name) => {

@@ -7,12 +7,18 @@
 //! | `glossary` | term lookup and English annotations |
 //! | `scenario_translations` | English translations of the scenarios |
 //! | `course_note_corrections` | corrections of the course notes |
+//! | `notes_appendix` | the appendix that follows those notes, with the replays of each heading |
+//! | `recaps` | the main points of each chapter |
 //! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 
 pub mod course_note_corrections;
 pub mod embedded_assets;
 #[doc(hidden)]
 pub mod glossary;
+#[doc(hidden)]
+pub mod notes_appendix;
+#[doc(hidden)]
+pub mod recaps;
 pub mod ron_loader;
 pub mod scenario_translations;
 pub mod topic_to_run_table;

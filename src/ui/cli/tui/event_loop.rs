@@ -14,6 +14,7 @@ use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventK
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
+use crate::course::notes_appendix::NOTES_APPENDIX;
 use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::cells::{ClickableRegion, draw};
 use crate::dashboard::default_key_bindings::Command;
@@ -180,7 +181,10 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         theme,
         size,
     };
-    let lesson = args.lesson.as_deref().map(|name| resolve_chapter(name, screen)).transpose()?;
+    let lesson = match args.lesson.as_deref() {
+        Some(NOTES_APPENDIX) if args.files.is_empty() => args.lesson.clone(),
+        name => name.map(|name| resolve_chapter(name, screen)).transpose()?,
+    };
     let (progress, warning) = learner_workspace::load_progress_or_warn(screen)?;
     let mut app = App::new(options, progress);
     app.set_lesson_progress(lesson_progress_file::load_lesson_progress());

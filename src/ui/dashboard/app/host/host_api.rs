@@ -3,8 +3,9 @@
 use crate::course::LearnerProgress;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::course::lesson_progress::LessonProgress;
+use crate::course::notes_appendix::NOTES_APPENDIX;
 use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
-use crate::dashboard::page_model::Role;
+use crate::dashboard::page_model::{Role, Target};
 use crate::ui_texts::Lang;
 
 use crate::dashboard::app::screen::build_screen::PageCache;
@@ -110,9 +111,13 @@ impl App {
         self.lessons.unsaved_language(&self.ui)
     }
 
-    /// Opens the given chapter, or else the step where the learner left off.
+    /// Opens the given chapter or the appendix on the notes, or else the step where the learner left off.
     #[doc(hidden)]
     pub fn resume_course(&mut self, chapter: Option<&str>) {
+        if chapter == Some(NOTES_APPENDIX) {
+            self.close_scenario();
+            return self.open_notes_target(&Target::Named(NOTES_APPENDIX.to_owned()));
+        }
         self.with_lessons(|lessons, cx| lessons.resume_course(cx, chapter));
     }
 

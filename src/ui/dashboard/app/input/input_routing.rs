@@ -68,10 +68,10 @@ impl App {
             self.handle_overlay_key(press);
             return;
         }
-        if self.exercises.is_task_focused(&self.ui)
+        if (self.exercises.is_task_focused(&self.ui) || self.is_in_notes())
             && matches!(press.key, Key::PageUp | Key::PageDown)
         {
-            let page = self.exercises.task_page(&self.ui);
+            let page = self.focused_page();
             return self.scroll_page(&page, press.key == Key::PageDown);
         }
         if self.try_scroll_causes(press.key) {
@@ -89,6 +89,7 @@ impl App {
             session.warned = false;
         }
         match command {
+            Some(Command::Out) if self.is_in_notes() => _ = self.ui.home.try_close_top_page(),
             Some(command) => self.command(command),
             None => self.tell(Role::Unknown, self.words().text(DashboardText::UnknownKey)),
         }

@@ -70,7 +70,7 @@ impl PaneNavigation {
         while self.try_close_top_page() {}
     }
 
-    fn try_close_top_page(&mut self) -> bool {
+    pub(super) fn try_close_top_page(&mut self) -> bool {
         if self.yaml.take() == Some(YamlOrigin::DetailPage) {
             self.selected = None;
             return true;
@@ -367,6 +367,8 @@ impl App {
             self.with_lessons(|lessons, cx| lessons.open_chapter(cx, id));
         } else if let Some(scenario) = name.strip_prefix("scenario/") {
             self.open_builtin_scenario(scenario, None);
+        } else {
+            self.open_notes_target(target);
         }
     }
 

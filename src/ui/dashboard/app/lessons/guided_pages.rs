@@ -4,6 +4,7 @@ use crate::course::chapter::ProseBlock;
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
+use crate::course::recaps::recap;
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::ui_state::UiState;
@@ -306,6 +307,9 @@ impl LessonNavigator {
         let (lang, id) = (ui.display.lang, &guide.lesson.front_matter.id);
         let outline = |id: &str| chapter_outlines().iter().find(|outline| outline.head.id == id);
         let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
+        let recap = recap(id, lang).into_iter().map(|point| ProseBlock::Item(point.to_owned()));
+        paragraphs.extend(blocks_to_paragraphs(&recap.collect::<Vec<_>>(), ui.display.size.0));
+        let before_scores = paragraphs.len();
         let names = [
             GuidedPathText::ColumnLesson,
             GuidedPathText::ColumnPrediction,
@@ -316,7 +320,7 @@ impl LessonNavigator {
             .map(|outline| self.progress_cells(ui, exercises, outline))
             .unwrap_or_default();
         for (name, text) in names.into_iter().zip(cells).filter(|(_, text)| !text.0.is_empty()) {
-            let is_joined = paragraphs.len() > 1;
+            let is_joined = paragraphs.len() > before_scores;
             paragraphs.push(Paragraph {
                 text,
                 is_joined,

@@ -18,6 +18,7 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::LessonNavigator;
+use super::notes_pages::{notes_link, notes_page};
 
 /// The chapter data shown in the overview.
 #[derive(Debug)]
@@ -42,6 +43,8 @@ impl LessonNavigator {
     pub(crate) fn home_page(&self, ui: &UiState, exercises: &Exercises) -> Page {
         if self.guide.is_some() {
             return Page::default();
+        } else if let Some(page) = notes_page(ui) {
+            return page;
         }
         let lang = ui.display.lang;
         let column = |head: &str, from: SizeTier, min: u16, share: u16| Column {
@@ -80,6 +83,10 @@ impl LessonNavigator {
             blocks: vec![
                 Block::Prose(vec![Text::new(Role::Faint, GuidedPathText::Overview.text(lang))]),
                 Block::Table(lessons),
+                Block::Chain(vec![notes_link(
+                    "",
+                    Text::plain(DashboardText::HomeNotes.text(lang)),
+                )]),
                 Block::Heading(Text::new(Role::Title, DashboardText::HomeScenarios.text(lang))),
                 Block::Prose(vec![Text::plain(intro)]),
                 Block::Table(scenarios),

@@ -7,6 +7,7 @@ mod guided_pages;
 mod guided_path;
 mod guided_run;
 mod home_page;
+mod notes_pages;
 
 use crate::course::lesson_progress::LessonProgress;
 

@@ -113,6 +113,7 @@ impl App {
         let rest =
             home.into_iter().filter_map(|command| self.command_hint(command, other(command)));
         std::iter::once(self.ui.fixed_key_hint("↑↓", DashboardText::BarChoose))
+            .chain(self.command_hint(Command::Out, None).filter(|_| self.is_in_notes()))
             .chain(rest)
             .collect()
     }
