@@ -5,8 +5,7 @@ use std::ops::RangeInclusive;
 use super::directive_parser::{Directive, split_args};
 
 /// The kinds of items in a picture. The dashboard's `scene_items` lists the words of each.
-pub const ITEM_KINDS: &str =
-    "pod node member message traffic route clock outage component countdown card tile plot row stage";
+pub const ITEM_KINDS: &str = "pod node member message traffic route clock outage component countdown card tile plot row stage";
 
 /// The marks that follow the arguments of `an`, `sahne` and `kubectl`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
