@@ -294,8 +294,10 @@ impl App {
         let target = target.or_else(|| session.focused_pane_mut().open_targets.last().cloned());
         match target {
             Some(target) => {
+                // The diagnosis of the cluster is long, and its first finding must not scroll out of view.
+                let selected = (target == whole_cluster()).then_some(LineSelection::Line(0, 0));
                 session.explained = Some(target);
-                session.causes_pane = PaneNavigation::default();
+                session.causes_pane = PaneNavigation { selected, ..PaneNavigation::default() };
                 session.focus = Focus::Why;
             }
             None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
