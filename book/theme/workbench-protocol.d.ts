@@ -85,6 +85,8 @@ declare namespace Workbench {
     scenario: string;
     /** The scene waits for a prediction, so the selection has no explanation. */
     predicting?: boolean;
+    /** Replaces the scenario's own seed. */
+    seed?: number;
     /** A figure's kind (map, raft, chart, ...) or a dashboard view. By default, what suits the scenario. */
     kind?: string;
     layer?: string;

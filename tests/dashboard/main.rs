@@ -8,6 +8,7 @@ mod chart;
 #[path = "../common/mod.rs"]
 mod common;
 mod diagrams;
+mod elections;
 mod english;
 mod exercises;
 mod frame;

@@ -46,7 +46,7 @@ pub(crate) fn open_text(text: &str, options: DisplayOptions) -> App {
     )
 }
 
-fn open_plan(
+pub(crate) fn open_plan(
     file: String,
     text: Option<String>,
     plan: std::sync::Arc<Plan>,

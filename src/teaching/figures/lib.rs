@@ -18,6 +18,7 @@
 //! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; an API request's three checks |
+//! | `election_steps` | the steps of an election |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 
 extern crate self as figures;
@@ -36,6 +37,7 @@ mod canvas;
 mod chart;
 mod control_plane;
 pub mod distribution;
+mod election_steps;
 mod fault_controls;
 mod live;
 mod machines;

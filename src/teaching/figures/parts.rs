@@ -30,7 +30,10 @@ pub(super) fn describe_picture(mut picture: Picture, height: i32, lang: Lang) ->
     let head = picture.head().clone();
     match &mut picture {
         Picture::Cluster(cluster) => (cluster.head, cluster.log) = Default::default(),
-        Picture::Ballot(election) => (election.head, election.events) = Default::default(),
+        Picture::Ballot(election) => {
+            election.head = Default::default();
+            election.rows.retain(|_| election.is_takeover);
+        }
         Picture::Chart(chart) => chart.head = Default::default(),
         Picture::Futures(_) => {}
     }

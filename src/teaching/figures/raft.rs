@@ -1,7 +1,8 @@
-//! A Raft election: etcd's members in a ring, their timeouts and messages, and their logs.
+//! An election: the members in a ring with their timers and messages, and Raft's logs or the Lease.
 
 use crate::dashboard::picture::{
-    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState, Picture,
+    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionTimer,
+    EtcdMemberState, Picture,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
@@ -9,12 +10,13 @@ use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::election::ElectionText;
 use crate::ui_texts::figures::{FigureControlLabel, FigureLabel};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls::{self, FaultToggle};
-use super::text_fit::text_width;
-use super::{DrawResult, FigureKind, FigureSpec, parts};
+use super::text_fit::{LINE_HEIGHT, text_width};
+use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts};
 
 pub(super) const KIND: FigureKind =
     FigureKind { name: "raft", view: "raft", fits: supports_scenario, draw };
@@ -57,21 +59,40 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         (false, true) => NARROW_FIVE_MEMBER_LAYOUT,
     };
     let centres = centres.get(..election.seats.len()).unwrap_or(centres);
-    draw_links(canvas, cx, centres);
+    // The candidates for a Lease never talk to each other.
+    let is_raft = election.lease.is_none();
+    if is_raft {
+        draw_links(canvas, cx, centres);
+    }
     for ((index, member), centre) in election.seats.iter().enumerate().zip(centres) {
-        let is_slow = figure_models::has_slow_disk(cx, index);
+        let is_slow = is_raft && figure_models::has_slow_disk(cx, index);
         draw_member(canvas, (&election, member), index, *centre, is_slow);
     }
-    draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
-    add_leader_toggles(canvas, &election);
-    let ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
-    canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
+    if is_raft {
+        draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
+        add_leader_toggles(canvas, &election);
+    }
+    let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
+    // On a phone, the steps take the place of the captions.
+    let is_compact = canvas.narrow && election.is_takeover;
+    if is_compact {
+        ring_bottom -= 16;
+    } else if is_raft {
+        canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
+    }
     let area = if canvas.narrow {
         canvas.page.with_y_and_height(ring_bottom + 4, 0)
     } else {
         Rect::new(352, 50, 326, 0)
     };
-    let height = draw_logs(canvas, &election, area).max(ring_bottom + 4);
+    let mut height = match &election.lease {
+        Some(lease) => draw_lease(canvas, lease, area),
+        None => draw_logs(canvas, &election, area, is_compact),
+    }
+    .max(ring_bottom + 4);
+    if election.is_takeover {
+        height = election_steps::draw_steps(canvas, &election, height);
+    }
     parts::describe_picture(Picture::Ballot(Box::new(election)), height, canvas.lang)
 }
 
@@ -103,9 +124,15 @@ fn draw_links(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, centres: &[Point]) {
 
 fn member_toggle(canvas: &SvgCanvas, member: &ElectionMember, index: usize) -> FaultToggle {
     let is_down = member.standing == EtcdMemberState::Dead;
+    let component = member.name.rsplit_once('-').map_or("etcd", |(stem, _)| stem).replace('-', "_");
     let label = if is_down { FigureControlLabel::Start } else { FigureControlLabel::Stop };
     let label = label.fill(canvas.lang, &[("name", member.name.as_str())]);
-    fault_controls::crash_toggle(&member.name, label, &format!("etcd({})", index + 1), is_down)
+    fault_controls::crash_toggle(
+        &member.name,
+        label,
+        &format!("{component}({})", index + 1),
+        is_down,
+    )
 }
 
 /// Adds the `leader` and `isolate` buttons, which target the current leader.
@@ -144,15 +171,11 @@ fn draw_member(
 ) {
     let lang = canvas.lang;
     let is_deposed = member.led && !member.standing.is_down();
-    let (tone, label) = if is_deposed {
-        (StatusColor::Warning, PictureLabel::OldLeader)
-    } else {
-        role_style(member.standing)
-    };
+    let tone = if is_deposed { StatusColor::Warning } else { role_style(member.standing).0 };
     canvas.open_group(tone, Some(member_toggle(canvas, member, index)));
     canvas.draw_circle("box", (x, y), RADIUS);
-    if let Some(timeout) = member.patience {
-        canvas.draw_arc((x, y), RADIUS + 5, timeout);
+    if let Some(timer) = member.timer {
+        canvas.draw_arc((x, y), RADIUS + 5, timer.permille());
     }
     if member.standing.is_down() {
         canvas.draw_cross("pen", (x, y - 29), 6);
@@ -161,33 +184,24 @@ fn draw_member(
     } else if member.standing == EtcdMemberState::Candidate {
         canvas.draw_path("ink", &format!("M{x} {}l7 7-7 7-7-7z", y - 37));
     }
-    canvas.draw_text("m", (x, y - 6), 76, &member.name);
+    canvas.draw_text("m", (x, y - 6), 76, &member.name.replace("controller-", ""));
     canvas.draw_text(
         if tone == StatusColor::Plain { "m q" } else { "m s c" },
         (x, y + 10),
         78,
-        label.text(lang),
+        member.role,
     );
-    canvas.draw_text(
-        "m q",
-        (x, y + 26),
-        62,
-        &PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]),
-    );
-    let note = match member.standing {
-        EtcdMemberState::Candidate => {
-            format!("{} {}/{}", PictureLabel::Votes.text(lang), member.votes, election.majority)
-        }
-        _ if member.standing.is_down() && member.led => {
-            PictureLabel::OldLeader.text(lang).to_owned()
-        }
-        _ if member.is_cut => PictureLabel::Cut.text(lang).to_owned(),
-        EtcdMemberState::Leader
-        | EtcdMemberState::Follower
-        | EtcdMemberState::Learner
-        | EtcdMemberState::Removed
-        | EtcdMemberState::Dead
-        | EtcdMemberState::Frozen => String::new(),
+    let count = match election.lease {
+        Some(_) => member.timer.and_then(ElectionTimer::ticks).map(|ticks| format!("{ticks} s")),
+        None => Some(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())])),
+    };
+    canvas.draw_text("m q", (x, y + 26), 62, &count.unwrap_or_default());
+    let note = if member.is_cut {
+        PictureLabel::Cut.text(lang).to_owned()
+    } else if !member.ballots.is_empty() {
+        format!("{} {}/{}", PictureLabel::Votes.text(lang), member.votes(), member.ballots.len())
+    } else {
+        member.note.clone()
     };
     // The top member's links point down, so its note goes on the side.
     let (class, at) =
@@ -218,16 +232,9 @@ fn draw_messages(canvas: &mut SvgCanvas, all: &[(SimTime, ElectionMessage)], cen
         let Some((from, to)) = centres.get(message.from).zip(centres.get(message.to)) else {
             continue;
         };
-        let label = match message.word {
-            ElectionMessageKind::WouldYou => Some(PictureLabel::AskWould),
-            ElectionMessageKind::Vote => Some(PictureLabel::AskVote),
-            ElectionMessageKind::Yes => Some(PictureLabel::SayYes),
-            ElectionMessageKind::No => Some(PictureLabel::SayNo),
-            ElectionMessageKind::Write => Some(PictureLabel::SayWrite),
-            ElectionMessageKind::Lead | ElectionMessageKind::Have | ElectionMessageKind::Other => {
-                None
-            }
-        };
+        let is_symbol =
+            matches!(message.word, ElectionMessageKind::Lead | ElectionMessageKind::Have);
+        let label = message.word.label().filter(|_| !is_symbol);
         let tone = match (message.lost, is_routine(message)) {
             (true, _) => StatusColor::Lost,
             (false, true) => StatusColor::Healthy,
@@ -266,33 +273,73 @@ fn add_direction_arrow(label: &str, from: Point, to: Point) -> String {
     if dx < 0 { format!("{arrow}\u{fe0e} {label}") } else { format!("{label} {arrow}\u{fe0e}") }
 }
 
-/// Draws the most recent entries in each member's log and returns the y coordinate of the bottom edge.
-fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> i32 {
+/// Draws the fields of the Lease and returns the y coordinate of the bottom edge.
+fn draw_lease(canvas: &mut SvgCanvas, lease: &str, area: Rect) -> i32 {
+    let lines = lease.split("   ").collect::<Vec<_>>();
+    let card = area.with_y_and_height(area.y, to_i32(lines.len()) * LINE_HEIGHT + 12);
+    canvas.draw_rect("card", card);
+    canvas.draw_text("s", (card.x + 10, card.y + 19), 60, ElectionText::Lease.text(canvas.lang));
+    for (line, y) in lines.into_iter().zip((card.y + 19..).step_by(LINE_HEIGHT as usize)) {
+        canvas.draw_text("", (card.x + 70, y), card.w - 80, line);
+    }
+    if canvas.narrow {
+        return card.bottom() + 4;
+    }
+    canvas.draw_wrapped_text(
+        "q",
+        (card.x, card.bottom() + 22),
+        card.w,
+        ElectionText::LeaseRule.text(canvas.lang),
+    )
+}
+
+/// Draws the last entries of each member's log and returns the y coordinate of the bottom edge. A compact
+/// drawing has no title and no legend.
+fn draw_logs(
+    canvas: &mut SvgCanvas,
+    election: &ElectionPicture,
+    area: Rect,
+    is_compact: bool,
+) -> i32 {
     const CELL: i32 = 30;
     let (lang, left) = (canvas.lang, area.x + 54);
-    canvas.draw_text("", (area.x, area.y + 14), area.w, FigureLabel::Logs.text(lang));
-    let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
-    let count = election.seats.iter().map(|member| member.log.len()).max().unwrap_or(0);
-    for (column, index) in (0..to_i32(count)).zip(election.first..).step_by(2) {
-        canvas.draw_text("m q", (left + column * CELL + 14, area.y + 31), 44, &index.to_string());
+    let top = if is_compact { area.y + 10 } else { area.y + 31 };
+    if !is_compact {
+        canvas.draw_text("", (area.x, area.y + 14), area.w, FigureLabel::Logs.text(lang));
     }
-    canvas.draw_text("q", (area.x, area.y + 31), 46, FigureLabel::Index.text(lang));
-    let (mut y, row) = (area.y + 36, if canvas.narrow { 20 } else { 26 });
+    let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
+    // Longer indexes would overlap, so only every second one is shown.
+    let step = if election.columns.iter().flatten().any(|index| *index > 999) { 2 } else { 1 };
+    for (column, index) in election.columns.iter().enumerate().rev().step_by(step) {
+        let text = index.map_or("…".to_owned(), |index| index.to_string());
+        canvas.draw_text("m q", (left + to_i32(column) * CELL + 14, top), 44, &text);
+    }
+    canvas.draw_text("q", (area.x, top), 46, FigureLabel::Index.text(lang));
+    let (mut y, row) = (
+        top + 5,
+        if is_compact {
+            15
+        } else if canvas.narrow {
+            20
+        } else {
+            26
+        },
+    );
     let mut entries = Vec::new();
     for member in &election.seats {
         canvas.draw_text("", (area.x, y + row / 2 + 5), 50, &member.name);
-        for ((column, term), index) in member.log.iter().enumerate().zip(election.first..) {
-            let Some(term) = term else { continue };
+        for ((column, term), index) in member.log.iter().enumerate().zip(&election.columns) {
+            let Some((term, index)) = term.zip(*index) else { continue };
             let leader_term = leader.and_then(|member| *member.log.get(column)?);
             let tone = match leader_term {
-                Some(leader_term) if leader_term != *term => StatusColor::Lost,
+                Some(leader_term) if leader_term != term => StatusColor::Lost,
                 Some(_) | None if index <= member.commit => StatusColor::Healthy,
                 Some(_) | None => StatusColor::Off,
             };
             let rect = Rect::new(left + to_i32(column) * CELL, y, CELL - 3, row);
             entries.push((tone, rect, term.to_string()));
         }
-        y += row + 3;
+        y += row + if is_compact { 2 } else { 3 };
     }
     let legend = [
         (StatusColor::Healthy, FigureLabel::Committed),
@@ -300,7 +347,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
         (StatusColor::Lost, FigureLabel::Conflicts),
     ];
     let mut x = area.x;
-    for (tone, label) in legend {
+    for (tone, label) in legend.into_iter().filter(|_| !is_compact) {
         entries.push((tone, Rect::new(x, y + 5, 14, 14), String::new()));
         canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
         x += 25 + text_width(label.text(lang), false);
@@ -313,7 +360,7 @@ fn draw_logs(canvas: &mut SvgCanvas, election: &ElectionPicture, area: Rect) -> 
         }
         canvas.close_group();
     }
-    y + 20
+    if is_compact { y } else { y + 20 }
 }
 
 fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {

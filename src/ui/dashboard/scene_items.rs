@@ -152,10 +152,18 @@ fn add_election(election: &ElectionPicture, items: &mut Vec<String>) {
             + &flag(member.led, "former");
         format!(
             "member {} {:?}{states} term={} votes={}",
-            member.name, member.standing, member.term, member.votes
+            member.name,
+            member.standing,
+            member.term,
+            member.votes()
         )
     }));
     let name = |index: usize| election.seats.get(index).map_or("", |member| member.name.as_str());
+    items.extend(election.rows.iter().map(|row| {
+        let peers: String =
+            row.peers.iter().map(|(peer, _)| format!(" peer={}", name(*peer))).collect();
+        format!("stage {:?} {}{peers}", row.step, name(row.lane))
+    }));
     items.extend(election.messages.iter().map(|message| {
         format!("message {:?} from={} to={}", message.word, name(message.from), name(message.to))
     }));

@@ -72,11 +72,12 @@ function describe(node) {
   }
   const { run: scenario = "", at, view, shows: conditions, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
+  const seed = node.dataset.seed ? Number(node.dataset.seed) : undefined;
   const shows = conditions ? { conditions, view, since: at ?? Number(a) } : undefined;
   const scene = view ? { scenario, shows, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, shows, kind, layer, keys };
-  if (shows && node.matches(".an")) return { ...scene, until: at, pace: MARKED_PACE };
+  if (shows && node.matches(".an")) return { ...scene, seed, until: at, pace: MARKED_PACE };
   const after = momentSpans.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
-  if (!a) return node.matches(".an") ? { ...scene, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };
+  if (!a) return node.matches(".an") ? { ...scene, seed, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };
 }

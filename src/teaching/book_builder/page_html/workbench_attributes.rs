@@ -13,9 +13,12 @@ pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookS
     let arg = |index: usize| args.get(index).map_or("", String::as_str);
     let view = ("data-view", marks.view.as_deref().unwrap_or_default());
     let shows = ("data-shows", marks.shows.as_str());
+    let seed = marks.seed.map(|seed| seed.to_string()).unwrap_or_default();
     let id = format!("{}-{}", directive.word, arg(0));
     let attributes = match directive.word {
-        "an" | "kubectl" => vec![("data-run", arg(0)), ("data-at", arg(1)), view, shows],
+        "an" | "kubectl" => {
+            vec![("data-run", arg(0)), ("data-at", arg(1)), ("data-seed", &seed), view, shows]
+        }
         "sahne" => vec![("data-at", arg(1)), view, shows],
         "alistirma" => vec![("id", id.as_str())],
         "sinama" => {

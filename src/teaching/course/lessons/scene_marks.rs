@@ -16,6 +16,8 @@ pub struct SceneMarks {
     pub shows: String,
     /// Whether the page shows an earlier time than the previous page of the same run.
     pub rewinds: bool,
+    /// The seed of the run, if it is not the scenario's own. Only `an` may have one.
+    pub seed: Option<u64>,
     /// The line of the directive in its file.
     pub line: usize,
 }
@@ -33,6 +35,9 @@ impl SceneMarks {
                 Some(("shows", shows)) if marks.shows.is_empty() => {
                     parse_conditions(shows)?;
                     shows.clone_into(&mut marks.shows);
+                }
+                Some(("seed", seed)) if directive.word == "an" => {
+                    marks.seed = Some(seed.parse().map_err(|_| arg.clone())?);
                 }
                 None if arg == "rewind" && (index > 1 || directive.word == "sahne") => {
                     marks.rewinds = true;

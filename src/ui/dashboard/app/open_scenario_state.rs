@@ -16,7 +16,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::observe::{FactId, Observation};
+use crate::observe::Observation;
 use crate::runner::{RunOptions, Timeline};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::diagnostic::Severity;
@@ -128,8 +128,8 @@ pub(super) struct OpenScenario {
     pub(super) prompted: OrderedSet<String>,
     pub(super) on_pause: PauseAction,
     pub(super) election: Option<ElectionPlayback>,
-    /// The ID of the first recorded fact of the most recently played Raft election.
-    pub(super) last_election: Option<FactId>,
+    /// The start of an election that playback has given up on, because it found no winner.
+    pub(super) last_election: Option<SimTime>,
     /// The last branch switch as `(from, to)`, if the new branch continues from the old one's current state.
     pub(super) continues: Option<(usize, usize)>,
     /// A branch's number and its timeline as it was before API clients could write to it.
@@ -179,7 +179,9 @@ pub(super) fn find_lesson(
     let mut candidates: Vec<Chapter> =
         chapters.filter(|candidate| !candidate.head.draft && relevance(candidate) > 0).collect();
     candidates.stable_sort_by_key(|candidate| std::cmp::Reverse(relevance(candidate)));
-    let found = candidates.into_iter().next()?;
+    let mut found = candidates.into_iter().next()?;
+    // A passage about another seed would describe what this run does not show.
+    found.passages.retain(|passage| passage.marks.seed.is_none_or(|seed| seed == plan.seed));
     let first = found.passages.iter().find_map(|passage| passage.moment.as_ref());
     let begins = first.is_some_and(|moment| moment.scenario == scenario);
     Some(if begins {

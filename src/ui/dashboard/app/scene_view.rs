@@ -10,6 +10,7 @@ use crate::dashboard::scene_frames::{find_first_frame, is_shown};
 use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, SimTime};
 use crate::runner::MarkKind;
+use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::plan::Plan;
 use crate::ui_texts::Lang;
 
@@ -58,10 +59,10 @@ pub fn verify_scenes(chapter: &str, lang: Lang) -> Vec<String> {
     let verify = |step: &LessonStep| {
         let (scenario, bookmark, marks) =
             step.scene().filter(|(.., marks)| !marks.shows.is_empty())?;
-        let session = sessions.entry(scenario.to_owned()).or_insert_with(|| {
+        let session = sessions.entry((scenario.to_owned(), marks.seed)).or_insert_with(|| {
             let loaded = LoadedScenario {
                 lesson: Some(String::new()),
-                ..load_builtin_scenario(scenario, lang)?
+                ..load_builtin_scenario(scenario, lang)?.with_seed(marks.seed)
             };
             OpenScenario::new(loaded).map_err(|error| error.to_string())
         });
@@ -74,6 +75,17 @@ pub fn verify_scenes(chapter: &str, lang: Lang) -> Vec<String> {
     lesson.steps.iter().filter_map(verify).collect()
 }
 
+impl LoadedScenario {
+    /// Replaces the scenario's seed, if a scene names another.
+    pub(super) fn with_seed(mut self, seed: Option<u64>) -> Self {
+        if let Some(seed) = seed {
+            std::sync::Arc::make_mut(&mut self.plan).seed = seed;
+            self.text = self.text.and_then(|text| with_field(&text, &["seed"], &seed.to_string()));
+        }
+        self
+    }
+}
+
 /// What the notes beside a run know about their scenes.
 #[derive(Debug, Default)]
 pub(super) struct SceneState {
@@ -81,6 +93,8 @@ pub(super) struct SceneState {
     frames: OrderedMap<(SimTime, Option<String>, String), Result<SimTime, String>>,
     /// The view and page that the notes opened for the scene at which playback has paused.
     opened: Option<(usize, Option<Target>)>,
+    /// The `seed` mark of the scene that opened the run.
+    pub(super) seed: Option<u64>,
 }
 
 impl OpenScenario {

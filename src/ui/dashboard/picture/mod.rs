@@ -6,7 +6,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `raft_election_model` | Raft elections |
+//! | `raft_election_model` | elections by Raft and by Lease |
 //! | `branch_comparison_model` | the outcomes of two branches |
 //! | `chart_model` | plots over time, and an autoscaler's formula |
 //! | `administrator_model` | the administrator in scenarios without Kubernetes |
@@ -67,7 +67,8 @@ pub use pod_model::{
 };
 pub use process_model::{ProcessView, StoredKey};
 pub use raft_election_model::{
-    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture,
+    ArrowState, ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
+    ElectionTimer, VoteMark,
 };
 pub use route_model::ClientRoute;
 pub use zone_model::ZoneView;
@@ -77,7 +78,7 @@ pub use zone_model::ZoneView;
 pub enum Picture {
     /// The cluster map.
     Cluster(Box<ClusterPicture>),
-    /// A Raft election.
+    /// An election by Raft or by Lease.
     Ballot(Box<ElectionPicture>),
     /// A comparison of two branches.
     Futures(Box<BranchComparison>),

@@ -1,39 +1,67 @@
-//! The model of a Raft election: etcd's members with their election timeouts, votes and logs.
+//! The model of an election: the members with their timers and votes, its steps, and Raft's logs.
 
 use crate::api::Str;
+use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::Target;
+use crate::kernel::{SimTime, StableSort as _};
 use crate::raft::{Index, Term};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::election::ElectionStep;
 
-use super::{EtcdMemberState, Headline, RecentEvent};
+use super::{EtcdMemberState, Headline};
 
-/// The etcd members and the messages in flight between them.
+/// With an election timeout given as a range, Raft counts microseconds, which are not shown as ticks.
+const MAX_SHOWN_TICKS: u32 = 999;
+
+/// The latest election of etcd's members, or of the replicas that share a Lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ElectionPicture {
     /// The headline above the picture.
     pub head: Headline,
-    /// The etcd members.
+    /// The members.
     pub seats: Vec<ElectionMember>,
     /// The number of votes needed to win.
     pub majority: usize,
-    /// The first log index that is shown.
-    pub first: Index,
-    /// Recent events, newest last.
-    pub events: Vec<RecentEvent>,
-    /// Messages that are in flight or were just dropped.
+    /// The log index of each column. `None` stands for omitted entries.
+    pub columns: Vec<Option<Index>>,
+    /// The steps of the election, oldest first.
+    pub rows: Vec<ElectionRow>,
+    /// Whether the election is in progress or has just ended.
+    pub is_recent: bool,
+    /// Whether a leader was lost, which is not so in a cluster's first election.
+    pub is_takeover: bool,
+    /// The replication messages that are in flight or were just dropped, between elections.
     pub messages: Vec<ElectionMessage>,
+    /// A summary of the Lease, if the election is by Lease.
+    pub lease: Option<String>,
+    /// Whether any request or pod waits, and a description of them.
+    pub waiting: Option<(bool, String)>,
 }
 
 impl ElectionPicture {
-    /// The member that the headline is about: a candidate, the leader, or else a member that is down.
+    /// The member that the headline is about: the leader, a candidate, or else a member that is down.
     pub(crate) fn headline_member(&self) -> Option<&ElectionMember> {
-        let find = |state: EtcdMemberState| self.seats.iter().find(|seat| seat.standing == state);
-        find(EtcdMemberState::Candidate)
-            .or_else(|| find(EtcdMemberState::Leader))
+        let find = |state: EtcdMemberState| {
+            self.seats.iter().filter(|seat| seat.standing == state).min_by_key(|seat| seat.is_cut)
+        };
+        let leader = find(EtcdMemberState::Leader);
+        (leader.filter(|leader| !leader.is_cut))
+            .or_else(|| find(EtcdMemberState::Candidate))
+            .or(leader)
             .or_else(|| self.seats.iter().find(|seat| seat.standing.is_down()))
+    }
+
+    /// The `max` most important rows, oldest first.
+    pub fn main_rows(&self, max: usize) -> Vec<&ElectionRow> {
+        let mut indexes: Vec<usize> = (0..self.rows.len()).collect();
+        indexes.stable_sort_by_key(|index| self.rows[*index].priority);
+        let mut kept = indexes.split_off(indexes.len().saturating_sub(max));
+        kept.sort_unstable();
+        kept.into_iter().map(|index| &self.rows[index]).collect()
     }
 }
 
-/// An etcd member's election state.
+/// A member's state in an election.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ElectionMember {
     /// The member's process.
@@ -42,6 +70,8 @@ pub struct ElectionMember {
     pub name: Str,
     /// The state of the member.
     pub standing: EtcdMemberState,
+    /// The label of that state.
+    pub role: &'static str,
     /// Whether the member is running but cannot reach a quorum.
     pub is_cut: bool,
     /// Whether the member was the leader when it went down, or is a stale leader.
@@ -50,16 +80,135 @@ pub struct ElectionMember {
     pub asks_first: bool,
     /// The member's current term.
     pub term: Term,
-    /// The remaining fraction of the election timeout, in thousandths.
-    pub patience: Option<u64>,
-    /// The votes received, including the member's own.
-    pub votes: usize,
-    /// The candidate that the member voted for in this term.
-    pub voted: Option<Str>,
-    /// The terms of the last log entries, with `None` for missing entries.
+    /// A follower's election timer, or a standby's count of seconds.
+    pub timer: Option<ElectionTimer>,
+    /// Each member's answer to this candidate, or to this winner of a recent election. Otherwise empty.
+    pub ballots: Vec<VoteMark>,
+    /// The candidate that the member voted for, or another remark.
+    pub note: String,
+    /// The term of the entry in each column, with `None` for gaps and for missing or compacted entries.
     pub log: Vec<Option<Term>>,
+    /// The index of the member's last entry.
+    pub last: Index,
     /// The member's commit index.
     pub commit: Index,
+    /// The commit index in words, and how the log differs from the newest one.
+    pub log_note: String,
+}
+
+impl ElectionMember {
+    pub(crate) fn new(target: Target, name: Str, standing: EtcdMemberState) -> Self {
+        ElectionMember {
+            target,
+            name,
+            standing,
+            role: "",
+            is_cut: false,
+            led: false,
+            asks_first: false,
+            term: 0,
+            timer: None,
+            ballots: Vec::new(),
+            note: String::new(),
+            log: Vec::new(),
+            last: 0,
+            commit: 0,
+            log_note: String::new(),
+        }
+    }
+
+    /// The votes received, including the member's own.
+    pub fn votes(&self) -> usize {
+        self.ballots
+            .iter()
+            .filter(|mark| matches!(mark, VoteMark::Granted | VoteMark::Saving))
+            .count()
+    }
+}
+
+/// A timer that fills, in ticks or seconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ElectionTimer {
+    /// How far it has filled.
+    pub elapsed: u32,
+    /// When it is full.
+    pub timeout: u32,
+    /// The longest timeout that a member can draw, which sets the scale of all bars.
+    pub longest: u32,
+}
+
+impl ElectionTimer {
+    /// Formats the timer as `13/15`.
+    pub fn ticks(self) -> Option<String> {
+        (self.timeout <= MAX_SHOWN_TICKS).then(|| format!("{}/{}", self.elapsed, self.timeout))
+    }
+
+    /// The filled part, in thousandths.
+    pub fn permille(self) -> u64 {
+        u64::from(self.elapsed.min(self.timeout)) * 1_000 / u64::from(self.timeout.max(1))
+    }
+}
+
+/// A member's answer, as its candidate knows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VoteMark {
+    /// The vote has been counted.
+    Granted,
+    /// The candidate's own vote, which counts once it is on disk.
+    Saving,
+    /// The member has refused.
+    Refused,
+    /// No answer has arrived.
+    Missing,
+}
+
+/// One row of the sequence diagram: a step of one member, or its messages to or from others.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ElectionRow {
+    /// The time of the step.
+    pub at: SimTime,
+    /// The kind of the step.
+    pub step: ElectionStep,
+    /// The index of the member that acts, asks or is answered.
+    pub lane: usize,
+    /// The members at the other end of the messages.
+    pub peers: Vec<(usize, ArrowState)>,
+    /// Whether the messages come from the peers.
+    pub is_answer: bool,
+    /// The number of rounds that the row stands for.
+    pub count: usize,
+    /// The other members' timers at the moment when this one's was full.
+    pub timers: Vec<(usize, String)>,
+    /// The symbol of a step that is not a message.
+    pub sign: &'static str,
+    /// The colour of the row.
+    pub tint: Tint,
+    /// If not all rows fit, those with the highest priority are shown.
+    pub priority: u8,
+    /// The text in the diagram.
+    pub label: String,
+    /// The same in whole sentences.
+    pub sentence: String,
+}
+
+impl ElectionRow {
+    /// Whether the peer refuses a vote or pre-vote.
+    pub fn is_refusal(&self) -> bool {
+        (ElectionStep::RefusesShortLog..=ElectionStep::RefusesStaleTerm).contains(&self.step)
+    }
+}
+
+/// The fate of a message in the sequence diagram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ArrowState {
+    /// It has neither arrived nor been lost yet.
+    InFlight,
+    /// It has arrived.
+    Arrived,
+    /// The network dropped it, or its receiver is down.
+    Lost,
+    /// The voter refused by ignoring the request.
+    Unsent,
 }
 
 /// A message between two members.
@@ -96,4 +245,20 @@ pub enum ElectionMessageKind {
     Have,
     /// Any other message.
     Other,
+}
+
+impl ElectionMessageKind {
+    /// The word on the message's arrow.
+    pub const fn label(self) -> Option<PictureLabel> {
+        Some(match self {
+            ElectionMessageKind::WouldYou => PictureLabel::AskWould,
+            ElectionMessageKind::Vote => PictureLabel::AskVote,
+            ElectionMessageKind::Yes => PictureLabel::SayYes,
+            ElectionMessageKind::No => PictureLabel::SayNo,
+            ElectionMessageKind::Lead => PictureLabel::SayLead,
+            ElectionMessageKind::Write => PictureLabel::SayWrite,
+            ElectionMessageKind::Have => PictureLabel::SayHave,
+            ElectionMessageKind::Other => return None,
+        })
+    }
 }

@@ -5,11 +5,12 @@ use crate::kernel::OrderedMap;
 use crate::narration::number_format;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureAltText, PictureLabel};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
+use crate::ui_texts::dashboard::views::election::ElectionText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::{
-    BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionMessageKind,
-    ElectionPicture, EtcdMemberState, Headline, LastKnownMachineState, MachineFault, NodeView,
+    BranchComparison, BranchOutcome, ClusterPicture, ElectedComponent, ElectionPicture,
+    ElectionTimer, EtcdMemberState, Headline, LastKnownMachineState, MachineFault, NodeView,
     PendingReason, Picture, PodDisplayState, PodView, ReportedStatus, WriteOutage,
 };
 
@@ -33,7 +34,7 @@ fn headline_sentences(head: &Headline) -> Vec<PictureSentence<'_>> {
     parts.map(|text| (None, text.clone())).collect()
 }
 
-fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static str {
+pub(crate) fn member_state_label(state: EtcdMemberState, lang: Lang) -> &'static str {
     match state {
         EtcdMemberState::Leader => PictureLabel::Leader,
         EtcdMemberState::Follower => PictureLabel::Follower,
@@ -320,57 +321,36 @@ fn describe_election<'a>(
     out: &mut Vec<PictureSentence<'a>>,
 ) {
     for member in &election.seats {
-        let mut parts = vec![member_state_label(member.standing, lang).to_owned()];
-        if member.led {
-            parts.push(PictureLabel::OldLeader.text(lang).to_owned());
-        }
-        parts.push(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
+        let mut parts = vec![member.role.to_owned(), member.note.clone()];
         parts.extend(member.is_cut.then(|| PictureLabel::Cut.text(lang).to_owned()));
-        if member.standing == EtcdMemberState::Candidate {
-            let votes = format!(
-                "{} {}/{}",
-                PictureLabel::Votes.text(lang),
-                member.votes,
-                election.majority
-            );
-            parts.push(votes);
+        if !member.ballots.is_empty() {
+            let (votes, all) = (member.votes(), member.ballots.len());
+            parts.push(format!("{} {votes}/{all}", PictureLabel::Votes.text(lang)));
         }
-        if let Some(timeout) = member.patience {
-            parts.push(format!("{} %{}", PictureLabel::Timer.text(lang), timeout / 10));
+        let ticks = member.timer.and_then(ElectionTimer::ticks);
+        parts.extend(ticks.map(|ticks| format!("{} {ticks}", PictureLabel::Timer.text(lang))));
+        if election.lease.is_none() {
+            parts.push(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
+            parts.push(ElectionText::LogEnd.fill(lang, &[("index", member.last.to_string())]));
+            parts.push(member.log_note.clone());
         }
-        if let Some(name) = &member.voted {
-            parts.push(PictureLabel::VotedFor.fill(lang, &[("name", name.as_str())]));
-        }
-        let last = election.first + u64::try_from(member.log.iter().flatten().count()).unwrap_or(0);
-        let log = format!(
-            "{} {}–{}",
-            PictureLabel::Log.text(lang),
-            election.first,
-            last.saturating_sub(1)
-        );
-        parts.push(log);
+        parts.retain(|part| !part.is_empty());
         out.push((Some(&member.target), format!("{}: {}", member.name, parts.join("; "))));
+    }
+    for row in &election.rows {
+        let at = number_format::format_timestamp(lang, row.at);
+        out.push((None, format!("{at}: {}", row.sentence)));
     }
     let name = |index: usize| election.seats.get(index).map(|member| member.name.as_str());
     for message in &election.messages {
-        let key = match message.word {
-            ElectionMessageKind::WouldYou => PictureLabel::AskWould,
-            ElectionMessageKind::Vote => PictureLabel::AskVote,
-            ElectionMessageKind::Yes => PictureLabel::SayYes,
-            ElectionMessageKind::No => PictureLabel::SayNo,
-            ElectionMessageKind::Lead => PictureLabel::SayLead,
-            ElectionMessageKind::Write => PictureLabel::SayWrite,
-            ElectionMessageKind::Have => PictureLabel::SayHave,
-            ElectionMessageKind::Other => continue,
-        };
+        let Some(key) = message.word.label() else { continue };
         let (from, to) = (name(message.from).unwrap_or(""), name(message.to).unwrap_or(""));
         let lost = if message.lost { PictureLabel::LostRow.text(lang) } else { "" };
         out.push((None, format!("{from} → {to}: {} {lost}", key.text(lang))));
     }
-    for entry in &election.events {
-        out.push((Some(&entry.target), format!("{}: {}", entry.at, entry.text)));
+    if let Some(lease) = election.lease.as_ref().filter(|lease| !lease.is_empty()) {
+        let lease = lease.replace("   ", "; ");
+        out.push((None, format!("{}: {lease}", ElectionText::Lease.text(lang))));
     }
-    out.extend(
-        [PictureLabel::Rule1, PictureLabel::Rule2].map(|key| (None, key.text(lang).to_owned())),
-    );
+    out.extend(election.waiting.iter().map(|(_, text)| (None, format!("Kubernetes: {text}"))));
 }

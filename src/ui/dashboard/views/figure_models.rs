@@ -15,6 +15,7 @@ use crate::runtime::Runtime;
 
 use super::details::process_detail::{is_control_plane, process_status};
 use super::diagrams::{api_call_diagram, autoscaler_chart, time_series};
+use super::elections::Election;
 use super::{map, raft_election};
 
 /// Builds the cluster map model. Returns `None` if a scenario without Kubernetes has too many machines to
@@ -30,7 +31,7 @@ pub fn custom_resource_cards(cx: &ViewContext<'_>) -> Vec<ObjectCard> {
 }
 
 pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {
-    raft_election::build_picture(cx)
+    raft_election::build_picture(cx, &Election::shown(cx.seen))
 }
 
 pub fn chart_model(cx: &ViewContext<'_>) -> MetricsChart {

@@ -1,11 +1,12 @@
-//! The messages view (İleti): the history of one object, a space-time diagram of the latest messages with one
-//! lane per process, and the detail page of a message.
+//! The messages view (İleti): the history of one object or of an election, a space-time diagram of the latest
+//! messages with one lane per process, and the detail page of a message.
 
+use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::{
     Block, ChainLink, LaneArrow, Page, PageRow, Role, SequenceDiagram, SizeTier, Table, Target,
     Text,
 };
-use crate::dashboard::picture::Headline;
+use crate::dashboard::picture::{ArrowState, ElectionPicture, Headline};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{DropReason, EventId, OrderedMap, OrderedSet, SimTime, Slot, StableSort as _};
 use crate::narration::{fact_sentence, number_format};
@@ -16,8 +17,9 @@ use crate::ui_texts::dashboard::views::messages::MessageViewText;
 use crate::ui_texts::dashboard::views::object_story::ObjectHistoryText;
 
 use super::diagrams::object_story;
+use super::elections::Election;
 use super::shared_helpers::{numeric_column, process_name, text_column};
-use super::{View, why};
+use super::{View, raft_election, why};
 
 /// The maximum number of messages in the diagram.
 const MESSAGES_MAX: usize = 60;
@@ -39,7 +41,44 @@ fn should_show_object_history(cx: &ViewContext<'_>) -> bool {
     cx.inside.is_none() && cx.filter.is_empty() && !is_message_selected
 }
 
+/// The election that takes the place of the object's history while it lasts, and for a moment afterwards.
+fn recent_election(cx: &ViewContext<'_>) -> Option<ElectionPicture> {
+    let election = Election::shown(cx.seen);
+    let is_current = election.phase.ended.is_some() || election.can_be_won(cx.run);
+    (should_show_object_history(cx)
+        && election.is_takeover()
+        && is_current
+        && election.is_recent(cx.run.now()))
+    .then(|| raft_election::build_picture(cx, &election))
+}
+
+/// Lists every step of an election, with one arrow for each message.
+fn election_page(cx: &ViewContext<'_>, election: &ElectionPicture) -> Page {
+    let mut arrows = Vec::new();
+    for row in &election.rows {
+        let local = row.peers.is_empty().then_some((row.lane, ArrowState::Arrived));
+        for (peer, state) in row.peers.iter().copied().chain(local) {
+            let (from, to) = if row.is_answer { (peer, row.lane) } else { (row.lane, peer) };
+            arrows.push(LaneArrow {
+                target: None,
+                at: number_format::format_timestamp(cx.lang, row.at),
+                from,
+                to: if state == ArrowState::Unsent { from } else { to },
+                label: row.label.clone(),
+                took: String::new(),
+                lost: state == ArrowState::Lost,
+                lit: row.is_refusal() || row.tint == Tint::Live,
+            });
+        }
+    }
+    let lanes = election.seats.iter().map(|member| member.name.to_string()).collect();
+    Page { title: Text::default(), blocks: vec![Block::Lanes(SequenceDiagram { lanes, arrows })] }
+}
+
 fn build_headline(cx: &ViewContext<'_>) -> Headline {
+    if let Some(election) = recent_election(cx) {
+        return election.head;
+    }
     let (lang, new) = (cx.lang, super::headline::new);
     let tr = |key: ObjectHistoryText| key.text(lang).to_owned();
     if cx.seen.tape.deliveries().next().is_none() {
@@ -74,6 +113,9 @@ fn build_page(cx: &ViewContext<'_>) -> Page {
             MessageViewText::Brief
         };
         return Page { title: Text::default(), blocks: vec![paragraph(key)] };
+    }
+    if let Some(election) = recent_election(cx) {
+        return election_page(cx, &election);
     }
     if should_show_object_history(cx) {
         return object_story::build_page(cx);

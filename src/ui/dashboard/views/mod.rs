@@ -17,6 +17,7 @@
 //! | `messages` | the messages view (İleti) |
 //! | `diagrams/` | flow diagrams and charts |
 //! | `raft_election` `raft_tables` | the Raft view's diagram and tables |
+//! | `elections/` | the steps of the latest election, by Raft or by Lease |
 //! | `scheduler` | the scheduler view (Zamanlayıcı) |
 //! | `net` | the network view (Ağ) |
 //! | `traffic_state` | whether each client's requests arrive, and where they fail |
@@ -41,6 +42,7 @@ mod compare;
 mod controllers;
 mod details;
 mod diagrams;
+pub(crate) mod elections;
 mod etcd;
 mod events;
 pub mod figure_models;
@@ -224,12 +226,12 @@ impl View {
     }
 }
 
-/// Draws the etcd members, whether or not an election is in progress.
+/// Draws the latest election, whether or not it is in progress.
 pub fn raft_page(cx: &ViewContext<'_>) -> Page {
     raft_election::build_page(cx)
 }
 
-/// Draws the etcd members if an election is in progress.
+/// Draws the latest election if it is in progress.
 pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
     raft_election::is_election_in_progress(cx).then(|| raft_election::build_page(cx))
 }

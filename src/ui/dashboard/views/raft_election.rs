@@ -1,45 +1,53 @@
-//! The Raft view as a picture: election timeouts, votes, logs and messages in flight.
+//! The Raft view as a picture: election timers, votes, the steps of the latest election, and the logs.
 
 use std::ops::RangeInclusive;
 
-use crate::cluster::ActorRole;
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Page, Target, Text};
+use crate::dashboard::picture::text_description::member_state_label;
 use crate::dashboard::picture::{
-    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,
-    Headline, Picture,
+    ArrowState, ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
+    ElectionTimer, EtcdMemberState, Headline, Picture, VoteMark,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{OrderedSet, SimTime, Slot, Span, StableSort as _};
+use crate::etcd::Member;
+use crate::kernel::{OrderedSet, SimTime, Slot, Span};
 use crate::observe::{Delivery, PropertyViolation};
-use crate::raft::{Index, NodeId, Role as RaftRole};
+use crate::raft::{Index, Role as RaftRole};
 use crate::ui_texts::Key as _;
-use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
-use crate::wire::etcd::member_number;
+use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
+use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 
-use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
+use super::elections::rows::{build_rows, index_of};
+use super::elections::{Election, lease, logs, waiting};
+use super::headline;
+use super::map::{current_leader, is_partitioned, last_step_sentence, member_role};
 
-/// The number of log entries shown per member.
-const LOG_ENTRIES: u64 = 9;
 /// An upper bound on a message's transit time, except on slow links.
 const LOOKAHEAD: Span = Span::millis(20);
 /// The maximum number of steps simulated ahead to find in-flight messages.
 const LOOKAHEAD_STEPS_MAX: usize = 600;
 
 pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
-    let picture = build_picture(cx);
+    page_of(cx, &Election::shown(cx.seen))
+}
+
+pub(super) fn page_of<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Page {
+    let picture = build_picture(cx, election);
     let title = Text::plain(picture.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Ballot(Box::new(picture)))] }
 }
 
+/// The headline of etcd's tables, which stays etcd's while the picture shows a Lease.
+pub(super) fn etcd_headline(cx: &ViewContext<'_>) -> Headline {
+    build_picture(cx, &Election::latest(cx.seen, ElectionGroup::Etcd)).head
+}
+
 pub(super) fn is_election_in_progress(cx: &ViewContext<'_>) -> bool {
-    let mut members = cx.run.sim().world().etcd().zip(member_slots(cx));
-    let has_candidate = members.any(|(member, slot)| {
-        let role = member.node().role();
-        super::shared_helpers::is_process_running(cx, slot)
-            && matches!(role, RaftRole::Candidate | RaftRole::PreCandidate)
-    });
-    let last = cx.seen.tape.deliveries().next_back();
-    has_candidate || last.is_some_and(|last| last.word.contains("Vote"))
+    let election = Election::shown(cx.seen);
+    let has_begun = election.is_takeover() || !election.events.is_empty();
+    has_begun && election.can_be_won(cx.run)
+        || election.is_takeover() && election.phase.ended == Some(cx.run.now())
 }
 
 pub(super) fn member_slots(cx: &ViewContext<'_>) -> Vec<Slot> {
@@ -72,104 +80,250 @@ pub(super) fn visible_log_index_range(cx: &ViewContext<'_>, length: u64) -> Rang
     last.saturating_sub(length - 1).max(1)..=last
 }
 
-pub(super) fn build_picture(cx: &ViewContext<'_>) -> ElectionPicture {
-    let world = cx.run.sim().world();
-    let slots = member_slots(cx);
-    let (first, last) = visible_log_index_range(cx, LOG_ENTRIES).into_inner();
-    let members = world
-        .etcd()
-        .zip(&slots)
-        .map(|(member, slot)| build_election_member(cx, member, *slot, first..=last));
-    let majority = world.etcd().next().map_or(0, |member| member.node().voters().majority());
-    let mut picture = ElectionPicture {
-        head: Headline::default(),
-        seats: members.collect(),
-        majority,
-        first,
-        events: recent_events::recent_entries(cx),
-        messages: in_flight_messages(cx, &slots),
+pub(super) fn build_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> ElectionPicture {
+    let mut picture = match election.group {
+        ElectionGroup::Etcd => build_raft_picture(cx, election),
+        ElectionGroup::Scheduler | ElectionGroup::Controllers => lease::build_picture(cx, election),
     };
-    picture.head = build_headline(cx, &picture);
-    picture.head.step = last_step_sentence::describe_last_step(cx);
+    let is_step = election.events.last().is_some_and(|last| last.at == cx.run.now());
+    if !is_step {
+        picture.head.step = last_step_sentence::describe_last_step(cx);
+    }
     picture
 }
 
-fn build_election_member(
-    cx: &ViewContext<'_>,
-    member: &crate::etcd::Member,
-    slot: Slot,
-    window: RangeInclusive<Index>,
-) -> ElectionMember {
-    let (node, directory) = (member.node(), &cx.seen.directory);
-    let role = member_role(cx, (slot, member), current_leader(cx));
-    let time_left = node.election_timeout().filter(|timeout| *timeout > 0).map(|timeout| {
-        let left = u64::from(timeout.saturating_sub(node.election_elapsed()));
-        left * 1_000 / u64::from(timeout)
-    });
-    let name = |id: NodeId| {
-        let number = u32::try_from(member_number(id.0).checked_sub(1)?).ok()?;
-        Some(directory.name(directory.slot(ActorRole::Etcd(number))))
+fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> ElectionPicture {
+    let (world, leader) = (cx.run.sim().world(), current_leader(cx));
+    let members = || world.etcd().zip(&election.slots);
+    let roles = members().map(|(member, slot)| member_role(cx, (*slot, member), leader));
+    let is_voter = |role| !matches!(role, EtcdMemberState::Learner | EtcdMemberState::Removed);
+    let voters: Vec<usize> =
+        roles.enumerate().filter(|(_, role)| is_voter(*role)).map(|(index, _)| index).collect();
+    let is_recent = election.is_recent(cx.run.now());
+    let mut picture = ElectionPicture {
+        majority: world.etcd().next().map_or(0, |member| member.node().voters().majority()),
+        columns: logs::log_columns(cx),
+        rows: build_rows(cx, election, &voters),
+        is_recent,
+        is_takeover: election.is_takeover(),
+        messages: if is_recent { Vec::new() } else { in_flight_messages(cx, &election.slots) },
+        waiting: waiting::describe_waiting(cx, election),
+        ..ElectionPicture::default()
     };
+    for (index, (member, slot)) in members().enumerate() {
+        let mut seat = build_member(cx, &picture, member, *slot);
+        if seat.standing.is_down() && election.phase.old_leader == Some(index) {
+            (seat.led, seat.note) = (true, ElectionText::WasLeader.text(cx.lang).to_owned());
+        }
+        if seat.standing == EtcdMemberState::Candidate {
+            seat.ballots = voters.iter().map(|voter| candidate_mark(member, *voter)).collect();
+        } else if is_recent && election.phase.winner == Some(index) && !seat.standing.is_down() {
+            seat.ballots =
+                voters.iter().map(|voter| winner_mark(&picture.rows, index, *voter)).collect();
+        }
+        picture.seats.push(seat);
+    }
+    picture.head = build_headline(cx, election, &picture);
+    picture
+}
+
+fn build_member(
+    cx: &ViewContext<'_>,
+    picture: &ElectionPicture,
+    member: &Member,
+    slot: Slot,
+) -> ElectionMember {
+    let (node, lang) = (member.node(), cx.lang);
+    let standing = member_role(cx, (slot, member), current_leader(cx));
+    let led = standing != EtcdMemberState::Leader && node.role() == RaftRole::Leader;
+    let role = if standing.is_down() {
+        member_state_label(standing, lang)
+    } else if led {
+        PictureLabel::OldLeader.text(lang)
+    } else if node.role() == RaftRole::PreCandidate {
+        ElectionText::PreCandidate.text(lang)
+    } else {
+        member_state_label(standing, lang)
+    };
+    let is_follower = standing == EtcdMemberState::Follower && !led;
+    let timer = node.election_timeout().filter(|_| is_follower).map(|timeout| {
+        let longest = timeout.max(node.config().election_tick.saturating_mul(2) - 1);
+        ElectionTimer { elapsed: node.election_elapsed(), timeout, longest }
+    });
+    // A vote for an earlier leader would only hide the timer.
+    let vote = node.vote().map(index_of).filter(|candidate| {
+        let is_candidate =
+            |row: &ElectionRow| (row.step, row.lane) == (ElectionStep::Candidate, *candidate);
+        let is_for_other = *candidate != index_of(node.id());
+        let is_newest = cx.run.sim().world().etcd().all(|other| other.node().term() <= node.term());
+        is_follower
+            && is_for_other
+            && is_newest
+            && picture.is_recent
+            && picture.rows.iter().any(is_candidate)
+    });
+    let vote = vote.and_then(|candidate| member_slots(cx).get(candidate).copied());
+    let note = vote
+        .map(|slot| PictureLabel::VotedFor.fill(lang, &[("name", cx.seen.directory.name(slot))]));
     ElectionMember {
-        target: Target::Process(slot),
-        name: directory.name(slot),
-        standing: role,
+        role,
         is_cut: is_partitioned(cx, slot),
-        led: role != EtcdMemberState::Leader && node.role() == RaftRole::Leader,
+        led,
         asks_first: node.role() == RaftRole::PreCandidate,
         term: node.term(),
-        patience: time_left.filter(|_| role == EtcdMemberState::Follower),
-        votes: node.votes().iter().filter(|(_, granted)| *granted).count(),
-        voted: node.vote().and_then(name).filter(|_| role == EtcdMemberState::Follower),
-        log: window.map(|index| node.term_at(index)).collect(),
+        timer,
+        note: note.unwrap_or_default(),
+        log: picture.columns.iter().map(|index| node.term_at((*index)?)).collect(),
+        last: node.last().index,
         commit: node.commit(),
+        log_note: logs::describe_log(cx, member),
+        ..ElectionMember::new(Target::Process(slot), cx.seen.directory.name(slot), standing)
     }
 }
 
-fn build_headline(cx: &ViewContext<'_>, picture: &ElectionPicture) -> Headline {
+fn candidate_mark(candidate: &Member, voter: usize) -> VoteMark {
+    let node = candidate.node();
+    match node.votes().iter().find(|(id, _)| index_of(*id) == voter) {
+        Some((_, true)) => VoteMark::Granted,
+        Some((_, false)) => VoteMark::Refused,
+        None if voter == index_of(node.id()) => VoteMark::Saving,
+        None => VoteMark::Missing,
+    }
+}
+
+/// A leader forgets its votes, so they are read from the rows between its last candidacy and its win.
+fn winner_mark(rows: &[ElectionRow], winner: usize, voter: usize) -> VoteMark {
+    let rows = rows.iter().rev().filter(|row| row.lane == winner);
+    let rows = rows.skip_while(|row| row.step != ElectionStep::Won);
+    let mut rows = rows.take_while(|row| row.step != ElectionStep::Candidate);
+    match rows.find(|row| row.is_answer && row.peers.contains(&(voter, ArrowState::Arrived))) {
+        _ if voter == winner => VoteMark::Granted,
+        Some(row) if row.step == ElectionStep::GrantsVote => VoteMark::Granted,
+        Some(row) if row.is_refusal() => VoteMark::Refused,
+        Some(_) | None => VoteMark::Missing,
+    }
+}
+
+fn join_names<'a>(members: impl Iterator<Item = &'a ElectionMember>) -> String {
+    members.map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+fn build_headline(
+    cx: &ViewContext<'_>,
+    election: &Election<'_>,
+    picture: &ElectionPicture,
+) -> Headline {
     let lang = cx.lang;
-    let find = |role| picture.seats.iter().find(|member| member.standing == role);
     let voters = picture.seats.iter().filter(|member| {
         !matches!(member.standing, EtcdMemberState::Learner | EtcdMemberState::Removed)
     });
     let all = voters.clone().count();
     let alive = voters.filter(|member| !member.standing.is_down()).count();
-    let (summary, detail) = if alive < picture.majority.min(all) {
+    if alive < picture.majority.min(all) {
         let args = [("alive", alive.to_string()), ("all", all.to_string())];
-        (
-            PictureHeadline::NoMajority.fill(lang, &args),
-            PictureHeadline::NoMajorityMore.text(lang).to_owned(),
-        )
-    } else if let Some(member) = find(EtcdMemberState::Candidate) {
-        let key = if member.asks_first { PictureHeadline::Probes } else { PictureHeadline::Asks };
-        let args = [("all", all), ("majority", picture.majority)];
-        let args = args.map(|(name, count)| (name, count.to_string()));
-        (
-            key.fill(lang, &[("name", member.name.as_str())]),
-            PictureHeadline::AsksMore.fill(lang, &args),
-        )
-    } else if let Some(member) = find(EtcdMemberState::Leader) {
-        let args = [("name", member.name.to_string()), ("term", member.term.to_string())];
-        let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
-        let slow: Vec<&str> = slow.map(|(_, member)| member.name.as_str()).collect();
-        let key =
-            if slow.is_empty() { PictureHeadline::LeadsMore } else { PictureHeadline::SlowMembers };
-        (PictureHeadline::Leads.fill(lang, &args), key.fill(lang, &[("names", slow.join(", "))]))
-    } else {
-        (
+        let summary = PictureHeadline::NoMajority.fill(lang, &args);
+        return headline::new(summary, PictureHeadline::NoMajorityMore.text(lang));
+    }
+    let subject = picture.headline_member().filter(|member| !member.standing.is_down());
+    let (summary, detail) = match subject {
+        Some(leader) if leader.standing == EtcdMemberState::Leader => {
+            describe_leader(cx, picture, leader)
+        }
+        Some(_) => {
+            let args = [("all", all.to_string()), ("majority", picture.majority.to_string())];
+            (describe_candidates(cx, picture), PictureHeadline::AsksMore.fill(lang, &args))
+        }
+        None => (
             PictureHeadline::Leaderless.text(lang).to_owned(),
             PictureHeadline::NoLeaderMore.text(lang).to_owned(),
-        )
+        ),
     };
-    let isolated =
-        picture.seats.iter().filter(|member| member.is_cut).map(|member| member.name.as_str());
-    let isolated = isolated.collect::<Vec<_>>().join(", ");
-    let detail = if isolated.is_empty() {
+    let isolated = join_names(picture.seats.iter().filter(|member| member.is_cut));
+    let stale = picture.seats.iter().find(|member| member.led && member.is_cut);
+    let is_open = election.phase.ended.is_none();
+    let step = picture.rows.last().filter(|row| is_open && row.step >= ElectionStep::TimedOut);
+    let detail = if let Some(row) = step {
+        row.sentence.clone()
+    } else if let Some(member) = stale {
+        ElectionText::StaleLeader.fill(lang, &[("name", member.name.as_str())])
+    } else if isolated.is_empty() {
         detail
     } else {
         PictureHeadline::MemberCut.fill(lang, &[("names", isolated)])
     };
-    Headline { says: summary, more: detail, step: String::new() }
+    headline::new(summary, detail)
+}
+
+/// Names the candidates that can reach a majority, or else the member that campaigned last.
+fn describe_candidates(cx: &ViewContext<'_>, picture: &ElectionPicture) -> String {
+    let candidates = picture
+        .seats
+        .iter()
+        .enumerate()
+        .filter(|(_, member)| member.standing == EtcdMemberState::Candidate);
+    let rivals = candidates
+        .clone()
+        .map(|(_, member)| member)
+        .filter(|member| !member.asks_first && !member.is_cut);
+    if rivals.clone().count() > 1 {
+        return ElectionText::Rivals.fill(cx.lang, &[("names", join_names(rivals))]);
+    }
+    let latest = candidates.max_by_key(|(index, member)| {
+        (
+            !member.is_cut,
+            !member.asks_first,
+            picture.rows.iter().rposition(|row| row.lane == *index),
+        )
+    });
+    latest.map_or_else(String::new, |(_, member)| {
+        let key = if member.asks_first { PictureHeadline::Probes } else { PictureHeadline::Asks };
+        key.fill(cx.lang, &[("name", member.name.as_str())])
+    })
+}
+
+/// Names the leader and, after a recent takeover, says why it won and who refused.
+fn describe_leader(
+    cx: &ViewContext<'_>,
+    picture: &ElectionPicture,
+    leader: &ElectionMember,
+) -> (String, String) {
+    let lang = cx.lang;
+    let summary = PictureHeadline::Leads
+        .fill(lang, &[("name", leader.name.to_string()), ("term", leader.term.to_string())]);
+    if leader.ballots.is_empty() || !picture.is_takeover {
+        let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
+        let slow = join_names(slow.map(|(_, member)| member));
+        let key =
+            if slow.is_empty() { PictureHeadline::LeadsMore } else { PictureHeadline::SlowMembers };
+        return (summary, key.fill(lang, &[("names", slow)]));
+    }
+    let refusals = || picture.rows.iter().filter(|row| row.is_refusal());
+    let has_own_vote = |(index, _): &(usize, &ElectionMember)| {
+        refusals().any(|row| {
+            row.step == ElectionStep::RefusesOwnVote
+                && row.peers.iter().any(|peer| peer.0 == *index)
+        })
+    };
+    let rivals = picture.seats.iter().enumerate().filter(has_own_vote).map(|(_, member)| member);
+    let is_leader = |row: &&ElectionRow| picture.seats.get(row.lane) == Some(leader);
+    let first_timeout = picture.rows.iter().find(|row| row.step == ElectionStep::TimedOut);
+    let detail = if rivals.clone().count() > 1 {
+        ElectionText::SplitVote.fill(lang, &[("names", join_names(rivals))])
+    } else if let Some(refusal) = refusals().max_by_key(|row| row.priority) {
+        refusal.sentence.clone()
+    } else {
+        let win = picture.rows.iter().rfind(|row| row.step == ElectionStep::Won);
+        let race = first_timeout.filter(is_leader).map(|_| ElectionText::WonRace.text(lang));
+        let sentences = race.into_iter().chain(win.map(|row| row.sentence.as_str()));
+        sentences.collect::<Vec<_>>().join(" ")
+    };
+    let key = if refusals().next().is_some() {
+        ElectionText::WonVotes
+    } else {
+        ElectionText::WonUnrefused
+    };
+    let args = [("votes", leader.votes().to_string()), ("all", leader.ballots.len().to_string())];
+    (format!("{summary} {}", key.fill(lang, &args)), detail)
 }
 
 /// Finds the messages in flight between members by running a copy of the simulation briefly ahead.
@@ -202,13 +356,7 @@ fn in_flight_messages(cx: &ViewContext<'_>, slots: &[Slot]) -> Vec<ElectionMessa
             }
         }
     }
-    // Show one message per link and direction, preferring votes.
-    found.stable_sort_by_key(|message| {
-        matches!(
-            message.word,
-            ElectionMessageKind::Write | ElectionMessageKind::Have | ElectionMessageKind::Lead
-        )
-    });
+    // Show one message per link and direction.
     let mut links = OrderedSet::new();
     found.retain(|message| links.insert((message.from, message.to)));
     found

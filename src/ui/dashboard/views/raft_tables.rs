@@ -13,6 +13,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::raft as words;
 use crate::ui_texts::dashboard::views::raft::RaftViewText;
 
+use super::elections::{Election, group_of_page};
 use super::map::member_role;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
 use super::{View, raft_election};
@@ -23,11 +24,15 @@ const TIMER_WIDTH: u32 = 6;
 pub(super) const VIEW: View =
     View::new("raft", Some('5'), (words::NAME, words::HINT), raft_election::build_page)
         .with_detail_page(detail_page)
+        .with_headline(raft_election::etcd_headline)
         .with_list("members")
         .with_kubernetes_required();
 
-/// Opens the tables of timers, logs and replication progress.
+/// Opens the tables of timers, logs and replication progress, or the election of a chosen group.
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
+    if let Some(group) = group_of_page(target) {
+        return Some(raft_election::page_of(cx, &Election::latest(cx.seen, group)));
+    }
     let is_named = |name: &str| *target == Target::Named(name.to_owned());
     is_named("members").then(|| build_page(cx)).or_else(|| is_named("logs").then(|| logs_page(cx)))
 }

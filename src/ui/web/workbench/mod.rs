@@ -77,6 +77,8 @@ struct Activity {
     /// The figure type, the range of the time slider and the playback speed.
     spec: FigureSpec,
     is_playing: bool,
+    /// The real time for which playback still holds a step of an election.
+    hold_millis: u64,
     /// The frame that shows the result of a stage. Playback pauses there.
     result_at: Option<SimTime>,
     /// The steps that the scene defines, as opposed to those that the student added.

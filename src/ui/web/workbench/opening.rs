@@ -41,7 +41,7 @@ impl Workbench {
         if requested.scenario.contains('/') {
             return Err(unknown_name_message(&requested.scenario, self.host.lang()));
         }
-        let end = self.host.app.open_scratch_run(&requested.scenario)?;
+        let end = self.host.app.open_scratch_run(&requested.scenario, requested.seed)?;
         self.host.expected_digest = None;
         self.open =
             Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };

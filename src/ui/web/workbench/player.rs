@@ -118,11 +118,18 @@ impl Workbench {
             host.app.tick(Span::millis(millis));
         } else if is_waiting {
             self.advance_for_command(after(WAITING_PACE));
+        } else if self.open.is_playing && self.open.hold_millis > millis {
+            self.open.hold_millis -= millis;
         } else if self.open.is_playing {
             let until = time_of(self.open.spec.until).min(self.end());
             let result = self.open.result_at.filter(|at| now < *at && !self.is_changed());
             let until = result.map_or(until, |at| at.min(until));
-            self.host.app.advance_to(after(self.open.spec.pace).min(until).max(now));
+            let to = after(self.open.spec.pace).min(until).max(now);
+            if self.open.spec.kind == "raft" && self.shows_picture {
+                self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
+            } else {
+                self.host.app.advance_to(to);
+            }
             self.open.is_playing = self.now() < until;
         } else if host.app.is_prompt_busy() {
             host.app.advance_to(now);
@@ -143,6 +150,7 @@ impl Workbench {
         if self.host.app.is_in_incident() {
             return self.host.app.set_playing(is_on);
         }
+        self.open.hold_millis = 0;
         self.open.is_playing = is_on && self.host.app.timeline().is_some();
         if is_on && millis_of(self.now()) >= self.open.spec.until {
             if self.open.is_touched && self.open.spec.until + 1 < millis_of(self.end()) {

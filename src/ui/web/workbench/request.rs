@@ -69,6 +69,7 @@ pub(super) enum Moment {
 pub(super) struct Scene {
     pub(super) id: String,
     pub(super) scenario: String,
+    pub(super) seed: Option<u64>,
     pub(super) kind: Option<String>,
     pub(super) layer: Option<String>,
     pub(super) from: Option<Moment>,

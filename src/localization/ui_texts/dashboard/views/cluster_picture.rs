@@ -83,14 +83,6 @@ crate::texts! {
         SayWrite { tr: "yaz", en: "write" },
         SayHave { tr: "yazdım", en: "written" },
         Paused { tr: "durdu", en: "paused" },
-        Rule1 {
-            tr: "Her üye bir dönemde tek oy verir; bu yüzden bir dönemde en çok bir lider olur.",
-            en: "In a term everyone votes once; so a term has one leader at most.",
-        },
-        Rule2 {
-            tr: "Liderden ses gelmezse seçim sayacı işler; süresi ilk dolan üye aday olur.",
-            en: "While the leader is silent, election timers run; the first to time out becomes a candidate.",
-        },
     }
 }
 

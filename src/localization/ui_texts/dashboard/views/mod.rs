@@ -7,6 +7,8 @@ pub mod cluster_map;
 pub mod cluster_picture;
 pub mod compare;
 pub mod controllers;
+#[doc(hidden)]
+pub mod election;
 pub mod etcd;
 pub mod events;
 pub mod fact_fields;
@@ -53,6 +55,9 @@ mod tests {
         assert_all_keys_translated::<headlines::CollapsedRowText>();
         assert_all_keys_translated::<headlines::ViewHeadline>();
         assert_all_keys_translated::<headlines::SchedulerHeadline>();
+        assert_all_keys_translated::<election::ElectionStep>();
+        assert_all_keys_translated::<election::ElectionSentence>();
+        assert_all_keys_translated::<election::ElectionText>();
         assert_all_keys_translated::<etcd::EtcdViewText>();
         assert_all_keys_translated::<events::EventLogText>();
         assert_all_keys_translated::<fact_fields::FactFieldLabel>();

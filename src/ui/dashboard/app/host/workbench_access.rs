@@ -27,8 +27,12 @@ impl App {
     /// end time.
     ///
     /// Errors: there is no such scenario.
-    pub fn open_scratch_run(&mut self, scenario: &str) -> Result<SimTime, String> {
-        let mut opened = load_builtin_scenario(scenario, self.ui.display.lang)?;
+    pub fn open_scratch_run(
+        &mut self,
+        scenario: &str,
+        seed: Option<u64>,
+    ) -> Result<SimTime, String> {
+        let mut opened = load_builtin_scenario(scenario, self.ui.display.lang)?.with_seed(seed);
         let (end, until) = (opened.plan.until, opened.plan.until + RUN_EXTENSION);
         Arc::make_mut(&mut opened.plan).until = until;
         let field = format!("\"{}\"", until.since(SimTime::ZERO));
@@ -36,7 +40,9 @@ impl App {
         // Reuse the previous run if it is an unmodified run of this scenario. The scenes of a chapter often
         // share a scenario, and this avoids simulating it again.
         let previous = self.ui.session.take_if(|session| {
-            session.is_scratch && session.name == opened.name && !session.is_changed()
+            let is_same = session.name == opened.name
+                && session.timeline().run().sim().seed() == opened.plan.seed;
+            session.is_scratch && is_same && !session.is_changed()
         });
         // The caller seeks to its scene. Open at time zero, because seeking back from a later time would
         // simulate the start twice.
@@ -77,6 +83,15 @@ impl App {
         let (to, steps) = (to.min(session.timeline().end()), session.batch_size());
         session.timeline_mut().go_on(SeekTarget::Time(to), steps);
         self.poll_kubectl();
+    }
+
+    /// Like [`Self::advance_to`], but stops at the next step of an election. Returns the real time for which
+    /// to show that step.
+    pub fn advance_to_election_step(&mut self, to: SimTime) -> Span {
+        let Some(session) = &mut self.ui.session else { return Span::ZERO };
+        let hold = session.advance_to_election_step(to.min(session.timeline().end()));
+        self.poll_kubectl();
+        hold
     }
 
     /// Extends a run that is about to end. Returns whether it was extended.

@@ -93,7 +93,10 @@ impl OpenScenario {
 impl LessonNavigator {
     /// Opens a built-in scenario for the current step and extends its run by `extension`.
     pub(super) fn open_step_scenario(&mut self, ui: &mut UiState, scenario: &str, extension: Span) {
-        let built = load_builtin_scenario(scenario, ui.display.lang).and_then(|mut opened| {
+        let current = self.guide.as_ref().and_then(|guide| guide.current_step().scene());
+        let seed = current.and_then(|(.., marks)| marks.seed);
+        let built = load_builtin_scenario(scenario, ui.display.lang).and_then(|opened| {
+            let mut opened = opened.with_seed(seed);
             if extension != Span::ZERO {
                 let plan = std::sync::Arc::make_mut(&mut opened.plan);
                 plan.until += extension;
@@ -105,7 +108,8 @@ impl LessonNavigator {
                 .map_err(|error| error.to_string())
         });
         match (built, &mut self.guide) {
-            (Ok(session), _) => {
+            (Ok(mut session), _) => {
+                session.scenes.seed = seed;
                 ui.session = Some(Box::new(OpenScenario { hides_future: true, ..session }))
             }
             (Err(error), Some(guide)) => {
@@ -123,7 +127,9 @@ impl LessonNavigator {
         direction: EntryDirection,
     ) {
         let cached = self.guide.as_mut().and_then(|guide| guide.cached_session.take());
-        ui.session = cached.filter(|session| short_name(&session.name) == watch.scenario);
+        ui.session = cached.filter(|session| {
+            short_name(&session.name) == watch.scenario && session.scenes.seed == watch.marks.seed
+        });
         match &mut ui.session {
             Some(session) => {
                 (session.focus, session.explained, session.comparison) = (Focus::Main, None, None);

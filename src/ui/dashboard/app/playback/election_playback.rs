@@ -1,161 +1,134 @@
-//! Plays back a Raft election: opens the Raft diagram, slows time so that votes are visible in flight, and
-//! pauses briefly on the new leader.
+//! Plays back an election step by step: opens its picture when the leader is lost, holds each new step, and
+//! ends after the first commit.
 
-use crate::cluster::ActorRole;
-use crate::kernel::{ActorState, SimTime, Slot, Span};
-use crate::observe::{FactId, FactKind};
+use crate::cluster::ElectionGroup;
+use crate::dashboard::views::VIEWS;
+use crate::dashboard::views::elections::{Election, GROUP_PAGES};
+use crate::kernel::{SimTime, Span};
 use crate::runner::SeekTarget;
-use crate::wire::Note;
-use crate::wire::observer_notes::{RaftNote, RaftRole as Role};
 
 use super::incremental_seek::PlaybackUpdate;
-use super::playback_controls::saturating_u32;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 
-/// Votes arrive within milliseconds, so playback runs this many times slower than real time.
-const VOTING_SLOWDOWN: u64 = 400;
-/// The simulated time that one round of voting takes.
-const VOTING_DURATION: Span = Span::millis(8);
-/// The slowdown once an election needs another round.
-const RETRY_SLOWDOWN: u64 = 8;
-/// How long playback pauses on the new leader.
-const LEADER_PAUSE: Span = Span::millis(2_500);
-/// How long to show an election that has no winner, for example without a quorum.
-const ELECTION_PLAYBACK_TIMEOUT: Span = Span::secs(10);
+/// The playback speeds between steps, in hundredths of real time. Raft's timers take a second or two to fill,
+/// and a Lease takes fifteen to expire.
+const RAFT_SPEED: u64 = 60;
+const LEASE_SPEED: u64 = 400;
+/// The real time after which playback leaves an election that finds no winner.
+const PLAYBACK_TIMEOUT: Span = Span::secs(30);
 
 #[derive(Clone, Copy, Debug)]
 pub(in crate::app) struct ElectionPlayback {
-    /// When the first member requested votes.
-    started_at: SimTime,
-    /// Real time since the election started.
+    /// The real time since playback of the election began.
     elapsed: Span,
-    /// Real time since the leader was elected.
-    since_elected: Option<Span>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ElectionEvent {
-    CampaignStarted,
-    LeaderElected,
+    /// The real time for which the current step is still held.
+    hold: Span,
 }
 
 impl OpenScenario {
-    fn election_event(&self, id: FactId) -> Option<ElectionEvent> {
-        let fact = self.observation().facts.get(id)?;
-        let FactKind::Noted(Note::Raft(RaftNote::Role { role, .. })) = &fact.what else {
-            return None;
-        };
-        match role {
-            Role::Candidate | Role::PreCandidate => Some(ElectionEvent::CampaignStarted),
-            Role::Leader => Some(ElectionEvent::LeaderElected),
-            Role::Follower => None,
-        }
-    }
-
-    /// Finds the first fact for `event`, starting at index `from`.
-    fn find_election_event(&self, from: u32, event: ElectionEvent) -> Option<FactId> {
-        let total = saturating_u32(self.observation().facts.len());
-        (from..total).map(FactId).find(|id| self.election_event(*id) == Some(event))
-    }
-
-    /// Whether the map, or the Raft diagram of a lesson, is shown with no detail page or comparison open.
+    /// Whether the map or the Raft diagram is shown with no detail page or comparison open.
     fn is_picture_visible(&self) -> bool {
-        let is_raft_scene =
-            self.hides_future && crate::dashboard::views::VIEWS[self.view].id == "raft";
-        (self.view == 0 || is_raft_scene)
+        (self.view == 0 || VIEWS[self.view].id == "raft")
             && self.comparison.is_none()
             && self.panes[self.view].open_targets.is_empty()
     }
 
-    /// Whether the candidate can reach a quorum. A member that is partitioned, or is the only one left
-    /// running, campaigns indefinitely, so its attempts are not shown as an election.
-    fn can_reach_quorum(&self, candidate: Slot) -> bool {
-        let (sim, directory) = (self.timeline().run().sim(), &self.observation().directory);
-        let members = directory.counts().etcd_members;
-        let reachable =
-            (0..members).map(|number| directory.slot(ActorRole::Etcd(number))).filter(|slot| {
-                let is_running = sim.state(*slot) == ActorState::Running;
-                is_running && (*slot == candidate || !sim.links().severs(candidate, *slot))
-            });
-        reachable.count() * 2 > usize::try_from(members).unwrap_or(usize::MAX)
+    /// Starts to play an election that was undecided at any time since `before`, and rewinds to its start if
+    /// playback has passed it. A cluster's first election is played only in the Raft view.
+    pub(super) fn start_election_playback(&mut self, before: SimTime) {
+        // A large cluster has no nearby checkpoint to rewind to, and API clients expect a steady clock.
+        if self.is_large_cluster()
+            || self.is_served
+            || self.seek.is_some() && self.playing
+            || !self.is_picture_visible()
+        {
+            return;
+        }
+        let election = Election::shown(self.observation());
+        let start = election.phase.opened.max(before);
+        let is_due = election.phase.ended.is_some_and(|ended| ended > before)
+            || election.can_be_won(self.timeline().run());
+        let is_subject = election.is_takeover() || self.view != 0 && election.slots.len() > 1;
+        // Playback may have paused at a bookmark on the fault itself.
+        let has_paused = !self.playing && start >= self.now();
+        if !is_due || !is_subject || has_paused || self.last_election == Some(election.phase.opened)
+        {
+            return;
+        }
+        self.seek = None;
+        self.timeline_mut().seek(start);
+        (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
+        let hold = Election::shown(self.observation()).hold_at(start);
+        self.election = Some(ElectionPlayback { elapsed: Span::ZERO, hold });
     }
 
-    /// Rewinds to the start of an election if playback has just passed it. An election that continues without
-    /// a winner is shown only once.
-    pub(super) fn start_election_playback(&mut self, before: u32) {
-        let members = self.observation().directory.counts().etcd_members;
-        // A large cluster has no nearby checkpoint to rewind to.
-        if members < 2 || self.is_large_cluster() || !self.is_picture_visible() {
-            return;
-        }
-        let Some(first) = self.find_election_event(before, ElectionEvent::CampaignStarted) else {
-            return;
+    /// Advances to `to`, or to an earlier step of an election. Returns the real time to hold that step.
+    pub(in crate::app) fn advance_to_election_step(&mut self, to: SimTime) -> Span {
+        let latest_step = |session: &Self| {
+            let log = &session.observation().elections;
+            GROUP_PAGES.map(|(group, _)| log.events(group).back().map(|event| event.at))
         };
-        let last_elected = (0..first.0)
-            .rev()
-            .map(FactId)
-            .find(|id| self.election_event(*id) == Some(ElectionEvent::LeaderElected));
-        let already_shown = self.last_election.is_some_and(|last_shown| {
-            last_shown < first && last_elected.is_none_or(|elected| elected < last_shown)
-        });
-        let Some((started_at, candidate)) =
-            self.observation().facts.get(first).map(|fact| (fact.at, fact.actor))
-        else {
-            return;
-        };
-        if already_shown || !self.can_reach_quorum(candidate) {
-            return;
+        let mut known = latest_step(self);
+        for _ in 0..self.batch_size() {
+            // Advancing one instant at a time finds each step without rewinding.
+            let next = self.timeline().run().sim().next_at().map_or(to, |next| next.min(to));
+            let (next, steps) = (next.max(self.now()), self.batch_size());
+            let has_arrived = self.timeline_mut().go_on(SeekTarget::Time(next), steps);
+            let latest = latest_step(self);
+            if std::mem::replace(&mut known, latest) != latest {
+                let election = Election::shown(self.observation());
+                let hold = latest
+                    .into_iter()
+                    .flatten()
+                    .max()
+                    .map_or(Span::ZERO, |at| election.hold_at(at));
+                let is_live =
+                    election.phase.ended.is_some() || election.can_be_won(self.timeline().run());
+                if is_live && !hold.is_zero() {
+                    return hold;
+                }
+            }
+            if next >= to || !has_arrived {
+                break;
+            }
         }
-        self.seek_to(SeekTarget::Fact(first));
-        (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
-        self.last_election = Some(first);
-        self.election =
-            Some(ElectionPlayback { started_at, elapsed: Span::ZERO, since_elected: None });
+        Span::ZERO
     }
 
     /// Advances by `elapsed` real time. `frame` is true if a new frame is due.
     pub(super) fn advance_election_playback(
         &mut self,
-        mut election: ElectionPlayback,
+        mut playback: ElectionPlayback,
         elapsed: Span,
         frame: bool,
     ) -> PlaybackUpdate {
-        election.elapsed += elapsed;
-        self.pending_time += elapsed;
-        let update = PlaybackUpdate { needs_redraw: frame, ..PlaybackUpdate::default() };
-        if let Some(since_elected) = election.since_elected {
-            election.since_elected = Some(since_elected + elapsed);
-            let is_done = since_elected + elapsed >= LEADER_PAUSE;
-            self.election = Some(election).filter(|_| !is_done);
-            if is_done {
-                self.pending_time = Span::ZERO;
-                self.pause_if_bookmark_passed(election.started_at);
-            }
-            return PlaybackUpdate { needs_redraw: frame || is_done, ..update };
+        playback.elapsed += elapsed;
+        self.pending_time += elapsed.saturating_sub(playback.hold);
+        playback.hold = playback.hold.saturating_sub(elapsed);
+        self.election = Some(playback);
+        if !frame || !playback.hold.is_zero() {
+            return PlaybackUpdate { needs_redraw: frame, ..PlaybackUpdate::default() };
         }
-        if !frame {
-            self.election = Some(election);
-            return update;
-        }
-        let slowdown = if self.now().since(election.started_at) < VOTING_DURATION {
-            VOTING_SLOWDOWN
+        let election = Election::shown(self.observation());
+        let (opened, can_be_won) =
+            (election.phase.opened, election.can_be_won(self.timeline().run()));
+        let speed = if election.group == ElectionGroup::Etcd { RAFT_SPEED } else { LEASE_SPEED };
+        let span = std::mem::replace(&mut self.pending_time, Span::ZERO).scaled(speed, 100);
+        if playback.elapsed >= PLAYBACK_TIMEOUT {
+            (self.election, self.last_election) = (None, Some(opened));
+        } else if !can_be_won || self.now() >= self.timeline().end() || !self.is_picture_visible() {
+            self.election = None;
         } else {
-            RETRY_SLOWDOWN
-        };
-        let to = self.now() + Span::nanos(self.pending_time.as_nanos() / slowdown);
-        self.pending_time = Span::ZERO;
-        let (before, steps) =
-            (saturating_u32(self.observation().facts.len()), self.first_batch_size());
-        // Stop at the lesson's stop time, because its text may describe a moment within the election.
-        let end = self.stop_at.filter(|_| self.hides_future).unwrap_or(self.timeline().end());
-        self.timeline_mut().go_on(SeekTarget::Time(to.min(end)), steps);
-        if let Some(leader) = self.find_election_event(before, ElectionEvent::LeaderElected) {
-            self.seek_to(SeekTarget::Fact(leader));
-            election.since_elected = Some(Span::ZERO);
+            let to = (self.now() + span).min(self.timeline().end());
+            let pause = self.next_pause_time(to);
+            playback.hold = self.advance_to_election_step(pause.unwrap_or(to));
+            self.election = Some(playback);
+            if pause.is_some_and(|pause| self.now() >= pause) {
+                // At a bookmark the election stays on the screen. A lesson's scene names its own view.
+                self.animation.stepped = self.stop_at.is_none();
+                (self.playing, self.election) = (false, None);
+            }
         }
-        let continues = election.since_elected.is_some()
-            || election.elapsed < ELECTION_PLAYBACK_TIMEOUT && to < end;
-        self.election = Some(election).filter(|_| continues);
-        update
+        PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
     }
 }

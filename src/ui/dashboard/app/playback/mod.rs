@@ -5,7 +5,7 @@
 //! | `playback_controls` | playing, stepping and jumping in time |
 //! | `incremental_seek` `seek_to_fact` | incremental seeking; jumping to a notable or matching event |
 //! | `goto_parser` | parsing of a typed position in time |
-//! | `election_playback` | playback of a Raft election |
+//! | `election_playback` | playback of an election |
 //! | `traffic_animation` | animation of requests and heartbeats in the cluster diagram |
 
 pub(super) mod election_playback;

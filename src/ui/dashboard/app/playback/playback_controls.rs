@@ -126,7 +126,7 @@ impl OpenScenario {
         if let Some(election) = self.election {
             return self.advance_election_playback(election, elapsed, moved);
         }
-        let before = saturating_u32(self.observation().facts.len());
+        let before = self.now();
         let update = self.advance_at_speed(elapsed, moved);
         self.start_election_playback(before);
         if self.election.is_some() {
@@ -227,7 +227,7 @@ impl OpenScenario {
 
     /// Returns the next time at which playback pauses. Lessons pause at their scenes, except while the
     /// cluster is being served, because API clients expect the clock to keep running.
-    fn next_pause_time(&mut self, to: SimTime) -> Option<SimTime> {
+    pub(super) fn next_pause_time(&mut self, to: SimTime) -> Option<SimTime> {
         if let Some(at) = self.stop_at {
             return (at <= to).then_some(at);
         }

@@ -15,7 +15,7 @@
 //! | `moving_requests` `request_routes` | request animation and client routes |
 //! | `component_layout` `chain_layout` `layer_shapes` | the component, Service, configuration and volume layers, and their shapes |
 //! | `container_layout` | the containers of a pod |
-//! | `raft_election` | Raft elections |
+//! | `raft_election` `election_diagram` | an election's members and logs; its sequence diagram |
 //! | `branch_timelines` `branch_result_numbers` | branch comparison timelines and result table |
 
 mod administrator_knowledge;
@@ -28,6 +28,7 @@ mod chart;
 mod chart_plot;
 mod component_layout;
 mod container_layout;
+mod election_diagram;
 mod large_cluster_layout;
 mod large_font;
 mod layer_shapes;
@@ -100,7 +101,7 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
             }
         }
         Picture::Ballot(election) => {
-            let frame = view_frame::draw_log_and_get_bounds(canvas, screen, &election.events);
+            let frame = view_frame::bounds_without_log(canvas, screen);
             raft_election::draw_election(canvas, frame, election);
         }
         Picture::Chart(chart) => {

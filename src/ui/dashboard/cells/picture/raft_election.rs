@@ -1,332 +1,266 @@
-//! Draws a Raft election: members with their election timeouts, votes in flight, and log entries.
+//! Draws an election: the members with their timers and votes, the aligned logs, and what waits for a leader.
 
 use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
-    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, EtcdMemberState,
+    ElectionMember, ElectionPicture, ElectionTimer, EtcdMemberState, VoteMark,
 };
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::election::ElectionText;
 
 use super::canvas::PictureCanvas;
+use super::election_diagram::draw_diagram;
+use super::reported_node_status::member_icon;
 use super::view_frame::PictureBounds;
 
-const MEMBER_HEIGHT: usize = 14;
-
-/// The preferred width of a member, and the minimum that fits its labels.
-const MEMBER_WIDTHS: [usize; 2] = [18, 13];
-
-/// The first member's column, the width of each, and the gap between them.
-#[derive(Clone, Copy, Debug)]
-struct MemberLayout {
-    left: usize,
-    width: usize,
-    gap: usize,
-}
-
-impl MemberLayout {
-    /// Picks the widest gap that still fits the members' labels.
-    fn new(screen_width: usize, count: usize) -> MemberLayout {
-        let width_for = |gap: usize| screen_width.saturating_sub(4 + gap * (count - 1)) / count;
-        let gaps: &[usize] = if screen_width >= 100 { &[9, 5, 3, 2] } else { &[5, 3, 2] };
-        let fits = |min| gaps.iter().copied().find(|gap| width_for(*gap) >= min);
-        let gap = MEMBER_WIDTHS.into_iter().find_map(fits).unwrap_or(1);
-        let width = width_for(gap).clamp(4, 32);
-        let total = width * count + gap * (count - 1);
-        MemberLayout { left: screen_width.saturating_sub(total) / 2, width, gap }
-    }
-
-    fn left_edge(self, index: usize) -> usize {
-        self.left + index * (self.width + self.gap)
-    }
-}
+const MEMBER_HEIGHT: usize = 4;
+/// Wide enough for one cell per tick of the longest default timeout.
+const MAX_MEMBER_WIDTH: usize = 23;
+/// With less room than this for the diagram, members with equal logs share a row.
+const MIN_DIAGRAM_ROWS: usize = 7;
+/// The column where the text of the summary lines begins.
+const SUMMARY_COLUMN: usize = 14;
 
 pub(super) fn draw_election(
     canvas: &mut PictureCanvas<'_>,
     frame: PictureBounds,
     election: &ElectionPicture,
 ) {
-    let row = MemberLayout::new(canvas.width(), election.seats.len().max(1));
-    let height = MEMBER_HEIGHT.min(frame.bottom.saturating_sub(frame.top));
-    for (number, member) in election.seats.iter().enumerate() {
-        draw_member(
+    let count = election.seats.len().max(1);
+    let pitch = (canvas.width().saturating_sub(2) / count).clamp(4, 36);
+    let width = (pitch - usize::from(pitch > 13)).min(MAX_MEMBER_WIDTH);
+    let first = canvas.width().saturating_sub(pitch * (count - 1) + width).div_ceil(2).min(8);
+    let lefts = (0..election.seats.len()).map(|index| first + index * pitch);
+    for (member, left) in election.seats.iter().zip(lefts.clone()) {
+        draw_member(canvas, (left, frame.top), width, member, election.lease.is_none());
+    }
+    let top = frame.top + MEMBER_HEIGHT;
+    let room = frame.bottom.saturating_sub(top);
+    let mut logs = log_rows(election, false);
+    let summary_rows = |logs: usize| logs + 1 + usize::from(election.waiting.is_some());
+    if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS {
+        logs = log_rows(election, true);
+    }
+    // A tall screen has blank lines between the parts, and a legend.
+    let is_tall = room >= summary_rows(logs.len()) + 14;
+    let below =
+        summary_rows(logs.len()) + if is_tall { 2 + usize::from(!logs.is_empty()) } else { 0 };
+    let below = if room >= below + if election.is_recent { 3 } else { 0 } { below } else { 0 };
+    let lanes: Vec<usize> = lefts.map(|left| left + width / 2).collect();
+    let omitted =
+        draw_diagram(canvas, PictureBounds { top, bottom: top + room - below }, &lanes, election);
+    if below == 0 {
+        return;
+    }
+    let y = frame.bottom - below + usize::from(is_tall);
+    let end = match &election.lease {
+        Some(lease) => {
+            draw_summary(canvas, y, ElectionText::Lease.text(canvas.lang), (lease, Tint::Text))
+        }
+        None => draw_logs(canvas, y, election, &logs),
+    };
+    let more = ElectionText::MoreSteps.fill(canvas.lang, &[("count", omitted.to_string())]);
+    if omitted > 0
+        && election.is_recent
+        && election.is_takeover
+        && end + display_width(&more) + 4 < canvas.width()
+    {
+        canvas.draw_right_aligned(canvas.width() - 2, y, &more, Tint::Quiet);
+    }
+    if is_tall && !logs.is_empty() {
+        draw_summary(
             canvas,
-            (row.left_edge(number), frame.top),
-            (row.width, height),
-            member,
-            election,
+            y + logs.len() + 1,
+            "",
+            (ElectionText::Legend.text(canvas.lang), Tint::Quiet),
         );
     }
-    // Messages between neighbours are drawn in the gap, and all others below the members.
-    let is_adjacent =
-        |message: &&ElectionMessage| message.from.abs_diff(message.to) == 1 && row.gap >= 5;
-    for message in election.messages.iter().filter(is_adjacent) {
-        let x = row.left_edge(message.from.min(message.to)) + row.width;
-        draw_adjacent_message(canvas, (x, frame.top + 4), row.gap, message);
+    if let Some((is_waiting, text)) = &election.waiting {
+        let tint = if *is_waiting { Tint::Wait } else { Tint::Quiet };
+        draw_summary(canvas, frame.bottom - 1, "Kubernetes", (text, tint));
     }
-    let far = election.messages.iter().filter(|message| !is_adjacent(message));
-    let used = draw_distant_messages(canvas, (frame.top + height, frame.bottom), row, far);
-    for (row, key) in (used.max(frame.top + height + 1) + 1..frame.bottom)
-        .zip([PictureLabel::Rule1, PictureLabel::Rule2])
-    {
-        let text = key.text(canvas.lang);
-        if display_width(text) + 4 <= canvas.width() {
-            canvas.draw_text(3, row, text, Tint::Quiet);
-        }
-    }
+}
+
+/// Returns the column after the text.
+fn draw_summary(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    title: &str,
+    (text, tint): (&str, Tint),
+) -> usize {
+    canvas.draw_text(2, y, title, Tint::Quiet);
+    let text = truncate(text, canvas.width().saturating_sub(SUMMARY_COLUMN));
+    canvas.draw_text(SUMMARY_COLUMN, y, &text, tint)
 }
 
 fn draw_member(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
-    (box_width, height): (usize, usize),
+    width: usize,
     member: &ElectionMember,
-    election: &ElectionPicture,
+    has_term: bool,
 ) {
-    let lang = canvas.lang;
-    let (sign, tint) = super::reported_node_status::member_icon(member.standing);
-    let down = member.standing.is_down();
-    let is_stable = matches!(
-        member.standing,
-        EtcdMemberState::Follower | EtcdMemberState::Leader | EtcdMemberState::Learner
-    );
-    if is_stable {
-        canvas.fill_background((x, y), (box_width, height), Tint::Node);
-    }
-    if !is_stable || canvas.needs_frames() {
-        canvas.draw_border((x, y), (box_width, height), tint, down);
-    }
-    // Scale the margin with the box width.
-    let edge = (box_width.saturating_sub(7) / 3).clamp(1, 3);
-    let (left, available_width) = (x + edge, box_width - 2 * edge);
-    let start = (left - 1).max(x + 1);
-    let name = truncate(&format!(" {} ", member.name), x + box_width - 1 - start);
-    canvas.draw_text(start, y, &name, if down { tint } else { Tint::Text });
-    canvas.add_selectable_region((start + 1, y), (display_width(name.trim()), 1), &member.target);
-    if member.is_cut {
-        canvas.draw_barrier((x, y + 1), box_width, "✂", PictureLabel::Cut.text(lang));
-    }
-    let key = match member.standing {
-        EtcdMemberState::Leader => PictureLabel::Leader,
-        _ if member.led
-            && available_width > display_width(PictureLabel::OldLeader.text(lang)) + 1 =>
-        {
-            PictureLabel::OldLeader
+    let (lang, is_down) = (canvas.lang, member.standing.is_down());
+    let (sign, tint) =
+        if member.led && !is_down { ("★", Tint::Wait) } else { member_icon(member.standing) };
+    canvas.draw_border((x, y), (width, MEMBER_HEIGHT), tint, is_down);
+    let margin = if width >= 18 { 2 } else { 1 };
+    let (left, inner) = (x + margin, width.saturating_sub(2 * margin));
+    // The number at the end of a name tells the members apart.
+    let name = match member.name.rsplit_once('-') {
+        Some((stem, number)) if display_width(&member.name) + 2 > width => {
+            format!("{}{number}", truncate(stem, width.saturating_sub(2 + number.len())))
         }
-        EtcdMemberState::Follower => PictureLabel::Follower,
-        EtcdMemberState::Learner => PictureLabel::Learner,
-        EtcdMemberState::Removed => PictureLabel::Removed,
-        EtcdMemberState::Candidate => PictureLabel::Candidate,
-        EtcdMemberState::Dead => PictureLabel::Dead,
-        EtcdMemberState::Frozen => PictureLabel::Frozen,
+        Some(_) | None => member.name.to_string(),
     };
-    let state = format!("{sign} {}", key.text(lang));
-    let state = if display_width(&state) <= available_width {
-        state
-    } else {
-        truncate(key.text(lang), available_width)
-    };
-    let end = canvas.draw_text(left, y + 2, &state, tint);
-    let term = PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]);
-    let term = if display_width(&term) <= available_width { term } else { member.term.to_string() };
-    // Move the term to the next row if the role is too long.
-    if end + display_width(&term) < left + available_width {
-        canvas.draw_right_aligned(left + available_width, y + 2, &term, Tint::Quiet);
-    } else {
-        canvas.draw_text(left, y + 3, &term, Tint::Quiet);
-    }
-    if !down {
-        draw_votes_or_timer(canvas, (left, y + 4), available_width, member, election);
-    } else if height >= 10 {
-        for (row, line) in (y + 5..).zip(["▀▄ ▄▀", "  █  ", "▄▀ ▀▄"]) {
-            canvas.draw_text((x + box_width / 2).saturating_sub(2), row, line, tint);
-        }
-    }
-    if height >= MEMBER_HEIGHT {
-        draw_log(canvas, (left, y + 9), available_width + 1, member, election);
-    }
-}
-
-/// Draws a candidate's votes or a follower's election timer.
-fn draw_votes_or_timer(
-    canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    available_width: usize,
-    member: &ElectionMember,
-    election: &ElectionPicture,
-) {
-    let lang = canvas.lang;
-    // A value that does not fit after its label goes below it.
-    let after = |end: usize, min: usize| match end + 2 + min <= x + available_width {
-        true => (end + 2, y, x + available_width - end - 2),
-        false => (x, y + 1, available_width),
-    };
-    if member.standing == EtcdMemberState::Candidate {
-        let members = election.seats.len().max(1);
-        let end = canvas.draw_text(
-            x,
-            y,
-            &truncate(PictureLabel::Votes.text(lang), available_width),
-            Tint::Quiet,
-        );
-        let (start, row, available_width) = after(end, 2 * members - 1);
-        let gap = usize::from(available_width >= 2 * members - 1);
-        let vote_width = (available_width / members).saturating_sub(gap).clamp(1, 5);
-        let height = if row == y { 2 } else { 1 };
-        for index in 0..members.min(available_width) {
-            let background = if index < member.votes { Tint::New } else { Tint::Band };
-            let column = start + index * (vote_width + gap);
-            canvas.fill_background((column, row), (vote_width, height), background);
-            if canvas.palette.is_none() {
-                let sign = if index < member.votes { "■" } else { "□" };
-                canvas.draw_text(column, row, sign, Tint::Text);
-            }
-        }
-    } else if let Some(time_left) = member.patience {
-        let end = canvas.draw_text(
-            x,
-            y,
-            &truncate(PictureLabel::Timer.text(lang), available_width),
-            Tint::Quiet,
-        );
-        let (start, row, available_width) = after(end, 4);
-        let left = usize::try_from(time_left).unwrap_or(0) * available_width / 1_000;
-        // A nearly expired timer is not a fault, so it gets no warning colour.
-        let end = canvas.draw_text(start, row, &"━".repeat(left), Tint::Text);
-        canvas.draw_text(end, row, &"─".repeat(available_width - left), Tint::Rest);
-    }
-    if let Some(name) = &member.voted {
-        let text = PictureLabel::VotedFor.fill(lang, &[("name", name.as_str())]);
-        let words: Vec<&str> = if display_width(&text) <= available_width {
-            vec![&text]
-        } else {
-            text.split(' ').collect()
-        };
-        for (row, word) in (y + 2..y + 4).zip(words) {
-            canvas.draw_text(x, row, &truncate(word, available_width), Tint::Text);
-        }
-    }
-}
-
-/// Draws the terms of the last log entries. Uncommitted entries are hollow.
-fn draw_log(
-    canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    available_width: usize,
-    member: &ElectionMember,
-    election: &ElectionPicture,
-) {
-    canvas.draw_text(
-        x,
+    let padding = if display_width(&name) + 4 <= width { " " } else { "" };
+    let start = if display_width(&name) + 5 <= width { left } else { x + 1 };
+    let end = canvas.draw_text(
+        start,
         y,
-        &truncate(PictureLabel::Log.text(canvas.lang), available_width),
-        Tint::Quiet,
+        &format!("{padding}{name}{padding}"),
+        if is_down { tint } else { Tint::Text },
     );
-    let fit = (available_width / 3).min(member.log.len());
-    let skip = member.log.len() - fit;
-    let down = member.standing.is_down();
-    let mut last = election.first;
-    for (offset, term) in member.log.iter().skip(skip).enumerate() {
-        let index = election.first + u64::try_from(skip + offset).unwrap_or(0);
-        let Some(term) = term else { continue };
-        last = index;
-        let text = format!("{term:>2}");
-        let column = x + offset * 3;
-        match index <= member.commit {
-            _ if down => canvas.draw_text(column, y + 2, &text, Tint::Quiet),
-            true => canvas.draw_on_background(column, y + 2, &text, (Tint::Text, Tint::Pod)),
-            false => canvas.draw_on_background(column, y + 2, &text, (Tint::Text, Tint::Band)),
+    canvas.add_selectable_region(
+        (start + padding.len(), y),
+        (display_width(&name), 1),
+        &member.target,
+    );
+    let term = format!(" {} ", PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
+    if has_term && end + display_width(&term) < x + width {
+        canvas.draw_right_aligned(x + width - 1, y, &term, Tint::Quiet);
+    } else if has_term && display_width(&term) + 2 <= width {
+        canvas.draw_centered(x + width / 2, y + MEMBER_HEIGHT - 1, &term, Tint::Quiet);
+    }
+    let end =
+        canvas.draw_text(left, y + 1, &truncate(&format!("{sign} {}", member.role), inner), tint);
+    let votes = format!("{}/{}", member.votes(), member.ballots.len());
+    let ticks = member.timer.and_then(ElectionTimer::ticks);
+    let ticks = ticks.map(|ticks| if has_term { ticks } else { format!("{ticks} s") });
+    let count = if member.ballots.is_empty() { ticks.unwrap_or_default() } else { votes };
+    if end + display_width(&count) < left + inner {
+        canvas.draw_right_aligned(left + inner, y + 1, &count, Tint::Text);
+    }
+    if member.is_cut {
+        let text = format!("✂ {}", PictureLabel::Cut.text(lang));
+        canvas.draw_text(left, y + 2, &truncate(&text, inner), Tint::Wait);
+    } else if !member.ballots.is_empty() {
+        draw_ballots(canvas, (left, y + 2), inner, &member.ballots);
+    } else if let Some(timer) = member.timer.filter(|_| member.note.is_empty()) {
+        let cells = |ticks: u32| {
+            ticks.min(timer.timeout) as usize * inner / inner.max(timer.longest as usize)
         };
-    }
-    let first = election.first + u64::try_from(skip).unwrap_or(0);
-    canvas.draw_text(x, y + 3, &first.to_string(), Tint::Quiet);
-    let end = x + usize::try_from(last.saturating_sub(first)).unwrap_or(0) * 3 + 2;
-    // A lagging member's log may be too short to fit both indices.
-    if fit > 3 && end > x + format!("{first}{last}").len() {
-        canvas.draw_right_aligned(end, y + 3, &last.to_string(), Tint::Quiet);
+        // A nearly expired timer is not a fault, so it gets no warning colour.
+        let end = canvas.draw_text(left, y + 2, &"━".repeat(cells(timer.elapsed)), Tint::Text);
+        canvas.draw_text(
+            end,
+            y + 2,
+            &"─".repeat(cells(timer.timeout) - cells(timer.elapsed)),
+            Tint::Quiet,
+        );
+    } else {
+        let short = member.note.replace(": etcd-", ": ");
+        let note = if display_width(&member.note) <= inner { &member.note } else { &short };
+        canvas.draw_text(
+            left,
+            y + 2,
+            &truncate(note, inner),
+            if is_down { Tint::Quiet } else { Tint::Text },
+        );
     }
 }
 
-fn message_label(canvas: &PictureCanvas<'_>, message: &ElectionMessage) -> Option<&'static str> {
-    let key = match message.word {
-        ElectionMessageKind::WouldYou => PictureLabel::AskWould,
-        ElectionMessageKind::Vote => PictureLabel::AskVote,
-        ElectionMessageKind::Yes => PictureLabel::SayYes,
-        ElectionMessageKind::No => PictureLabel::SayNo,
-        ElectionMessageKind::Lead => PictureLabel::SayLead,
-        ElectionMessageKind::Write => PictureLabel::SayWrite,
-        ElectionMessageKind::Have => PictureLabel::SayHave,
-        ElectionMessageKind::Other => return None,
-    };
-    Some(key.text(canvas.lang))
-}
-
-/// Draws a marker at the message's current position, or at the point where it was dropped, and returns the
-/// marker's column.
-fn draw_message_arrow(
+/// Draws one mark for each voter, in the order of the members.
+fn draw_ballots(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    length: usize,
-    message: &ElectionMessage,
-) -> usize {
-    let back = message.to < message.from;
-    let line = if message.lost { "╌" } else { "─" };
-    canvas.draw_text(x, y, &line.repeat(length), Tint::Rest);
-    if !message.lost {
-        let (end, sign) = if back { (x, "◀") } else { (x + length - 1, "▶") };
-        canvas.draw_text(end, y, sign, Tint::Text);
-    }
-    let offset = usize::try_from(message.way.min(1_000)).unwrap_or(0) * (length - 1) / 1_000;
-    let column = if back { x + length - 1 - offset } else { x + offset };
-    let (sign, tint) = if message.lost { ("✖", Tint::Lost) } else { ("●", Tint::Loud) };
-    canvas.draw_text(column, y, sign, tint);
-    column
-}
-
-const fn message_tint(message: &ElectionMessage) -> Tint {
-    if message.lost { Tint::Quiet } else { Tint::Text }
-}
-
-fn draw_adjacent_message(
-    canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    length: usize,
-    message: &ElectionMessage,
+    (mut x, y): (usize, usize),
+    width: usize,
+    ballots: &[VoteMark],
 ) {
-    let Some(label) = message_label(canvas, message) else { return };
-    // Draw each direction on its own row, so that both are readable.
-    let row = y + usize::from(message.to < message.from) * 2;
-    if display_width(label) <= length {
-        canvas.draw_centered(x + length / 2, row, label, message_tint(message));
+    let (title, end) = (PictureLabel::Votes.text(canvas.lang), x + width);
+    if display_width(title) + 2 * ballots.len() < width {
+        x = canvas.draw_text(x, y, title, Tint::Quiet) + 2;
     }
-    draw_message_arrow(canvas, (x, row + 1), length, message);
+    for (column, mark) in
+        (x..end).step_by(if 2 * ballots.len() <= width + 1 { 2 } else { 1 }).zip(ballots)
+    {
+        let (sign, tint) = match mark {
+            VoteMark::Granted => ("■", Tint::Live),
+            VoteMark::Saving => ("◐", Tint::Live),
+            VoteMark::Refused => ("✖", Tint::Lost),
+            VoteMark::Missing => ("□", Tint::Quiet),
+        };
+        canvas.draw_text(column, y, sign, tint);
+    }
 }
 
-/// Draws arrows below the members, as many as fit. Returns the row after them.
-fn draw_distant_messages<'m>(
-    canvas: &mut PictureCanvas<'_>,
-    (top, bottom): (usize, usize),
-    row: MemberLayout,
-    messages: impl Iterator<Item = &'m ElectionMessage>,
-) -> usize {
-    // The occupied column ranges of each row.
-    let mut taken: Vec<Vec<(usize, usize)>> = vec![Vec::new(); bottom.saturating_sub(top)];
-    for message in messages {
-        let Some(label) = message_label(canvas, message) else { continue };
-        let ends = [message.from, message.to].map(|index| row.left_edge(index) + row.width / 2);
-        let (from, to) = (ends[0].min(ends[1]) + 1, ends[0].max(ends[1]));
-        let free =
-            |ranges: &Vec<(usize, usize)>| ranges.iter().all(|(a, b)| to <= *a || *b <= from);
-        let Some(line) = taken.iter().position(free) else { continue };
-        taken[line].push((from, to));
-        let column = draw_message_arrow(canvas, (from, top + line), to - from, message);
-        // Put the label next to the message, on the side with space.
-        let text = format!(" {label} ");
-        if column + 1 + display_width(&text) < to {
-            canvas.draw_text(column + 1, top + line, &text, message_tint(message));
-        } else if from + display_width(&text) < column {
-            canvas.draw_right_aligned(column, top + line, &text, message_tint(message));
+/// The label and the member of each row of logs. With `merges`, equal logs share a row: `etcd-1,2,4`.
+fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionMember)> {
+    let mut rows: Vec<(String, &ElectionMember)> = Vec::new();
+    let has_log = |member: &&ElectionMember| {
+        election.lease.is_none() && member.standing != EtcdMemberState::Removed
+    };
+    for member in election.seats.iter().filter(has_log) {
+        let is_equal = |other: &ElectionMember| {
+            (&other.log, &other.log_note) == (&member.log, &member.log_note)
+        };
+        match rows.iter_mut().find(|(_, other)| merges && is_equal(other)) {
+            Some((label, _)) => {
+                *label += &format!(",{}", member.name.rsplit('-').next().unwrap_or_default())
+            }
+            None => rows.push((member.name.to_string(), member)),
         }
     }
-    top + taken.iter().take_while(|line| !line.is_empty()).count()
+    rows
+}
+
+/// Draws the indexes, and below them the term of each member's entries. Returns the column after the indexes.
+fn draw_logs(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    election: &ElectionPicture,
+    rows: &[(String, &ElectionMember)],
+) -> usize {
+    let digits = |number: Option<&u64>| number.map_or(1, |number| number.to_string().len());
+    let terms = election.seats.iter().flat_map(|member| member.log.iter().flatten());
+    let cell = digits(election.columns.iter().flatten().max()).max(digits(terms.max()) + 2) + 1;
+    let left = rows.iter().map(|(label, _)| display_width(label)).max().unwrap_or(0).max(7) + 4;
+    let skipped = election.columns.len().saturating_sub(canvas.width().saturating_sub(left) / cell);
+    let columns =
+        || (left + cell - 1..).step_by(cell).zip(election.columns.iter().enumerate().skip(skipped));
+    canvas.draw_text(2, y, PictureLabel::Log.text(canvas.lang), Tint::Quiet);
+    for (end, (_, index)) in columns() {
+        canvas.draw_right_aligned(
+            end,
+            y,
+            &index.map_or("… ".to_owned(), |index| index.to_string()),
+            Tint::Quiet,
+        );
+    }
+    let right = left + cell * columns().count();
+    for (y, (label, member)) in (y + 1..).zip(rows) {
+        let tint = if member.standing.is_down() { Tint::Quiet } else { Tint::Text };
+        canvas.draw_text(2, y, label, tint);
+        for (end, (column, index)) in columns() {
+            let (text, tint) = match (*index, member.log.get(column).copied().flatten()) {
+                (Some(index), Some(term)) if index <= member.commit => (format!("{term} "), tint),
+                (_, Some(term)) => (format!("({term})"), Tint::Wait),
+                (Some(index), None) if index > member.last => ("· ".to_owned(), Tint::Quiet),
+                (_, None) => ("… ".to_owned(), Tint::Quiet),
+            };
+            canvas.draw_right_aligned(end, y, &text, tint);
+        }
+        let committed =
+            columns().filter(|(_, (_, index))| index.is_some_and(|index| index <= member.commit));
+        canvas.draw_text(committed.last().map_or(left - 1, |(end, _)| end), y, "┃", Tint::Live);
+        let room = canvas.width().saturating_sub(right + 1);
+        let short = member.log_note.rsplit(", ").next().unwrap_or_default();
+        if let Some(note) =
+            [&member.log_note, short].into_iter().find(|note| display_width(note) < room)
+        {
+            canvas.draw_text(right + 1, y, note, Tint::Quiet);
+        }
+    }
+    right
 }

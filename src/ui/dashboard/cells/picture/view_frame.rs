@@ -175,6 +175,15 @@ pub(in crate::dashboard::cells) fn draw_frame(
     canvas.hits.push(ClickableRegion { area, what: HitTarget::Strip });
 }
 
+/// Returns the rows available to a picture that tells its own history, and so needs no log.
+pub(super) fn bounds_without_log(canvas: &mut PictureCanvas<'_>, screen: &Screen) -> PictureBounds {
+    let bottom = canvas.height().saturating_sub(usize::from(FooterLayout::Full.row_count()));
+    match guiding_sentences(screen) {
+        Some(_) => draw_log_and_get_bounds(canvas, screen, &[]),
+        None => PictureBounds { top: if canvas.height() < 28 { 2 } else { 3 }, bottom },
+    }
+}
+
 /// Returns the rows available to a picture. On a tall screen, draws the log below them.
 pub(super) fn draw_log_and_get_bounds(
     canvas: &mut PictureCanvas<'_>,

@@ -1,0 +1,191 @@
+//! Draws the sequence diagram of an election, with one lane below each member.
+
+use std::ops::Range;
+
+use crate::dashboard::cells::styled_line::{display_width, truncate};
+use crate::dashboard::color_palette::Tint;
+use crate::dashboard::picture::{ArrowState, ElectionMessage, ElectionPicture, ElectionRow};
+use crate::narration::number_format::format_timestamp;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::election::ElectionStep;
+
+use super::canvas::PictureCanvas;
+use super::view_frame::PictureBounds;
+
+/// The column after the times.
+const TIME_END: usize = 8;
+/// The rows that are kept for replication messages between elections.
+const MESSAGE_ROWS: usize = 2;
+
+/// Returns the number of rows that did not fit.
+pub(super) fn draw_diagram(
+    canvas: &mut PictureCanvas<'_>,
+    frame: PictureBounds,
+    lanes: &[usize],
+    election: &ElectionPicture,
+) -> usize {
+    let room = frame.bottom.saturating_sub(frame.top);
+    let reserved = if election.is_recent || election.lease.is_some() { 0 } else { MESSAGE_ROWS };
+    let rows = election.main_rows(room.saturating_sub(reserved));
+    for (y, offset) in (frame.top..frame.bottom).zip(0..) {
+        let row = rows.get(offset);
+        for (index, (x, member)) in lanes.iter().zip(&election.seats).enumerate() {
+            // A lane is broken from the member's last fault until its recovery.
+            let mut earlier =
+                election.rows.iter().rev().filter(|other| {
+                    other.lane == index && row.is_some_and(|row| other.at <= row.at)
+                });
+            let is_down = match earlier
+                .find(|other| (ElectionStep::Crashed..=ElectionStep::Running).contains(&other.step))
+            {
+                Some(fault) => fault.step != ElectionStep::Running,
+                None => member.standing.is_down() && (row.is_none() || !member.led),
+            };
+            canvas.draw_text(*x, y, if is_down { "╎" } else { "│" }, Tint::Rest);
+        }
+        let Some(row) = row else { continue };
+        let time = format_timestamp(canvas.lang, row.at);
+        if lanes.first().is_some_and(|first| *first >= TIME_END) {
+            let time = time.trim_end_matches(" s");
+            canvas.draw_right_aligned(TIME_END.max(time.len()), y, time, Tint::Quiet);
+        }
+        match lanes.get(row.lane) {
+            Some(x) if row.peers.is_empty() => draw_local_step(canvas, (*x, y), lanes, row),
+            Some(x) => draw_messages(canvas, (*x, y), lanes, row),
+            None => {}
+        }
+    }
+    for (y, message) in (frame.top + rows.len()..frame.bottom).zip(&election.messages) {
+        draw_replication_message(canvas, y, lanes, message);
+    }
+    election.rows.len() - rows.len()
+}
+
+fn draw_local_step(
+    canvas: &mut PictureCanvas<'_>,
+    (x, y): (usize, usize),
+    lanes: &[usize],
+    row: &ElectionRow,
+) {
+    let width = display_width(&row.label) + 2;
+    let start = if x + width < canvas.width() || x < TIME_END + width { x + 1 } else { x - width };
+    canvas.draw_text(start, y, &format!(" {} ", row.label), row.tint);
+    canvas.draw_text(x, y, row.sign, row.tint);
+    for (lane, ticks) in &row.timers {
+        let is_free = |x: &&usize| **x >= start + width || **x + 2 + ticks.len() < start;
+        if let Some(x) = lanes.get(*lane).filter(is_free) {
+            canvas.draw_text(x + 2, y, ticks, Tint::Quiet);
+        }
+    }
+}
+
+/// Draws the messages between the member at `x` and its peers as one line.
+fn draw_messages(
+    canvas: &mut PictureCanvas<'_>,
+    (x, y): (usize, usize),
+    lanes: &[usize],
+    row: &ElectionRow,
+) {
+    let peers = row.peers.iter().filter_map(|(peer, state)| Some((*lanes.get(*peer)?, *state)));
+    let mut peers: Vec<(usize, ArrowState)> = peers.collect();
+    // The line to a near peer covers the line to a far one.
+    peers.sort_unstable_by_key(|(peer, _)| (std::cmp::Reverse(peer.abs_diff(x)), *peer));
+    let is_delivered = |state| matches!(state, ArrowState::Arrived | ArrowState::InFlight);
+    for (peer, state) in &peers {
+        let passes = |(other, state): &(usize, ArrowState)| {
+            is_delivered(*state) && (x.min(*other)..=x.max(*other)).contains(peer)
+        };
+        let is_solid = is_delivered(*state) || peers.iter().any(passes);
+        let (line, tint) = if is_solid { ("─", row.tint) } else { ("╌", Tint::Quiet) };
+        canvas.draw_text(x.min(*peer), y, &line.repeat(x.abs_diff(*peer)), tint);
+    }
+    canvas.draw_text(
+        x,
+        y,
+        if row.is_answer { "│" } else { "●" },
+        if row.is_answer { Tint::Rest } else { row.tint },
+    );
+    for (peer, state) in &peers {
+        let (from, to) = if row.is_answer { (*peer, x) } else { (x, *peer) };
+        canvas.draw_text(from, y, "●", row.tint);
+        let (head, before) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
+        match state {
+            ArrowState::Arrived => canvas.draw_text(to, y, head, row.tint),
+            ArrowState::InFlight => {
+                if !row.is_answer {
+                    canvas.draw_text(to, y, "│", Tint::Rest);
+                }
+                canvas.draw_text(before, y, head, Tint::Loud)
+            }
+            ArrowState::Lost => canvas.draw_text(to, y, "✖", Tint::Quiet),
+            ArrowState::Unsent => 0,
+        };
+    }
+    let mut ends: Vec<usize> = peers.iter().map(|(peer, _)| *peer).chain([x]).collect();
+    ends.sort_unstable();
+    let mut gaps: Vec<Range<usize>> =
+        ends.windows(2).map(|pair| pair[0] + 2..pair[1].saturating_sub(1)).collect();
+    let is_lost = |gap: &Range<usize>| {
+        let far_end = if gap.start > x { gap.end + 1 } else { gap.start - 2 };
+        peers.contains(&(far_end, ArrowState::Lost))
+    };
+    gaps.sort_unstable_by_key(|gap| (is_lost(gap), gap.start.abs_diff(x), gap.start));
+    draw_label(canvas, y, (&gaps, ends[0]..ends[ends.len() - 1]), row);
+}
+
+/// Puts the label on the line if it fits, else beside the line, and else shortens it to its first clause.
+fn draw_label(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    (gaps, line): (&[Range<usize>], Range<usize>),
+    row: &ElectionRow,
+) {
+    let clause = row.label.split_inclusive([':', '?']).next().filter(|_| !row.is_refusal());
+    let clause = clause.map_or(row.label.as_str(), |clause| clause.trim_end_matches(':'));
+    for label in [row.label.as_str(), clause] {
+        let width = display_width(label) + 2;
+        let inside = gaps
+            .iter()
+            .find(|gap| gap.len() >= width)
+            .map(|gap| gap.start + (gap.len() - width) / 2);
+        let right = Some(line.end + 1).filter(|start| start + width <= canvas.width() + 1);
+        let left = line.start.checked_sub(width).filter(|start| *start >= TIME_END);
+        if let Some(x) = inside.or(right).or(left) {
+            canvas.draw_text(x, y, &format!(" {label} "), row.tint);
+            return;
+        }
+    }
+    if let Some(gap) = gaps.iter().max_by_key(|gap| gap.len()) {
+        canvas.draw_text(gap.start, y, &truncate(clause, gap.len()), row.tint);
+    }
+}
+
+/// Draws a message with a dot at its current position, or a cross where it was dropped.
+fn draw_replication_message(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    lanes: &[usize],
+    message: &ElectionMessage,
+) {
+    let Some((&from, &to)) = lanes.get(message.from).zip(lanes.get(message.to)) else { return };
+    let (left, length) = (from.min(to), from.abs_diff(to));
+    canvas.draw_text(
+        left + 1,
+        y,
+        &(if message.lost { "╌" } else { "─" }).repeat(length - 1),
+        Tint::Quiet,
+    );
+    let label = message
+        .word
+        .label()
+        .map(|label| format!(" {} ", label.text(canvas.lang)))
+        .unwrap_or_default();
+    canvas.draw_centered(left + length / 2, y, &label, Tint::Text);
+    canvas.draw_text(to, y, if from < to { "▶" } else { "◀" }, Tint::Quiet);
+    let offset = usize::try_from(message.way.min(1_000)).unwrap_or(0) * (length - 1) / 1_000;
+    let x = if from < to { from + offset } else { from - offset };
+    if x.abs_diff(left + length / 2) > display_width(&label) / 2 || message.lost {
+        let (sign, tint) = if message.lost { ("✖", Tint::Lost) } else { ("●", Tint::Loud) };
+        canvas.draw_text(x, y, sign, tint);
+    }
+}

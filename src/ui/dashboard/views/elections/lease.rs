@@ -1,0 +1,118 @@
+//! The picture of an election by Lease: the holder, each standby's count, and the update that wins.
+
+use crate::api::well_known_constants::NS_KUBE_SYSTEM;
+use crate::api::{KeyRef, Kind, Lease, Resource as _};
+use crate::dashboard::page_model::Target;
+use crate::dashboard::picture::{
+    ElectionMember, ElectionPicture, ElectionTimer, EtcdMemberState, Headline,
+};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::headline;
+use crate::kernel::ActorState;
+use crate::narration::number_format::rounded_duration;
+use crate::observe::election_log::ElectionEventKind;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
+
+use super::rows::build_rows;
+use super::waiting::describe_waiting;
+use super::{Election, GROUP_PAGES};
+
+pub(in crate::dashboard::views) fn build_picture<'c>(
+    cx: &ViewContext<'c>,
+    election: &Election<'c>,
+) -> ElectionPicture {
+    let seats: Vec<ElectionMember> =
+        (0..election.slots.len()).map(|index| build_candidate(cx, election, index)).collect();
+    let mut picture = ElectionPicture {
+        seats,
+        rows: build_rows(cx, election, &[]),
+        is_recent: election.is_recent(cx.run.now()),
+        is_takeover: election.is_takeover(),
+        lease: Some(describe_lease(cx, election).unwrap_or_default()),
+        waiting: describe_waiting(cx, election),
+        ..ElectionPicture::default()
+    };
+    picture.head = build_headline(cx, election, &picture);
+    picture
+}
+
+fn build_candidate(cx: &ViewContext<'_>, election: &Election<'_>, index: usize) -> ElectionMember {
+    let (sim, slot, lang) = (cx.run.sim(), election.slots[index], cx.lang);
+    let leads = sim.world().leader(election.group, |other| other == slot).is_some();
+    let is_replaced = election.phase.winner.is_some_and(|winner| winner != index);
+    let (standing, role) = match sim.state(slot) {
+        ActorState::Crashed => (EtcdMemberState::Dead, PictureLabel::Dead.text(lang)),
+        ActorState::Paused => (EtcdMemberState::Frozen, PictureLabel::Frozen.text(lang)),
+        _ if leads && is_replaced => {
+            (EtcdMemberState::Follower, PictureLabel::OldLeader.text(lang))
+        }
+        _ if leads => (EtcdMemberState::Leader, PictureLabel::Leader.text(lang)),
+        ActorState::Running => (EtcdMemberState::Follower, ElectionText::Standby.text(lang)),
+    };
+    let timer = cx.seen.elections.lease_timer(election.group, index).map(|(since, duration)| {
+        let timeout = u32::try_from(duration.as_secs()).unwrap_or(u32::MAX);
+        let elapsed = u32::try_from(cx.run.now().since(since).as_secs()).unwrap_or(u32::MAX);
+        ElectionTimer { elapsed: elapsed.min(timeout), timeout, longest: timeout }
+    });
+    let is_cut = super::super::map::is_partitioned(cx, slot);
+    let led = standing.is_down() && election.phase.old_leader == Some(index);
+    let note = match standing == EtcdMemberState::Leader {
+        _ if led => ElectionText::WasLeader.text(lang),
+        true if election.phase.ended.is_some() => ElectionText::Renewing.text(lang),
+        true | false => "",
+    };
+    ElectionMember {
+        role,
+        is_cut,
+        led: led || leads && is_replaced,
+        timer: timer.filter(|_| !standing.is_down()),
+        note: note.to_owned(),
+        ..ElectionMember::new(Target::Process(slot), cx.seen.directory.name(slot), standing)
+    }
+}
+
+/// The Lease as etcd stores it. A holder's identity is its machine's name and a random suffix.
+fn describe_lease(cx: &ViewContext<'_>, election: &Election<'_>) -> Option<String> {
+    let (_, name) = GROUP_PAGES.into_iter().find(|(group, _)| *group == election.group)?;
+    let object = cx.seen.model.named(Kind::Lease, KeyRef { namespace: &NS_KUBE_SYSTEM, name })?;
+    let spec = &Lease::of(object)?.spec;
+    let holder = spec.holder_identity.split('_').next()?;
+    let count = spec.lease_transitions.to_string();
+    Some(
+        ElectionText::LeaseHolder
+            .fill(cx.lang, &[("lease", name), ("holder", holder), ("count", &count)]),
+    )
+}
+
+fn build_headline(
+    cx: &ViewContext<'_>,
+    election: &Election<'_>,
+    picture: &ElectionPicture,
+) -> Headline {
+    let (lang, phase) = (cx.lang, election.phase);
+    let named = |key: ElectionText, index: usize| {
+        key.fill(lang, &[("name", picture.seats[index].name.as_str())])
+    };
+    let Some(winner) = phase.winner else {
+        let summary = phase.old_leader.map(|holder| named(ElectionText::LeaseStale, holder));
+        let last = picture
+            .rows
+            .last()
+            .filter(|row| row.at > phase.opened && row.step != ElectionStep::Running);
+        return headline::new(
+            summary.unwrap_or_else(|| ElectionText::LeaseFree.text(lang).to_owned()),
+            last.map_or(ElectionText::LeaseRule.text(lang), |row| &row.sentence),
+        );
+    };
+    let expiry = election.events.iter().find_map(|event| {
+        let ElectionEventKind::LeaseRead { waited, duration } = event.kind else { return None };
+        (event.member == winner && waited >= duration).then(|| rounded_duration(lang, duration))
+    });
+    let reason = match expiry {
+        Some(duration) => ElectionText::LeaseTaken.fill(lang, &[("duration", duration)]),
+        None => ElectionText::LeaseFirst.text(lang).to_owned(),
+    };
+    headline::new(named(ElectionText::LeaseHeld, winner), reason)
+}

@@ -1,0 +1,212 @@
+//! Finds the latest election in the election log, and decides how long playback holds each of its steps.
+//!
+//! | File | Contents |
+//! |---|---|
+//! | `rows` | the rows of the sequence diagram |
+//! | `row_texts` | their symbols, priorities and sentences |
+//! | `logs` | the aligned Raft logs |
+//! | `lease` | the picture of an election by Lease |
+//! | `waiting` | the requests and pods that wait for a leader |
+
+pub(super) mod lease;
+pub(super) mod logs;
+mod row_texts;
+pub(super) mod rows;
+pub(super) mod waiting;
+
+use std::mem::discriminant;
+
+use crate::cluster::{ActorRole, ElectionGroup};
+use crate::dashboard::page_model::Target;
+use crate::kernel::{ActorState, SimTime, Slot, Span};
+use crate::observe::Observation;
+use crate::observe::election_log::{ElectionEvent, ElectionEventKind as Kind};
+use crate::runner::Run;
+
+/// The real time for which playback holds a step that is new to the election.
+const STEP_HOLD: Span = Span::millis(700);
+/// The same for a step that an earlier round has already shown.
+const REPEAT_HOLD: Span = Span::millis(80);
+/// The same for the first commit, or for the update that wins a Lease.
+const RESULT_HOLD: Span = Span::millis(2_500);
+/// How long after its end an election remains the subject of the picture.
+const RECENT: Span = Span::secs(10);
+
+/// Each group, and the name of the page that shows its latest election.
+pub(crate) const GROUP_PAGES: [(ElectionGroup, &str); 3] = [
+    (ElectionGroup::Etcd, "etcd"),
+    (ElectionGroup::Scheduler, "kube-scheduler"),
+    (ElectionGroup::Controllers, "kube-controller-manager"),
+];
+
+pub(crate) fn group_of_page(target: &Target) -> Option<ElectionGroup> {
+    let is_named = |name: &str| matches!(target, Target::Named(page) if page == name);
+    GROUP_PAGES.into_iter().find(|(_, name)| is_named(name)).map(|(group, _)| group)
+}
+
+/// The latest election of a group, from the loss of a leader until now.
+#[derive(Clone, Debug)]
+pub(crate) struct Election<'a> {
+    pub(crate) group: ElectionGroup,
+    pub(crate) phase: ElectionPhase,
+    pub(super) events: Vec<&'a ElectionEvent>,
+    pub(crate) slots: Vec<Slot>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct ElectionPhase {
+    /// The index of the first event in the log.
+    first: usize,
+    /// When the old leader was lost.
+    pub(crate) opened: SimTime,
+    /// `None` in a cluster's first election.
+    pub(crate) old_leader: Option<usize>,
+    pub(super) winner: Option<usize>,
+    /// The time of the first commit, or of the update that won the Lease.
+    pub(crate) ended: Option<SimTime>,
+}
+
+impl<'a> Election<'a> {
+    pub(crate) fn latest(seen: &'a Observation, group: ElectionGroup) -> Self {
+        let log: Vec<&ElectionEvent> = seen.elections.events(group).iter().collect();
+        let phase = latest_phase(&log, group);
+        let counts = seen.directory.counts();
+        let (role, count): (fn(u32) -> ActorRole, u32) = match group {
+            ElectionGroup::Etcd => (ActorRole::Etcd, counts.etcd_members),
+            ElectionGroup::Scheduler => (ActorRole::Scheduler, counts.control_planes),
+            ElectionGroup::Controllers => (ActorRole::Controllers, counts.control_planes),
+        };
+        let slots = (0..count).map(|number| seen.directory.slot(role(number))).collect();
+        Election { group, phase, events: log[phase.first..].to_vec(), slots }
+    }
+
+    /// The election that the Raft view shows: etcd's, unless a Lease lost its holder after etcd settled.
+    pub(crate) fn shown(seen: &'a Observation) -> Self {
+        let raft = Election::latest(seen, ElectionGroup::Etcd);
+        // A machine's crash takes an etcd follower and a Lease holder at the same instant.
+        let is_later = |opened: SimTime| {
+            raft.events.last().is_none_or(|last| {
+                last.at < opened
+                    || last.at == opened && matches!(last.kind, Kind::StateChanged { .. })
+            })
+        };
+        let leases = [ElectionGroup::Controllers, ElectionGroup::Scheduler].into_iter();
+        leases
+            .map(|group| Election::latest(seen, group))
+            .filter(|lease| lease.is_takeover() && is_later(lease.phase.opened))
+            .max_by_key(|lease| lease.phase.opened)
+            .filter(|_| raft.phase.ended.is_some())
+            .unwrap_or(raft)
+    }
+
+    /// Whether several members compete for the place of a lost leader.
+    pub(crate) fn is_takeover(&self) -> bool {
+        self.phase.old_leader.is_some() && self.slots.len() > 1
+    }
+
+    pub(super) fn is_recent(&self, now: SimTime) -> bool {
+        self.phase.ended.is_none_or(|ended| now.since(ended) <= RECENT)
+    }
+
+    /// Whether the election is undecided, and a running member can reach a majority of etcd to decide it.
+    pub(crate) fn can_be_won(&self, run: &Run) -> bool {
+        let (sim, directory) = (run.sim(), run.sim().world().directory());
+        let is_running = |slot: &Slot| sim.state(*slot) == ActorState::Running;
+        let members = directory.counts().etcd_members;
+        let etcd = (0..members).map(|number| directory.slot(ActorRole::Etcd(number)));
+        let reaches_majority = |slot: &Slot| {
+            let is_reachable = |other: &Slot| other == slot || !sim.links().severs(*slot, *other);
+            etcd.clone().filter(is_running).filter(is_reachable).count() * 2 > members as usize
+        };
+        self.phase.ended.is_none()
+            && self.slots.len() > 1
+            && self.slots.iter().any(|slot| is_running(slot) && reaches_majority(slot))
+    }
+
+    /// The real time for which playback holds the steps that happened at `now`.
+    pub(crate) fn hold_at(&self, now: SimTime) -> Span {
+        let is_same_step = |a: &ElectionEvent, b: &ElectionEvent| match (&a.kind, &b.kind) {
+            _ if a.member != b.member => false,
+            (Kind::Campaigned { kind: a, .. }, Kind::Campaigned { kind: b, .. }) => a == b,
+            (Kind::Decided(a), Kind::Decided(b)) => {
+                (a.candidate, a.kind, a.refusal.is_some())
+                    == (b.candidate, b.kind, b.refusal.is_some())
+            }
+            (a, b) => discriminant(a) == discriminant(b),
+        };
+        let (before, current) = self.events.split_at(self.events.partition_point(|e| e.at < now));
+        let hold = |event: &&ElectionEvent| {
+            if self.phase.ended == Some(event.at) {
+                RESULT_HOLD
+            } else if matches!(event.kind, Kind::Unreachable { .. } | Kind::AnswerArrived { .. })
+                || self.phase.ended.is_some()
+            {
+                Span::ZERO
+            } else if before.iter().any(|earlier| is_same_step(earlier, event)) {
+                REPEAT_HOLD
+            } else {
+                STEP_HOLD
+            }
+        };
+        current.iter().map(hold).max().unwrap_or(Span::ZERO)
+    }
+}
+
+/// Finds the last election in a log. A campaign beside a working leader, such as that of an isolated member,
+/// starts no election: its events follow the previous one.
+fn latest_phase(log: &[&ElectionEvent], group: ElectionGroup) -> ElectionPhase {
+    let (mut phase, mut previous) = (ElectionPhase::default(), ElectionPhase::default());
+    let (mut leader, mut round_start) = (None, None);
+    for (index, event) in log.iter().enumerate() {
+        let is_leader = leader == Some(event.member);
+        let has_won = matches!(event.kind, Kind::Won { .. });
+        let has_quit = matches!(
+            event.kind,
+            Kind::SteppedDown { .. } | Kind::StateChanged { state: ActorState::Crashed, .. }
+        );
+        let is_silent = matches!(
+            event.kind,
+            Kind::StateChanged { state: ActorState::Paused, .. }
+                | Kind::ConnectionChanged { is_isolated: true, .. }
+        );
+        let is_back = matches!(
+            event.kind,
+            Kind::StateChanged { state: ActorState::Running, .. }
+                | Kind::ConnectionChanged { is_isolated: false, .. }
+                | Kind::LeaseRenewed
+        );
+        if phase.ended.is_some() && (has_won || is_leader && (has_quit || is_silent)) {
+            let follows_round = has_won
+                || group != ElectionGroup::Etcd
+                || event.kind == Kind::SteppedDown { has_newer_term: true };
+            let same_instant = log[..index].iter().rev().take_while(|other| other.at == event.at);
+            let first =
+                round_start.filter(|_| follows_round).unwrap_or(index - same_instant.count());
+            previous = phase;
+            phase = ElectionPhase {
+                first,
+                opened: event.at,
+                old_leader: leader,
+                ..ElectionPhase::default()
+            };
+        }
+        if has_won {
+            (leader, phase.winner) = (Some(event.member), Some(event.member));
+        } else if is_leader && has_quit {
+            (leader, phase.winner) = (None, None);
+        } else if is_leader && is_back && phase.winner.is_none() {
+            // The leader has returned before anybody replaced it.
+            phase = previous;
+        }
+        let is_committed = is_leader && matches!(event.kind, Kind::Committed { .. });
+        if is_committed || has_won && group != ElectionGroup::Etcd {
+            (phase.ended, round_start) = (Some(event.at), None);
+        }
+        let is_transfer = matches!(event.kind, Kind::Campaigned { .. })
+            && index.checked_sub(1).is_none_or(|before| log[before].at != event.at);
+        if is_transfer || matches!(event.kind, Kind::TimedOut { .. } | Kind::LeaseRenewed) {
+            round_start = Some(index);
+        }
+    }
+    phase
+}
