@@ -204,8 +204,10 @@ fn winner_mark(rows: &[ElectionRow], winner: usize, voter: usize) -> VoteMark {
     }
 }
 
+/// Shortens a list of more than two members to `etcd-1,3,4,5`, so that it fits in a headline.
 fn join_names<'a>(members: impl Iterator<Item = &'a ElectionMember>) -> String {
-    members.map(|member| member.name.as_str()).collect::<Vec<_>>().join(", ")
+    let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
+    if names.len() > 2 { names.join(",").replace(",etcd-", ",") } else { names.join(", ") }
 }
 
 fn build_headline(

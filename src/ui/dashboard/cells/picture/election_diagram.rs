@@ -142,7 +142,9 @@ fn draw_label(
 ) {
     let clause = row.label.split_inclusive([':', '?']).next().filter(|_| !row.is_refusal());
     let clause = clause.map_or(row.label.as_str(), |clause| clause.trim_end_matches(':'));
-    for label in [row.label.as_str(), clause] {
+    let count = row.label.rfind(" ×").filter(|_| clause != row.label);
+    let clause = format!("{clause}{}", count.map_or("", |start| &row.label[start..]));
+    for label in [&row.label, &clause] {
         let width = display_width(label) + 2;
         let inside = gaps
             .iter()
@@ -156,7 +158,7 @@ fn draw_label(
         }
     }
     if let Some(gap) = gaps.iter().max_by_key(|gap| gap.len()) {
-        canvas.draw_text(gap.start, y, &truncate(clause, gap.len()), row.tint);
+        canvas.draw_text(gap.start, y, &truncate(&clause, gap.len()), row.tint);
     }
 }
 

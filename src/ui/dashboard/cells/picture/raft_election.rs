@@ -30,7 +30,7 @@ pub(super) fn draw_election(
     let count = election.seats.len().max(1);
     let pitch = (canvas.width().saturating_sub(2) / count).clamp(4, 36);
     let width = (pitch - usize::from(pitch > 13)).min(MAX_MEMBER_WIDTH);
-    let first = canvas.width().saturating_sub(pitch * (count - 1) + width).div_ceil(2).min(8);
+    let first = canvas.width().saturating_sub(pitch * (count - 1) + width).div_ceil(2);
     let lefts = (0..election.seats.len()).map(|index| first + index * pitch);
     for (member, left) in election.seats.iter().zip(lefts.clone()) {
         draw_member(canvas, (left, frame.top), width, member, election.lease.is_none());
@@ -39,7 +39,7 @@ pub(super) fn draw_election(
     let room = frame.bottom.saturating_sub(top);
     let mut logs = log_rows(election, false);
     let summary_rows = |logs: usize| logs + 1 + usize::from(election.waiting.is_some());
-    if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS {
+    if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS.min(election.rows.len()) {
         logs = log_rows(election, true);
     }
     // A tall screen has blank lines between the parts, and a legend.
@@ -90,7 +90,9 @@ fn draw_summary(
     (text, tint): (&str, Tint),
 ) -> usize {
     canvas.draw_text(2, y, title, Tint::Quiet);
-    let text = truncate(text, canvas.width().saturating_sub(SUMMARY_COLUMN));
+    let room = canvas.width().saturating_sub(SUMMARY_COLUMN);
+    let clause = text.split_once("; ").filter(|_| display_width(text) > room);
+    let text = truncate(clause.map_or(text, |(first, _)| first), room);
     canvas.draw_text(SUMMARY_COLUMN, y, &text, tint)
 }
 

@@ -35,7 +35,7 @@ pub(super) const fn style_of(step: Step) -> StepStyle {
         Step::RefusesOtherVote => ("", Tint::Lost, 6, S::RefusesOtherVote),
         Step::RefusesHasLeader => ("", Tint::Lost, 6, S::RefusesHasLeader),
         Step::RefusesReadLease => ("", Tint::Lost, 6, S::RefusesReadLease),
-        Step::RefusesStaleTerm => ("", Tint::Lost, 6, S::RefusesStaleTerm),
+        Step::RefusesStaleTerm => ("", Tint::Lost, 4, S::RefusesStaleTerm),
         Step::Won => ("★", Tint::Live, 12, S::Won),
         Step::FirstEntry => ("", Tint::Text, 2, S::FirstEntry),
         Step::Acknowledged => ("", Tint::Text, 2, S::Acknowledged),

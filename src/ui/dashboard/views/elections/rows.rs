@@ -16,6 +16,8 @@ use super::row_texts::style_of;
 
 /// A message that has not arrived after this long is shown as lost.
 const MAX_TRANSIT: Span = Span::secs(2);
+/// The number of refusals, counted from the newest, that keep their priority.
+const MAIN_REFUSALS: usize = 3;
 /// Raises a row above all rows of the default priorities but the winner's.
 const PROMOTION: u8 = 9;
 
@@ -68,6 +70,9 @@ pub(in crate::dashboard::views) fn build_rows<'c>(
     election.events.iter().for_each(|event| builder.add_event(event));
     let mut rows: Vec<ElectionRow> =
         builder.fold_rounds().into_iter().map(|draft| builder.finish(draft)).collect();
+    // A long split vote has more refusals than any screen has rows.
+    let refusals = rows.iter_mut().rev().filter(|row| row.is_refusal());
+    refusals.skip(MAIN_REFUSALS).for_each(|row| row.priority = row.priority.min(4));
     let (ended, is_recent) = (election.phase.ended, election.is_recent(cx.run.now()));
     // The newest steps are the subject, unless an election has just ended.
     if ended.is_none() || !is_recent {
@@ -218,6 +223,9 @@ impl RowBuilder<'_, '_> {
     }
 
     fn add_request(&mut self, at: SimTime, step: Step, round: Round) {
+        if self.voters.len() < 2 {
+            return;
+        }
         let last =
             self.rounds.iter().rfind(|(other, _)| *other == round).map_or(0, |(_, last)| *last);
         if step == Step::AsksPreVote {
@@ -346,9 +354,7 @@ impl RowBuilder<'_, '_> {
         let leadership = Round { kind: None, ..round };
         self.rounds.push((leadership, entry));
         late.into_iter().for_each(|voter| self.add_grant(event.at, round, voter));
-        if all > 1 {
-            self.add_request(event.at, Step::FirstEntry, leadership);
-        }
+        self.add_request(event.at, Step::FirstEntry, leadership);
     }
 
     /// Only a standby's latest fruitless read has a row.
