@@ -97,7 +97,9 @@ impl<'r> LessonPanel<'r> {
     }
 
     fn bookmark_time(&self, bookmark: &str) -> Option<SimTime> {
-        mark_time(self.marks, bookmark)
+        // A passage at a fixed time holds only for the original run.
+        let time = || bookmark.parse::<Duration>().ok().filter(|_| self.original.is_none());
+        mark_time(self.marks, bookmark).or_else(|| Some(SimTime::ZERO + time()?.0))
     }
 
     /// The passages that name a bookmark instead of a time. Only these are predicted.
@@ -121,13 +123,14 @@ impl<'r> LessonPanel<'r> {
     fn is_visible(&self, index: usize) -> bool {
         let hides_other_runs = self.secret && !self.covers_scenario();
         let is_ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {
+            Some(name) if self.original.is_some() && name.parse::<Duration>().is_ok() => false,
             Some(name) => !self.is_reached(name),
             None => hides_other_runs && passage.moment.is_some(),
         };
         let (before, rest) = self.lesson.passages.split_at(index);
         let Some(passage) = rest.first() else { return false };
-        if self.passage_bookmark(passage).is_some() {
-            return !is_ahead(passage);
+        if let Some(name) = self.passage_bookmark(passage) {
+            return self.is_reached(name);
         }
         let next = rest.iter().find(|next| next.moment.is_some());
         let next = next.filter(|_| passage.is_answer || passage.moment.is_some());
@@ -346,10 +349,8 @@ impl<'r> LessonPanel<'r> {
     }
 }
 
-/// The time of the marker with this name, or the time that the name spells.
 fn mark_time(marks: &[TimeMarker], name: &str) -> Option<SimTime> {
-    let time = || name.parse::<Duration>().ok().map(|at| SimTime::ZERO + at.0);
-    marks.iter().find(|mark| mark.name == name).map(|mark| mark.at).or_else(time)
+    marks.iter().find(|mark| mark.name == name).map(|mark| mark.at)
 }
 
 /// Removes the backticks of inline code, and the checkbox that marks the right option of a prediction.

@@ -195,7 +195,7 @@ impl UiState {
             return;
         };
         let [panel] = panels else { return };
-        if panel.page.picture().is_none()
+        if panel.page.picture().is_none() && !session.has_view_of_notes()
             || session.comparison.is_some()
             || self.display.projector.is_some()
         {

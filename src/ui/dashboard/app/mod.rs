@@ -190,7 +190,8 @@ impl App {
         let update = session.tick(elapsed);
         let changed = self.ui.apply_update(update);
         let polled = self.poll_kubectl();
-        let advanced = self.with_lessons(LessonNavigator::update_guided_path);
+        let found = self.lessons.find_step_time(&mut self.ui);
+        let advanced = self.with_lessons(LessonNavigator::update_guided_path) || found;
         self.on_playback_paused() || advanced || changed || polled || replayed
     }
 

@@ -181,12 +181,19 @@ impl OpenScenario {
         }
     }
 
+    /// Whether the view that the notes opened is still open. They are then shown beside it, even if it is a
+    /// table.
+    pub(super) fn has_view_of_notes(&self) -> bool {
+        let current = (self.view, self.panes[self.view].open_targets.last().cloned());
+        self.scenes.opened == Some(current)
+    }
+
     /// Returns to the default view, unless the user has left the one that the notes opened.
     pub(super) fn close_view_of_notes(&mut self) {
-        let current = (self.view, self.panes[self.view].open_targets.last().cloned());
-        if self.scenes.opened.take() == Some(current) {
+        if self.has_view_of_notes() {
             self.panes[self.view].close_all();
             self.show_scene_view(None);
         }
+        self.scenes.opened = None;
     }
 }

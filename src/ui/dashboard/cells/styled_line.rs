@@ -133,12 +133,13 @@ pub(super) fn wrap_styled_text(text: &Text, max_width: usize) -> Vec<Text> {
             let is_icon = wrapper.used_width() == 1;
             let parts = break_word(word, if is_icon { max_width - 2 } else { max_width });
             let mut is_break = parts.len() > 1 && !is_icon && wrapper.make_room(&gap, word);
-            // An opening bracket stays with the inline code after it.
-            if let Some(next) =
-                text.0.get(index + 1).filter(|_| word == "(" && span.text.ends_with('('))
-            {
-                let first = next.text.split(' ').next().unwrap_or_default();
-                is_break |= wrapper.make_room(&gap, &format!("({first}"));
+            // Brackets stay with the inline code between them.
+            if span.text.ends_with(word) && !gap.is_empty() && parts.len() == 1 {
+                let next = text.0[index + 1..].iter().flat_map(|span| span.text.chars());
+                let joined =
+                    word.chars().chain(next.take_while(|ch| *ch != ' ')).collect::<String>();
+                let has_bracket = word == "(" || joined[word.len()..].starts_with(')');
+                is_break |= has_bracket && wrapper.make_room(&gap, &joined);
             }
             for part in parts {
                 is_break |= wrapper.push(if is_break { "" } else { gap.as_str() }, part);

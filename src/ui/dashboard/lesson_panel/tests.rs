@@ -96,7 +96,7 @@ fn lesson_panel_shows_both_branch_and_original_event_times() {
 
 #[test]
 fn lesson_panel_highlights_passage_for_current_simulation_time() {
-    for (now, expected) in [(0, None), (61, Some(60)), (200, Some(108))] {
+    for (now, expected) in [(0, None), (60, Some(60)), (109, Some(108)), (200, Some(110))] {
         with_lesson_at(now, &OrderedMap::new(), |panel| {
             let page = panel.page();
             let Some(Block::Passages(passages)) = page.blocks.first() else { panic!("none") };

@@ -167,14 +167,20 @@ impl LessonNavigator {
         self.unsaved.lessons = true;
     }
 
+    /// Simulates toward the step's target time. Only a tick does this, so that a key press never waits.
+    /// Returns true if the phase changed.
+    pub(crate) fn find_step_time(&mut self, ui: &mut UiState) -> bool {
+        let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
+        let before @ WatchPhase::Finding { plays } = guide.phase else { return false };
+        guide.phase = guide.resolve_step_time(session, plays, ui.display.lang);
+        guide.phase != before
+    }
+
     /// Returns true if the phase changed.
     pub(super) fn advance_watch_phase(&mut self, ui: &mut UiState) -> bool {
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
         let before = guide.phase;
         guide.phase = match before {
-            WatchPhase::Finding { plays } => {
-                guide.resolve_step_time(session, plays, ui.display.lang)
-            }
             WatchPhase::Seeking { .. } | WatchPhase::Playing { .. } if session.seek.is_some() => {
                 before
             }
@@ -200,7 +206,7 @@ impl LessonNavigator {
                 (session.stop_at, session.pace) = (None, PlaybackSpeed::default());
                 WatchPhase::Idle
             }
-            WatchPhase::Idle => before,
+            WatchPhase::Finding { .. } | WatchPhase::Idle => before,
         };
         let has_changed = guide.phase != before;
         if has_changed && guide.phase == WatchPhase::Idle {

@@ -220,8 +220,8 @@ impl App {
         // On a large screen, the column next to a diagram shows the notes, or the known events if there are
         // none.
         let has_side_column = tier == SizeTier::Huge && picture.is_some() && !in_exercise;
-        let notes =
-            has_side_column && session.has_notes() || session.shows_notes && picture.is_some();
+        let notes = has_side_column && session.has_notes()
+            || session.shows_notes && (picture.is_some() || session.has_view_of_notes());
         let show_events = has_side_column && !notes && !show_lesson;
         let side =
             [(Focus::Lesson, show_lesson || notes), (Focus::Why, show_causes || show_events)];

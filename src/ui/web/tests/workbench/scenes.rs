@@ -21,6 +21,24 @@ fn a_scene_plays_to_its_bookmark_then_rests_and_stores_nothing() {
 }
 
 #[test]
+fn a_scene_plays_on_to_the_first_frame_that_shows_its_mark() {
+    let shows = json!({"conditions": "pod ilk-pod running", "since": "yerleşti"});
+    let moment = json!({"until": "yerleşti"});
+    let stage = json!({"at": 4_000, "from": 4_000, "until": 20_000});
+    for mut request in [moment, stage] {
+        request["do"] = json!("scene");
+        request["id"] = json!("a");
+        request["scenario"] = json!("first-pod");
+        request["shows"] = shows.clone();
+        let mut bench = Bench::open(request);
+        bench.call(json!({"do": "play", "on": true}));
+        bench.rest();
+        let at = bench.state["player"]["at"].as_u64().unwrap();
+        assert!((8_000..10_000).contains(&at), "{at}");
+    }
+}
+
+#[test]
 fn requests_are_drawn_only_to_pods_that_receive_them() {
     let mut bench = Bench::open(json!({"do": "exercise", "id": "09-d"}));
     bench.send(json!({"do": "check", "answers": {"sade": "25", "salon": "50", "dugum": "100"}}));
