@@ -192,13 +192,13 @@ fn headlines_and_countdowns_hide_the_answer_until_the_user_predicts() {
 fn chart_fits_80x24_screen_and_is_hidden_during_prediction_prompt() {
     let mut app = start_course(Some("17-kampanya-gunu"), (80, 24));
     press_enter_until_part(&mut app, "tahmin");
-    keys(&mut app, "2 enter enter");
+    keys(&mut app, "2 enter enter enter enter");
     let text = screen_text(&mut app);
     assert!(
         ["zaman  0 s", "ceil(", "artmaya başlar"].iter().all(|part| text.contains(part)),
         "{text}"
     );
-    keys(&mut app, "backspace");
+    keys(&mut app, "backspace backspace");
     let text = screen_text(&mut app);
     assert!(text.contains("[tahmin]") && !text.contains("zaman  0 s"), "{text}");
 }

@@ -146,3 +146,24 @@ fn stored_position_follows_its_anchor() {
         assert_eq!(stored_step(&id, "step: 2, step_anchor: \"summary\""), count - 1);
     }
 }
+
+#[test]
+fn position_of_release_0_4_0_leads_to_its_passage() {
+    const NO_STEP: usize = 999;
+    let (table, mut lost) = (include_str!("../compatibility/0.4.0/lesson-anchors.txt"), Vec::new());
+    for (id, anchors) in table.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
+        let lesson = load_lesson(id, Lang::En).expect(id).expect(id);
+        for anchor in anchors.lines() {
+            let index = stored_step(id, &format!("step: {NO_STEP}, step_anchor: \"{anchor}\""));
+            let step = format!("{:?} {:?}", lesson.headings.get(&index), lesson.steps.get(index));
+            let (key, stems) = anchor.split_once(' ').unwrap_or((anchor, ""));
+            let has_name = key.split(':').skip(1).all(|name| step.replace(' ', "_").contains(name));
+            let found = stems.split(' ').filter(|stem| step.to_lowercase().contains(stem)).count();
+            let has_words = key != "read" || found * 2 >= stems.split(' ').count();
+            if index == NO_STEP || !has_name || !has_words {
+                lost.push(format!("{id}: {anchor} leads to {index}"));
+            }
+        }
+    }
+    assert!(lost.is_empty(), "\n{}", lost.join("\n"));
+}

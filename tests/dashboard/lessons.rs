@@ -43,6 +43,8 @@ fn playback_pauses_for_prediction_and_then_shows_explanation() {
         assert!(text.contains("n2 öldü") && !text.contains("48,"), "{text}");
         keys(&mut app, "3 0 enter");
         tick_until_paused(&mut app);
+        assert_eq!(now(&mut app).as_secs(), 62, "the passage about the first lost request");
+        play_until_paused(&mut app);
         let text = screen_text(&mut app);
         assert!(text.contains("Tahmininiz 30 s; gerçekte 48,"), "{text}");
         // A letter is not valid in a time value, so the key keeps its normal function.

@@ -19,6 +19,7 @@ mod kubectl;
 mod large_clusters;
 mod large_screens;
 mod lesson_content;
+mod lesson_pages;
 mod lessons;
 mod map_layers;
 mod map_truth;
