@@ -177,6 +177,36 @@ fn an_exercise_that_is_not_unpacked_is_not_graded() {
 }
 
 #[test]
+fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
+    let dir = test_dir("class-files-deep");
+    let answer = "alistirmalar/01-b-gece-nobeti/answer.ron";
+    write_file(&dir, &format!("in/ada/1/2/3/4/5/{answer}"), "(");
+    write_file(&dir, &format!("in/can/1/2/3/{answer}"), "(");
+    write_file(&dir, "in/ece/1/2/3/4/5/notes.txt", "");
+    let (_, printed) = run_prova("grade in --csv --lang en", &[], &dir);
+    assert!(
+        printed.contains("ada,0,1,not-graded\ncan,0,1,invalid\nece,0,1,missing\n"),
+        "{printed}"
+    );
+    assert!(printed.contains("alistirmalar is nested too deeply"), "{printed}");
+    #[cfg(unix)]
+    for locked in ["can", "can/1/2/3/alistirmalar", &format!("can/1/2/3/{answer}")] {
+        use std::os::unix::fs::PermissionsExt as _;
+        let path = dir.join("in").join(locked);
+        let set_mode =
+            |mode| std::fs::set_permissions(&path, PermissionsExt::from_mode(mode)).unwrap();
+        set_mode(0);
+        // Permissions do not bind root.
+        let is_locked = std::fs::File::open(&path).is_err();
+        let (_, printed) = run_prova("grade in --csv --lang en", &[], &dir);
+        set_mode(0o755);
+        let is_reported =
+            printed.contains("can,0,1,not-graded") && printed.contains(&format!("{locked}: "));
+        assert_eq!(is_reported, is_locked, "{locked}: {printed}");
+    }
+}
+
+#[test]
 fn an_unreadable_archive_is_refused() {
     let dir = test_dir("class-files-archives");
     issue_codes("Ada Er\n", &dir);

@@ -27,6 +27,10 @@ crate::texts! {
             en: "{passed} passed  {failed} failed  ! unreadable  - not handed in  ? not graded",
         },
         NoWork { tr: "`alistirmalar` klasörü yok", en: "has no folder `alistirmalar`" },
+        WorkspaceTooDeep {
+            tr: "{folder} çok derinde olduğu için okunmadı; onu üst klasörlerden birine taşıyın",
+            en: "{folder} is nested too deeply and was not read; move it further up",
+        },
         SeveralWorkspaces {
             tr: "{graded} klasörü notlandırıldı; şunlarda da `alistirmalar` var, ama notlandırılmadı: {others}",
             en: "the folder {graded} was graded; these also hold `alistirmalar` and were not: {others}",

@@ -139,14 +139,14 @@ fn grade_exercises(
 ) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let students = students::find_students(submissions).map_err(|error| {
+    let students = students::find_students(submissions, lang).map_err(|error| {
         report_error(
             &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
             CliExit::Io,
             screen,
         )
     })?;
-    if students.iter().all(|student| student.workspace.is_none() && student.unread.is_empty()) {
+    if !students.iter().any(Student::has_work) {
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
@@ -208,6 +208,7 @@ fn write_grades(
         table_file::write_table(&table::to_csv(ids, rows), &[&folder], matches, screen)?;
         let notices = rows.iter().filter_map(|row| row.student.workspace_notice(lang));
         let notices = notices.chain(rows.iter().flat_map(table::review_remarks));
+        let notices = notices.chain(rows.iter().flat_map(|row| table::unread_remarks(row, lang)));
         notices.for_each(|notice| screen.error(&notice));
     } else {
         table::print_table(ids, rows, screen);

@@ -13,15 +13,15 @@ use serde_json::{Value, json};
 use crate::course::Exercise;
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::kernel::StableSort as _;
-use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::archive::Submissions;
 use crate::cli::exercises::grade_workspace;
+use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::windows_support::display_path;
 
-/// How many directory levels are searched. Unpacked archives often nest a student's work one or two levels
+/// How deep a workspace may be nested. Unpacked archives often nest a student's work one or two levels
 /// deep.
 const MAX_DEPTH: usize = 3;
 
@@ -37,11 +37,67 @@ pub(super) struct Student {
     pub(super) workspace: Option<PathBuf>,
     /// Any other workspaces found in the student's folder. They are not graded.
     pub(super) other_workspaces: Vec<PathBuf>,
-    /// The exercises that have a file that was not unpacked, with the cause. An empty id stands for all.
-    pub(super) unread: Vec<(String, ExamText)>,
+    /// The exercises that have a file that was not read, with the cause. An empty id stands for all.
+    pub(super) unread: Vec<(String, String)>,
 }
 
 impl Student {
+    fn find(folder: PathBuf, lang: Lang) -> Student {
+        let name = folder_name(&folder);
+        let (other_workspaces, unread) = (Vec::new(), Vec::new());
+        let mut student = Student { name, folder, workspace: None, other_workspaces, unread };
+        student.search(&student.folder.clone(), 0, lang);
+        let Some(exercises) = student.workspace.as_ref().map(|path| path.join(WORKSPACE_DIR))
+        else {
+            return student;
+        };
+        // An unreadable folder elsewhere does not put the graded workspace in doubt.
+        student.unread.retain(|(id, _)| !id.is_empty());
+        let unreadable =
+            |path: &Path, depth| Some(student.describe(find_unreadable(path, depth)?, lang));
+        let mut unread =
+            Vec::from_iter(unreadable(&exercises, 0).map(|cause| (String::new(), cause)));
+        for path in subfolders(&exercises).unwrap_or_default() {
+            unread.extend(unreadable(&path, 1).map(|cause| (folder_name(&path), cause)));
+        }
+        student.unread.extend(unread);
+        student
+    }
+
+    /// Collects the workspaces at and below `folder`, and the causes for which one may not be graded.
+    fn search(&mut self, folder: &Path, depth: usize, lang: Lang) {
+        let exercises = folder.join(WORKSPACE_DIR);
+        match (exercises.is_dir(), &self.workspace) {
+            (false, _) => {}
+            (true, _) if depth > MAX_DEPTH => {
+                let args = [("folder", self.shown(&exercises))];
+                let cause = GradeCommandText::WorkspaceTooDeep.fill(lang, &args);
+                let ids = subfolders(&exercises).unwrap_or_default();
+                self.unread.extend(ids.iter().map(|path| (folder_name(path), cause.clone())));
+            }
+            (true, None) => self.workspace = Some(folder.to_owned()),
+            (true, Some(_)) => self.other_workspaces.push(folder.to_owned()),
+        }
+        let unreadable = find_unreadable(folder, 0).map(|found| self.describe(found, lang));
+        self.unread.extend(unreadable.map(|cause| (String::new(), cause)));
+        // Beyond the depth limit, a link could form a cycle or lead through the whole disk.
+        let is_inside = |child: &Path| {
+            let paths = child.canonicalize().ok().zip(self.folder.canonicalize().ok());
+            !child.is_symlink() && paths.is_none_or(|(child, root)| child.starts_with(root))
+        };
+        let mut children = subfolders(folder).unwrap_or_default();
+        children.retain(|child| depth < MAX_DEPTH || is_inside(child));
+        children.iter().for_each(|child| self.search(child, depth + 1, lang));
+    }
+
+    fn shown(&self, path: &Path) -> String {
+        display_path(path.strip_prefix(self.folder.parent().unwrap_or(path)).unwrap_or(path))
+    }
+
+    fn describe(&self, (path, error): (PathBuf, io::Error), lang: Lang) -> String {
+        format!("{}: {}", self.shown(&path), describe_io_error(&error, lang))
+    }
+
     /// Returns a notice that names the graded workspace, if the student submitted several.
     pub(super) fn workspace_notice(&self, lang: Lang) -> Option<String> {
         let graded = self.workspace.as_ref().filter(|_| !self.other_workspaces.is_empty())?;
@@ -60,9 +116,35 @@ impl Student {
         leads_outside(&workspace.join(WORKSPACE_DIR).join(id), &root, MAX_DEPTH + 1)
     }
 
+    pub(super) fn has_work(&self) -> bool {
+        self.workspace.is_some() || !self.unread.is_empty()
+    }
+
     pub(super) fn has_started(&self, id: &str) -> bool {
         self.workspace.as_ref().is_some_and(|folder| folder.join(WORKSPACE_DIR).join(id).is_dir())
             || self.unread.iter().any(|(unread, _)| unread == id)
+    }
+}
+
+fn folder_name(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// The first folder or regular file that cannot be opened, down to `depth` levels below `path`.
+fn find_unreadable(path: &Path, depth: usize) -> Option<(PathBuf, io::Error)> {
+    if !path.is_dir() {
+        let error = path.is_file().then(|| std::fs::File::open(path).err())??;
+        return Some((path.to_owned(), error));
+    }
+    // Opening `.` also needs the permission to search the folder.
+    match std::fs::read_dir(path.join(".")) {
+        Err(error) => Some((path.to_owned(), error)),
+        Ok(entries) => {
+            let depth = depth.checked_sub(1)?;
+            let mut names: Vec<_> = entries.flatten().map(|entry| entry.file_name()).collect();
+            names.stable_sort();
+            names.iter().find_map(|name| find_unreadable(&path.join(name), depth))
+        }
     }
 }
 
@@ -73,18 +155,8 @@ fn leads_outside(path: &Path, root: &Path, depth: usize) -> bool {
 }
 
 /// Returns one student per subdirectory, sorted by name.
-pub(super) fn find_students(submissions: &Submissions) -> io::Result<Vec<Student>> {
-    let student = |path: PathBuf| {
-        let mut workspaces = find_workspaces(&path, MAX_DEPTH).into_iter();
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        Student {
-            name,
-            folder: path,
-            workspace: workspaces.next(),
-            other_workspaces: workspaces.collect(),
-            unread: Vec::new(),
-        }
-    };
+pub(super) fn find_students(submissions: &Submissions, lang: Lang) -> io::Result<Vec<Student>> {
+    let student = |path: PathBuf| Student::find(path, lang);
     let mut students: Vec<Student> =
         subfolders(submissions.root())?.into_iter().map(student).collect();
     for (path, cause) in &submissions.skipped {
@@ -103,7 +175,7 @@ pub(super) fn find_students(submissions: &Submissions) -> io::Result<Vec<Student
                 index
             });
         let id = components.next().unwrap_or_default().to_string_lossy().into_owned();
-        students[index].unread.push((id, *cause));
+        students[index].unread.push((id, cause.text(lang).to_owned()));
     }
     Ok(students)
 }
@@ -120,15 +192,6 @@ fn subfolders(folder: &Path) -> io::Result<Vec<PathBuf>> {
     }
     folders.stable_sort();
     Ok(folders)
-}
-
-fn find_workspaces(folder: &Path, depth: usize) -> Vec<PathBuf> {
-    let mut found = Vec::from_iter(folder.join(WORKSPACE_DIR).is_dir().then(|| folder.to_owned()));
-    if let Some(depth) = depth.checked_sub(1) {
-        let children = subfolders(folder).unwrap_or_default();
-        found.extend(children.iter().flat_map(|child| find_workspaces(child, depth)));
-    }
-    found
 }
 
 /// Runs `prova learn ID --once --json` in a student's directory. Each grade gets its own process, so that one
@@ -169,7 +232,7 @@ impl SubprocessGrader {
         };
         let unread = student.unread.iter().find(|(id, _)| id.is_empty() || *id == exercise.id);
         if let Some((_, cause)) = unread.filter(|_| grade["result"] != "passed") {
-            grade = not_graded(cause.text(self.lang));
+            grade = not_graded(cause);
         }
         grade["id"] = json!(exercise.id);
         grade["title"] = json!(exercise.title);

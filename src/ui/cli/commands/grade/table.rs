@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
+use crate::kernel::OrderedSet;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
@@ -38,6 +39,13 @@ pub(super) fn review_remarks(row: &StudentGrades) -> impl Iterator<Item = String
     })
 }
 
+/// The different causes for which files of a student were not read.
+pub(super) fn unread_remarks(row: &StudentGrades, lang: Lang) -> Vec<String> {
+    let remark = |(_, cause): &(String, String)| format!("{}: {cause}", row.student.name);
+    let remarks: OrderedSet<String> = row.student.unread.iter().map(remark).collect();
+    limit_remarks(&Vec::from_iter(remarks), lang)
+}
+
 fn passed_count(row: &StudentGrades) -> usize {
     row.grades.iter().filter(|grade| grade_result(grade) == "passed").count()
 }
@@ -47,7 +55,7 @@ pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: boo
     let student = |row: &StudentGrades| {
         let others = row.student.other_workspaces.iter().map(|path| path.to_string_lossy());
         json!({
-            "name": row.student.name, "handed_in": row.student.workspace.is_some(),
+            "name": row.student.name, "handed_in": row.student.has_work(),
             "folder": row.student.workspace.as_ref().map(|path| path.to_string_lossy()),
             "other_folders": others.collect::<Vec<_>>(),
             "passed": passed_count(row), "of": ids.len(), "exercises": row.grades,
@@ -186,7 +194,10 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     for (row, name) in rows.iter().zip(&names) {
         row.student.workspace_notice(lang).iter().for_each(|notice| screen.write_line(notice));
         review_remarks(row).for_each(|remark| screen.write_line(&remark));
-        if row.student.workspace.is_none() {
+        if ids.is_empty() {
+            unread_remarks(row, lang).iter().for_each(|remark| screen.write_line(remark));
+        }
+        if !row.student.has_work() {
             screen.write_line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
         }
         for (grade, id) in row.grades.iter().zip(ids) {
