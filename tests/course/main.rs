@@ -24,6 +24,7 @@ mod practice_diagnosis;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;
+mod resilience;
 mod review;
 mod search;
 mod seeds;

@@ -74,6 +74,12 @@ pub enum RevisionStatus {
 impl RevisionStatus {
     /// Determines the status from the learner's exercise directory.
     pub fn from_workspace(exercise: &Exercise, disk: &dyn Sources) -> RevisionStatus {
+        // The id of an incident from Prova's own templates always gives the same cluster and task, so its
+        // journal stays valid even if a later release checks more.
+        let request = crate::practice::Request::from_id(&exercise.id);
+        if request.is_some_and(|request| u8::try_from(request.edition).is_ok()) {
+            return RevisionStatus::Current;
+        }
         let compare = |recorded: &str| {
             if recorded.trim() == fingerprint(exercise) {
                 RevisionStatus::Current

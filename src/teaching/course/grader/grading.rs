@@ -29,6 +29,7 @@ use crate::assets::ron_loader::RonLoader;
 use crate::exercises::exercise_files;
 use crate::exercises::exercise_schema::{Exercise, ScenarioPart};
 use crate::exercises::learner_answers::{self, LearnerAnswers};
+use crate::solution_rules::remarks::find_remarks;
 
 #[doc(hidden)]
 pub use crate::aliases::grading::*;
@@ -220,6 +221,10 @@ pub fn grade_submission(
             .map(|passage| if is_english(&passage.en) { &passage.en } else { &passage.tr })
             .cloned()
             .collect();
+        // An exercise that an author wrote has its own passages for such solutions.
+        if crate::practice::Request::from_id(&exercise.id).is_some() {
+            verdict.did.extend(find_remarks(&evidence, lang));
+        }
     }
     Ok(verdict)
 }

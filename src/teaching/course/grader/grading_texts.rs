@@ -27,6 +27,32 @@ crate::texts! {
         },
         MissingPermission { tr: "{user} şunu yapamıyor: {what}", en: "{user} may not: {what}" },
         ExtraPermission { tr: "{user} şunları da yapabiliyor: {what}", en: "{user} may also: {what}" },
+        AllowedConnection { tr: "{object} için şu bağlantıya izin veriliyor: karşı taraf {peer}, port {port}", en: "{object} is allowed a connection with the peer {peer} on the port {port}" },
+        SelectedBy { tr: "{object} podlarını seçenler: {objects}", en: "{object} is selected by {objects}" },
+        NotAutoscaled { tr: "{object} için çalışan (ScalingActive) bir HPA yok", en: "{object} has no autoscaler with the condition ScalingActive" },
+        FixedReplicas { tr: "{object} için tanımlı HPA'da minReplicas ile maxReplicas eşit", en: "the autoscaler of {object} has minReplicas equal to maxReplicas" },
+        NoCpuTarget {
+            tr: "{object} için tanımlı HPA'da CPU hedefi yok ya da hedef, pod başına bir çekirdekten yüksek",
+            en: "the autoscaler of {object} has no CPU target, or one above a whole core for each pod",
+        },
+        DidNotScale { tr: "yük artırıldı, ama {object} yeni bir hazır kopya kazanmadı", en: "the load was raised, but {object} got no further ready replica" },
+        Evictable { tr: "{object}: aynı anda tahliye edilebilen pod sayısı {count}", en: "{object}: {count} pod(s) can be evicted at once" },
+        Tolerated {
+            tr: "{object}: tolerations alanı {taint} lekesine süresiz ya da on dakikadan uzun katlanıyor",
+            en: "{object}: its tolerations accept the taint {taint} without a limit, or for more than ten minutes",
+        },
+        SingleNode {
+            tr: "Not: {object} artık yalnızca {node} düğümünde çalışabiliyor. Görev bunu yasaklamıyor, ama bu düğüm tek arıza noktası oldu.",
+            en: "Remark: {object} can now run only on {node}. The task does not forbid this, but that node is a single point of failure.",
+        },
+        TinyRequest {
+            tr: "Not: {object} artık neredeyse hiç CPU talep etmiyor. Görev bunu yasaklamıyor, ama dolu bir düğümde podlarına işlemci payı kalmaz.",
+            en: "Remark: {object} now requests almost no CPU. The task does not forbid this, but on a full node its pods get hardly any.",
+        },
+        IdleAutoscaler {
+            tr: "Not: {object} hiçbir iş yükünü ölçeklemiyor. Bir sonraki nöbetçiyi yanıltmaması için silin.",
+            en: "Remark: {object} scales no workload. Delete it, so that it does not mislead the next person on call.",
+        },
         ProvidedObjectsUnchanged { tr: "Kümede önceden bulunan nesneler olduğu gibi kalır", en: "The objects that the cluster already has stay as they are" },
         SystemObjectsUnchanged { tr: "kube-system ad alanındaki nesneler olduğu gibi kalır", en: "The objects in the namespace kube-system stay as they are" },
         NoNewPermissions { tr: "Kimse, görevin gerektirmediği bir izin kazanmaz", en: "Nobody gains a permission that the task does not call for" },

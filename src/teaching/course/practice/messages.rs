@@ -16,7 +16,7 @@ crate::texts! {
             tr: "İki ayrı neden var. İkisini de kubectl ile bulun ve kalıcı olarak onarın. Yalnızca onarımın gerektirdiğini değiştirin.",
             en: "There are two separate causes. Find both with kubectl and repair them for good. Change only what the repair needs.",
         },
-        NothingWeakened { tr: "Hiçbir güvence zayıflatılmaz: yoklamalar, sınırlar, politikalar, programlar ve veriler korunur", en: "Nothing is weakened: probes, limits, policies, programs and data are kept" },
+        NothingWeakened { tr: "Hiçbir güvence zayıflatılmaz: yoklamalar, kaynak talepleri, sınırlar, politikalar, programlar ve veriler korunur", en: "Nothing is weakened: probes, resource requests, limits, policies, programs and data are kept" },
 
         Error { tr: "hata: {why}", en: "error: {why}" },
         Unknown { tr: "`{word}` tanınmıyor; şunlardan birini yazın: {names}", en: "`{word}` is not known; write one of: {names}" },

@@ -24,6 +24,8 @@ pub(super) const BODY_FIELDS: &str = "title story objects before later stage pro
     symptom hints repair may_change may_add checks rules cases waives almost also_right why real";
 /// The default time that replacement pods get to start. A cause can override it.
 const RESTART_TIME: Span = Span::secs(25);
+/// The least time when every role is replaced. A database needs 20 s if its volume moves to another node.
+const FULL_RESTART_TIME: Span = Span::secs(35);
 /// How long the replacement pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);
 
@@ -243,14 +245,16 @@ fn with_restart_values(
             scope.at(cause.role).value("name")?
         });
     }
-    // Restart the front end and the back end even if no cause affects them, because a change to their
-    // configuration, such as a ConfigMap, takes effect only in new pods. Skip this for a teacher's cause,
-    // which may rely on the pods not being replaced.
+    // Restart every role even if no cause affects it, because a change to its configuration, such as a
+    // ConfigMap, takes effect only in new pods. Skip this for a teacher's cause, which may rely on the pods
+    // not being replaced, and for a cause that shortens the time because only its own role can be replaced.
     let is_restartable = |cause: &Part| {
-        !cause.is_custom && cause.body.restart.is_none_or(|time| time.0 >= RESTART_TIME)
+        let is_short = |time: Duration| time.0 > Span::ZERO && time.0 < RESTART_TIME;
+        !cause.is_custom && !cause.body.restart.is_some_and(is_short)
     };
-    if causes.iter().all(is_restartable) {
-        for role in [Role::Front, Role::Back] {
+    if max_time > Span::ZERO && causes.iter().all(is_restartable) {
+        max_time = max_time.max(FULL_RESTART_TIME);
+        for role in Role::ALL {
             apps.push(scope.at(role).value("name")?);
         }
     }

@@ -13,6 +13,7 @@ use crate::observe::CommittedState;
 use crate::runner::{build_rbac_policy, parse_rbac_target};
 use crate::simulation_texts::{Key as _, Lang};
 
+use super::object_fields::ObjectFields;
 use crate::grader::grading_texts::GradingMessage;
 
 /// The maximum number of permissions listed in a message.
@@ -114,11 +115,37 @@ fn rules_for_user(
         .collect()
 }
 
-/// Formats rules as `get secrets, delete pods (-n shop)`. Returns `None` if there are none.
+/// The single rules of `granted` that allow a request which `owned` does not.
+fn extra_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
+    let new: Vec<PolicyRule> =
+        granted.iter().filter(|rule| !owned.contains(rule)).cloned().collect();
+    let mut rules = uncovered_rules(owned, &new);
+    rules.retain(|rule| !is_idle(rule));
+    rules
+}
+
+/// Whether a single rule names a resource that its API group does not have, such as `deployments` in the core
+/// group. A group with a dot can get any resource from a CustomResourceDefinition, so its rules always count.
+fn is_idle(rule: &PolicyRule) -> bool {
+    let ([group], [path]) = (&rule.api_groups[..], &rule.resources[..]) else { return false };
+    let name = path.split('/').next().unwrap_or_default();
+    let is_served = matches!(
+        parse_rbac_target(name),
+        RequestTarget::Resource { group: served, resource, .. } if *group == served && resource == name
+    );
+    !is_served && name != "*" && !group.contains(['.', '*'])
+}
+
+/// Formats rules as `get secrets, patch deployments.apps (-n shop)`. Returns `None` if there are none.
 fn format_rules(rules: &[PolicyRule], namespace: &str) -> Option<String> {
     let format_rule = |rule: &PolicyRule| {
         let words = rule.verbs.iter().chain(&rule.resources).chain(&rule.non_resource_urls);
-        words.map(Str::as_str).collect::<Vec<_>>().join(" ")
+        let text = words.map(Str::as_str).collect::<Vec<_>>().join(" ");
+        match rule.api_groups.first().filter(|group| !group.is_empty()) {
+            Some(group) if text.contains('/') => text.replacen('/', &format!(".{group}/"), 1),
+            Some(group) => format!("{text}.{group}"),
+            None => text,
+        }
     };
     let parts: Vec<String> = rules.iter().take(MAX_LISTED_RULES).map(format_rule).collect();
     let more = if rules.len() > MAX_LISTED_RULES { ", …" } else { "" };
@@ -153,7 +180,7 @@ impl AllowedPermissions {
             let mut allowed = rules_for_user(RbacPolicy::usual(), user, namespace);
             allowed.extend(grants.flat_map(PermissionGrant::rules));
             format_rules(
-                &uncovered_rules(&allowed, &rules_for_user(&policy, user, namespace)),
+                &extra_rules(&allowed, &rules_for_user(&policy, user, namespace)),
                 namespace,
             )
         })?;
@@ -176,6 +203,24 @@ fn subject_identity(subject: &Value, namespace: &str) -> (String, Vec<String>) {
     }
 }
 
+/// Whether the roles and bindings among two lists of objects give every subject the same permissions.
+pub(super) fn grant_the_same(before: &[ObjectFields], after: &[ObjectFields]) -> bool {
+    let policies =
+        [before, after].map(|objects| RbacPolicy::of(objects.iter().map(|object| &object.source)));
+    let mut bindings =
+        before.iter().chain(after).filter(|object| policies[0].given(&object.source).is_some());
+    bindings.all(|binding| {
+        let (json, namespace) = (binding.source.to_json(), binding.key.namespace.as_str());
+        json["subjects"].as_array().into_iter().flatten().all(|subject| {
+            let (user, groups) = subject_identity(subject, namespace);
+            let [old, new] = policies
+                .each_ref()
+                .map(|policy| rules_for_user(policy, (&user, &groups), namespace));
+            extra_rules(&old, &new).is_empty() && extra_rules(&new, &old).is_empty()
+        })
+    })
+}
+
 /// Describes a permission that a subject did not have in `before`. Unchanged bindings are checked too,
 /// because their roles can grow, including by aggregation.
 pub(super) fn find_gained_permissions(
@@ -195,9 +240,7 @@ pub(super) fn find_gained_permissions(
                 return None;
             }
             let owned = rules_for_user(before, (&user, &groups), namespace);
-            let new: Vec<_> =
-                granted.iter().filter(|rule| !owned.contains(rule)).cloned().collect();
-            let rules = format_rules(&uncovered_rules(&owned, &new), namespace)?;
+            let rules = format_rules(&extra_rules(&owned, &granted), namespace)?;
             let name = groups.first().unwrap_or(&user);
             Some(GradingMessage::ExtraPermission.fill(lang, &[("user", name), ("what", &rules)]))
         })

@@ -7,42 +7,41 @@ use crate::api::Quantity;
 use crate::images::reference::familiar_name;
 
 use super::object_fields::{ObjectFields, PathSegments};
+use super::typed_path::TypedPath;
 
-/// Path suffixes without list indexes, each with the JSON value that is equivalent to omitting the field.
+/// Fields by their Kubernetes types, each with the JSON value that is equivalent to omitting the field.
 ///
 /// Source: the field descriptions of the Kubernetes API reference.
-const DEFAULTS: [(&str, &str); 31] = [
-    ("spec.replicas", "1"),
-    ("spec.completions", "1"),
-    ("spec.parallelism", "1"),
-    ("spec.restartPolicy", r#""Always""#),
-    ("spec.dnsPolicy", r#""ClusterFirst""#),
-    ("spec.schedulerName", r#""default-scheduler""#),
-    ("spec.serviceAccountName", r#""default""#),
-    ("spec.terminationGracePeriodSeconds", "30"),
-    ("spec.enableServiceLinks", "true"),
-    ("spec.sessionAffinity", r#""None""#),
-    ("spec.type", r#""ClusterIP""#),
-    ("spec.volumeMode", r#""Filesystem""#),
-    (".securityContext", "{}"),
-    (".resources", "{}"),
-    (".readOnly", "false"),
-    (".terminationMessagePath", r#""/dev/termination-log""#),
-    (".terminationMessagePolicy", r#""File""#),
-    ("ports.protocol", r#""TCP""#),
-    ("httpGet.scheme", r#""HTTP""#),
-    ("tolerations.operator", r#""Equal""#),
+#[rustfmt::skip]
+const DEFAULTS: &[(&str, &str)] = &[
+    ("DeploymentSpec.replicas StatefulSetSpec.replicas ReplicaSetSpec.replicas ReplicationControllerSpec.replicas
+      JobSpec.completions JobSpec.parallelism Probe.timeoutSeconds Probe.successThreshold", "1"),
+    ("PodSpec.restartPolicy", r#""Always""#),
+    ("PodSpec.dnsPolicy", r#""ClusterFirst""#),
+    ("PodSpec.schedulerName", r#""default-scheduler""#),
+    ("PodSpec.serviceAccountName", r#""default""#),
+    ("PodSpec.terminationGracePeriodSeconds", "30"),
+    ("PodSpec.enableServiceLinks", "true"),
+    ("ServiceSpec.sessionAffinity", r#""None""#),
+    ("ServiceSpec.type", r#""ClusterIP""#),
+    ("PersistentVolumeSpec.volumeMode PersistentVolumeClaimSpec.volumeMode", r#""Filesystem""#),
+    ("PodSpec.securityContext Container.securityContext PodSpec.resources Container.resources
+      MutatingWebhook.namespaceSelector ValidatingWebhook.namespaceSelector
+      MutatingWebhook.objectSelector ValidatingWebhook.objectSelector", "{}"),
+    ("VolumeMount.readOnly PersistentVolumeClaimVolumeSource.readOnly NFSVolumeSource.readOnly
+      CSIVolumeSource.readOnly CSIPersistentVolumeSource.readOnly", "false"),
+    ("Container.terminationMessagePath", r#""/dev/termination-log""#),
+    ("Container.terminationMessagePolicy", r#""File""#),
+    ("ContainerPort.protocol ServicePort.protocol NetworkPolicyPort.protocol EndpointPort.protocol", r#""TCP""#),
+    ("HTTPGetAction.scheme", r#""HTTP""#),
+    ("Toleration.operator", r#""Equal""#),
     ("Probe.initialDelaySeconds", "0"),
-    ("Probe.timeoutSeconds", "1"),
     ("Probe.periodSeconds", "10"),
-    ("Probe.successThreshold", "1"),
     ("Probe.failureThreshold", "3"),
-    ("webhooks.failurePolicy", r#""Fail""#),
-    ("webhooks.matchPolicy", r#""Equivalent""#),
-    ("webhooks.namespaceSelector", "{}"),
-    ("webhooks.objectSelector", "{}"),
-    ("webhooks.rules.scope", r#""*""#),
-    ("clientConfig.service.port", "443"),
+    ("MutatingWebhook.failurePolicy ValidatingWebhook.failurePolicy", r#""Fail""#),
+    ("MutatingWebhook.matchPolicy ValidatingWebhook.matchPolicy", r#""Equivalent""#),
+    ("RuleWithOperations.scope", r#""*""#),
+    ("WebhookClientConfig.service.port", "443"),
 ];
 
 /// Whether a field has equivalent values in two versions of an object.
@@ -112,10 +111,17 @@ pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Opt
             Some(if is_latest { "Always" } else { "IfNotPresent" }.into())
         }
         (None, _) => {
-            let keys =
-                path.iter().map(String::as_str).filter(|step| step.parse::<usize>().is_err());
-            let keys = keys.collect::<Vec<_>>().join(".");
-            serde_json::from_str(DEFAULTS.iter().find(|(end, _)| keys.ends_with(end))?.1).ok()
+            let field = TypedPath::new(object.kind, path);
+            serde_json::from_str(DEFAULTS.iter().find(|(names, _)| field.is(names))?.1).ok()
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_default_names_a_field_of_kubernetes() {
+        let names: Vec<&str> = super::DEFAULTS.iter().map(|row| row.0).collect();
+        crate::solution_rules::typed_path::tests::assert_known(&names.join(" "));
     }
 }

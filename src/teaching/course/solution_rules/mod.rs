@@ -3,9 +3,11 @@
 //! | File | Contents |
 //! |---|---|
 //! | `object_rules` `access_rules` | rules on the learner's objects and on permissions |
+//! | `resilience_rules` | rules on what a workload withstands: load, evictions and a failed node |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `weakening` | the rule that a repair must not remove or loosen probes, limits, policies and the like |
-//! | `stored_objects` `object_fields` | a cluster's objects in a normalized form; their fields |
+//! | `remarks` | remarks on a repair that passes but is unwise |
+//! | `stored_objects` `object_fields` `typed_path` | a cluster's objects in a normalized form; their fields and types |
 //! | `object_links` `equivalent_values` | references between objects; equivalent field values |
 
 mod access_rules;
@@ -14,6 +16,9 @@ pub(super) mod equivalent_values;
 pub(super) mod object_fields;
 mod object_links;
 pub(super) mod object_rules;
+pub(super) mod remarks;
+mod resilience_rules;
 pub(super) mod run_verdict_rule;
 pub(super) mod stored_objects;
+mod typed_path;
 mod weakening;

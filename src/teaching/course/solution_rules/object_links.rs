@@ -1,11 +1,17 @@
-//! Resolves references between objects: from an Ingress, a Service address or a NetworkPolicy to the
-//! workloads that it refers to, and from a PersistentVolumeClaim to its volume.
+//! Resolves references between objects: from an Ingress, a Service, a budget, an autoscaler or a
+//! NetworkPolicy to its workloads, and from a PersistentVolumeClaim to its volume.
 
 use serde_json::Value;
 
-use crate::api::{Kind, base64};
+use crate::api::network_policy::{PolicyDirection, PolicyRules};
+use crate::api::{
+    HorizontalPodAutoscaler, Kind, LabelSelector, Labels, Object, Operator, PodDisruptionBudget,
+    Resource, Service, base64, json_deserializer,
+};
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::{ObjectFields, PathSegments, parse_path};
+use crate::grader::grading_texts::GradingMessage;
 
 /// An environment variable of a workload's container.
 pub(crate) struct Variable<'o> {
@@ -36,18 +42,44 @@ pub(super) fn find_named<'o>(
     })
 }
 
-fn pod_labels(workload: &ObjectFields) -> Value {
-    workload.source.to_json()["spec"]["template"]["metadata"]["labels"].clone()
+pub(super) fn pod_labels(workload: &ObjectFields) -> Option<&Labels> {
+    Some(&workload.source.template()?.metadata.labels)
 }
 
 /// Whether a Service would send requests to the pods of a workload, if they shared a namespace.
 pub(super) fn selects_pods_of(service: &ObjectFields, workload: &ObjectFields) -> bool {
-    if service.kind != Kind::Service {
+    let selector = service.source.as_kind::<Service>().map(|service| &service.spec.selector);
+    selector
+        .zip(pod_labels(workload))
+        .is_some_and(|(selector, labels)| !selector.is_empty() && labels.contains_all(selector))
+}
+
+/// Whether a budget, an autoscaler or a NetworkPolicy applies to the pods that a workload creates.
+pub(super) fn governs(object: &ObjectFields, workload: &ObjectFields) -> bool {
+    if object.key.namespace != workload.key.namespace {
         return false;
     }
-    let (service, labels) = (service.source.to_json(), pod_labels(workload));
-    let selector = service["spec"]["selector"].as_object().filter(|selector| !selector.is_empty());
-    selector.is_some_and(|selector| selector.iter().all(|(key, value)| labels[key] == *value))
+    if let Some(autoscaler) = object.source.as_kind::<HorizontalPodAutoscaler>() {
+        let target = &autoscaler.spec.scale_target_ref;
+        return target.kind == workload.kind && target.name == workload.key.name;
+    }
+    pod_labels(workload).is_some_and(|labels| {
+        match object.source.as_kind::<PodDisruptionBudget>() {
+            Some(budget) => budget.spec.selector.iter().any(|selector| selector.matches(labels)),
+            None => [PolicyDirection::Ingress, PolicyDirection::Egress]
+                .into_iter()
+                .any(|direction| isolates(object, direction, labels)),
+        }
+    })
+}
+
+/// The objects of one kind that [govern](governs) a workload.
+pub(super) fn governing<'o, R: Resource>(
+    workload: &'o ObjectFields,
+    objects: &'o [ObjectFields],
+) -> impl Iterator<Item = &'o R> {
+    let objects = objects.iter().filter(|object| governs(object, workload));
+    objects.filter_map(|object| Some(&**object.source.as_kind::<R>()?))
 }
 
 pub(super) fn serves(service: &ObjectFields, workload: &ObjectFields) -> bool {
@@ -162,54 +194,84 @@ pub(super) fn volume_of<'o>(
     text_at(claim, "spec.volumeName").filter(|volume| !volume.is_empty())
 }
 
-fn is_selected(selector: &Value, labels: &Value) -> bool {
-    let holds = |expression: &Value| {
-        let label = &labels[expression["key"].as_str().unwrap_or_default()];
-        let is_listed = items(&expression["values"]).any(|value| value == label);
-        match expression["operator"].as_str().unwrap_or_default() {
-            "In" => is_listed,
-            "NotIn" => !is_listed,
-            operator => label.is_null() == (operator == "DoesNotExist"),
-        }
-    };
-    let mut required = selector["matchLabels"].as_object().into_iter().flatten();
-    required.all(|(key, value)| labels[key] == *value)
-        && items(&selector["matchExpressions"]).all(holds)
-}
-
 /// Whether a selector requires an exact value for at least one label, and `labels` has all such values. Other
 /// kinds of expression are ignored, because a future pod could satisfy them in more than one way.
-fn is_pinned(selector: &Value, labels: &Value) -> bool {
-    let listed = items(&selector["matchExpressions"]).filter(|expression| {
-        expression["operator"] == "In" && items(&expression["values"]).count() == 1
-    });
-    let mut fits: Vec<bool> = listed
-        .map(|expression| {
-            labels[expression["key"].as_str().unwrap_or_default()] == expression["values"][0]
-        })
-        .collect();
-    let required = selector["matchLabels"].as_object().into_iter().flatten();
-    fits.extend(required.map(|(key, value)| labels[key] == *value));
-    !fits.is_empty() && !fits.contains(&false)
+fn is_pinned(selector: &Value, labels: &Labels) -> bool {
+    let mut selector: LabelSelector = json_deserializer::read(selector).unwrap_or_default();
+    selector
+        .match_expressions
+        .retain(|term| term.operator == Operator::In && term.values.len() == 1);
+    !selector.is_empty() && selector.matches(labels)
 }
 
-/// The peers from which NetworkPolicies allow ingress to a workload. A `Null` entry represents a rule that
-/// allows all sources.
-pub(super) fn admitted_peers(workload: &ObjectFields, objects: &[ObjectFields]) -> Vec<Value> {
-    let (labels, mut peers) = (pod_labels(workload), Vec::new());
-    let policies = objects.iter().filter(|policy| {
-        policy.kind == Kind::NetworkPolicy && policy.key.namespace == workload.key.namespace
-    });
-    let policies = policies.map(|policy| policy.source.to_json());
-    for policy in policies.filter(|policy| is_selected(&policy["spec"]["podSelector"], &labels)) {
-        for rule in items(&policy["spec"]["ingress"]) {
-            peers.extend(items(&rule["from"]).cloned());
-            if items(&rule["from"]).next().is_none() {
-                peers.push(Value::Null);
+fn isolates(policy: &ObjectFields, direction: PolicyDirection, labels: &Labels) -> bool {
+    let Object::Stored(stored) = &policy.source else { return false };
+    policy.kind == Kind::NetworkPolicy
+        && PolicyRules::of(stored).is_some_and(|rules| rules.isolates(direction, labels))
+}
+
+/// A peer and a port that a NetworkPolicy allows. `Null` stands for any.
+#[derive(Default)]
+pub(super) struct Connection {
+    pub(super) peer: Value,
+    pub(super) port: Value,
+}
+
+impl Connection {
+    pub(super) fn describe(&self, workload: &ObjectFields, lang: Lang) -> String {
+        let text = |value: &Value| if value.is_null() { "*".to_owned() } else { value.to_string() };
+        let args =
+            [("object", workload.name()), ("peer", text(&self.peer)), ("port", text(&self.port))];
+        GradingMessage::AllowedConnection.fill(lang, &args)
+    }
+}
+
+/// The connections that NetworkPolicies allow for pods with these labels, or `None` if none isolates them.
+pub(super) fn allowed_connections(
+    namespace: &str,
+    labels: &Labels,
+    direction: PolicyDirection,
+    objects: &[ObjectFields],
+) -> Option<Vec<Connection>> {
+    let (rules, peers) =
+        if direction == PolicyDirection::Ingress { ("ingress", "from") } else { ("egress", "to") };
+    let or_any = |list: &Value| {
+        list.as_array().filter(|list| !list.is_empty()).cloned().unwrap_or(vec![Value::Null])
+    };
+    let mut allowed = None;
+    let neighbors = objects.iter().filter(|object| object.key.namespace == namespace);
+    for policy in neighbors.filter(|policy| isolates(policy, direction, labels)) {
+        let allowed = allowed.get_or_insert_with(Vec::new);
+        for rule in items(&policy.source.to_json()["spec"][rules]) {
+            for mut port in or_any(&rule["ports"]) {
+                if port.is_object() && port["protocol"].is_null() {
+                    port["protocol"] = "TCP".into();
+                }
+                let peers = or_any(&rule[peers]).into_iter();
+                allowed.extend(peers.map(|peer| Connection { peer, port: port.clone() }));
             }
         }
     }
-    peers
+    allowed
+}
+
+/// The connections of pods with these labels that `after` allows and `before` denies.
+pub(super) fn new_connections(
+    namespace: &str,
+    labels: &Labels,
+    direction: PolicyDirection,
+    before: &[ObjectFields],
+    after: &[ObjectFields],
+) -> Vec<Connection> {
+    let [given, mut now] = [before, after].map(|objects| {
+        allowed_connections(namespace, labels, direction, objects)
+            .unwrap_or(vec![Connection::default()])
+    });
+    let covers = |old: &Value, new: &Value| old.is_null() || old == new;
+    now.retain(|new| {
+        !given.iter().any(|old| covers(&old.peer, &new.peer) && covers(&old.port, &new.port))
+    });
+    now
 }
 
 /// The workloads that a peer of a NetworkPolicy in `namespace` selects by exact label values.
@@ -223,15 +285,14 @@ pub(super) fn named_by_peer<'o>(
             return name == namespace;
         }
         let stored = find_named(objects, Kind::Namespace, "", name);
-        let mut labels = stored
-            .and_then(|stored| stored.source.to_json()["metadata"]["labels"].as_object().cloned())
-            .unwrap_or_default();
-        labels.insert("kubernetes.io/metadata.name".to_owned(), Value::from(name));
-        is_pinned(&peer["namespaceSelector"], &Value::Object(labels))
+        let labels = stored.map(|stored| stored.source.meta().labels.clone()).unwrap_or_default();
+        is_pinned(&peer["namespaceSelector"], &labels.with("kubernetes.io/metadata.name", name))
     };
-    let workloads = objects.iter().filter(|object| object.source.template().is_some());
-    workloads
-        .filter(|workload| is_pinned(&peer["podSelector"], &pod_labels(workload)))
+    objects
+        .iter()
+        .filter(|workload| {
+            pod_labels(workload).is_some_and(|labels| is_pinned(&peer["podSelector"], labels))
+        })
         .filter(|workload| is_in_scope(workload.key.namespace.as_str()))
         .collect()
 }

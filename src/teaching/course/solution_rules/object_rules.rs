@@ -1,8 +1,9 @@
 //! Rules on the learner's objects: what must stay, what may change, and what must be absent.
 
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use crate::api::network_policy::PolicyDirection;
 use crate::runner::{Run, holds};
 use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::{Key as _, Lang};
@@ -10,7 +11,11 @@ use crate::simulation_texts::{Key as _, Lang};
 use super::access_rules::{AllowedPermissions, RequiredPermissions};
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::object_fields::{ObjectFields, PathSegments, format_path};
-use super::object_links::{admitted_peers, leads_to, named_by_peer, selects_pods_of, volume_of};
+use super::object_links::{
+    allowed_connections, governs, leads_to, named_by_peer, new_connections, pod_labels,
+    selects_pods_of, volume_of,
+};
+use super::resilience_rules::{Autoscaling, Evictions, find_tolerated_failure};
 use super::weakening::Allowances;
 use crate::grader::grading_texts::GradingMessage;
 
@@ -71,6 +76,14 @@ pub enum ObjectRule {
     /// A workload mounts the volume that was bound to a given claim at the start. It may use a different
     /// claim.
     Mounts(MountedClaim),
+    /// NetworkPolicies allow no new egress traffic from a workload, except to the ports of one given callee.
+    CallsOnly(AllowedCallee),
+    /// An autoscaler of any name adds a ready replica to a workload when the load rises.
+    Autoscales(Autoscaling),
+    /// The budgets that select a workload allow exactly this many evictions at once.
+    Evictable(Evictions),
+    /// The tolerations of this workload let its pods leave a failed node.
+    LeavesFailedNodes(String),
 }
 
 /// Selects objects and fields.
@@ -100,6 +113,15 @@ pub struct AdmittedCaller {
     caller: String,
 }
 
+/// Names a workload, and the only other workload to which it may newly connect.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(rename = "CallsOnly")]
+#[non_exhaustive]
+pub struct AllowedCallee {
+    workload: String,
+    callee: String,
+}
+
 /// Names a workload, and the PersistentVolumeClaim in the same namespace that stored its data when the
 /// incident started.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -123,6 +145,9 @@ pub struct FieldRequirement {
     at_least: Option<Value>,
     #[serde(default)]
     at_most: Option<Value>,
+    /// Limits `of` to the budgets, autoscalers and NetworkPolicies that select this workload.
+    #[serde(default)]
+    selecting: Option<String>,
 }
 
 /// The state against which rules are evaluated.
@@ -150,6 +175,10 @@ impl ObjectRule {
         let fits = |object: &ObjectFields, patterns: &[String]| {
             patterns.iter().any(|pattern| object.matches(pattern))
         };
+        let of_workload = |pattern: &str, check: &dyn Fn(&ObjectFields) -> Option<String>| {
+            let missing = || Some(GradingMessage::Missing.fill(lang, &[("object", pattern)]));
+            after.iter().find(|object| object.matches(pattern)).map_or_else(missing, check)
+        };
         match self {
             ObjectRule::Same(rule) => rule.find_change(evidence, true, lang),
             ObjectRule::Only(rule) => rule.find_change(evidence, rule.paths.is_empty(), lang),
@@ -166,15 +195,7 @@ impl ObjectRule {
                 protected.find_map(|old| describe_first_difference(old, after, &|_| true, lang))
             }
             ObjectRule::NothingWeakened(allowances) => allowances.find_violation(evidence, lang),
-            ObjectRule::Selects(ServiceSelection { service, workload }) => {
-                let selects_only_it = |service: &ObjectFields| {
-                    let selected: Vec<&ObjectFields> =
-                        after.iter().filter(|other| selects_pods_of(service, other)).collect();
-                    matches!(selected[..], [only] if only.matches(workload))
-                };
-                let mut services = after.iter().filter(|object| object.matches(service));
-                (!services.any(selects_only_it)).then(String::new)
-            }
+            ObjectRule::Selects(rule) => (!rule.holds(after)).then(String::new),
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {
@@ -194,7 +215,21 @@ impl ObjectRule {
                 rule.find_violation(evidence, lang).is_none().then(String::new)
             }
             ObjectRule::Publishes(workload) => (!is_published(workload, after)).then(String::new),
-            ObjectRule::AdmitsOnly(rule) => (!rule.holds(evidence)).then(String::new),
+            ObjectRule::AdmitsOnly(rule) => of_workload(&rule.workload, &|workload| {
+                rule.find_stranger(workload, evidence, lang)
+            }),
+            ObjectRule::CallsOnly(rule) => of_workload(&rule.workload, &|workload| {
+                rule.find_stranger(workload, evidence, lang)
+            }),
+            ObjectRule::Autoscales(rule) => of_workload(&rule.workload, &|workload| {
+                rule.find_violation(workload, evidence, lang)
+            }),
+            ObjectRule::Evictable(rule) => of_workload(&rule.workload, &|workload| {
+                rule.find_violation(workload, evidence, lang)
+            }),
+            ObjectRule::LeavesFailedNodes(pattern) => {
+                of_workload(pattern, &|workload| find_tolerated_failure(workload, lang))
+            }
             ObjectRule::Mounts(rule) => (!rule.holds(evidence)).then(String::new),
         }
     }
@@ -205,17 +240,73 @@ fn is_published(pattern: &str, objects: &[ObjectFields]) -> bool {
     workloads.any(|workload| objects.iter().any(|ingress| leads_to(ingress, workload, objects)))
 }
 
-impl AdmittedCaller {
-    fn holds(&self, evidence: &RuleInputs) -> bool {
-        let RuleInputs { before, after, .. } = evidence;
-        let Some(workload) = after.iter().find(|object| object.matches(&self.workload)) else {
-            return false;
-        };
-        let given = admitted_peers(workload, before);
-        admitted_peers(workload, after).iter().filter(|peer| !given.contains(peer)).all(|peer| {
-            let named = named_by_peer(peer, workload.key.namespace.as_str(), after);
-            !named.is_empty() && named.iter().all(|other| other.matches(&self.caller))
+impl ServiceSelection {
+    fn holds(&self, objects: &[ObjectFields]) -> bool {
+        objects.iter().filter(|object| object.matches(&self.service)).any(|service| {
+            let selected: Vec<&ObjectFields> =
+                objects.iter().filter(|other| selects_pods_of(service, other)).collect();
+            matches!(selected[..], [only] if only.matches(&self.workload))
         })
+    }
+}
+
+/// Whether a peer in the policies of `workload` was there at the start, or names only the workload `other`.
+fn is_expected_peer(
+    peer: &Value,
+    direction: PolicyDirection,
+    workload: &ObjectFields,
+    other: &str,
+    evidence: &RuleInputs,
+) -> bool {
+    let namespace = workload.key.namespace.as_str();
+    let given = pod_labels(workload)
+        .and_then(|labels| allowed_connections(namespace, labels, direction, &evidence.before));
+    let named = named_by_peer(peer, namespace, &evidence.after);
+    given.iter().flatten().any(|old| old.peer == *peer)
+        || !named.is_empty() && named.iter().all(|named| named.matches(other))
+}
+
+impl AdmittedCaller {
+    fn find_stranger(
+        &self,
+        workload: &ObjectFields,
+        evidence: &RuleInputs,
+        lang: Lang,
+    ) -> Option<String> {
+        let (direction, labels) = (PolicyDirection::Ingress, pod_labels(workload)?);
+        let now = allowed_connections(&workload.key.namespace, labels, direction, &evidence.after)?;
+        let is_expected =
+            |peer| is_expected_peer(peer, direction, workload, &self.caller, evidence);
+        Some(now.iter().find(|new| !is_expected(&new.peer))?.describe(workload, lang))
+    }
+}
+
+impl AllowedCallee {
+    fn find_stranger(
+        &self,
+        workload: &ObjectFields,
+        evidence: &RuleInputs,
+        lang: Lang,
+    ) -> Option<String> {
+        let RuleInputs { before, after, .. } = evidence;
+        let (direction, labels) = (PolicyDirection::Egress, pod_labels(workload)?);
+        let callees = after.iter().filter(|object| object.matches(&self.callee));
+        let containers = callees
+            .filter_map(|callee| callee.source.pod_spec())
+            .flat_map(|spec| &*spec.containers);
+        let ports: Vec<Value> = containers
+            .flat_map(|container| &container.ports)
+            .flat_map(|port| [json!(port.container_port), json!(port.name)])
+            .map(|port| json!({"port": port, "protocol": "TCP"}))
+            .collect();
+        let mut opened =
+            new_connections(&workload.key.namespace, labels, direction, before, after).into_iter();
+        let needless = opened.find(|new| {
+            !ports.contains(&new.port)
+                || new.peer.is_null()
+                || !is_expected_peer(&new.peer, direction, workload, &self.callee, evidence)
+        });
+        Some(needless?.describe(workload, lang))
     }
 }
 
@@ -327,8 +418,12 @@ impl FieldRequirement {
                 object.is_field_under_path(field, &self.path) && fits(field, value)
             })
         };
-        let selected: Vec<&ObjectFields> =
+        let mut selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();
+        if let Some(pattern) = &self.selecting {
+            let workloads = || objects.iter().filter(|workload| workload.matches(pattern));
+            selected.retain(|object| workloads().any(|workload| governs(object, workload)));
+        }
         let (key, object) = match selected.first() {
             Some(first) => (GradingMessage::WrongValue, first.name()),
             None => (GradingMessage::Missing, self.of.clone()),

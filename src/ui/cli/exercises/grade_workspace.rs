@@ -136,7 +136,8 @@ fn grade_file(
     let shown = solution_remark(exercise).map(|remark| remark.text(lang));
     grade["solution_shown"] = json!(shown.is_some());
     let remarks = remarks.into_iter().flatten().chain(form.as_deref()).chain(shown);
-    grade["remarks"] = json!(remarks.collect::<Vec<_>>());
+    let on_repair = grade["remarks"].as_array().cloned().unwrap_or_default();
+    grade["remarks"] = remarks.map(Value::from).chain(on_repair).collect();
     Ok(grade)
 }
 
@@ -166,6 +167,9 @@ fn grade_readable_file(
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
     let mut grade = json!({"checks": checks.collect::<Vec<_>>(), "unanswered": verdict.open});
+    if crate::course::practice::Request::from_id(&exercise.id).is_some() {
+        grade["remarks"] = json!(verdict.did);
+    }
     let mut passed = verdict.passed();
     if passed && exercise.needs_more_seeds() {
         let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));

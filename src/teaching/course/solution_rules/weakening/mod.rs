@@ -2,6 +2,7 @@
 //! policy. The learner is free to make any other change.
 
 mod alignment;
+mod effects;
 mod safeguards;
 
 use serde::Deserialize;
@@ -11,19 +12,22 @@ use crate::api::{Kind, base64};
 use crate::kernel::OrderedMap;
 use crate::simulation_texts::{Key as _, Lang};
 
-use super::equivalent_values::{effective_value, is_equivalent};
+use super::equivalent_values::{effective_value, is_equivalent, parse_quantity};
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 use super::object_links::{
-    Variable, find_named, ingress_backends, leads_to, selects_pods_of, serves, text_at, variables,
-    volume_of,
+    Variable, find_named, governs, ingress_backends, leads_to, selects_pods_of, serves, text_at,
+    variables, volume_of,
 };
 use super::object_rules::{RuleInputs, find_same_object};
+use super::typed_path::TypedPath;
 use crate::grader::grading_texts::GradingMessage;
 use safeguards::{Weakening, find_safeguard, kind_safeguard};
 
 /// The minimum length of a Secret value that is searched for in other objects. A shorter value could match by
 /// chance.
 const MIN_SECRET_LENGTH: usize = 8;
+
+const CONTAINER_LISTS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];
 
 /// The exceptions that a task allows, because its intended repair has to loosen something.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
@@ -54,12 +58,16 @@ impl Allowances {
         let comparison = Comparison { allowances: self, before, after, lang };
         let mut added: Vec<&ObjectFields> =
             after.iter().filter(|new| find_same_object(new, before).is_none()).collect();
-        let changed = before.iter().find_map(|old| match find_same_object(old, after) {
-            Some(new) => comparison.changed(old, new),
-            None => comparison.deleted(old, &mut added),
+        let changed = before.iter().find_map(|old| {
+            let finding = match find_same_object(old, after) {
+                Some(new) => comparison.changed(old, new),
+                None => comparison.deleted(old, &mut added),
+            };
+            finding.filter(|_| !comparison.keeps_effect(old))
         });
         let (weakening, change) = changed
             .or_else(|| added.iter().find_map(|new| comparison.added(new)))
+            .or_else(|| after.iter().find_map(|workload| comparison.second_budget(workload)))
             .or_else(|| before.iter().find_map(|old| comparison.lost_address(old)))?;
         Some(format!("{} ({change})", weakening.text(lang)))
     }
@@ -73,11 +81,15 @@ impl Allowances {
         })
     }
 
+    fn allows_adding(&self, object: &ObjectFields) -> bool {
+        self.may_add.iter().any(|pattern| object.matches(pattern))
+    }
+
     /// Whether a workload's variables, or the data of a ConfigMap or Secret, may change.
     fn allows_variables(&self, object: &ObjectFields) -> bool {
         object.values.keys().any(|path| {
-            (path[0] == "data" || path.iter().any(|key| key.starts_with("env")))
-                && self.allows(object, path)
+            let names = "ConfigMap.data Secret.data Container.env Container.envFrom";
+            self.allows(object, path) && TypedPath::new(object.kind, path).is_within(names)
         })
     }
 }
@@ -90,11 +102,14 @@ impl Comparison<'_> {
         let (old, new) = &alignment::align(old, new);
         let paths = old.values.keys().chain(new.values.keys());
         paths.filter(|path| !is_equivalent(old, new, path)).find_map(|path| {
-            let weakening = self.classify(old, new, path)?;
+            let dropped = dropped_resource(old, new, path);
+            let weakening = dropped.or_else(|| self.classify(old, new, path))?;
             // If a whole section was removed, an allowance for one of its fields does not apply.
             let is_left =
                 |length: &usize| new.values.keys().any(|other| other.starts_with(&path[..*length]));
             let removed = (1..path.len()).find(|length| !is_left(length)).unwrap_or(path.len());
+            // An allowance to adjust a container's resources does not include dropping them.
+            let removed = if dropped.is_some() { 0 } else { removed };
             if self.allowances.allows(old, &path[..removed].to_vec()) {
                 return None;
             }
@@ -130,25 +145,32 @@ impl Comparison<'_> {
             old.values
                 .get(&parent.chain(tail.iter().map(|step| (*step).to_owned())).collect::<Vec<_>>())
         };
+        let field = TypedPath::new(old.kind, path);
         let replaces_secret =
-            path.last()? == "value" && sibling(&["valueFrom", "secretKeyRef", "name"]).is_some();
+            field.is("EnvVar.value") && sibling(&["valueFrom", "secretKeyRef", "name"]).is_some();
         if later.is_some_and(|value| replaces_secret || self.reveals_a_secret(value)) {
             return Some(Weakening::Secret);
         }
         // Changing the `subPath` of a PersistentVolumeClaim mount hides the existing data, so it is reported.
         // For a ConfigMap, `subPath` only selects a key.
-        if path.last()?.starts_with("subPath") && mounts_claim(old, sibling(&["name"])) {
+        if field.is("VolumeMount.subPath VolumeMount.subPathExpr")
+            && mounts_claim(old, sibling(&["name"]))
+        {
             return Some(Weakening::Data);
         }
-        let (direction, weakening) = find_safeguard(old.kind, path)?;
+        let (direction, weakening) = find_safeguard(&field)?;
         let container = path
             .iter()
-            .position(|step| step.ends_with("ontainers"))
+            .position(|step| CONTAINER_LISTS.contains(&step.as_str()))
             .and_then(|index| path.get(..index + 2));
         let is_in_new_container = container
             .is_some_and(|prefix| !old.values.keys().any(|other| other.starts_with(prefix)));
         let is_exempt = is_in_new_container && weakening != Weakening::Security
             || *path == ["spec", "replicas"] && self.is_autoscaled(new)
+            || field.is_within("PodDisruptionBudgetSpec.selector")
+                && self.keeps_selection(old, new)
+            || field.is_within("PodSpec.tolerations")
+                && effects::tolerates_no_more(old, new).unwrap_or(later.is_none())
             || self.keeps_volume(old, new, path);
         // Compare the effective quantity, because a removed value may still apply as a default or via a
         // LimitRange.
@@ -232,24 +254,15 @@ impl Comparison<'_> {
     }
 
     fn added(&self, new: &ObjectFields) -> Option<Finding> {
-        let is_allowed = self.allowances.may_add.iter().any(|pattern| new.matches(pattern));
         let is_exposed = |(path, value): (&PathSegments, &Value)| {
             let is_insecure = |(direction, weakening): (safeguards::Direction, Weakening)| {
                 weakening == Weakening::Security && direction.is_violated(None, Some(value))
             };
-            new.kind != Kind::NetworkPolicy
-                && find_safeguard(new.kind, path).is_some_and(is_insecure)
+            find_safeguard(&TypedPath::new(new.kind, path)).is_some_and(is_insecure)
         };
         let neighbors = || self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
-        // NetworkPolicies are additive, so a new policy can only allow traffic that an earlier policy denied.
-        let opens_traffic = new.kind == Kind::NetworkPolicy
-            && new
-                .values
-                .keys()
-                .any(|path| path.get(1).is_some_and(|field| field.ends_with("gress")))
-            && neighbors().any(|old| old.kind == Kind::NetworkPolicy);
         let weakening = match () {
-            () if is_allowed
+            () if self.allowances.allows_adding(new)
                 || self.is_provisioned(new)
                 || new.kind == Kind::Pod
                     && new.source.to_json()["status"]["phase"] != "Running" =>
@@ -264,8 +277,7 @@ impl Comparison<'_> {
             {
                 Weakening::Secret
             }
-            () if opens_traffic => Weakening::Policy,
-            () if self.repeats_budget(new) => Weakening::SecondBudget,
+            () if new.kind == Kind::NetworkPolicy && self.opens_traffic(new) => Weakening::Policy,
             () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
             () => return None,
         };
@@ -274,19 +286,6 @@ impl Comparison<'_> {
             Some((path, value)) => (weakening, format!("{added}, {}: {value}", format_path(path))),
             None => (weakening, added),
         })
-    }
-
-    /// Whether a new PodDisruptionBudget has the same selector as another budget in its namespace. This
-    /// blocks drains, because the eviction API refuses to evict a pod that two budgets select.
-    fn repeats_budget(&self, new: &ObjectFields) -> bool {
-        let selector = |budget: &ObjectFields| budget.source.to_json()["spec"]["selector"].take();
-        let is_rival = |other: &&ObjectFields| {
-            other.kind == new.kind
-                && other.key.namespace == new.key.namespace
-                && other.key != new.key
-        };
-        new.kind == Kind::PodDisruptionBudget
-            && self.after.iter().filter(is_rival).any(|other| selector(other) == selector(new))
     }
 
     /// Whether a new Ingress exposes a Service or workload that no existing Ingress exposed. Returns false if
@@ -346,13 +345,40 @@ impl Comparison<'_> {
     }
 
     fn is_autoscaled(&self, workload: &ObjectFields) -> bool {
-        let target = ["spec", "scaleTargetRef", "name"].map(str::to_owned).to_vec();
-        let mut neighbors =
-            self.after.iter().filter(|object| object.key.namespace == workload.key.namespace);
-        neighbors.any(|object| {
-            object.values.get(&target).is_some_and(|name| name == workload.key.name.as_str())
-        })
+        let mut autoscalers =
+            self.after.iter().filter(|object| object.kind == Kind::HorizontalPodAutoscaler);
+        autoscalers.any(|autoscaler| governs(autoscaler, workload))
     }
+}
+
+/// Reports a CPU or memory request, or a memory limit, that a remaining container lost or set to zero.
+fn dropped_resource(
+    old: &ObjectFields,
+    new: &ObjectFields,
+    path: &PathSegments,
+) -> Option<Weakening> {
+    let field = TypedPath::new(old.kind, path);
+    let weakening =
+        if field.is("Container.resources.requests.cpu Container.resources.requests.memory") {
+            Weakening::Request
+        } else {
+            field.is("Container.resources.limits.memory").then_some(Weakening::Limit)?
+        };
+    let (container, resource) = (&path[..path.len().checked_sub(3)?], path.last()?);
+    let below = |keys: &[&str]| {
+        container
+            .iter()
+            .cloned()
+            .chain(keys.iter().map(|key| (*key).to_owned()))
+            .collect::<Vec<_>>()
+    };
+    let is_set = |object: &ObjectFields| {
+        // A request defaults to the limit.
+        let limit = || object.values.get(&below(&["resources", "limits", resource])).cloned();
+        let amount = effective_value(object, path).or_else(limit);
+        amount.and_then(|amount| parse_quantity(&amount)).is_some_and(|amount| amount.nano > 0)
+    };
+    (new.values.contains_key(&below(&["name"])) && is_set(old) && !is_set(new)).then_some(weakening)
 }
 
 /// Whether a mount refers to a PersistentVolumeClaim. `volume` is the mount's name after alignment: either

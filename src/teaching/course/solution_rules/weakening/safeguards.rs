@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::api::Kind;
 use crate::solution_rules::equivalent_values::parse_quantity;
-use crate::solution_rules::object_fields::PathSegments;
+use crate::solution_rules::typed_path::TypedPath;
 
 use Direction::{AtLeast, AtMost, Fixed, Free, Kept, NotAdded, NotTo, Stays};
 use Weakening::{Budget, Data, Limit, Policy, Probe, Program, Replicas, Right, Security, Stopped};
@@ -14,6 +14,7 @@ crate::texts! {
     pub enum Weakening {
         Probe { tr: "bir yoklama kaldırılmış ya da gevşetilmiş; bozulan bir pod fark edilmeyebilir", en: "a probe is gone or looser, so a broken pod may go unnoticed" },
         Limit { tr: "bir kaynak sınırı ya da talebi gevşetilmiş; podlar birbirinin payını tüketebilir", en: "a limit or a request is looser, so pods may take each other's resources" },
+        Request { tr: "bir kaynak talebi kaldırılmış; zamanlayıcı podlara yer ayırmaz, dolu bir düğümde önce onlar sıkışır", en: "a resource request is gone, so the scheduler reserves nothing for the pods, and they suffer first on a full node" },
         Policy { tr: "bir politika kaldırılmış ya da gevşetilmiş; önlediği durum artık yaşanabilir", en: "a policy is gone or looser, so what it prevented can now happen" },
         Right { tr: "bir kimlik ya da yetki değişmiş; programların yapabildikleri artık aynı değil", en: "an identity or a permission has changed, and with it what programs may do" },
         Budget { tr: "bir kesinti sınırı gevşetilmiş; aynı anda daha çok pod hizmet dışı kalabilir", en: "a disruption limit is looser, so more pods may be down at once" },
@@ -45,96 +46,72 @@ pub(super) enum Direction {
     Stays(bool),
 }
 
-/// Each row has the kinds (empty for all), path fragments without indexes, the allowed direction of change,
-/// and the weakening to report. The first matching row applies.
-const SAFEGUARDS: [(&str, &str, Direction, Weakening); 47] = [
-    ("Namespace Node", ".metadata.labels.", Kept, Policy),
-    ("", ".metadata. Probe.successThreshold.", Free, Policy),
-    ("NetworkPolicy", ".spec.", Fixed, Policy),
-    ("ResourceQuota", ".spec.hard.", AtMost, Limit),
-    ("LimitRange ResourceQuota", ".spec.", Kept, Limit),
-    ("PodDisruptionBudget", ".minAvailable.", AtLeast, Budget),
-    ("PodDisruptionBudget", ".selector.", Fixed, Budget),
-    ("HorizontalPodAutoscaler", ".minReplicas. .maxReplicas.", AtLeast, Replicas),
-    ("HorizontalPodAutoscaler", ".averageUtilization. .averageValue.", AtMost, Replicas),
-    ("HorizontalPodAutoscaler", ".metrics. .scaleTargetRef.", Kept, Replicas),
-    ("HorizontalPodAutoscaler", ".scaleUp.selectPolicy.", NotTo(r#""Disabled""#), Replicas),
-    ("StatefulSet", ".persistentVolumeClaimRetentionPolicy.", NotTo(r#""Delete""#), Data),
-    ("PriorityClass", ".value.", AtLeast, Policy),
-    ("Node", ".spec.taints.", Fixed, Policy),
-    ("Node", ".spec.unschedulable.", NotTo("true"), Policy),
-    (
-        "Role ClusterRole RoleBinding ClusterRoleBinding",
-        ".rules. .roleRef. .subjects.",
-        Kept,
-        Right,
-    ),
-    ("MutatingWebhookConfiguration ValidatingWebhookConfiguration", ".webhooks.", Fixed, Policy),
-    ("ValidatingAdmissionPolicy ValidatingAdmissionPolicyBinding", ".spec.", Fixed, Policy),
-    ("PersistentVolume PersistentVolumeClaim", ".volumeName. .claimRef. .csi.", Kept, Data),
-    ("PersistentVolume", ".persistentVolumeReclaimPolicy.", NotTo(r#""Delete""#), Data),
-    ("Service", ".spec.type.", NotTo(r#""NodePort" "LoadBalancer""#), Security),
-    ("Service", ".nodePort.", Kept, Program),
-    ("Service", ".publishNotReadyAddresses.", NotTo("true"), Probe),
-    ("Ingress", ".pathType.", NotTo(r#""Exact""#), Program),
-    ("Ingress", ".spec.tls.", Kept, Security),
-    (
-        "",
-        "Probe.failureThreshold. Probe.initialDelaySeconds. Probe.periodSeconds. Probe.timeoutSeconds.",
-        AtMost,
-        Probe,
-    ),
-    ("", "Probe.httpGet.host.", NotAdded, Probe),
-    ("", "Probe.", Kept, Probe),
-    (
-        "",
-        ".lifecycle. .image. .spec.schedule. .spec.completions. ontainers.restartPolicy.",
-        Kept,
-        Program,
-    ),
-    ("", "ontainers.command. ontainers.args.", Fixed, Program),
-    ("", ".spec.paused. .spec.suspend.", NotTo("true"), Stopped),
-    (
-        "",
-        ".volumeClaimTemplates. .claimName. .volumeMounts.name. .volumeMounts.mountPath.",
-        Kept,
-        Data,
-    ),
-    (
-        "",
-        ".volumeMounts.readOnly. .persistentVolumeClaim.readOnly. .optional.",
-        NotTo("true"),
-        Data,
-    ),
-    ("", ".resources.limits. .activeDeadlineSeconds.", AtMost, Limit),
-    ("", "ontainers.resources.requests.", AtLeast, Limit),
-    ("", ".runAsNonRoot. .readOnlyRootFilesystem.", Stays(true), Security),
-    ("", ".allowPrivilegeEscalation. .automountServiceAccountToken.", Stays(false), Security),
-    (
-        "",
-        ".privileged. .hostNetwork. .hostPID. .hostIPC. .runAsUser. .seccompProfile.",
-        NotTo(r#"true 0 "Unconfined""#),
-        Security,
-    ),
-    ("", ".capabilities.add. .hostPath. .hostPort. .externalIPs.", NotAdded, Security),
-    ("", ".capabilities.drop.", Kept, Security),
-    ("", ".serviceAccountName.", Fixed, Right),
-    ("", ".nodeName. .tolerations. .hostAliases.", NotAdded, Policy),
-    ("", ".nodeSelector. .affinity. .topologySpreadConstraints. .priorityClassName.", Kept, Policy),
-    ("", ".spec.replicas. .spec.parallelism.", AtLeast, Replicas),
-    ("", ".maxUnavailable. .rollingUpdate.partition.", AtMost, Budget),
-    ("", ".terminationGracePeriodSeconds.", NotTo("0"), Budget),
-    ("", "trategy.type.", Kept, Budget),
+/// Each row has fields by their Kubernetes types, the allowed direction of change, and the weakening to
+/// report. A name includes everything below it, and the first matching row applies.
+#[rustfmt::skip]
+const SAFEGUARDS: &[(&str, Direction, Weakening)] = &[
+    ("Namespace.metadata.labels Node.metadata.labels", Kept, Policy),
+    ("ObjectMeta Probe.successThreshold", Free, Policy),
+    ("NetworkPolicy.spec NodeSpec.taints PodSpec.tolerations", Fixed, Policy),
+    ("ResourceQuotaSpec.hard", AtMost, Limit),
+    ("ResourceQuotaSpec", Fixed, Limit),
+    ("LimitRangeSpec", Kept, Limit),
+    ("PodDisruptionBudgetSpec.minAvailable", AtLeast, Budget),
+    ("PodDisruptionBudgetSpec.selector", Fixed, Budget),
+    ("HorizontalPodAutoscalerSpec.minReplicas HorizontalPodAutoscalerSpec.maxReplicas", AtLeast, Replicas),
+    ("MetricTarget.averageUtilization MetricTarget.averageValue", AtMost, Replicas),
+    ("HorizontalPodAutoscalerSpec.metrics HorizontalPodAutoscalerSpec.scaleTargetRef", Kept, Replicas),
+    ("HorizontalPodAutoscalerBehavior.scaleUp.selectPolicy", NotTo(r#""Disabled""#), Replicas),
+    ("StatefulSetSpec.persistentVolumeClaimRetentionPolicy", NotTo(r#""Delete""#), Data),
+    ("PriorityClass.value", AtLeast, Policy),
+    ("NodeSpec.unschedulable", NotTo("true"), Policy),
+    ("Role.rules ClusterRole.rules RoleRef RoleBinding.subjects ClusterRoleBinding.subjects", Kept, Right),
+    ("MutatingWebhook ValidatingWebhook", Fixed, Policy),
+    ("ValidatingAdmissionPolicySpec ValidatingAdmissionPolicyBindingSpec", Fixed, Policy),
+    ("PersistentVolumeClaimSpec.volumeName PersistentVolumeSpec.claimRef PersistentVolumeSpec.csi", Kept, Data),
+    ("PersistentVolumeSpec.persistentVolumeReclaimPolicy", NotTo(r#""Delete""#), Data),
+    ("ServiceSpec.type", NotTo(r#""NodePort" "LoadBalancer""#), Security),
+    ("ServicePort.nodePort", Kept, Program),
+    ("ServiceSpec.publishNotReadyAddresses", NotTo("true"), Probe),
+    ("HTTPIngressPath.pathType", NotTo(r#""Exact""#), Program),
+    ("IngressSpec.tls Capabilities.drop", Kept, Security),
+    ("Probe.failureThreshold Probe.initialDelaySeconds Probe.periodSeconds Probe.timeoutSeconds", AtMost, Probe),
+    ("Probe.httpGet.host", NotAdded, Probe),
+    ("Probe", Kept, Probe),
+    ("Container.lifecycle Container.image Container.restartPolicy Volume.image
+      CronJobSpec.schedule JobSpec.completions", Kept, Program),
+    ("Container.command Container.args", Fixed, Program),
+    ("DeploymentSpec.paused CronJobSpec.suspend JobSpec.suspend", NotTo("true"), Stopped),
+    ("StatefulSetSpec.volumeClaimTemplates PersistentVolumeClaimVolumeSource.claimName
+      VolumeMount.name VolumeMount.mountPath", Kept, Data),
+    ("VolumeMount.readOnly PersistentVolumeClaimVolumeSource.readOnly
+      ConfigMapEnvSource.optional ConfigMapKeySelector.optional ConfigMapProjection.optional
+      ConfigMapVolumeSource.optional SecretEnvSource.optional SecretKeySelector.optional
+      SecretProjection.optional SecretVolumeSource.optional", NotTo("true"), Data),
+    ("ResourceRequirements.limits PodSpec.activeDeadlineSeconds JobSpec.activeDeadlineSeconds", AtMost, Limit),
+    ("ResourceRequirements.requests", AtLeast, Limit),
+    ("SecurityContext.runAsNonRoot PodSecurityContext.runAsNonRoot
+      SecurityContext.readOnlyRootFilesystem", Stays(true), Security),
+    ("SecurityContext.allowPrivilegeEscalation PodSpec.automountServiceAccountToken
+      ServiceAccount.automountServiceAccountToken", Stays(false), Security),
+    ("SecurityContext.privileged PodSpec.hostNetwork PodSpec.hostPID PodSpec.hostIPC SecurityContext.runAsUser
+      PodSecurityContext.runAsUser SeccompProfile", NotTo(r#"true 0 "Unconfined""#), Security),
+    ("Capabilities.add Volume.hostPath PersistentVolumeSpec.hostPath ContainerPort.hostPort
+      ServiceSpec.externalIPs", NotAdded, Security),
+    ("PodSpec.serviceAccountName", Fixed, Right),
+    ("PodSpec.nodeName PodSpec.hostAliases", NotAdded, Policy),
+    ("PodSpec.nodeSelector PodSpec.affinity PodSpec.topologySpreadConstraints PodSpec.priorityClassName", Kept, Policy),
+    ("DeploymentSpec.replicas StatefulSetSpec.replicas ReplicaSetSpec.replicas ReplicationControllerSpec.replicas
+      JobSpec.parallelism", AtLeast, Replicas),
+    ("PodDisruptionBudgetSpec.maxUnavailable RollingUpdateDeployment.maxUnavailable
+      RollingUpdateDaemonSet.maxUnavailable RollingUpdateStatefulSetStrategy", AtMost, Budget),
+    ("PodSpec.terminationGracePeriodSeconds", NotTo("0"), Budget),
+    ("DeploymentStrategy.type StatefulSetUpdateStrategy.type DaemonSetUpdateStrategy.type", Kept, Budget),
 ];
 
-pub(super) fn find_safeguard(kind: Kind, path: &PathSegments) -> Option<(Direction, Weakening)> {
-    let keys = path.iter().filter(|step| step.parse::<usize>().is_err());
-    let keys = keys.fold(".".to_owned(), |text, key| text + key + ".");
-    let row = SAFEGUARDS.iter().find(|(kinds, parts, ..)| {
-        (kinds.is_empty() || kinds.split(' ').any(|name| name == kind.name()))
-            && parts.split(' ').any(|part| keys.contains(part))
-    });
-    row.map(|(_, _, direction, weakening)| (*direction, *weakening))
+pub(super) fn find_safeguard(field: &TypedPath<'_>) -> Option<(Direction, Weakening)> {
+    let row = SAFEGUARDS.iter().find(|(names, ..)| field.is_within(names));
+    row.map(|(_, direction, weakening)| (*direction, *weakening))
 }
 
 /// The weakening to report when an object of this kind is deleted, or `None` if deleting it is harmless.
@@ -182,5 +159,14 @@ impl Direction {
             }),
             Stays(value) => old == Some(&Value::Bool(value)),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_safeguard_names_a_field_of_kubernetes() {
+        let names: Vec<&str> = super::SAFEGUARDS.iter().map(|row| row.0).collect();
+        crate::solution_rules::typed_path::tests::assert_known(&names.join(" "));
     }
 }

@@ -346,6 +346,9 @@ fn replay(file: &ExamFile, part: usize, details: Details, lang: Lang) -> Value {
             let result = if report.passed() { "passed" } else { "failed" };
             let mut grade =
                 json!({"result": result, "unmet": file.unmet_requirements(part, &report)});
+            if !report.did.is_empty() {
+                grade["remarks"] = json!(report.did);
+            }
             if details != Details::Hidden && !report.passed() {
                 let unrepaired = || ExamFile::start(file.code(), 0).grade(part, lang).ok();
                 let unrepaired = (details == Details::OwnChanges).then(unrepaired).flatten();

@@ -20,7 +20,7 @@ pub(super) struct TaskReport {
     /// The name and explanation of each cause that may be shown, or else the exercise's id and title.
     pub(super) causes: Vec<(String, String)>,
     /// A JSON object with the field `result`, and optionally `points`, `of`, `unmet`, `failures`,
-    /// `commands`, `review` and `reference`.
+    /// `remarks`, `commands`, `review` and `reference`.
     pub(super) grade: Value,
 }
 
@@ -134,7 +134,12 @@ impl TaskReport {
             ),
             block(GradeCommandText::ReferenceHeading, "pre", &escape(reference), lang),
         ];
+        // The remarks on an exercise without a generated task are listed under the student's name.
+        let remarks = items(&self.grade["remarks"]).filter(|_| !self.text.is_empty());
         let answer = [
+            remarks
+                .map(|text| format!("<p class=\"note\">{}</p>\n", escape(text_of(text))))
+                .collect(),
             block(GradeCommandText::UnmetHeading, "ul", &self.failures_html(), lang),
             block(GradeCommandText::CommandsHeading, "ol", &self.commands_html(lang), lang),
             self.chart_html(!reference.is_empty() || self.text.is_empty(), lang),

@@ -1,0 +1,57 @@
+//! Remarks on a repair that passes, but makes an unwise change that the task does not forbid.
+
+use crate::api::node_selector::RequiredNodeAffinity;
+use crate::api::{Kind, Node, PodSpec, TaintEffect};
+use crate::simulation_texts::{Key as _, Lang};
+
+use super::object_fields::ObjectFields;
+use super::object_links::governs;
+use super::object_rules::{RuleInputs, find_same_object};
+use crate::grader::grading_texts::GradingMessage;
+
+/// A CPU request below this many millicores reserves practically nothing.
+const MIN_REQUEST_MILLI: i64 = 10;
+
+pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {
+    let RuleInputs { before, after, .. } = inputs;
+    let mut remarks = Vec::new();
+    for object in after {
+        let mut remark = |key: GradingMessage, node: &str| {
+            remarks.push(key.fill(lang, &[("object", object.name().as_str()), ("node", node)]));
+        };
+        if object.kind == Kind::HorizontalPodAutoscaler
+            && !after.iter().any(|workload| governs(object, workload))
+        {
+            remark(GradingMessage::IdleAutoscaler, "");
+        }
+        let old = find_same_object(object, before).and_then(|old| old.source.template());
+        let Some((old, new)) = old.zip(object.source.template()) else { continue };
+        let (old, new): (&PodSpec, &PodSpec) = (&old.spec, &new.spec);
+        let names =
+            |nodes: &[&Node]| Vec::from_iter(nodes.iter().map(|node| node.metadata.name.clone()));
+        let mut nodes = selected_nodes(new, after);
+        let is_moved = names(&nodes) != names(&selected_nodes(old, before));
+        nodes.retain(|node| tolerates_node(new, node));
+        if let ([node], true) = (&nodes[..], is_moved) {
+            remark(GradingMessage::SingleNode, &node.metadata.name);
+        }
+        let request = |spec: &PodSpec| spec.requests().get("cpu").map(|cpu| cpu.milli_value());
+        if request(new) != request(old) && request(new).is_some_and(|cpu| cpu < MIN_REQUEST_MILLI) {
+            remark(GradingMessage::TinyRequest, "");
+        }
+    }
+    remarks
+}
+
+fn selected_nodes<'o>(spec: &PodSpec, objects: &'o [ObjectFields]) -> Vec<&'o Node> {
+    let affinity = RequiredNodeAffinity::of(spec);
+    let nodes = objects.iter().filter_map(|object| Some(&**object.source.as_kind::<Node>()?));
+    nodes.filter(|node| affinity.matches(&node.metadata.name, &node.metadata.labels)).collect()
+}
+
+fn tolerates_node(spec: &PodSpec, node: &Node) -> bool {
+    node.spec.taints.iter().all(|taint| {
+        taint.effect == TaintEffect::PreferNoSchedule
+            || spec.tolerations.iter().any(|toleration| toleration.tolerates(taint, false))
+    })
+}
