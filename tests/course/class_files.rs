@@ -194,7 +194,7 @@ fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
         use std::os::unix::fs::PermissionsExt as _;
         let path = dir.join("in").join(locked);
         let set_mode =
-            |mode| std::fs::set_permissions(&path, PermissionsExt::from_mode(mode)).unwrap();
+            |mode| std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).unwrap();
         set_mode(0);
         // Permissions do not bind root.
         let is_locked = std::fs::File::open(&path).is_err();
