@@ -134,8 +134,8 @@ pub(super) fn draw(
             canvas.open_group(mark.map_or(tone, Mark::tone), toggle);
             parts::draw_process_box(canvas, rect, process, "");
             if let Some(mark) = mark.filter(|mark| *mark != Mark::Standby) {
-                canvas.draw_circle("box", (rect.right() - 7, y + 3), 8);
-                mark.draw_icon(canvas, (rect.right() - 7, y + 2));
+                canvas.draw_circle("box", (rect.right() - 6, y + 1), 8);
+                mark.draw_icon(canvas, (rect.right() - 6, y));
             }
             canvas.close_group();
             marks.extend(mark);
@@ -151,7 +151,8 @@ pub(super) fn draw(
         y += ROW_HEIGHT;
     }
     let mut right = band.right() - 8;
-    for mark in [Mark::Leaderless, Mark::Leader].into_iter().filter(|mark| marks.contains(mark)) {
+    let legend = [Mark::Leaderless, Mark::Leader].into_iter().filter(|mark| marks.contains(mark));
+    for mark in legend.take(if canvas.narrow { 1 } else { 2 }) {
         canvas.open_group(mark.tone(), None);
         canvas.draw_text("e c", (right, y + 12), 80, mark.label(lang));
         right -= text_width(mark.label(lang), false) + 22;
