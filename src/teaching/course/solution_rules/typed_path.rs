@@ -101,7 +101,7 @@ pub(super) mod tests {
     fn a_key_counts_only_in_its_own_type() {
         let is_image = |kind, path| TypedPath::new(kind, &parse_path(path)).is("Container.image");
         assert!(is_image(Kind::CronJob, "spec.jobTemplate.spec.template.spec.containers[1].image"));
-        assert!(is_image(Kind::named("example.com/v1", "Database"), "spec.image"));
+        assert!(is_image(Kind::in_version("example.com/v1", "Database"), "spec.image"));
         assert!(!is_image(Kind::ConfigMap, "data.image"));
         assert!(!is_image(Kind::Service, "spec.selector.image"));
     }
