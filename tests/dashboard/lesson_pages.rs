@@ -282,7 +282,10 @@ fn notes_beside_a_run_pause_at_the_frame_of_each_passage() {
     let chapters =
         selected_chapters().into_iter().filter_map(|id| prova::course::chapter(&id)?.value);
     let passages: Vec<ChapterPassage> = chapters.flat_map(|chapter| chapter.passages).collect();
-    let scenario = |passage: &ChapterPassage| Some(passage.moment.as_ref()?.scenario.clone());
+    // A passage with a seed of its own describes another run than the one that `prova dashboard` opens.
+    let scenario = |passage: &ChapterPassage| {
+        Some(passage.moment.as_ref().filter(|_| passage.marks.seed.is_none())?.scenario.clone())
+    };
     let names: OrderedSet<String> = passages.iter().filter_map(scenario).collect();
     let mut problems = Vec::new();
     for name in crate::size::sample(names, 5) {
