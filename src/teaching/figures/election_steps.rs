@@ -67,7 +67,7 @@ fn draw_list_item(canvas: &mut SvgCanvas, election: &ElectionPicture, row: &Elec
     let numbers: Vec<String> = row.peers.iter().map(|(peer, _)| (peer + 1).to_string()).collect();
     let text = match (numbers.is_empty(), row.is_answer) {
         (true, _) if row.label.starts_with(name) => row.label.clone(),
-        (true, _) => format!("{name} {}", row.label),
+        (true, _) => format!("{name}: {}", row.label),
         (false, true) => format!("etcd-{} → {}: {}", numbers.join(","), row.lane + 1, row.label),
         (false, false) => format!("{name} → {}: {}", numbers.join(","), row.label),
     };

@@ -73,11 +73,11 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         add_leader_toggles(canvas, &election);
     }
     let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
-    // On a phone, the steps take the place of the captions.
+    // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
     let is_compact = canvas.narrow && election.is_takeover;
     if is_compact {
-        ring_bottom -= 16;
-    } else if is_raft {
+        ring_bottom -= 13;
+    } else if is_raft && !election.is_takeover {
         canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     }
     let area = if canvas.narrow {

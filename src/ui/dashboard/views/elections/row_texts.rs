@@ -22,7 +22,7 @@ pub(super) const fn style_of(step: Step) -> StepStyle {
         Step::Reconnected => ("●", Tint::Text, 4, S::Reconnected),
         Step::TimedOut => ("◆", Tint::Wait, 6, S::TimedOut),
         Step::AsksPreVote => ("", Tint::Text, 3, S::AsksPreVote),
-        Step::GrantsPreVote => ("", Tint::Text, 3, S::GrantsPreVote),
+        Step::GrantsPreVote => ("", Tint::Text, 2, S::GrantsPreVote),
         Step::Candidate => ("◆", Tint::Wait, 4, S::Candidate),
         Step::SavingVote => ("◐", Tint::Text, 2, S::SavingVote),
         Step::VoteSaved => ("■", Tint::Quiet, 2, S::VoteSaved),

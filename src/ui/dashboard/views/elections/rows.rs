@@ -452,7 +452,8 @@ impl RowBuilder<'_, '_> {
         let mut sentences = vec![style_of(row.step).sentence.fill(lang, &args)];
         if row.count > 1 && row.step != Step::Candidate {
             row.label = format!("{} ×{}", row.label, row.count);
-            sentences.push(ElectionText::Times.fill(lang, &[("count", row.count.to_string())]));
+            let times = ElectionText::Times.fill(lang, &[("count", row.count.to_string())]);
+            sentences.extend(round.map(|_| times));
         }
         let lost = row.peers.iter().filter(|(_, state)| *state == ArrowState::Lost);
         let lost = self.names(lost.map(|(peer, _)| *peer));
