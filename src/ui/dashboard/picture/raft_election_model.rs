@@ -175,6 +175,8 @@ pub struct ElectionRow {
     pub peers: Vec<(usize, ArrowState)>,
     /// Whether the messages come from the peers.
     pub is_answer: bool,
+    /// In the row of a win, the answers that the winner had received in its term.
+    pub ballots: Vec<(usize, VoteMark)>,
     /// The number of rounds that the row stands for.
     pub count: usize,
     /// The other members' timers at the moment when this one's was full.

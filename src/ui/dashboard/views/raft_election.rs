@@ -6,7 +6,7 @@ use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, Page, Target, Text};
 use crate::dashboard::picture::text_description::member_state_label;
 use crate::dashboard::picture::{
-    ArrowState, ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
+    ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionRow,
     ElectionTimer, EtcdMemberState, Headline, Picture, VoteMark,
 };
 use crate::dashboard::view_context::ViewContext;
@@ -118,8 +118,7 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         if seat.standing == EtcdMemberState::Candidate {
             seat.ballots = voters.iter().map(|voter| candidate_mark(member, *voter)).collect();
         } else if is_recent && election.phase.winner == Some(index) && !seat.standing.is_down() {
-            seat.ballots =
-                voters.iter().map(|voter| winner_mark(&picture.rows, index, *voter)).collect();
+            seat.ballots = voters.iter().map(|voter| winner_mark(&picture.rows, *voter)).collect();
         }
         picture.seats.push(seat);
     }
@@ -191,17 +190,11 @@ fn candidate_mark(candidate: &Member, voter: usize) -> VoteMark {
     }
 }
 
-/// A leader forgets its votes, so they are read from the rows between its last candidacy and its win.
-fn winner_mark(rows: &[ElectionRow], winner: usize, voter: usize) -> VoteMark {
-    let rows = rows.iter().rev().filter(|row| row.lane == winner);
-    let rows = rows.skip_while(|row| row.step != ElectionStep::Won);
-    let mut rows = rows.take_while(|row| row.step != ElectionStep::Candidate);
-    match rows.find(|row| row.is_answer && row.peers.contains(&(voter, ArrowState::Arrived))) {
-        _ if voter == winner => VoteMark::Granted,
-        Some(row) if row.step == ElectionStep::GrantsVote => VoteMark::Granted,
-        Some(row) if row.is_refusal() => VoteMark::Refused,
-        Some(_) | None => VoteMark::Missing,
-    }
+/// A leader forgets its votes, so they are read from the row of its win.
+fn winner_mark(rows: &[ElectionRow], voter: usize) -> VoteMark {
+    let win = rows.iter().rfind(|row| row.step == ElectionStep::Won);
+    let ballot = win.and_then(|row| row.ballots.iter().find(|(other, _)| *other == voter));
+    ballot.map_or(VoteMark::Missing, |(_, mark)| *mark)
 }
 
 /// Shortens a list of more than two members to `etcd-1,3,4,5`, so that it fits in a headline.

@@ -1,7 +1,7 @@
 //! Turns the events of an election into the rows of a sequence diagram, and folds repeated rounds.
 
 use crate::cluster::ElectionGroup;
-use crate::dashboard::picture::{ArrowState, ElectionRow, ElectionTimer};
+use crate::dashboard::picture::{ArrowState, ElectionRow, ElectionTimer, VoteMark};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, SimTime, Span};
 use crate::narration::number_format::{format_span, rounded_duration};
@@ -108,6 +108,7 @@ impl RowBuilder<'_, '_> {
             priority: style.priority,
             peers: Vec::new(),
             is_answer: false,
+            ballots: Vec::new(),
             count: 1,
             timers: Vec::new(),
             label: String::new(),
@@ -348,9 +349,19 @@ impl RowBuilder<'_, '_> {
             counted.extend(row.peers.iter().map(|(voter, _)| *voter));
         }
         counted.sort_unstable();
+        let mut ballots: Vec<_> = counted.iter().map(|voter| (*voter, VoteMark::Granted)).collect();
+        for draft in &self.drafts {
+            if let [(voter, ArrowState::Arrived)] = draft.row.peers[..]
+                && draft.row.is_refusal()
+                && draft.round == Some(round)
+            {
+                ballots.push((voter, VoteMark::Refused));
+            }
+        }
         let (names, all) = (self.names(counted.iter().copied()), self.voters.len());
         let draft = self.push((event.at, event.member), Step::Won, None);
         draft.with("votes", counted.len()).with("all", all).with("other", names);
+        draft.row.ballots = ballots;
         let leadership = Round { kind: None, ..round };
         self.rounds.push((leadership, entry));
         late.into_iter().for_each(|voter| self.add_grant(event.at, round, voter));
