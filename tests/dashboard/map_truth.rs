@@ -128,10 +128,10 @@ fn map_and_menus_tell_what_is_true_now() {
     let rows = [
         ("isolated-leader", "g 61400ms enter 1", "★ thinks it leads", "All is well"),
         ("quorum-loss", "g 90s enter 1", "no majority", "→ Unknown"),
-        ("leader-election", "g 70s enter 1 down enter", "etcd-3 crashed", "deployment/"),
+        ("leader-election", "g 70s enter 1 down enter", "(etcd-3) crashed", "deployment/"),
         ("leader-election", "g 70s enter 1 down m", "recover(etcd(3))", "destroy its disk"),
         ("node-failure", "g 70s enter 1 down m", "start again", "crash only the kubelet"),
-        ("node-failure", "g 70s enter 1 / database enter", "database-", "frontend-"),
+        ("node-failure", "g 70s enter 1 / database enter", "database-", "● frontend-"),
         ("node-failure", "g 70s enter 1 / database enter esc", "the truth", "database-"),
         ("node-failure", "g 30s enter 1 w", "Nothing is wrong", "node/n1"),
         ("node-failure", "g 110s enter 2 w", "node/n2 is not Ready", "Nothing is recorded"),
