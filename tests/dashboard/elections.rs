@@ -120,6 +120,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
     run.play_until(FAULT);
     let (mut cast, mut latest) = (CastVotes::new(), None);
     let (mut refusals, mut commits) = (0, 0);
+    let mut checked: (SimTime, usize) = (SimTime::ZERO, 0);
     while run.now() < FAULT + Span::secs(3) && run.step() {
         let members: Vec<&Member> = run.sim().world().etcd().collect();
         for (index, node) in members.iter().map(|member| member.node()).enumerate() {
@@ -138,8 +139,12 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
         check_votes(&picture, &members, &cast);
         check_logs(&picture, &members);
         let new = || picture.rows.iter().filter(|row| row.at == run.now());
-        new().filter(|row| row.is_refusal()).for_each(|row| check_refusal(row, &members));
-        refusals += new().filter(|row| row.is_refusal()).count();
+        // A later event of the same instant may change the voter, so each reason is checked only once.
+        let refused: Vec<&ElectionRow> = new().filter(|row| row.is_refusal()).collect();
+        let done = if checked.0 == run.now() { checked.1 } else { 0 };
+        refused.iter().skip(done).for_each(|row| check_refusal(row, &members));
+        refusals += refused.len().saturating_sub(done);
+        checked = (run.now(), refused.len());
         commits += new().filter(|row| row.step == ElectionStep::Committed).count();
         // Folding loses no refusal.
         let since = picture.rows.first().map_or(run.now(), |row| row.at);
