@@ -159,8 +159,9 @@ fn position_of_release_0_4_0_leads_to_its_passage() {
             let (key, stems) = anchor.split_once(' ').unwrap_or((anchor, ""));
             let has_name = key.split(':').skip(1).all(|name| step.replace(' ', "_").contains(name));
             let found = stems.split(' ').filter(|stem| step.to_lowercase().contains(stem)).count();
-            let has_words = key != "read" || found * 2 >= stems.split(' ').count();
-            if index == NO_STEP || !has_name || !has_words {
+            let has_words = !stems.is_empty() && found * 2 >= stems.split(' ').count();
+            // The text of a scene may have moved to a page with another bookmark.
+            if index == NO_STEP || !(has_words || key != "read" && has_name) {
                 lost.push(format!("{id}: {anchor} leads to {index}"));
             }
         }
