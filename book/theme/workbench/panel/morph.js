@@ -16,7 +16,11 @@ const keyOf = (node) => node.getAttribute("data-k") ?? node.getAttribute("data-b
 export function morph(old, fresh) {
   for (const { name } of [...old.attributes]) if (!fresh.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
-  if (!fresh.firstElementChild) return say(old, fresh.textContent);
+  if (!fresh.firstElementChild) {
+    // Shapes have no text, so comparing the text alone would keep them in a group that has become empty.
+    if (old.firstElementChild) old.replaceChildren();
+    return say(old, fresh.textContent);
+  }
   const spare = [...old.children];
   const children = [...fresh.children].map((child) => {
     const place = spare.findIndex((own) => own.tagName === child.tagName && keyOf(own) === keyOf(child));
