@@ -332,7 +332,8 @@ async function readCardAndFork(page) {
   await setSheet(page, false);
   await page.locator("#sekil-iki-kusak .watch").click();
   await page.locator("#play", { hasText: "❚❚" }).click();
-  await page.locator('#picture :is(.up, .ok)[data-b^="pod:database"]').click();
+  // The preview, which has a wide and a narrow drawing, stays until the engine has reached the scene.
+  await page.locator('#picture > svg :is(.up, .ok)[data-b^="pod:database"]').click();
   await shows(page, "#selection .explanation li", /300 s/);
   await shows(page, "#selection .explanation li", /n2.*(crashed|çöktü)/);
   const clipped = await page.locator("#selection *").evaluateAll((parts) => parts.filter((part) => getComputedStyle(part).overflowY !== "visible" && part.scrollHeight > part.clientHeight + 1).length);
