@@ -38,7 +38,7 @@ crate::texts! {
         DidNotScale { tr: "yük artırıldı, ama {object} yeni bir hazır kopya kazanmadı", en: "the load was raised, but {object} got no further ready replica" },
         Evictable { tr: "{object}: aynı anda tahliye edilebilen pod sayısı {count}", en: "{object}: {count} pod(s) can be evicted at once" },
         Tolerated {
-            tr: "{object}: tolerations alanı {taint} lekesine süresiz ya da on dakikadan uzun katlanıyor",
+            tr: "{object}: toleransları {taint} lekesine süresiz ya da on dakikadan uzun katlanıyor",
             en: "{object}: its tolerations accept the taint {taint} without a limit, or for more than ten minutes",
         },
         SingleNode {
