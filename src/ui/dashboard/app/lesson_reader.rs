@@ -314,7 +314,10 @@ impl App {
         }
         session.mark_time_reached();
         session.on_pause = PauseAction::Nothing;
-        session.open_view_of_notes();
+        // The search for a scene's frame would not return to a position between two events of one instant.
+        if !session.animation.stepped {
+            session.open_view_of_notes();
+        }
         // The lesson panel already shows the question and the passage.
         let is_reading = session.focus == Focus::Lesson;
         if in_exercise

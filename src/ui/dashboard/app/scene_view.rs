@@ -164,14 +164,20 @@ impl OpenScenario {
         pauses.filter(|at| after < *at && *at <= to).min()
     }
 
+    /// The marks of the scene in the notes whose frame is at the cursor.
+    pub(super) fn current_scene_of_notes(&mut self) -> Option<SceneMarks> {
+        let now = self.now();
+        let mut scenes = self.scenes_of_notes(now).into_iter();
+        scenes.find(|(_, frame, _)| *frame == now).map(|(.., marks)| marks)
+    }
+
     /// Opens the view of the scene at whose frame playback has paused, if the default view is open and does
     /// not show it.
     pub(super) fn open_view_of_notes(&mut self) {
-        let (now, plan) = (self.now(), self.timeline().run().plan());
+        let plan = self.timeline().run().plan();
         let is_default =
             self.view == default_view(plan) && self.panes[self.view].open_targets.is_empty();
-        let paused = self.scenes_of_notes(now).into_iter().find(|(_, frame, _)| *frame == now);
-        if let Some((.., marks)) = paused
+        if let Some(marks) = self.current_scene_of_notes()
             && is_default
             && !is_shown(self.timeline().run(), None, &marks.shows)
         {

@@ -125,7 +125,8 @@ impl OpenScenario {
             self.election = Some(playback);
             if pause.is_some_and(|pause| self.now() >= pause) {
                 // At a bookmark the election stays on the screen. A lesson's scene names its own view.
-                self.animation.stepped = self.stop_at.is_none();
+                self.animation.stepped =
+                    self.stop_at.is_none() && self.current_scene_of_notes().is_none();
                 (self.playing, self.election) = (false, None);
             }
         }
