@@ -189,6 +189,7 @@ fn key_bar_and_help_match_the_bindings() {
 #[test]
 fn plain_transcript_covers_the_screen_text() {
     let mut app = open("node-failure", DisplayOptions::default());
+    let mut unsaid = Vec::new();
     for moment in ["çökme", "fark", "tahliye"] {
         keys(&mut app, &format!("g {moment} enter"));
         for view in VIEWS {
@@ -196,7 +197,18 @@ fn plain_transcript_covers_the_screen_text() {
             let screen = app.screen();
             // The transcript omits a column header if all its cells are empty.
             let heads = stage::headers(&screen.panels[0].page);
-            let transcript = format!("{} {heads}", sentences(&screen).join(" "));
+            let mut transcript = format!("{} {heads}", sentences(&screen).join(" "));
+            if let Some(prova::dashboard::picture::Picture::Ballot(election)) =
+                screen.panels[0].page.picture()
+            {
+                // A step is said as a whole sentence instead of its label, and a log by its end and its
+                // commit index instead of its columns.
+                for row in &election.rows {
+                    assert!(transcript.contains(&row.sentence), "{moment}: {}", row.sentence);
+                    transcript += &row.label;
+                }
+                transcript.extend(election.columns.iter().flatten().map(ToString::to_string));
+            }
             let drawn = text(&cells(&screen, app.look().theme));
             // Exclude the clock, timeline, tabs and key bar.
             let rows: Vec<&str> = drawn.lines().collect();
@@ -213,10 +225,11 @@ fn plain_transcript_covers_the_screen_text() {
                 let is_present =
                     transcript.contains(word) || transcript.contains(&in_full) || word.len() > 40;
                 let is_present = is_present || is_axis_mark;
-                assert!(is_present, "{moment} {}: `{word}` is not said", view.id);
+                unsaid.extend((!is_present).then(|| format!("{moment} {}: `{word}`", view.id)));
             }
         }
     }
+    assert!(unsaid.is_empty(), "not said: {unsaid:#?}");
 }
 
 #[test]

@@ -473,6 +473,7 @@ impl RowBuilder<'_, '_> {
         }
         if let Some((_, ticks)) = row.timers.extract_if(.., |(lane, _)| *lane == row.lane).next() {
             row.label = format!("{} {ticks}", row.label);
+            sentences.push(ElectionText::OwnTimer.fill(lang, &[("ticks", ticks)]));
         }
         if !row.timers.is_empty() {
             let timer = |(lane, ticks): &(usize, String)| format!("{} {ticks}", self.name(*lane));
