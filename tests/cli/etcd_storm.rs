@@ -107,7 +107,13 @@ fn raft_view_shows_log_entry_referenced_by_violation() {
     let (_, frame) =
         run_prova(&[&args[..], &["--size", "120x36"]].concat(), &folder("violation-log"));
     assert!(frame.contains("the committed entry 41"), "{frame}");
-    assert_eq!(frame.matches(" 42  ").count(), 3, "each log ends one entry later: {frame}");
+    let cells = |label: &str| -> Vec<&str> {
+        let row = frame.lines().rev().find_map(|line| line.trim_start().strip_prefix(label));
+        row.unwrap_or_default().split([' ', '┃']).filter(|cell| !cell.is_empty()).collect()
+    };
+    let column = cells("log ").iter().position(|index| *index == "41").expect(&frame);
+    let terms = ["etcd-1 ", "etcd-2 ", "etcd-3 "].map(|member| cells(member)[column]);
+    assert_eq!(terms, ["2", "(3)", "2"], "only the leader has another entry 41: {frame}");
 }
 
 #[test]

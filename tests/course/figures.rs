@@ -262,7 +262,7 @@ fn map_shows_a_custom_resource_and_its_operator() {
     for part in [">Prometheus ana<", "ready pods: 0/2<", ">its operator is not running<"] {
         assert!(alone.svg.contains(part), "{part}: {}", alone.svg);
     }
-    assert!(alone.detail.starts_with("Prometheus “ana” is stored, but"), "{}", alone.detail);
+    assert!(alone.headline.starts_with("Prometheus “ana” is stored, but"), "{}", alone.headline);
     assert!(operated.text.contains("2/2. its operator: prometheus-operator"), "{}", operated.text);
 }
 

@@ -76,11 +76,17 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
     let first = paths[paths.len() - count].trim_start_matches("book/src/").trim_end_matches(".md");
     let mut app = start_course((count < paths.len()).then_some(first), (80, 24));
     let (mut chapters, mut last) = (Vec::<String>::new(), String::new());
+    let mut section = String::new();
     for _ in 0..5_000 {
         let Some(card) = app.screen().lesson else { break };
         chapters.extend((chapters.last() != Some(&card.chapter)).then(|| card.chapter.clone()));
-        last = card.paragraphs().join("\n");
-        assert!(!last.contains("açılamadı") && !last.contains("{{"), "{}: {last}", card.chapter);
+        let text = card.paragraphs().join("\n");
+        assert!(!text.contains("açılamadı") && !text.contains("{{"), "{}: {text}", card.chapter);
+        // On a small screen, a chapter's summary takes several cards.
+        if current_section(&card) != section {
+            (section, last) = (current_section(&card).to_owned(), String::new());
+        }
+        last += &text;
         let line = if current_section(&card) == "kubectl" { "esc x" } else { "enter" };
         prova::dashboard::key_press::parse_key_sequence(line)
             .into_iter()

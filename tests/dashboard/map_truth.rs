@@ -138,7 +138,7 @@ fn map_and_menus_tell_what_is_true_now() {
         (
             "node-failure",
             "g 50s enter : set space default-unreachable-toleration-seconds=30 enter end",
-            "Not met",
+            "orders fail (seen: ",
             "All is well",
         ),
         (

@@ -253,7 +253,8 @@ fn why_subject(app: &mut App) -> Option<String> {
 #[test]
 fn why_panel_explains_the_latest_change_when_nothing_is_selected() {
     // The node is marked Unknown; a pod is evicted five minutes later, while the node is still down.
-    for (moment, subject) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "node/n1")] {
+    // Before the crash nothing has changed, so the question is about the whole cluster.
+    for (moment, subject) in [("108674ms", "node/n2"), ("80s", "node/n2"), ("52s", "küme")] {
         let mut app = open_at("node-failure", moment, (120, 36));
         keys(&mut app, "w");
         assert_eq!(why_subject(&mut app).as_deref(), Some(subject), "{moment}");

@@ -41,7 +41,7 @@ fn failed_pulls(images: &str, cluster: &str) -> (Vec<String>, String) {
 fn only_mistakes_for_popular_images_fail_to_pull() {
     let (failed, events) = failed_pulls(&format!("{MISSING} {EXISTING}"), "");
     assert_eq!(failed, MISSING.split_whitespace().collect::<Vec<_>>());
-    assert!(events.contains(r#"images: {\"nginx:broken\": ()}"#), "{events}");
+    assert!(events.contains("prova explain P0223"), "{events}");
 }
 
 #[test]

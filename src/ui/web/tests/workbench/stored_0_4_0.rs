@@ -46,7 +46,15 @@ fn an_incident_of_the_second_edition_stays_repaired() {
 
 #[test]
 fn a_lesson_opens_at_its_stored_step() {
-    let screen = TestPage::with_files(stored_files_of("0.4.0"), "lesson=4").screen();
+    let mut page = TestPage::with_files(stored_files_of("0.4.0"), "lesson=4");
+    let screen = page.screen();
     assert_has(&screen, "[watch]");
-    assert_has(&screen, "Three: a request that was accepted gets carried out.");
+    // While the stored scene plays, the card shows the passage before it.
+    assert_has(&screen, "The policy applies to pods, and a Deployment is not a pod.");
+    let keeps_guess = (0..4).any(|_| {
+        page.press_key("Backspace");
+        let screen = page.screen();
+        screen.contains("Three: a request that was accepted") && !screen.contains("[predict]")
+    });
+    assert!(keeps_guess, "{}", page.screen());
 }
