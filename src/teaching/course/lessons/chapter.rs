@@ -191,6 +191,14 @@ pub fn localized_chapter(id: &str, lang: Lang) -> Option<LoadOutcome<Chapter>> {
     Some(parse(&path, &crate::assets::glossary::annotate_for_terminal(text, text_lang)))
 }
 
+/// Loads only the front matter of an embedded chapter, which is much cheaper than its passages.
+#[doc(hidden)]
+pub fn localized_front_matter(id: &str, lang: Lang) -> Option<FrontMatter> {
+    let (path, text, _) = chapter_source(id, lang)?;
+    let (_, end) = front_matter_range(text)?;
+    Some(parse(&path, &text[..end + FRONT_MATTER_END.len()]).value?.head)
+}
+
 /// The path, text and actual language of the best available version of a chapter.
 #[doc(hidden)]
 pub fn chapter_source(id: &str, lang: Lang) -> Option<(String, &'static str, Lang)> {

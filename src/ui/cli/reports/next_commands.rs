@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::course::chapter::localized_chapter;
+use crate::course::chapter::localized_front_matter;
 use crate::narration::story::Highlight;
 use crate::runner::{RunReport, VerdictStatus};
 use crate::ui_texts::escaping::shell_quote;
@@ -96,8 +96,8 @@ fn built_in_name(prepared: &PreparedPlan) -> Option<&str> {
 fn find_chapter(scenario: &str, lang: Lang) -> Option<(String, String)> {
     let (id, passages) = chapter_of_scenario(scenario)?;
     let number = id.split('-').next()?.trim_start_matches('0');
-    let chapter = localized_chapter(&id, lang)?.value?;
-    let title = chapter.head.name(lang).split(':').next()?;
+    let front_matter = localized_front_matter(&id, lang)?;
+    let title = front_matter.name(lang).split(':').next()?;
     let label = format!("{}, {title}", StoryEnding::Chapter.fill(lang, &[("number", number)]));
     // The option is needed only if the chapter has no passages about the scenario. Otherwise the dashboard
     // finds the chapter.
