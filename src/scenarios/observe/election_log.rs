@@ -85,7 +85,7 @@ pub struct WaitingRequest {
     server: Slot,
 }
 
-/// The events and the members of one group.
+/// The election events and members of one group: etcd, the schedulers or the controller managers.
 #[derive(Clone, Debug)]
 struct GroupLog<M> {
     /// Shared with checkpoints until the next event.

@@ -88,7 +88,8 @@ fn is_member(process: &ProcessView) -> bool {
     matches!(process.role, ActorRole::Etcd(_))
 }
 
-/// The processes of each control plane. Unless each has one etcd member, the members get the first row.
+/// Groups the processes into one row for each control plane. If the numbers of etcd members and API
+/// servers differ, the etcd members get a row of their own, above the others.
 pub(super) fn rows(all: &[ProcessView]) -> Vec<Vec<&ProcessView>> {
     let servers = all.iter().filter(|process| matches!(process.role, ActorRole::ApiServer(_)));
     let members: Vec<&ProcessView> = all.iter().filter(|process| is_member(process)).collect();

@@ -140,7 +140,7 @@ impl ScreenRenderer<'_> {
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };
         let middle = self.draw_frame(area, footer);
-        // A prediction is made while reading, so the text panels end above its box.
+        // The learner needs the notes to answer a prediction, so its box must not cover the text panels.
         let docked = screen.overlay.as_ref().filter(|overlay| overlay.low);
         let covered = docked.map_or(0, |overlay| self.overlay_area(overlay, middle).height);
         let uncovered = Rect { height: middle.height - covered, ..middle };

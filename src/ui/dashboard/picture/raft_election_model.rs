@@ -200,7 +200,7 @@ impl ElectionRow {
     }
 }
 
-/// The fate of a message in the sequence diagram.
+/// The delivery state of a message in the sequence diagram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ArrowState {
     /// It has neither arrived nor been lost yet.

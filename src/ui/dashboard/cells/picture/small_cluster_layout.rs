@@ -202,7 +202,7 @@ fn draw_zone_labels(
         };
         let width = last.x + last.width - first.x - 2;
         let label = if display_width(&label) + 2 <= width { label } else { zone.name.to_string() };
-        // Zone names differ in their endings, so a long one loses its start.
+        // Zone names usually differ only at the end, so a long name is truncated at the start.
         let label = format!(" {} ", truncate_start(&label, width - 2));
         let tint = if zone.is_dead() { Tint::Lost } else { Tint::Quiet };
         canvas.draw_text(first.x, y, &format!("└{label:─^width$}┘"), tint);

@@ -3,7 +3,7 @@
 use crate::dashboard::color_palette::Tint;
 use crate::ui_texts::dashboard::views::election::{ElectionSentence as S, ElectionStep as Step};
 
-/// How a step is shown. A step without a symbol is a message.
+/// How an election step is drawn. A step with an empty `sign` is a message, drawn as an arrow.
 pub(super) struct StepStyle {
     pub(super) sign: &'static str,
     pub(super) tint: Tint,

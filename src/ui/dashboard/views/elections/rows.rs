@@ -16,7 +16,7 @@ use super::row_texts::style_of;
 
 /// A message that has not arrived after this long is shown as lost.
 const MAX_TRANSIT: Span = Span::secs(2);
-/// The number of refusals, counted from the newest, that keep their priority.
+/// The number of latest vote refusals that are preferred when not all rows of the diagram fit.
 const MAIN_REFUSALS: usize = 3;
 /// Raises a row above all rows of the default priorities but the winner's.
 const PROMOTION: u8 = 9;
