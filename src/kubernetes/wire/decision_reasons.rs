@@ -9,6 +9,7 @@ use prova_api::quota_usage::QuotaViolation;
 use prova_api::{Kind, ObjectKey, Pod, Str};
 
 use super::Note;
+use super::cri::{ProbeKind, ProbeOutcome};
 
 /// A rollout's hold names at most this many pods.
 pub const MAX_BLOCKERS: usize = 8;
@@ -39,6 +40,10 @@ pub enum DecisionReason {
     ScaleUp(ScaleUpOutcome),
     /// Why the cluster autoscaler keeps or removes a node.
     ScaleDown(ScaleDownOutcome),
+    /// A probe of a container of this pod failed. `error` leaves out the request that the probe made.
+    ProbeFailure { container: Str, probe: ProbeKind, outcome: ProbeOutcome, error: Str },
+    /// The kubelet kills the instance of a container that has run since `started`, because of this probe.
+    ProbeKill { container: Str, probe: ProbeKind, started: SimTime },
 }
 
 impl DecisionReason {

@@ -3,11 +3,12 @@
 //! Source: kubernetes/kubernetes:pkg/kubelet/prober/{worker,prober_manager}.go.
 
 use crate::api::pod::Probe;
-use crate::api::{Container, IntOrString, Str};
+use crate::api::{Container, IntOrString, Kind, Str};
 use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, CriCall, ProbeKind, ProbeOutcome, RunState};
+use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 
 use super::probe_schedule::{ProbeTick, Prober};
@@ -194,22 +195,30 @@ impl WorkerContext {
             return;
         }
         let Some(counters) = &mut record.probes else { return };
-        if outcome == ProbeOutcome::Errored {
-            // A probe error counts as neither success nor failure.
-            let message = probe_failure_message(worker, index, kind, outcome);
-            return self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
-        }
         let success = outcome == ProbeOutcome::Success;
-        let result = counters.get_mut(kind).observe(kind, &probe, success);
+        // A probe error counts as neither success nor failure.
+        let counter = Some(counters.get_mut(kind)).filter(|_| outcome != ProbeOutcome::Errored);
+        let result = counter.and_then(|counter| counter.observe(kind, &probe, success));
         if !success {
-            let mut message = probe_failure_message(worker, index, kind, outcome);
-            // The output of an HTTP probe is the actual status code, so remove the default code from the end
-            // of the message.
-            if probe.http_get.is_some() && !output.is_empty() {
-                message.truncate(message.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
-            }
-            message += output.trim_end();
+            let (context, mut error) = probe_error(worker, index, &probe, outcome);
+            let verb = if outcome == ProbeOutcome::Errored {
+                "errored and resulted in unknown state"
+            } else {
+                // The output of an HTTP probe is the actual status code, which replaces the default one.
+                if probe.http_get.is_some() && !output.is_empty() {
+                    error.truncate(error.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
+                }
+                error += output.trim_end();
+                "failed"
+            };
+            let message = format!("{} probe {verb}: {context}{error}", probe_name(kind));
             self.record_event(cx, &worker.pod, EventDetails::warning("Unhealthy", message));
+            cx.note(|| {
+                let (container, error) = (container_name_at(worker, index), error.trim().into());
+                let reason =
+                    DecisionReason::ProbeFailure { container, probe: kind, outcome, error };
+                reason.about(Kind::Pod, worker.pod.metadata.key()).into()
+            });
         }
         match (kind, result) {
             (_, None) | (ProbeKind::Liveness, Some(true)) => {}
@@ -250,6 +259,10 @@ impl WorkerContext {
             .unwrap_or_else(|| effective_grace_period(worker));
         let (name, probe) = (container_name_at(worker, index), probe_name(kind).to_lowercase());
         let message = format!("Container {name} failed {probe} probe, will be restarted");
+        if let Some(started) = running_since(worker.container_record(index)) {
+            let reason = DecisionReason::ProbeKill { container: name, probe: kind, started };
+            cx.note(|| reason.about(Kind::Pod, worker.pod.metadata.key()).into());
+        }
         self.kill_container(cx, worker, index, (grace, message));
     }
 }
@@ -271,63 +284,60 @@ const fn probe_name(kind: ProbeKind) -> &'static str {
     }
 }
 
-/// The Event message for a failed probe.
+/// The error of a failed probe, after the context that Go's clients put before it, such as the URL.
 /// Simplified: a probe without a handler is treated as HTTP.
-fn probe_failure_message(
+fn probe_error(
     worker: &PodWorker,
     index: ContainerIndex,
-    kind: ProbeKind,
+    probe: &Probe,
     outcome: ProbeOutcome,
-) -> String {
+) -> (String, String) {
     let container = index.of(&worker.pod.spec);
-    let probe = container.and_then(|container| container_probe(container, kind));
     let ip = worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default();
     let address = |port: &IntOrString| {
         let port = container.and_then(|container| container.resolve_port(port)).unwrap_or_default();
         format!("{ip}:{port}")
     };
-    let detail = match probe {
-        Some(Probe { exec: Some(exec), .. }) => exec_probe_error(&exec.command, outcome),
-        Some(Probe { tcp_socket: Some(tcp), .. }) => tcp_probe_error(&address(&tcp.port), outcome),
-        Some(Probe { grpc: Some(grpc), .. }) => {
-            tcp_probe_error(&address(&IntOrString::Int(grpc.port)), outcome)
+    let tcp_error = |port: &IntOrString| (String::new(), tcp_probe_error(&address(port), outcome));
+    match probe {
+        Probe { exec: Some(exec), .. } => {
+            let is_rpc_error = outcome == ProbeOutcome::Errored;
+            let context = if is_rpc_error { "rpc error: code = Unknown desc = " } else { "" };
+            (context.to_owned(), exec_probe_error(&exec.command, outcome))
         }
-        Some(Probe { http_get: Some(get), .. }) => {
+        Probe { tcp_socket: Some(tcp), .. } => tcp_error(&tcp.port),
+        Probe { grpc: Some(grpc), .. } => tcp_error(&IntOrString::Int(grpc.port)),
+        Probe { http_get: Some(get), .. } => {
             http_probe_error((&get.scheme, &address(&get.port), &get.path), outcome)
         }
-        Some(_) | None => http_probe_error(("HTTP", &ip, "/"), outcome),
-    };
-    let verb = if outcome == ProbeOutcome::Errored {
-        "errored and resulted in unknown state"
-    } else {
-        "failed"
-    };
-    format!("{} probe {verb}: {detail}", probe_name(kind))
+        _ => http_probe_error(("HTTP", &ip, "/"), outcome),
+    }
 }
 
-fn http_probe_error((scheme, address, path): (&str, &str, &str), outcome: ProbeOutcome) -> String {
+fn http_probe_error(
+    (scheme, address, path): (&str, &str, &str),
+    outcome: ProbeOutcome,
+) -> (String, String) {
     let slash = if path.starts_with('/') { "" } else { "/" };
     let is_https = scheme == "HTTPS";
-    let get = format!("Get \"http{}://{address}{slash}{path}\"", if is_https { "s" } else { "" });
-    match outcome {
-        ProbeOutcome::Success => String::new(),
-        ProbeOutcome::Refused => format!("{get}: dial tcp {address}: connect: connection refused"),
+    let get = format!("Get \"http{}://{address}{slash}{path}\": ", if is_https { "s" } else { "" });
+    let status = |code: u16| (String::new(), format!("HTTP probe failed with statuscode: {code}"));
+    let error = match outcome {
+        ProbeOutcome::Success => return Default::default(),
+        ProbeOutcome::Unhealthy => return status(503),
+        ProbeOutcome::NotFound | ProbeOutcome::Errored => return status(404),
+        ProbeOutcome::Refused => &format!("dial tcp {address}: connect: connection refused"),
         ProbeOutcome::Misunderstood if is_https => {
-            format!("{get}: http: server gave HTTP response to HTTPS client")
+            "http: server gave HTTP response to HTTPS client"
         }
         ProbeOutcome::Misunderstood => {
-            format!(
-                "{get}: net/http: HTTP/1.x transport connection broken: malformed HTTP response"
-            )
+            "net/http: HTTP/1.x transport connection broken: malformed HTTP response"
         }
-        ProbeOutcome::Unhealthy => "HTTP probe failed with statuscode: 503".to_owned(),
-        ProbeOutcome::NotFound | ProbeOutcome::Errored => {
-            "HTTP probe failed with statuscode: 404".to_owned()
+        ProbeOutcome::TimedOut => {
+            "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
         }
-        ProbeOutcome::TimedOut => format!(
-            "{get}: context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
-        ),
-    }
+    };
+    (get, error.to_owned())
 }
 
 fn tcp_probe_error(address: &str, outcome: ProbeOutcome) -> String {
@@ -358,7 +368,7 @@ fn exec_probe_error(command: &[Str], outcome: ProbeOutcome) -> String {
         ProbeOutcome::Errored => {
             let program = command.first().map_or("", Str::as_str);
             format!(
-                "rpc error: code = Unknown desc = failed to exec in container: exec: \"{program}\": executable file not found in $PATH"
+                "failed to exec in container: exec: \"{program}\": executable file not found in $PATH"
             )
         }
         ProbeOutcome::TimedOut => {

@@ -1,11 +1,13 @@
 //! Diagnoses failing probes by comparing what a probe requests with what the program serves.
 
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
-use crate::api::{Container, IntOrString, Pod};
+use crate::api::{Container, IntOrString, Kind, Pod};
 use crate::kernel::{SimTime, Span};
 use crate::runner::{ClosedPort, closed_port};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::ProbeDiagnosis;
+use crate::wire::cri::{ProbeKind, ProbeOutcome};
+use crate::wire::decision_reasons::DecisionReason;
 
 use super::containers::{PodContainer, quote};
 use super::waits::seconds;
@@ -21,6 +23,14 @@ pub(crate) fn probes_of(container: &Container) -> impl Iterator<Item = NamedProb
         ("livenessProbe", &container.liveness_probe),
     ];
     probes.into_iter().filter_map(|(field, probe)| Some((field, probe.as_ref()?)))
+}
+
+const fn field_of(probe: ProbeKind) -> &'static str {
+    match probe {
+        ProbeKind::Startup => "startupProbe",
+        ProbeKind::Readiness => "readinessProbe",
+        ProbeKind::Liveness => "livenessProbe",
+    }
 }
 
 fn probed_port(probe: &Probe) -> Option<IntOrString> {
@@ -111,21 +121,20 @@ impl Explainer<'_> {
                 &[("needed", &self.span(needed)), ("allowed", &self.span(allowed))];
             return Some(self.problem(ProbeDiagnosis::SlowStart, args).field(field));
         }
-        let prefix = field.replace("Probe", " probe");
-        let event = self.event(&pod.metadata, |event| {
-            event.reason == "Unhealthy" && event.message.to_lowercase().starts_with(&prefix)
-        })?;
-        let message = event.message.split_once(": ").map_or("", |(_, message)| message).trim();
-        // Strip the URL from the kubelet's message, because the description of the probe already shows it.
-        let message =
-            if message.starts_with("Get \"") { message.split_once("\": ")?.1 } else { message };
-        let message = message.trim_start_matches("rpc error: code = Unknown desc = ");
-        let key = match message {
-            "" => ProbeDiagnosis::CommandFails,
-            _ if message.contains("timed out") || message.contains("deadline exceeded") => {
-                ProbeDiagnosis::TimesOut
-            }
-            _ => ProbeDiagnosis::Reports,
+        let (outcome, message) =
+            self.reasons(Kind::Pod, &pod.metadata).find_map(|(_, reason)| {
+                let DecisionReason::ProbeFailure { container, probe, outcome, error } = reason
+                else {
+                    return None;
+                };
+                (*container == id.1.name && field_of(*probe) == field).then_some((*outcome, error))
+            })?;
+        let key = if outcome == ProbeOutcome::TimedOut {
+            ProbeDiagnosis::TimesOut
+        } else if message.is_empty() {
+            ProbeDiagnosis::CommandFails
+        } else {
+            ProbeDiagnosis::Reports
         };
         let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, period.0));
         Some(
@@ -185,35 +194,31 @@ impl Explainer<'_> {
         )
     }
 
-    /// Finds the failed probe that made the kubelet kill a container. It is read from the Events, because the
-    /// container status shows only an exit code, often 0.
+    /// Finds the failed probe that made the kubelet kill a container. The container status shows only an exit
+    /// code, often 0.
     pub(super) fn fatal_probe(
         &self,
         id: PodContainer<'_>,
         exit: &ContainerStateTerminated,
     ) -> Option<Finding> {
         let (pod, container) = id;
-        // The kubelet rate-limits a pod's Events, so an older Event is accepted if a signal could have ended
-        // this run too.
-        let may_be_killed = [0, 137, 143].contains(&exit.exit_code);
-        let prefix = format!("Container {} failed ", container.name);
-        let kill = self.event(&pod.metadata, |event| {
-            event.message.starts_with(&prefix)
-                && event.first_timestamp <= Some(exit.finished_at)
-                && (may_be_killed || event.last_timestamp >= Some(exit.started_at))
+        let (killed, kind) = self.reasons(Kind::Pod, &pod.metadata).find_map(|(at, reason)| {
+            let DecisionReason::ProbeKill { container: name, probe, started } = reason else {
+                return None;
+            };
+            // The times in a status are whole seconds.
+            let is_same = started.as_secs() == exit.started_at.0.as_secs();
+            (is_same && *name == container.name).then_some((at, *probe))
         })?;
-        let (field, probe) = probes_of(container)
-            .find(|(field, _)| kill.message.contains(&field.replace("Probe", " probe")))?;
+        let (field, probe) = probes_of(container).find(|(field, _)| *field == field_of(kind))?;
         let reason =
             self.probe_failure(id, (field, probe), (exit.started_at.0, exit.finished_at.0));
         let args: Args<'_> =
             &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
         let cause = reason.as_ref().and_then(|reason| reason.cause);
         let since = cause.map_or(exit.started_at.0, |fault| self.time_of(fault));
-        let killed = kill
-            .last_timestamp
-            .map(|at| at.0)
-            .filter(|at| (since..=exit.finished_at.0).contains(at));
+        let killed = Some(SimTime::ZERO + Span::secs(killed.as_secs()));
+        let killed = killed.filter(|at| (since..=exit.finished_at.0).contains(at));
         let wait =
             self.probe_wait((field, probe), since).ended(killed.unwrap_or(exit.finished_at.0));
         Some(
