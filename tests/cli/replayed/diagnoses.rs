@@ -48,3 +48,31 @@ fn explanation_of_an_inconclusive_run_says_what_stays_open() {
     let text = probed("inconclusive", &container).text(&["explain"]);
     assert!(text.contains("? inconclusive") && text.contains("9090"), "{text}");
 }
+
+#[test]
+fn output_of_a_probe_is_not_taken_for_its_timeout() {
+    let probe = |script: &str| {
+        let probe = json!({"exec": {"command": ["sh", "-c", script]}});
+        diagnosis(&probed("probe-output", &json!({"readinessProbe": probe})), &["deployment/web"])
+    };
+    let (printed, slow) = (probe("echo the database timed out; exit 1"), probe("sleep 5"));
+    assert!(printed.contains("readinessProbe") && !printed.contains("no answer"), "{printed}");
+    assert!(slow.contains("no answer within 1 s"), "{slow}");
+}
+
+#[test]
+fn probe_of_each_container_is_explained_with_its_own_output() {
+    let container = |name: &str| {
+        let script = format!("echo {name} | tr a-z A-Z; exit 1");
+        json!({"name": name, "image": "busybox:1.36", "command": ["sleep", "3600"],
+            "readinessProbe": {"exec": {"command": ["sh", "-c", script]}}})
+    };
+    let mut scenario = probed("two-probes", &json!({}));
+    scenario.objects[0]["spec"]["template"]["spec"]["containers"] =
+        json!([container("first"), container("second")]);
+    let text = diagnosis(&scenario, &["deployment/web"]);
+    for name in ["first", "second"] {
+        assert_eq!(text.contains(name), text.contains(&name.to_uppercase()), "{text}");
+    }
+    assert!(text.contains("FIRST") || text.contains("SECOND"), "{text}");
+}
