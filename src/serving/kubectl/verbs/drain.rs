@@ -25,7 +25,7 @@ pub(super) const VERB: Verb = Verb {
     flags: &[
         cordon::FLAGS,
         "ignore-daemonsets delete-emptydir-data force disable-eviction grace-period=int \
-         pod-selector= timeout=duration chunk-size=int !skip-wait-for-delete-timeout=",
+         pod-selector= timeout=duration chunk-size=int skip-wait-for-delete-timeout=int",
     ],
     run,
 };
@@ -123,7 +123,7 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
     })?;
     let mut evictions = Vec::new();
     for pod in pods.iter() {
-        if filter.should_remove(pod, lookup_daemon_set(cx, pod)?) {
+        if !is_skipped(cx, pod) && filter.should_remove(pod, lookup_daemon_set(cx, pod)?) {
             evictions.push(PodToEvict {
                 namespace: pod.namespace().to_owned(),
                 name: pod.name().to_owned(),
@@ -134,6 +134,15 @@ fn plan_drain(cx: &mut Context<'_>, node: &str) -> Result<DrainPlan> {
         }
     }
     Ok(DrainPlan { evictions, filter })
+}
+
+/// Whether a pod's deletion is overdue by more than `--skip-wait-for-delete-timeout`, as on a dead node.
+///
+/// Source: kubernetes/kubectl:pkg/drain/filters.go `shouldSkipPod`.
+fn is_skipped(cx: &Context<'_>, pod: &Value) -> bool {
+    let max = cx.args.get_int("skip-wait-for-delete-timeout").filter(|seconds| *seconds > 0);
+    let deletion = prova_apimachinery::time::parse(pod.str_at("metadata.deletionTimestamp"));
+    max.zip(deletion).is_some_and(|(max, (seconds, _))| cx.now_nanos / SECOND_NANOS - seconds > max)
 }
 
 fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonSetLookup>> {
@@ -224,7 +233,13 @@ fn poll_pod_deletion(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool
         .get(&pod.path())
         .ignore_not_found()
         .map_err_message(|error| format!("{subject}: {error}"))?;
-    if current.is_some_and(|current| current.str_at("metadata.uid") == pod.uid) {
+    if let Some(current) = current.filter(|current| current.str_at("metadata.uid") == pod.uid) {
+        if is_skipped(cx, &current) {
+            let seconds = cx.args.get_int("skip-wait-for-delete-timeout").unwrap_or_default();
+            let line =
+                format!("pod {name} has DeletionTimestamp older than {seconds} seconds, skipping");
+            return cx.println(line).map(|()| true);
+        }
         pod.due_nanos = cx.now_nanos.saturating_add(i64::from(POLL_SECONDS) * SECOND_NANOS);
         return Ok(false);
     }
