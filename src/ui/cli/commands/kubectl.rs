@@ -10,6 +10,7 @@ use prova_kubectl::Environment;
 use crate::kernel::{SimTime, Span};
 use crate::runner::KubectlSession;
 use crate::ui_texts::cli::HelpText;
+use crate::ui_texts::diagnostics::cluster_dump::OBJECT_LEFT_OUT;
 use crate::ui_texts::serve::ServeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -65,6 +66,9 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };
+    // Other remarks are left out, but this one means that the output lacks an object.
+    let omissions = prepared.remarks.iter().filter(|remark| remark.contains(OBJECT_LEFT_OUT.code));
+    omissions.for_each(|remark| screen.error(remark));
     let span = |name: &str| matches.get_one::<Span>(name).copied();
     let at = span("at").unwrap_or(prepared.plan.until.since(SimTime::ZERO));
     timeline.seek(time_after(&timeline, at));
