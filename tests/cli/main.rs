@@ -30,6 +30,7 @@ mod packaging;
 mod processes;
 #[path = "../common/program.rs"]
 mod program;
+mod proxies_and_tokens;
 mod replayed;
 mod serve;
 mod shell;

@@ -6,6 +6,7 @@ use crate::Catalog;
 use crate::api::{Container, Pod, Time};
 use crate::commands::is_private_lookalike;
 use crate::kernel::{SimTime, Span};
+use crate::models::nginx::uri::decode_path;
 use crate::reference;
 
 /// A server program in an image. Its strings may contain placeholders; see `ServerProcess::placeholder`.
@@ -116,6 +117,7 @@ pub fn status_page(status: u16) -> HttpResponse {
     let reason = match status {
         301 => "Moved Permanently",
         302 => "Found",
+        308 => "Permanent Redirect",
         400 => "Bad Request",
         403 => "Forbidden",
         404 => "Not Found",
@@ -140,15 +142,16 @@ pub(crate) fn version_suffix(image: &str) -> String {
 }
 
 /// Redirects a request for a directory to the same path with a trailing slash.
-pub(crate) fn redirect(request: &HttpRequest<'_>, path: &str) -> HttpResponse {
+fn redirect(request: &HttpRequest<'_>, path: &str) -> HttpResponse {
     let mut response = status_page(301);
     let host = request.header("Host").unwrap_or_default();
-    response.1.push(("Location".to_owned(), format!("http://{host}{path}/")));
+    let query = &request.target[request.path().len()..];
+    response.1.push(("Location".to_owned(), format!("http://{host}{path}/{query}")));
     response
 }
 
 /// The response for a path that does not end with a slash.
-pub(crate) fn file_response(request: &HttpRequest<'_>, path: &str, page: Page) -> HttpResponse {
+fn file_response(request: &HttpRequest<'_>, path: &str, page: Page) -> HttpResponse {
     match page {
         Page::File(_) if !matches!(request.method, "GET" | "HEAD") => status_page(405),
         Page::File(bytes) => with_content_type(200, bytes),
@@ -285,11 +288,8 @@ impl<'a> ServerProcess<'a> {
         read: &dyn Fn(&str) -> Page,
     ) -> Option<HttpResponse> {
         let (root, path) = (server.root.as_ref()?, request.path());
-        if !path.starts_with('/') || path.split('/').any(|part| part == "..") {
-            return Some(status_page(400));
-        }
-        let is_index = path.ends_with('/');
-        let location = format!("{root}{}", path.replace("%20", " "));
+        let Some(decoded) = decode_path(path) else { return Some(status_page(400)) };
+        let (is_index, location) = (decoded.ends_with('/'), format!("{root}{decoded}"));
         let file = if is_index { format!("{location}index.html") } else { location.clone() };
         let pages = self.catalog.mirrored(&self.container.image).pages.as_ref();
         let may_exist = !self.container.command.is_empty()

@@ -52,6 +52,8 @@ limits! {
     #[doc(hidden)] SHELL_PROCESSES: usize = shell::MAX_PROCESSES;
     #[doc(hidden)] SHELL_BURST_STEPS: i64 = shell::BURST_STEPS;
     #[doc(hidden)] SHELL_STEPS_PER_SECOND: i64 = shell::STEPS_PER_SECOND;
+    #[doc(hidden)] NGINX_FILES: usize = crate::images::models::nginx::MAX_FILES;
+    #[doc(hidden)] NGINX_DEPTH: usize = crate::images::models::nginx::MAX_DEPTH;
     /// The maximum number of manifest copies that a `many` entry can generate.
     COPIES: u64 = 100_000;
     /// The maximum total size in bytes of the manifests that a `many` entry generates.

@@ -7,7 +7,7 @@ use prova_shell::{
 };
 
 use crate::kernel::Span;
-use crate::models::nginx::startup::{self, StartupError};
+use crate::models::nginx::startup::{self, Launch, StartupError};
 use crate::servers::version_suffix;
 
 use super::failures::required_privileges::dropped_capability;
@@ -47,10 +47,15 @@ impl ScriptPrograms<'_> {
             });
         }
         let is_start = signal.is_none() && !has(&["-t", "-T"]);
-        let loaded = startup::load(call, files, uses_entrypoint && is_start, self.unix_time()).and_then(|startup| {
+        let launch =
+            Launch { image: &fs.container.image, uses_entrypoint: uses_entrypoint && is_start };
+        let loaded = startup::load(call, files, launch, self.unix_time()).and_then(|startup| {
             let dropped = dropped_capability(fs).filter(|_| is_start && !call.is_user_changed);
-            let message = "chown(\"/var/cache/nginx/client_temp\", 101) failed (1: Operation not permitted)";
-            dropped.map_or(Ok(startup), |reason| Err(StartupError { message: message.to_owned(), reason }))
+            let message =
+                "chown(\"/var/cache/nginx/client_temp\", 101) failed (1: Operation not permitted)";
+            dropped.map_or(Ok(startup), |reason| {
+                Err(StartupError { message: message.to_owned(), reason })
+            })
         });
         let startup = match loaded {
             Ok(startup) => startup,

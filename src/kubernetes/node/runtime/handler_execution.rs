@@ -75,7 +75,12 @@ impl Runtime {
                     result = Ok(ProbeOutcome::Misunderstood)
                 }
                 Some(Served::Proxy(upstream)) => {
-                    self.call_upstream(cx, id, (ProxyClient::Probe(kind), request.1), upstream);
+                    self.call_upstream(
+                        cx,
+                        id,
+                        (ProxyClient::Probe(kind), Some(request.1)),
+                        upstream,
+                    );
                     return Some(());
                 }
                 Some(Served::Unknown | Served::WrongProtocol) | None => {
@@ -152,8 +157,12 @@ impl Runtime {
             let Some((_, location)) = headers.iter().find(|(name, _)| name == "Location") else {
                 break;
             };
-            let path =
-                location.strip_prefix(&format!("http://{address}:{port}")).unwrap_or(location);
+            let rest = location.split_once("://").and_then(|(scheme, rest)| {
+                let is_same = (scheme == "https") == (get.scheme == "HTTPS");
+                let rest = rest.strip_prefix(address.as_str()).filter(|_| is_same)?;
+                rest.strip_prefix(&format!(":{port}")).or([80, 443].contains(&port).then_some(rest))
+            });
+            let path = rest.unwrap_or(location);
             if !path.starts_with('/') {
                 break;
             }

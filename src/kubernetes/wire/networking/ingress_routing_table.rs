@@ -74,6 +74,23 @@ pub struct MatchedRoute {
     pub service: ObjectKey,
 }
 
+/// A request of a command such as `curl`, which sees a redirect. A scenario's client follows it instead.
+#[derive(Clone, Copy, Debug)]
+pub struct CommandRequest<'a> {
+    /// The path with its query.
+    pub target: &'a str,
+    pub is_tls: bool,
+}
+
+/// What ingress-nginx does instead of forwarding a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Interception {
+    /// A status and a `Location`.
+    Redirect(u16, String),
+    /// The result depends on this annotation or path.
+    NotSimulated(String),
+}
+
 type ParsedIngress = Arc<(IngressRules, PathOptions)>;
 
 /// The ingress controllers' cache of Ingresses and IngressClasses.
@@ -143,23 +160,93 @@ impl IngressTable {
         self.route((controller, watches), url).map(|(route, backend, _)| (route, backend))
     }
 
+    fn entries<'t>(
+        &'t self,
+        (controller, watches): (&str, &dyn Fn(&Str) -> bool),
+    ) -> impl Iterator<Item = &'t (IngressRules, PathOptions)> + Clone {
+        self.ingresses.values().map(AsRef::as_ref).filter(move |(ingress, _)| {
+            self.belongs(ingress, controller) && watches(&ingress.key.namespace)
+        })
+    }
+
+    /// Decides whether ingress-nginx answers a command's request itself.
+    ///
+    /// Simplified: the controller's ConfigMap is not read.
+    /// Source: kubernetes/ingress-nginx:rootfs/etc/nginx/lua/lua_ingress.lua `redirect_to_https`.
+    pub fn intercept(
+        &self,
+        program: (&str, &dyn Fn(&Str) -> bool),
+        url: &Url,
+        CommandRequest { target, is_tls }: CommandRequest<'_>,
+    ) -> Option<Interception> {
+        let entries =
+            (program.0 == ingress_annotations::CONTROLLER).then(|| self.entries(program))?;
+        let (rules, route) = (rules_of_host(entries.clone(), url), self.route(program, url));
+        let matched = route
+            .and_then(|(route, ..)| entries.clone().find(|(ingress, _)| ingress.key == route.by));
+        let for_host = rules.iter().find_map(|entry| entry.options.unsimulated_for_hosts.as_ref());
+        if let Some(what) = for_host.or_else(|| matched?.1.unsimulated.as_ref()) {
+            return Some(Interception::NotSimulated(what.clone()));
+        }
+        // Like any nginx, the controller redirects `/api` to the location `/api/`.
+        let has_path = |path: &str| rules.iter().any(|entry| entry.rule.path == path);
+        if has_path(&format!("{}/", url.path))
+            && !has_path(&url.path)
+            && !rules.iter().any(HostRule::enforces_regex)
+        {
+            let (path, query) = target.split_at(target.find('?').unwrap_or(target.len()));
+            let scheme = if is_tls { "https" } else { "http" };
+            return Some(Interception::Redirect(
+                301,
+                format!("{scheme}://{}{path}/{query}", url.host),
+            ));
+        }
+        let (_, options) =
+            matched.filter(|_| !is_tls && !url.path.starts_with("/.well-known/acme-challenge"))?;
+        let has_certificate =
+            rules.iter().any(|entry| entry.options.has_tls && !entry.rule.host.is_empty());
+        let target =
+            target.strip_suffix('/').filter(|_| !options.preserve_trailing_slash).unwrap_or(target);
+        (options.force_ssl_redirect || options.ssl_redirect && has_certificate)
+            .then(|| Interception::Redirect(308, format!("https://{}{target}", url.host)))
+    }
+
     /// Finds the route and the backend for a URL, and the rewritten path if the controller rewrites it.
     pub fn route(
         &self,
         (controller, watches): (&str, &dyn Fn(&Str) -> bool),
         url: &Url,
     ) -> Option<(MatchedRoute, &IngressBackend, Option<Str>)> {
-        let entries = self.ingresses.values().map(AsRef::as_ref);
-        let entries = entries.filter(|(ingress, _)| {
-            self.belongs(ingress, controller) && watches(&ingress.key.namespace)
-        });
-        let by_regex = (controller == ingress_annotations::CONTROLLER)
-            .then(|| match_by_regex(entries.clone(), url))
+        let entries = self.entries((controller, watches));
+        let may_use_regex = controller == ingress_annotations::CONTROLLER
+            && entries.clone().any(|(ingress, options)| {
+                ingress.paths.iter().any(|rule| options.enforces_regex(rule))
+            });
+        let by_regex = may_use_regex
+            .then(|| match_by_regex(&rules_of_host(entries.clone(), url), url))
             .flatten();
         let (ingress, rule, backend) = match &by_regex {
             Some((ingress, rule, _)) => (*ingress, Some(*rule), &rule.backend),
-            None => find_best_rule(entries.map(|(ingress, _)| ingress), (&url.host, &url.path))?,
+            None => {
+                find_best_rule(entries.clone().map(|(ingress, _)| ingress), (&url.host, &url.path))?
+            }
         };
+        // In ingress-nginx, the rules of a host hide those of a wildcard host and those without a host.
+        let is_hidden = |rule: &PathRule| {
+            rule.host != url.host
+                && rules_of_host(entries.clone(), url)
+                    .iter()
+                    .all(|entry| entry.rule.host != rule.host)
+        };
+        let (ingress, rule, backend) =
+            if controller == ingress_annotations::CONTROLLER && rule.is_some_and(is_hidden) {
+                let rules = rules_of_host(entries.clone(), url);
+                rules.iter().find_map(|entry| {
+                    Some((entry.ingress, None, entry.ingress.default.as_ref()?))
+                })?
+            } else {
+                (ingress, rule, backend)
+            };
         let rule =
             rule.map(|rule| format!("{}{}", rule.host, rule.path).into()).unwrap_or_default();
         let (by, service) = (ingress.key.clone(), backend.service.clone());
@@ -171,28 +258,50 @@ impl IngressTable {
     }
 }
 
-/// Matches paths as regular expressions, longest first. ingress-nginx does this for all paths of a host if
-/// any Ingress for that host enables regular expressions.
-fn match_by_regex<'r>(
+/// A rule, with its Ingress and its index there.
+struct HostRule<'r> {
+    ingress: &'r IngressRules,
+    options: &'r PathOptions,
+    index: usize,
+    rule: &'r PathRule,
+}
+
+impl HostRule<'_> {
+    fn enforces_regex(&self) -> bool {
+        self.options.enforces_regex(self.rule)
+    }
+}
+
+/// The rules for the most specific host that matches a URL. ingress-nginx puts them into one `server` block.
+fn rules_of_host<'r>(
     entries: impl Iterator<Item = &'r (IngressRules, PathOptions)> + Clone,
     url: &Url,
-) -> Option<(&'r IngressRules, &'r PathRule, Str)> {
-    entries.clone().find(|(_, options)| options.uses_regex)?;
+) -> Vec<HostRule<'r>> {
     let rules = entries.flat_map(|(ingress, options)| {
-        ingress.paths.iter().enumerate().map(move |(index, rule)| (ingress, options, index, rule))
+        ingress.paths.iter().enumerate().map(move |(index, rule)| HostRule {
+            ingress,
+            options,
+            index,
+            rule,
+        })
     });
-    let host_score = |rule: &PathRule| {
-        Some(
-            PathRule { path: "/".into(), kind: Default::default(), ..rule.clone() }
-                .fits(&url.host, "/")?
-                .0,
-        )
+    let host_score = |entry: &HostRule<'_>| {
+        let root = PathRule { path: "/".into(), kind: Default::default(), ..entry.rule.clone() };
+        Some(root.fits(&url.host, "/")?.0)
     };
-    let best = rules.clone().filter_map(|(.., rule)| host_score(rule)).max()?;
-    let of_host = rules.filter(|(.., rule)| host_score(rule) == Some(best));
-    of_host.clone().find(|(_, options, ..)| options.uses_regex)?;
-    let matching = of_host.filter_map(|(ingress, options, index, rule)| {
-        Some((ingress, rule, options.forwarded_path((index, &rule.path), &url.path)?))
+    let best = rules.clone().filter_map(|entry| host_score(&entry)).max();
+    rules.filter(|entry| best.is_some() && host_score(entry) == best).collect()
+}
+
+/// Matches paths as regular expressions, longest first. ingress-nginx does this for all paths of a host if
+/// any rule for that host enables regular expressions.
+fn match_by_regex<'r>(
+    rules: &[HostRule<'r>],
+    url: &Url,
+) -> Option<(&'r IngressRules, &'r PathRule, Str)> {
+    rules.iter().find(|entry| entry.enforces_regex())?;
+    let matching = rules.iter().filter_map(|&HostRule { ingress, options, index, rule }| {
+        Some((ingress, rule, options.forwarded_path((index, rule), &url.path)?))
     });
     matching.min_by_key(|(_, rule, _)| std::cmp::Reverse(rule.path.len()))
 }
@@ -214,6 +323,72 @@ mod tests {
         assert_eq!(parse("http://Shop.example/a/b").as_deref(), Some("shop.example /a/b"));
         assert_eq!(parse("shop.example").as_deref(), Some("shop.example /"));
         assert_eq!((parse(""), parse("shop example"), parse("a..b/")), (None, None, None));
+    }
+
+    /// Adds an Ingress with this path and these annotations to one that has the `Prefix` `/api`, and requests
+    /// `target` over plain HTTP.
+    fn request(path: (&str, &str), annotations: &str, target: &str) -> String {
+        let mut table = IngressTable::default();
+        let class =
+            json!({"metadata": {"name": "c"}, "spec": {"controller": "k8s.io/ingress-nginx"}});
+        table.set_class(&"c".into(), Some(&unstructured_from_json(Kind::IngressClass, class)));
+        for (name, (kind, path), annotations) in
+            [("api", ("Prefix", "/api"), ""), ("web", path, annotations)]
+        {
+            let paths =
+                json!([{"path": path, "pathType": kind, "backend": {"service": {"name": name}}}]);
+            let mut ingress = json!({"metadata": {"name": name}, "spec": {"ingressClassName": "c",
+                "rules": [{"host": if annotations == "any-host" { "" } else { "h" }, "http": {"paths": paths}}]}});
+            for (key, value) in annotations.split(' ').filter_map(|pair| pair.split_once('=')) {
+                ingress["metadata"]["annotations"][format!("nginx.ingress.kubernetes.io/{key}")] =
+                    value.into();
+            }
+            ingress["spec"]["tls"] =
+                if annotations.starts_with("tls") { json!([{}]) } else { json!([]) };
+            table.set_ingress(
+                &ObjectKey::new("", name),
+                Some(&unstructured_from_json(Kind::Ingress, ingress)),
+            );
+        }
+        let url = Url::read(&format!("h{target}")).expect("a URL");
+        let program: (&str, &dyn Fn(&Str) -> bool) = ("k8s.io/ingress-nginx", &|_| true);
+        match (
+            table.intercept(program, &url, CommandRequest { target, is_tls: false }),
+            table.route(program, &url),
+        ) {
+            (Some(Interception::Redirect(status, url)), _) => format!("{status} {url}"),
+            (Some(Interception::NotSimulated(_)), _) => "not simulated".to_owned(),
+            (None, Some((route, _, path))) => {
+                format!("{} {}", route.service.name, path.unwrap_or(url.path))
+            }
+            (None, None) => "404".to_owned(),
+        }
+    }
+
+    #[test]
+    fn annotations_and_paths_of_ingress_nginx_apply_or_are_not_simulated() {
+        let (root, regex) = (("Prefix", "/"), "ImplementationSpecific");
+        let rows = [
+            (root, "rewrite-target=/", "/apiary", "web /apiary"),
+            (root, "rewrite-target=/x", "/apiary", "api /apiary"),
+            (("Prefix", "/v"), "rewrite-target=/v", "/v/a", "web /v"),
+            ((regex, "/v[0-9]"), "use-regex=True", "/v1", "web /v1"),
+            (("Prefix", "/v[0-9]"), "use-regex=true", "/v1", "not simulated"),
+            ((regex, "/(?!api)(.*)"), "rewrite-target=/$1", "/shop", "not simulated"),
+            (root, "rewrite-target=/$host", "/", "not simulated"),
+            (root, "force-ssl-redirect=true", "/a/", "308 https://h/a"),
+            (root, "tls", "/api", "308 https://h/api"),
+            (root, "tls ssl-redirect=false", "/", "web /"),
+            (("Prefix", "/v/"), "", "/v", "301 http://h/v/"),
+            (root, "proxy-body-size=8m enable-cors=true", "/", "web /"),
+            (root, "any-host", "/shop", "404"),
+            (root, "mirror-target=x", "/", "not simulated"),
+            (root, "auth-url=x", "/api", "api /api"),
+            (root, "server-snippet=x", "/api", "not simulated"),
+        ];
+        for (path, annotations, target, expected) in rows {
+            assert_eq!(request(path, annotations, target), expected, "{path:?} {annotations}");
+        }
     }
 
     #[test]

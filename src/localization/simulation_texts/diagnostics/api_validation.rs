@@ -328,14 +328,18 @@ super::codes! {
                nothing in the folder either. The kubelet skips such a file and logs the reason only on the machine.";
     }
     INGRESS_ANNOTATION = "P0340" {
-        "{name} notu yönlendirmeyi değiştirir, ama benzetilmiyor",
-        "the annotation {name} changes the routing, but is not simulated";
+        "{name} Ingress'in yönlendirmesini değiştirebilir, ama benzetilmiyor",
+        "{name} may change the routing of the Ingress, but is not simulated";
         help: "bu Ingress'ten geçen trafikle ilgili sonuçlar belirsiz sayılır",
               "a verdict on the traffic through this Ingress is inconclusive";
-        page: "Prova, ingress-nginx notlarından yalnızca `rewrite-target` ile `use-regex` notlarını uygular. \
-               Kimlik doğrulama, kanarya yayını ve yeniden yönlendirme gibi işlere yarayan notları yok sayar.",
-              "Of the annotations of ingress-nginx, Prova applies only `rewrite-target` and `use-regex`. It routes \
-               requests as if those for authentication, canaries, redirects and the like were absent.";
+        page: "Prova, ingress-nginx notlarından `rewrite-target`, `use-regex` ve HTTPS'e yönlendirme notlarını uygular. \
+               Arka ucu ya da durum kodunu değiştirebilen öteki notları ve `(?!api)` gibi PCRE gerektiren yolları \
+               benzetmez. Türü `ImplementationSpecific` olmayan bir yolda düzenli ifade varsa, denetleyicinin kabul \
+               webhook'u bu Ingress'i reddedebilir.",
+              "Of the annotations of ingress-nginx, Prova applies `rewrite-target`, `use-regex` and those for the \
+               redirect to HTTPS. It does not simulate others that may change the backend or the status, or paths \
+               that need PCRE, such as `(?!api)`. The controller's admission webhook may refuse a regular \
+               expression in a path whose type is not `ImplementationSpecific`.";
     }
     MILLIBYTES = "P0339" {
         "kesirli bayt değeri: {value} içindeki `m` megabayt değil, baytın binde biri demektir",

@@ -9,7 +9,7 @@ use crate::runtime::{ProgramFinding, WorkloadId};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::target::FaultTarget;
-use crate::wire::ingress_annotations::unsimulated_annotation;
+use crate::wire::ingress_annotations::{unsimulated_annotations, unsimulated_path};
 
 use super::expectation_subject::{build_ready_expectation, subject_of};
 use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
@@ -152,7 +152,7 @@ impl Verdict {
     }
 }
 
-/// The annotations that change how a client's requests are routed, and that are not simulated.
+/// The annotations and paths that may change how a client's requests are routed, and that are not simulated.
 fn routing_caveats(run: &Run) -> Vec<Caveat> {
     let urls = run.plan().traffic.iter().filter_map(|client| client.url.as_ref());
     let urls: Vec<&str> = urls.map(|url| url.value.as_str()).collect();
@@ -182,13 +182,12 @@ fn routing_caveats(run: &Run) -> Vec<Caveat> {
         let is_called = urls.iter().any(|url| {
             hosts.is_empty() || hosts.iter().any(|host| url.contains(host.trim_start_matches('*')))
         });
-        let name = unsimulated_annotation(ingress.meta())
+        let annotation = unsimulated_annotations(ingress.meta()).next();
+        let field = annotation
+            .map(|name| format!("metadata.annotations[{name}]"))
+            .or_else(|| Some(format!("spec.rules ({})", unsimulated_path(ingress.meta())?)))
             .filter(|_| is_called || leads_to_client(ingress))?;
-        Some(Caveat::about(
-            &(Kind::Ingress, ingress.key()),
-            &format!("metadata.annotations[{name}]"),
-            CaveatKind::Blocks,
-        ))
+        Some(Caveat::about(&(Kind::Ingress, ingress.key()), &field, CaveatKind::Blocks))
     };
     ingresses.filter_map(caveat).collect()
 }

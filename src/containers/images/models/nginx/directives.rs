@@ -1,83 +1,11 @@
-//! The nginx directives that Prova simulates or ignores, and their syntax checks.
+//! Checks a directive's context and arguments against the table in `directives.txt`.
+
+use regex_lite::Regex;
 
 use super::syntax::Directive;
 use crate::reference::contains_word;
 
-/// The simulated directives that need a block, with their contexts.
-const BLOCKS: [(&str, &str); 5] = [
-    ("events", "main"),
-    ("http", "main"),
-    ("location", "server location"),
-    ("server", "http"),
-    ("upstream", "http"),
-];
-/// The other simulated directives, with their contexts and their minimum and maximum number of arguments.
-const STATEMENTS: [(&str, &str, usize, usize); 19] = [
-    ("access_log", "http server location", 1, usize::MAX),
-    ("client_body_temp_path", "http server location", 1, 4),
-    ("daemon", "main", 1, 1),
-    ("error_log", "main http server location", 1, usize::MAX),
-    ("fastcgi_temp_path", "http server location", 1, 4),
-    ("index", "http server location", 1, usize::MAX),
-    ("listen", "server", 1, usize::MAX),
-    ("pid", "main", 1, 1),
-    ("proxy_pass", "location", 1, 1),
-    ("proxy_temp_path", "http server location", 1, 4),
-    ("return", "server location", 1, 2),
-    ("root", "http server location", 1, 1),
-    ("scgi_temp_path", "http server location", 1, 4),
-    ("server_name", "server", 1, usize::MAX),
-    ("ssl_certificate", "http server", 1, 1),
-    ("ssl_certificate_key", "http server", 1, 1),
-    ("try_files", "server location", 2, usize::MAX),
-    ("uwsgi_temp_path", "http server location", 1, 4),
-    ("include", "", 1, 1),
-];
-/// The directives that do not affect the simulation, for each context except `http`.
-const HARMLESS_BY_CONTEXT: [(&str, &str); 3] = [
-    (
-        "main",
-        "env pcre_jit user worker_cpu_affinity worker_priority worker_processes worker_rlimit_nofile worker_shutdown_timeout",
-    ),
-    ("events", "accept_mutex multi_accept use worker_connections"),
-    (
-        "upstream",
-        "hash ip_hash keepalive keepalive_requests keepalive_timeout least_conn random zone",
-    ),
-];
-/// The directives of `http` and its nested blocks that do not affect the simulation and take exactly one
-/// argument.
-const HARMLESS_WITH_ONE_ARGUMENT: &str = "absolute_redirect autoindex charset chunked_transfer_encoding \
-    client_body_buffer_size client_body_timeout client_header_buffer_size client_header_timeout \
-    client_max_body_size default_type etag gzip gzip_comp_level gzip_http_version gzip_min_length gzip_static \
-    gzip_vary http2 keepalive_requests log_not_found port_in_redirect proxy_buffer_size proxy_buffering \
-    proxy_busy_buffers_size proxy_connect_timeout proxy_hide_header proxy_http_version proxy_max_temp_file_size \
-    proxy_next_upstream_timeout proxy_next_upstream_tries \
-    proxy_pass_header proxy_read_timeout proxy_request_buffering proxy_send_timeout proxy_ssl_server_name \
-    proxy_ssl_verify real_ip_header real_ip_recursive reset_timedout_connection send_timeout sendfile \
-    server_name_in_redirect server_names_hash_bucket_size server_names_hash_max_size server_tokens \
-    set_real_ip_from ssl_ciphers ssl_ecdh_curve ssl_prefer_server_ciphers ssl_session_tickets \
-    ssl_session_timeout tcp_nodelay tcp_nopush types_hash_bucket_size types_hash_max_size underscores_in_headers";
-/// The other directives of `http` that do not affect the simulation, each with its maximum number of
-/// arguments.
-const HARMLESS: [(&str, usize); 4] = [
-    (
-        "expires gzip_buffers keepalive_timeout large_client_header_buffers open_file_cache proxy_buffers proxy_redirect proxy_set_header ssl_session_cache",
-        2,
-    ),
-    ("add_header", 3),
-    (
-        "charset_types error_page gzip_disable gzip_proxied gzip_types log_format proxy_cache_bypass proxy_next_upstream ssl_protocols",
-        usize::MAX,
-    ),
-    ("types", 0),
-];
-const WITH_TWO_ARGUMENTS: &str = "add_header error_page gzip_buffers large_client_header_buffers log_format proxy_buffers proxy_set_header";
-/// The directives whose argument is `on` or `off`.
-const FLAGS: &str = "absolute_redirect accept_mutex autoindex chunked_transfer_encoding daemon etag gzip gzip_vary \
-    http2 log_not_found multi_accept pcre_jit port_in_redirect proxy_buffering proxy_request_buffering \
-    proxy_ssl_server_name proxy_ssl_verify real_ip_recursive reset_timedout_connection sendfile \
-    server_name_in_redirect ssl_prefer_server_ciphers ssl_session_tickets tcp_nodelay tcp_nopush underscores_in_headers";
+const TABLE: &str = include_str!("directives.txt");
 /// The names of nginx's built-in variables. An entry that ends with `_` is a prefix, which matches any
 /// variable that starts with it.
 const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent connection connection_requests \
@@ -85,124 +13,226 @@ const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent
     http2 http_ https is_args msec nginx_version pid pipe proxy_add_x_forwarded_for proxy_host proxy_port \
     proxy_protocol_addr query_string realip_remote_addr realpath_root remote_addr remote_port remote_user request \
     request_body request_completion request_filename request_id request_length request_method request_time \
-    request_uri scheme sent_http_ server_addr server_name server_port server_protocol ssl_ status time_iso8601 \
-    time_local upstream_ uri";
+    request_uri scheme sent_http_ server_addr server_name server_port server_protocol ssl_cipher ssl_client_s_dn \
+    ssl_client_verify ssl_protocol ssl_server_name ssl_session_id status time_iso8601 time_local upstream_addr \
+    upstream_bytes_received upstream_cache_status upstream_connect_time upstream_cookie_ upstream_header_time \
+    upstream_http_ upstream_response_length upstream_response_time upstream_status uri";
 
-/// Whether a directive may appear only once in a block.
-pub(super) fn is_single(name: &str) -> bool {
-    let others = "daemon events http keepalive_timeout pid proxy_pass root try_files user worker_connections worker_processes";
-    contains_word(others, name)
-        || contains_word(HARMLESS_WITH_ONE_ARGUMENT, name)
-            && !contains_word("proxy_hide_header proxy_pass_header set_real_ip_from", name)
+/// Why a directive is not accepted.
+pub(super) enum Rejection {
+    /// nginx refuses it with this message.
+    Refused(String),
+    /// It is unknown whether nginx accepts the construct with this description.
+    NotSimulated(String),
 }
 
-/// The first variable in a directive's arguments that is not known to exist.
-pub(super) fn unknown_variable(directive: &Directive) -> Option<&str> {
-    let has_patterns =
-        contains_word("gzip_disable location proxy_redirect server_name", &directive.name);
-    let parts =
-        directive.args.iter().filter(|_| !has_patterns).flat_map(|word| word.split('$').skip(1));
-    let mut names = parts.filter_map(|part| {
-        part.trim_start_matches('{').split(|ch| !prova_shell::grammar::is_name_char(ch)).next()
-    });
-    names.find(|name| {
-        let name = name.to_ascii_lowercase();
-        let is_known =
-            |known: &str| known == name || known.ends_with('_') && name.starts_with(known);
-        !name.starts_with(|ch: char| ch.is_ascii_digit())
-            && !VARIABLES.split_whitespace().any(is_known)
+/// One form of a directive.
+struct Row {
+    names: &'static str,
+    contexts: &'static str,
+    is_single: bool,
+    arguments: &'static str,
+}
+
+/// The rows that contain `text`.
+fn rows(text: &str) -> impl Iterator<Item = Row> {
+    TABLE.lines().filter(move |line| line.contains(text) && !line.starts_with('#')).filter_map(
+        |line| {
+            let mut cells = line.splitn(4, " :").map(str::trim);
+            let (names, contexts, count) = (cells.next()?, cells.next()?, cells.next()?);
+            Some(Row { names, contexts, is_single: count == "once", arguments: cells.next()? })
+        },
+    )
+}
+
+pub(super) fn known_names() -> impl Iterator<Item = &'static str> {
+    rows("").flat_map(|row| row.names.split(' '))
+}
+
+pub(super) fn parse_number(text: &str) -> Option<u64> {
+    text.parse::<i64>().ok().filter(|_| !text.starts_with(['+', '-'])).map(i64::unsigned_abs)
+}
+
+/// Parses a number of bytes, such as `16k`.
+pub(super) fn parse_size(text: &str) -> Option<u64> {
+    let units = [(['k', 'K'], 10), (['m', 'M'], 20), (['g', 'G'], 30)];
+    let unit = units.into_iter().find_map(|(unit, shift)| Some((text.strip_suffix(unit)?, shift)));
+    let (digits, shift) = unit.unwrap_or((text, 0));
+    parse_number(digits)?.checked_mul(1 << shift)
+}
+
+/// Parses a time such as `1m30s` into milliseconds. A directive takes either months and years, or `ms`.
+///
+/// Source: nginx/nginx:src/core/ngx_parse.c `ngx_parse_time`.
+pub(super) fn parse_time(text: &str, allows_millis: bool) -> Option<u64> {
+    const DAY: u64 = 86_400_000;
+    let long = [("y", 365 * DAY), ("M", 30 * DAY)].into_iter().filter(|_| !allows_millis);
+    let usual = [("w", 7 * DAY), ("d", DAY), ("h", 3_600_000), ("m", 60_000), ("s", 1000)];
+    let mut units = long.chain(usual).chain(allows_millis.then_some(("ms", 1)));
+    let (mut rest, mut total) = (text, 0_u64);
+    while let Some(end) = rest.find(|ch: char| !ch.is_ascii_digit()) {
+        let (digits, tail) = rest.split_at(end);
+        let name = tail.get(..if tail.starts_with("ms") { 2 } else { 1 })?;
+        let (_, scale) = units.find(|(unit, _)| *unit == name)?;
+        total = total.checked_add(parse_number(&format!("0{digits}"))?.checked_mul(scale)?)?;
+        rest = tail[name.len()..].trim_start_matches(' ');
+    }
+    let seconds = parse_number(&format!("0{rest}"))?.checked_mul(1000)?;
+    total.checked_add(seconds).filter(|_| text.contains(|ch: char| ch.is_ascii_digit()))
+}
+
+pub(super) fn is_ipv4(text: &str) -> bool {
+    let is_octet = |part| parse_number(part).is_some_and(|octet| octet < 256);
+    text.split('.').count() == 4 && text.split('.').all(is_octet)
+}
+
+pub(super) fn has_type(text: &str, name: &str) -> bool {
+    let size = || parse_size(text).filter(|_| !text.ends_with(['g', 'G']));
+    match name {
+        "any" | "text" => true,
+        "flag" => contains_word("on off", &text.to_ascii_lowercase()),
+        "number" => parse_number(text).is_some(),
+        "offset" => parse_size(text).is_some(),
+        "size" => size().is_some(),
+        "buffer" => size().is_some_and(|bytes| bytes >= 1 << 10),
+        "zone" => size().is_some_and(|bytes| bytes >= 32 << 10),
+        "cache" => text.split_once(':').is_some_and(|(_, size)| has_type(size, "zone")),
+        "time" | "seconds" => parse_time(text, name == "time").is_some(),
+        // `regex_lite` lacks PCRE's lookahead, which has the syntax of a group.
+        "regex" => Regex::new(&text.replace("(?!", "(?:").replace("(?=", "(?:")).is_ok(),
+        "network" => {
+            let (address, bits) = text.split_once('/').unwrap_or((text, "32"));
+            is_ipv4(address) && has_type(bits, "0..32")
+        }
+        "ciphers" => text.split(':').any(|cipher| {
+            contains_word("ALL DEFAULT HIGH", cipher)
+                || cipher.contains("AES") && !cipher.starts_with(['!', '-', 'T'])
+        }),
+        range => {
+            range.split_once("..").zip(parse_number(text)).is_some_and(|((min, max), number)| {
+                (min.parse().unwrap_or(0)..=max.parse().unwrap_or(u64::MAX)).contains(&number)
+            })
+        }
+    }
+}
+
+/// The first variable in a text that is not known to exist.
+fn unknown_variable(text: &str) -> Option<&str> {
+    text.split('$').skip(1).find_map(|part| {
+        let braced = part.strip_prefix('{').and_then(|inner| inner.split_once('}'));
+        let plain = part.split(|ch| !prova_shell::grammar::is_name_char(ch)).next()?;
+        let name = braced.map_or(plain, |(name, _)| name);
+        let lowercase = name.to_ascii_lowercase();
+        let is_known = |known: &str| {
+            known == lowercase || known.ends_with('_') && lowercase.starts_with(known)
+        };
+        let is_capture = part.starts_with(|ch| ('1'..='9').contains(&ch));
+        (!is_capture && !VARIABLES.split_whitespace().any(is_known)).then_some(name)
     })
 }
 
-/// The error for an argument that nginx cannot parse.
-fn invalid_value(Directive { name, args, .. }: &Directive) -> Option<String> {
-    let first = args.first()?;
-    let is_size = |text: &str| {
-        let digits = text.strip_suffix(['k', 'K', 'm', 'M', 'g', 'G']).unwrap_or(text);
-        digits.parse::<u64>().is_ok()
-    };
-    if contains_word(FLAGS, name) && !contains_word("on off", &first.to_ascii_lowercase()) {
-        Some(format!(
-            "invalid value \"{first}\" in \"{name}\" directive, it must be \"on\" or \"off\""
-        ))
-    } else if name.ends_with("_size") && !is_size(first) {
-        Some(format!("\"{name}\" directive invalid value"))
-    } else {
-        let is_invalid =
-            |word: &&String| !word.contains('=') && !contains_word("backup down resolve", word);
-        let parameter = args[1..].iter().find(is_invalid).filter(|_| name == "server")?;
-        Some(format!("invalid parameter \"{parameter}\""))
-    }
-}
-
-/// Returns a directive's syntax: its allowed contexts, whether it has a block, and its minimum and maximum
-/// number of arguments.
-fn expected_form(name: &str, context: &'static str) -> Option<(&'static str, bool, usize, usize)> {
-    const IN_HTTP: &str = "http server location";
-    let harmless = |wanted: &str| {
-        let mut lists = HARMLESS_BY_CONTEXT.iter();
-        lists.find(|(context, names)| {
-            (wanted.is_empty() || *context == wanted) && contains_word(names, name)
+fn check_argument(name: &str, pattern: &str, word: &str) -> Result<(), Rejection> {
+    let matches = |alternative: &&str| {
+        let alternative = alternative.trim_start_matches('!');
+        alternative.split_once('<').map_or(alternative == word, |(prefix, kind)| {
+            word.strip_prefix(prefix).is_some_and(|rest| has_type(rest, kind.trim_end_matches('>')))
         })
     };
-    if harmless(context).is_some() || (context, name) == ("upstream", "server") {
-        let max = match name {
-            "server" | "worker_cpu_affinity" => usize::MAX,
-            "hash" | "random" | "user" | "zone" => 2,
-            "ip_hash" | "least_conn" => 0,
-            _ => 1,
-        };
-        Some((context, false, usize::from(max > 0 && name != "random"), max))
-    } else if let Some((_, contexts)) = BLOCKS.iter().find(|(block, _)| *block == name) {
-        let min = usize::from(contains_word("location upstream", name));
-        Some((contexts, true, min, min + usize::from(name == "location")))
-    } else if let Some((_, contexts, min, max)) =
-        STATEMENTS.iter().find(|(known, ..)| *known == name)
-    {
-        Some((contexts, false, *min, *max))
-    } else if contains_word(HARMLESS_WITH_ONE_ARGUMENT, name) {
-        Some((IN_HTTP, false, 1, 1))
-    } else if let Some((_, max)) = HARMLESS.iter().find(|(names, _)| contains_word(names, name)) {
-        let min = 1 + usize::from(contains_word(WITH_TWO_ARGUMENTS, name));
-        Some((IN_HTTP, name == "types", min.min(*max), *max))
-    } else {
-        harmless("").map(|(other, _)| (*other, false, 0, usize::MAX))
+    let not_simulated = |what: String| Err(Rejection::NotSimulated(what));
+    let message = match pattern.split('|').find(matches) {
+        Some(found) if found.starts_with('!') => return not_simulated(format!("{name} {word}")),
+        Some(found) => {
+            let variable = unknown_variable(word).filter(|_| found.ends_with("<text>"));
+            return variable.map_or(Ok(()), |variable| not_simulated(format!("${variable}")));
+        }
+        // Some directives ignore the case of their keywords, and some expand variables.
+        None if pattern.split('|').any(|keyword| keyword.eq_ignore_ascii_case(word))
+            || name == "expires" && word.contains('$') =>
+        {
+            return not_simulated(format!("{name} {word}"));
+        }
+        None if pattern == "<flag>" => {
+            format!(
+                "invalid value \"{word}\" in \"{name}\" directive, it must be \"on\" or \"off\""
+            )
+        }
+        None if name == "return" => format!("invalid return code \"{word}\""),
+        None if name == "error_log" => format!("invalid log level \"{word}\""),
+        None if contains_word("access_log add_header hash listen random rewrite server", name) => {
+            format!("invalid parameter \"{word}\"")
+        }
+        None if pattern.contains('<') && name != "error_page" => {
+            format!("\"{name}\" directive invalid value")
+        }
+        None => format!("invalid value \"{word}\""),
+    };
+    Err(Rejection::Refused(message))
+}
+
+impl Row {
+    /// The pattern of each of `count` arguments, or `None` if the row has no form with that many.
+    fn patterns(&self, count: usize) -> Option<Vec<&'static str>> {
+        let all = self.arguments.split_whitespace().filter(|pattern| *pattern != "{");
+        let is_required = |pattern: &&str| !pattern.ends_with(['?', '*']);
+        let mut spare = count.checked_sub(all.clone().filter(is_required).count())?;
+        let mut patterns = Vec::new();
+        for pattern in all {
+            let is_repeated = pattern.ends_with(['*', '+']);
+            let more = if is_repeated { spare } else { spare.min(pattern.ends_with('?').into()) };
+            let times = more + usize::from(is_required(&pattern));
+            patterns.extend(std::iter::repeat_n(pattern.trim_end_matches(['?', '*', '+']), times));
+            spare -= more;
+        }
+        (spare == 0).then_some(patterns)
     }
 }
 
-/// Returns whether the directive is simulated or can safely be ignored. Fails with nginx's error message if
-/// nginx would reject the directive.
-pub(super) fn check(directive: &Directive, context: &'static str) -> Result<bool, String> {
+/// Checks a directive as nginx does. `is_repeated` means that its block already has one with this name.
+pub(super) fn check(
+    directive: &Directive,
+    context: &str,
+    is_repeated: bool,
+) -> Result<(), Rejection> {
     let Directive { name, args, block, .. } = directive;
-    let Some((contexts, has_block, min, max)) = expected_form(name, context) else {
-        return Ok(false);
+    let is_allowed = |row: &Row| {
+        contains_word(row.contexts, context)
+            || row.contexts.contains("http+") && contains_word("http server location", context)
     };
-    let message = if !contains_word(contexts, context) {
-        format!("\"{name}\" directive is not allowed here")
-    } else if block.is_some() && !has_block {
-        format!("directive \"{name}\" is not terminated by \";\"")
-    } else if block.is_none() && has_block {
-        format!("directive \"{name}\" has no opening \"{{\"")
-    } else if !(min..=max).contains(&args.len()) {
-        format!("invalid number of arguments in \"{name}\" directive")
-    } else if let Some(message) = invalid_value(directive) {
-        message
-    } else {
-        // `error_page` changes the status code if it has an `=` argument or redirects to a URL.
-        let changes_status = |word: &String| word.starts_with('=') || word.contains("://");
-        let lists_directories = name == "autoindex" && args[0] != "off";
-        return Ok(!lists_directories && (name != "error_page" || !args.iter().any(changes_status)));
+    let named = || rows(name).filter(|row| contains_word(row.names, name));
+    let message = match named().find(is_allowed) {
+        None if named().next().is_some() => format!("\"{name}\" directive is not allowed here"),
+        None if name.chars().all(|ch| matches!(ch, 'a'..='z' | '0'..='9' | '_')) => {
+            return Err(Rejection::NotSimulated(name.clone()));
+        }
+        // No module has such a name. It may contain a no-break space or a byte order mark.
+        None => format!("unknown directive \"{name}\""),
+        Some(row) if block.is_some() && !row.arguments.ends_with('{') => {
+            format!("directive \"{name}\" is not terminated by \";\"")
+        }
+        Some(row) if block.is_none() && row.arguments.ends_with('{') => {
+            format!("directive \"{name}\" has no opening \"{{\"")
+        }
+        Some(row) if row.is_single && is_repeated => format!("\"{name}\" directive is duplicate"),
+        Some(_) => {
+            let forms = named().filter(is_allowed).filter_map(|row| row.patterns(args.len()));
+            let results = forms.map(|patterns| {
+                let mut pairs = patterns.into_iter().zip(args);
+                pairs.try_for_each(|(pattern, word)| check_argument(name, pattern, word))
+            });
+            let is_refused =
+                |result: &Result<(), Rejection>| matches!(result, Err(Rejection::Refused(_)));
+            if let Some(result) = results.min_by_key(is_refused) {
+                return result;
+            }
+            format!("invalid number of arguments in \"{name}\" directive")
+        }
     };
-    Err(directive.error(&message))
+    Err(Rejection::Refused(message))
 }
 
 /// The known directive with a similar name, to suggest for a typo.
 pub(super) fn likely_spelling(name: &str) -> Option<&'static str> {
-    let lists =
-        HARMLESS_BY_CONTEXT.iter().map(|(_, names)| *names).chain(HARMLESS.map(|(names, _)| names));
-    let harmless = lists.chain([HARMLESS_WITH_ONE_ARGUMENT]).flat_map(str::split_whitespace);
-    let known = BLOCKS.map(|(name, _)| name).into_iter().chain(STATEMENTS.map(|(name, ..)| name));
-    let distances = known.chain(harmless).map(|known| (strsim::osa_distance(name, known), known));
+    let distances = known_names().map(|known| (strsim::osa_distance(name, known), known));
     let (distance, nearest) = distances.min_by_key(|(distance, _)| *distance)?;
     (1..=1 + name.len() / 14).contains(&distance).then_some(nearest)
 }

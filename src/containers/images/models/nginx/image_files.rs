@@ -117,7 +117,7 @@ pub(super) fn run_entrypoint(
 }
 
 /// Expands `$NAME` and `${NAME}` for each name that `variable` defines. Returns `None` if a value is unknown.
-pub(super) fn substitute<'v>(
+fn substitute<'v>(
     text: &str,
     variable: &dyn Fn(&str) -> Option<Option<&'v str>>,
 ) -> Option<String> {

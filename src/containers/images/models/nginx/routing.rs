@@ -1,24 +1,37 @@
-//! Selects the `server` and `location` blocks for a request, and builds the response from their directives.
+//! Builds the response to a request from the directives of its `server` and `location` blocks.
 
-use prova_shell::NetworkRequest;
 use prova_shell::files::absolute_path;
+use prova_shell::network::ASSUMED_HEADER;
 
-use super::config::{Block, CONFIG_DIRECTORY, Matcher, NginxConfig, VirtualServer, split_url};
-use super::image_files::substitute;
-use super::startup::is_standard_stream;
-use crate::servers::{
-    HttpRequest, HttpResponse, Page, file_response, redirect, status_page, with_content_type,
-};
+use super::config::{self, Block, CONFIG_DIRECTORY, Matcher, NginxConfig, VirtualServer};
+use super::proxy::Upstream;
+use super::selection::{find_locations, host};
+use super::uri::{decode_path, encode_path};
+use crate::servers::{HttpRequest, HttpResponse, Page, status_page, with_content_type};
 
 /// nginx answers 500 after this many internal redirects.
 const MAX_INTERNAL_REDIRECTS: usize = 10;
+const REDIRECTS: [u16; 5] = [301, 302, 303, 307, 308];
+/// The inherited directives whose effect on a request is not simulated.
+const NOT_SIMULATED: [&str; 4] = ["alias", "auth_basic", "deny", "stub_status"];
 
 /// The action that nginx takes for a request.
 #[derive(Clone, Debug)]
 pub enum NginxAction {
-    Respond(HttpResponse),
-    Proxy(Upstream),
+    Respond(HttpResponse, Option<StatusSource>),
+    Proxy(Box<Upstream>),
 }
+
+/// Why the action for a request is unknown.
+#[derive(Clone, Debug)]
+pub enum UnknownAction {
+    /// It depends on a file whose content is unknown, or on a configuration that was not fully read.
+    File,
+    /// It depends on this construct, which is not simulated.
+    Feature(String),
+}
+
+pub type NginxOutcome = Result<NginxAction, UnknownAction>;
 
 /// What decided an error status that nginx did not get from an upstream server.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,313 +44,413 @@ pub enum StatusSource {
     NoIndex(String),
 }
 
-/// One request for each upstream server, in the order in which nginx tries them.
-pub type Upstream = Vec<NetworkRequest>;
+/// The changes that nginx makes to a response before it sends it.
+#[derive(Clone, Debug)]
+pub(super) struct ResponseFilter {
+    /// The status that `error_page` keeps or sets.
+    status: Option<u16>,
+    /// The scheme, host and port with which a relative `Location` is completed.
+    origin: String,
+    /// The headers of `add_header`, each with its `always` flag.
+    headers: Vec<((String, String), bool)>,
+}
 
-enum Step {
-    Done(NginxAction),
-    /// An internal redirect to a path or a named location.
-    Redirect(String),
+impl ResponseFilter {
+    pub(super) fn apply(&self, (status, mut headers, mut body): HttpResponse) -> HttpResponse {
+        let status = self.status.unwrap_or(status);
+        for (_, url) in
+            headers.iter_mut().filter(|(name, url)| name == "Location" && url.starts_with('/'))
+        {
+            url.insert_str(0, &self.origin);
+        }
+        let is_success = REDIRECTS.contains(&status) || [200, 201, 204, 206, 304].contains(&status);
+        let added = self.headers.iter().filter(|(_, is_always)| is_success || *is_always);
+        headers.extend(added.map(|(header, _)| header.clone()));
+        if [204, 304].contains(&status) {
+            body.clear();
+        }
+        (status, headers, body)
+    }
 }
 
 /// The state of one request while it is routed through a `server` block.
-struct Routing<'a> {
-    config: &'a NginxConfig,
-    request: &'a HttpRequest<'a>,
+#[derive(Clone)]
+pub(super) struct Routing<'a> {
+    pub(super) config: &'a NginxConfig,
+    server: &'a VirtualServer,
+    /// The request. An `error_page` may change its method.
+    pub(super) request: HttpRequest<'a>,
+    port: i32,
     hostname: &'a str,
     read: &'a dyn Fn(&str) -> Page,
-    path: String,
+    /// The decoded path.
+    pub(super) path: String,
+    /// The query with its `?`, or an empty string.
+    pub(super) query: String,
+    /// Whether an internal redirect has replaced the path.
+    pub(super) is_redirected: bool,
+    redirects: usize,
     /// The blocks from `http` to the innermost location.
-    blocks: Vec<&'a Block>,
-    /// The length of the innermost location's prefix.
-    prefix_length: usize,
-    source: &'a mut Option<StatusSource>,
+    pub(super) blocks: Vec<&'a Block>,
+    /// The innermost location's prefix.
+    pub(super) prefix: &'a str,
+    /// The groups of the regular expression that matched last.
+    captures: Vec<String>,
+    is_error_page: bool,
+    /// The status that `error_page` keeps or sets.
+    status: Option<u16>,
+    source: Option<StatusSource>,
 }
 
-fn host<'a>(request: &HttpRequest<'a>) -> &'a str {
-    request.header("Host").and_then(|host| host.split(':').next()).unwrap_or_default()
-}
-
-/// Finds the `location` blocks that match a path, from the outermost to the innermost.
-fn find_locations<'a>(block: &'a Block, path: &str) -> Vec<&'a (Matcher, Block)> {
-    let (mut longest, mut pattern) = (None::<(usize, bool, _)>, None);
-    for location in &block.locations {
-        match &location.0 {
-            Matcher::Exact(name) | Matcher::Named(name) if name == path => return vec![location],
-            Matcher::Prefix(prefix, is_final)
-                if path.starts_with(prefix)
-                    && longest.is_none_or(|(length, ..)| prefix.len() > length) =>
-            {
-                longest = Some((prefix.len(), *is_final, location));
-            }
-            Matcher::Pattern(regex) if regex.is_match(path) && !path.starts_with('@') => {
-                pattern = pattern.or(Some(location))
-            }
-            Matcher::Exact(_) | Matcher::Named(_) | Matcher::Prefix(..) | Matcher::Pattern(_) => {}
-        }
-    }
-    let nested = |location: &'a (Matcher, Block)| {
-        [vec![location], find_locations(&location.1, path)].concat()
-    };
-    let by_prefix = longest.map(|(.., location)| nested(location)).unwrap_or_default();
-    let is_final = longest.is_some_and(|(_, is_final, _)| is_final)
-        || by_prefix.last().is_some_and(|(matcher, _)| !matches!(matcher, Matcher::Prefix(..)));
-    pattern.filter(|_| !is_final).map_or(by_prefix, nested)
+pub(super) fn not_simulated<T>(what: &str) -> Result<T, UnknownAction> {
+    Err(UnknownAction::Feature(what.to_owned()))
 }
 
 impl NginxConfig {
-    /// Whether a port expects TLS, if that is known.
-    pub fn is_tls(&self, port: i32) -> Option<bool> {
-        self.unknown
-            .is_none()
-            .then(|| self.listens().any(|listen| listen.port == port && listen.is_tls))
-    }
-
-    fn find_server(&self, port: i32, host: &str) -> Option<&VirtualServer> {
-        let host = host.to_ascii_lowercase();
-        let servers = || {
-            self.servers
-                .iter()
-                .filter(|server| server.listens.iter().any(|listen| listen.port == port))
-        };
-        let matches = |name: &String| {
-            let suffix = name.strip_prefix('*').or(name.starts_with('.').then_some(name));
-            suffix.is_some_and(|suffix| host.ends_with(suffix) || name[1..] == host)
-                || name.strip_suffix('*').is_some_and(|prefix| host.starts_with(prefix))
-        };
-        let is_default = |server: &&VirtualServer| {
-            server.listens.iter().any(|listen| listen.port == port && listen.is_default)
-        };
-        servers()
-            .find(|server| server.names.contains(&host))
-            .or_else(|| servers().find(|server| server.names.iter().any(matches)))
-            .or_else(|| servers().find(is_default))
-            .or_else(|| servers().next())
-    }
-
-    /// The value of a directive for a request, taken from the innermost matching block that sets it.
-    fn setting(&self, (request, port): (&HttpRequest<'_>, i32), name: &str) -> Option<&str> {
-        let server = self.find_server(port, host(request))?;
-        let locations =
-            find_locations(&server.block, request.path()).into_iter().map(|(_, block)| block);
-        let mut blocks = [&self.http, &server.block].into_iter().chain(locations).rev();
-        Some(blocks.find_map(|block| block.get(name))?.first()?)
-    }
-
-    /// The path of the access log for a request, or `None` if it is not logged to a file or stream. An empty
-    /// path means the container's log.
-    pub fn access_log(
-        &self,
-        request: (&HttpRequest<'_>, i32),
-        is_mounted: &dyn Fn(&str) -> bool,
-    ) -> Option<String> {
-        let path = self.setting(request, "access_log").unwrap_or("/var/log/nginx/access.log");
-        let file = absolute_path(CONFIG_DIRECTORY, path);
-        let is_stream = is_standard_stream(&file, !is_mounted(&file));
-        (path != "off" && !path.contains(':')).then(|| if is_stream { String::new() } else { file })
-    }
-
-    /// The `Server` header, given the name and the version of the image's server.
-    pub fn server_header(
-        &self,
-        request: (&HttpRequest<'_>, i32),
-        name: Option<String>,
-    ) -> (String, String) {
-        let name = name.filter(|_| self.setting(request, "server_tokens") != Some("off"));
-        ("Server".to_owned(), name.unwrap_or_else(|| "nginx".to_owned()))
-    }
-
-    /// Returns the action that nginx takes for a request to a port, or `None` if the action is unknown.
-    /// Sets `source` to what decided the status.
+    /// Returns the action that nginx takes for a request to a port.
     pub fn route(
         &self,
         (request, port): (&HttpRequest<'_>, i32),
         hostname: &str,
         read: &dyn Fn(&str) -> Page,
-        source: &mut Option<StatusSource>,
-    ) -> Option<NginxAction> {
-        let server = self.find_server(port, host(request)).filter(|_| self.unknown.is_none())?;
-        let mut target = request.path().replace("%20", " ");
-        if !target.starts_with('/') || target.split('/').any(|part| part == "..") {
-            return Some(NginxAction::Respond(status_page(400)));
-        }
+    ) -> NginxOutcome {
+        let server = self.find_server(request, port).filter(|_| self.unknown.is_none());
+        let server = server.ok_or(UnknownAction::File)?;
+        let Some(path) = decode_path(request.path()) else {
+            return Ok(NginxAction::Respond(status_page(400), None));
+        };
+        let query = request.target.find('?').map_or("", |start| &request.target[start..]);
         let mut routing = Routing {
             config: self,
-            request,
+            server,
+            request: *request,
+            port,
             hostname,
             read,
-            path: String::new(),
+            path,
+            query: if query == "?" { "" } else { query }.to_owned(),
+            is_redirected: false,
+            redirects: 0,
             blocks: Vec::new(),
-            prefix_length: 0,
-            source,
+            prefix: "",
+            captures: Vec::new(),
+            is_error_page: false,
+            status: None,
+            source: None,
         };
-        for _ in 0..=MAX_INTERNAL_REDIRECTS {
-            routing.blocks = vec![&self.http, &server.block];
-            let locations = find_locations(&server.block, &target);
-            if !target.starts_with('@') {
-                routing.path.clone_from(&target);
-            } else if locations.is_empty() {
-                break;
-            }
-            routing.prefix_length = match locations.last() {
-                Some((Matcher::Prefix(prefix, _) | Matcher::Exact(prefix), _)) => prefix.len(),
-                Some(_) | None => 0,
-            };
-            routing.blocks.extend(locations.iter().map(|(_, block)| block));
-            match routing.step(&server.block)? {
-                Step::Done(action) => return Some(action),
-                Step::Redirect(next) => {
-                    target = next.split('?').next().unwrap_or_default().to_owned()
-                }
-            }
-        }
-        Some(NginxAction::Respond(status_page(500)))
+        routing.enter_server()
     }
 }
 
 impl<'a> Routing<'a> {
-    fn inherited(&self, name: &str) -> Option<&'a [String]> {
-        self.blocks.iter().rev().find_map(|block| block.get(name))
+    pub(super) fn inherited(&self, name: &str) -> Vec<&'a [String]> {
+        config::inherited(&self.blocks, name)
     }
 
-    fn query(&self) -> &'a str {
-        self.request.target.find('?').map_or("", |start| &self.request.target[start..])
+    pub(super) fn setting(&self, name: &str) -> Option<&'a str> {
+        config::setting(&self.blocks, name)
     }
 
-    fn expand(&self, text: &str) -> Option<String> {
-        substitute(text, &|name| {
-            Some(match name {
-                "uri" => Some(self.path.as_str()),
-                "request_uri" => Some(self.request.target),
-                "args" | "query_string" => Some(self.query().trim_start_matches('?')),
-                "is_args" => self.query().get(..1).or(Some("")),
-                "host" => Some(host(self.request)),
-                "http_host" => self.request.header("Host"),
-                "hostname" => Some(self.hostname),
-                "remote_addr" => Some(self.request.client),
-                "request_method" => Some(self.request.method),
-                _ => None,
-            })
+    pub(super) fn is_set_to(&self, name: &str, value: &str) -> bool {
+        self.setting(name).is_some_and(|given| given.eq_ignore_ascii_case(value))
+    }
+
+    fn variable(&self, name: &str) -> Option<String> {
+        let (request, args) = (&self.request, self.query.get(1..).unwrap_or_default());
+        let server_name = self.server.names.first().map_or("", |name| name.trim_start_matches('.'));
+        let value = match name {
+            "uri" | "document_uri" => &self.path,
+            "request_uri" => request.target,
+            "args" | "query_string" => args,
+            "is_args" => self.query.get(..1).unwrap_or_default(),
+            "host" if !host(request).is_empty() => return Some(host(request)),
+            "host" | "server_name" => server_name,
+            "hostname" => self.hostname,
+            "server_addr" if !request.address.is_empty() => request.address,
+            "server_port" => return Some(self.port.to_string()),
+            "scheme" if self.config.is_tls(self.port)? => "https",
+            "scheme" => "http",
+            "remote_addr" if self.setting("set_real_ip_from").is_none() => request.client,
+            "proxy_add_x_forwarded_for" => {
+                let earlier = request.header("X-Forwarded-For").map(|list| format!("{list}, "));
+                return Some(earlier.unwrap_or_default() + &self.variable("remote_addr")?);
+            }
+            "proxy_host" => config::split_url(self.setting("proxy_pass")?)?.1,
+            "request_method" => request.method,
+            _ => match name.split_once('_') {
+                Some(("http", header)) => request.header(&header.replace('_', "-")),
+                Some(("arg", key)) => args.split('&').find_map(|pair| {
+                    pair.split_once('=')
+                        .filter(|pair| pair.0.eq_ignore_ascii_case(key))
+                        .map(|pair| pair.1)
+                }),
+                Some(_) | None => {
+                    self.captures.get(name.parse::<usize>().ok()?).map(String::as_str)
+                }
+            }
+            .unwrap_or_default(),
+        };
+        Some(value.to_owned())
+    }
+
+    pub(super) fn expand(&self, text: &str) -> Result<String, UnknownAction> {
+        let mut parts = text.split('$');
+        let mut result = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let is_capture = part.starts_with(|ch: char| ch.is_ascii_digit());
+            let end = part.find(|ch| !prova_shell::grammar::is_name_char(ch)).unwrap_or(part.len());
+            let braced = part.strip_prefix('{').and_then(|inner| inner.split_once('}'));
+            let (name, rest) = braced.unwrap_or(part.split_at(if is_capture { 1 } else { end }));
+            match self.variable(&name.to_ascii_lowercase()) {
+                Some(value) if result.len() < prova_shell::limits::MAX_FILE_BYTES => {
+                    result += &(value + rest)
+                }
+                Some(_) | None => return not_simulated(&format!("${name}")),
+            }
+        }
+        Ok(result)
+    }
+
+    /// Expands a text on which the status does not depend. If that fails, the result is a notice.
+    pub(super) fn expand_or_notice(&self, text: &str) -> Result<String, String> {
+        self.expand(text).map_err(|_| format!("[prova] the value of {text:?} is not simulated"))
+    }
+
+    fn file_path(&self, path: &str) -> Result<String, UnknownAction> {
+        let root = self.expand(self.setting("root").unwrap_or("html"))?;
+        // nginx adds no slash between the two, so `index.html` is not a file in the root.
+        Ok(absolute_path(
+            CONFIG_DIRECTORY,
+            &format!("{}{path}", root.strip_suffix('/').unwrap_or(&root)),
+        ))
+    }
+
+    fn page(&self, path: &str) -> Result<Page, UnknownAction> {
+        match (self.read)(&self.file_path(path)?) {
+            Page::Unknown => Err(UnknownAction::File),
+            Page::File(_) if path.ends_with('/') => Ok(Page::Missing),
+            page @ (Page::File(_) | Page::Directory(_) | Page::Missing) => Ok(page),
+        }
+    }
+
+    pub(super) fn filter(&self) -> Result<ResponseFilter, UnknownAction> {
+        let is_named = self.is_set_to("server_name_in_redirect", "on");
+        let mut origin =
+            self.expand(if is_named { "$scheme://$server_name" } else { "$scheme://$host" })?;
+        let default_port = if origin.starts_with("https") { 443 } else { 80 };
+        if self.is_set_to("absolute_redirect", "off") {
+            origin.clear();
+        } else if self.port != default_port && !self.is_set_to("port_in_redirect", "off") {
+            origin += &format!(":{}", self.port);
+        }
+        let headers = self.inherited("add_header").into_iter().filter_map(|args| {
+            let value = self.expand_or_notice(&args[1]).unwrap_or_else(|notice| notice);
+            (!value.is_empty()).then(|| ((args[0].clone(), value), args.len() > 2))
+        });
+        Ok(ResponseFilter { status: self.status, origin, headers: headers.collect() })
+    }
+
+    fn respond(&self, response: HttpResponse) -> NginxOutcome {
+        Ok(NginxAction::Respond(self.filter()?.apply(response), self.source.clone()))
+    }
+
+    /// Responds with nginx's own page for a status, or with the `error_page` for it.
+    ///
+    /// Source: nginx/nginx:src/http/ngx_http_special_response.c `ngx_http_send_error_page`.
+    pub(super) fn respond_with_status(
+        &mut self,
+        status: u16,
+        location: Option<String>,
+    ) -> NginxOutcome {
+        if matches!(status, ..300 | 408 | 494..=499) {
+            return not_simulated(&format!("status {status}"));
+        }
+        let pages = self.inherited("error_page").into_iter().filter_map(<[String]>::split_last);
+        let mut pages = pages.filter(|(_, codes)| codes.contains(&status.to_string()));
+        let Some((target, codes)) = pages.next().filter(|_| !self.is_error_page && status != 444)
+        else {
+            let mut response = status_page(status);
+            response.1.extend(location.map(|url| ("Location".to_owned(), url)));
+            self.status = None;
+            return self.respond(response);
+        };
+        let given = codes.last().and_then(|code| code.strip_prefix('='));
+        (self.is_error_page, self.status) =
+            (true, given.map_or(Some(status), |code| code.parse().ok()));
+        let target = self.expand(target)?;
+        if !target.starts_with(['/', '@']) {
+            let status = self.status.filter(|status| given.is_some() && REDIRECTS.contains(status));
+            return self.respond_with_status(status.unwrap_or(302), Some(target));
+        } else if target.starts_with('/') && self.request.method != "HEAD" {
+            self.request.method = "GET";
+        }
+        match self.redirect_internally(&target) {
+            // Simplified: an error page whose content is unknown is assumed to exist.
+            Err(UnknownAction::File) if given.is_none() => self.respond(status_page(status)),
+            outcome => outcome,
+        }
+    }
+
+    fn fail(&mut self, status: u16, source: StatusSource) -> NginxOutcome {
+        self.source.get_or_insert(source);
+        self.respond_with_status(status, None)
+    }
+
+    fn redirect_to_directory(&mut self) -> NginxOutcome {
+        self.respond_with_status(301, Some(format!("{}/{}", encode_path(&self.path), self.query)))
+    }
+
+    /// Continues with a named location, or with another path and query.
+    fn redirect_internally(&mut self, target: &str) -> NginxOutcome {
+        self.redirects += 1;
+        if self.redirects > MAX_INTERNAL_REDIRECTS {
+            self.is_error_page = true;
+            return self.respond_with_status(500, None);
+        } else if !target.starts_with('@') {
+            let (path, query) = target.split_at(target.find('?').unwrap_or(target.len()));
+            self.query = if query == "?" { "" } else { query }.to_owned();
+            (self.path, self.is_redirected) = (path.to_owned(), true);
+            return self.enter_server();
+        }
+        let mut locations = self.server.block.locations.iter();
+        match locations
+            .find(|(matcher, _)| matches!(matcher, Matcher::Named(name) if name == target))
+        {
+            Some((_, block)) => {
+                self.blocks = vec![&self.config.http, &self.server.block, block];
+                self.enter_location(block)
+            }
+            None => self.respond_with_status(500, None),
+        }
+    }
+
+    /// Executes the `rewrite` and `return` directives of a block. Returns `None` if the request continues.
+    fn rewrite(&mut self, block: &Block) -> Option<NginxOutcome> {
+        if let Some((_, what)) =
+            block.unknown_paths.iter().find(|(paths, _)| paths.is_match(&self.path))
+        {
+            return Some(not_simulated(what));
+        }
+        let args = block.get("return")?;
+        self.source.get_or_insert(StatusSource::Directive("return"));
+        let (status, text) =
+            args[0].parse().map_or((302, args.first()), |status| (status, args.get(1)));
+        let text = text.map_or("", String::as_str);
+        Some(if REDIRECTS.contains(&status) {
+            self.expand(text).and_then(|url| self.respond_with_status(status, Some(url)))
+        } else if status < 200 || status >= 400 && text.is_empty() {
+            self.respond_with_status(status, None)
+        } else {
+            let body = self.expand_or_notice(text);
+            let notice = body.clone().err().map(|notice| (ASSUMED_HEADER.to_owned(), notice));
+            let mut response =
+                with_content_type(status, body.unwrap_or_else(|notice| notice + "\n").into_bytes());
+            response.1.extend(notice);
+            self.respond(response)
         })
     }
 
-    fn file_path(&self, path: &str) -> String {
-        let root =
-            self.inherited("root").and_then(<[String]>::first).map_or("html", String::as_str);
-        absolute_path(CONFIG_DIRECTORY, &format!("{root}/{path}"))
+    fn enter_server(&mut self) -> NginxOutcome {
+        let mut innermost = &self.server.block;
+        (self.blocks, self.prefix) = (vec![&self.config.http, innermost], "");
+        if let Some(outcome) = self.rewrite(innermost) {
+            return outcome;
+        }
+        for (matcher, block) in find_locations(innermost, &self.path) {
+            self.blocks.push(block);
+            innermost = block;
+            match matcher {
+                Matcher::Exact(name) | Matcher::Prefix(name, _) | Matcher::Named(name) => {
+                    self.prefix = name
+                }
+                Matcher::Pattern(regex) => {
+                    let groups = regex.captures(&self.path);
+                    let groups = groups.iter().flat_map(|groups| groups.iter());
+                    self.captures = groups
+                        .map(|group| group.map_or("", |group| group.as_str()).to_owned())
+                        .collect();
+                }
+            }
+        }
+        if self.redirects == 0 && !self.inherited("internal").is_empty() {
+            return self.fail(404, StatusSource::Directive("internal"));
+        } else if self.prefix.len() > self.path.len() {
+            return self.redirect_to_directory();
+        }
+        self.enter_location(innermost)
     }
 
-    fn page(&self, path: &str) -> Option<Page> {
-        let page = (self.read)(&self.file_path(path));
-        (!matches!(page, Page::Unknown)).then_some(page)
-    }
-
-    fn step(&mut self, server: &'a Block) -> Option<Step> {
-        let respond = |response| Some(Step::Done(NginxAction::Respond(response)));
-        let block = *self.blocks.last()?;
-        // If `/api/` is proxied, nginx redirects `/api` to it, unless `/api` has its own location.
-        let is_proxied_directory = server.locations.iter().any(|(matcher, block)| {
-            matches!(matcher, Matcher::Prefix(prefix, _) if prefix.strip_suffix('/') == Some(&self.path)) && block.get("proxy_pass").is_some()
-        });
-        if let Some(args) = server.get("return").or(block.get("return")) {
-            *self.source = Some(StatusSource::Directive("return"));
-            return respond(self.returned(args)?);
-        } else if is_proxied_directory && self.prefix_length < self.path.len() {
-            return respond(redirect(self.request, &self.path));
+    fn enter_location(&mut self, block: &'a Block) -> NginxOutcome {
+        if let Some(outcome) = self.rewrite(block) {
+            return outcome;
+        }
+        let is_active = |name: &&str| {
+            !self.inherited(name).is_empty()
+                && (*name != "auth_basic" || self.setting(name) != Some("off"))
+        };
+        if let Some(name) = NOT_SIMULATED.into_iter().find(is_active) {
+            return not_simulated(name);
         }
         if let Some((fallback, candidates)) =
             block.get("try_files").and_then(<[String]>::split_last)
         {
-            match self.find_file(candidates)? {
-                Some(path) => self.path = path,
-                None if fallback.starts_with('=') => {
-                    *self.source = Some(StatusSource::Directive("try_files"));
-                    return respond(status_page(fallback[1..].parse().ok()?));
+            match (self.find_file(candidates)?, fallback.strip_prefix('=').map(str::parse)) {
+                (Some(path), _) => self.path = path,
+                (None, Some(Ok(status))) => {
+                    return self.fail(status, StatusSource::Directive("try_files"));
                 }
-                None => return self.expand(fallback).map(Step::Redirect),
+                (None, Some(Err(_)) | None) => {
+                    return self.redirect_internally(&self.expand(fallback)?);
+                }
             }
         }
         if let Some([url]) = block.get("proxy_pass") {
-            return Some(Step::Done(NginxAction::Proxy(self.upstream(url)?)));
-        } else if !self.path.ends_with('/') {
-            let page = self.page(&self.path)?;
-            *self.source = matches!(page, Page::Missing)
-                .then(|| StatusSource::MissingFile(self.file_path(&self.path)));
-            return respond(file_response(self.request, &self.path, page));
+            return Ok(NginxAction::Proxy(Box::new(self.upstream(url)?)));
+        } else if !matches!(self.request.method, "GET" | "HEAD" | "POST") {
+            return self.respond_with_status(405, None);
+        } else if self.path.ends_with('/') {
+            return self.serve_index();
         }
-        let default = ["index.html".to_owned()];
-        for name in self.inherited("index").unwrap_or(&default) {
-            let path = absolute_path(&self.path, name);
-            if name.starts_with('/') || !matches!(self.page(&path)?, Page::Missing) {
-                return Some(Step::Redirect(path));
+        match self.page(&self.path)? {
+            Page::File(_) if self.request.method == "POST" => self.respond_with_status(405, None),
+            Page::File(bytes) => self.respond(with_content_type(200, bytes)),
+            Page::Directory(_) => self.redirect_to_directory(),
+            Page::Missing | Page::Unknown => {
+                self.fail(404, StatusSource::MissingFile(self.file_path(&self.path)?))
             }
         }
-        let path = self.file_path(&self.path);
-        let (status, source) = if matches!(self.page(&self.path)?, Page::Directory(_)) {
-            (403, StatusSource::NoIndex(path))
-        } else {
-            (404, StatusSource::MissingFile(path))
-        };
-        *self.source = Some(source);
-        respond(status_page(status))
     }
 
-    /// Returns the first path in `try_files` that exists. Returns `Some(None)` if no path exists, and `None`
-    /// if the result is unknown.
-    fn find_file(&self, candidates: &[String]) -> Option<Option<String>> {
+    fn serve_index(&mut self) -> NginxOutcome {
+        let (mut names, directory) =
+            (self.inherited("index").concat(), self.file_path(&self.path)?);
+        names.extend(names.is_empty().then(|| "index.html".to_owned()));
+        for name in names {
+            let name = self.expand(&name)?;
+            let path =
+                if name.starts_with('/') { name.clone() } else { format!("{}{name}", self.path) };
+            if name.starts_with('/') || !matches!(self.page(&path)?, Page::Missing) {
+                return self.redirect_internally(&(path + &self.query));
+            } else if matches!(self.page(&self.path)?, Page::Missing) {
+                return self.fail(404, StatusSource::MissingFile(directory));
+            }
+        }
+        if self.is_set_to("autoindex", "on") {
+            return not_simulated("autoindex");
+        }
+        self.fail(403, StatusSource::NoIndex(directory))
+    }
+
+    /// Returns the first path in `try_files` that exists.
+    fn find_file(&self, candidates: &[String]) -> Result<Option<String>, UnknownAction> {
         for candidate in candidates {
             let path = self.expand(candidate.strip_suffix('/').unwrap_or(candidate))?;
             match self.page(&path)? {
-                Page::File(_) if !candidate.ends_with('/') => return Some(Some(path)),
-                Page::Directory(_) if candidate.ends_with('/') => return Some(Some(path)),
+                Page::File(_) if !candidate.ends_with('/') => return Ok(Some(path)),
+                Page::Directory(_) if candidate.ends_with('/') => return Ok(Some(path)),
                 Page::File(_) | Page::Directory(_) | Page::Missing | Page::Unknown => {}
             }
         }
-        Some(None)
-    }
-
-    fn returned(&self, args: &[String]) -> Option<HttpResponse> {
-        let (status, text) =
-            args[0].parse().map_or((302, args.first()), |status| (status, args.get(1)));
-        // The status code is known even if the body cannot be expanded.
-        let text = text.map(|text| {
-            self.expand(&text.replace("$scheme", "http")).unwrap_or_else(|| "…".to_owned())
-        });
-        Some(match text {
-            Some(url) if [301, 302, 303, 307, 308].contains(&status) => {
-                let mut response = status_page(status);
-                response.1.push(("Location".to_owned(), url));
-                response
-            }
-            None if status >= 300 => status_page(status),
-            text => with_content_type(status, text.unwrap_or_default().into_bytes()),
-        })
-    }
-
-    /// Simplified: the names of upstream servers are resolved for each request.
-    fn upstream(&self, url: &str) -> Option<Upstream> {
-        let (tls, address, prefix) = split_url(url)?;
-        let rest =
-            if prefix.is_empty() { &self.path } else { self.path.get(self.prefix_length..)? };
-        let host_header = self.inherited("host").and_then(|args| self.expand(args.get(1)?));
-        let mut headers = self.request.headers.to_vec();
-        headers.retain(|(name, _)| !name.eq_ignore_ascii_case("Host"));
-        headers.push(("Host".to_owned(), host_header.unwrap_or_else(|| address.to_owned())));
-        let group = self.config.upstreams.get(address);
-        let default_port = if tls && group.is_none() { "443" } else { "80" };
-        let request = |address: &String| {
-            let (host, port) = address.rsplit_once(':').unwrap_or((address, default_port));
-            let (method, path) =
-                (self.request.method.to_owned(), format!("{prefix}{rest}{}", self.query()));
-            Some(NetworkRequest::Http {
-                host: host.to_owned(),
-                port: port.parse().ok()?,
-                tls,
-                method,
-                path,
-                headers: headers.clone(),
-            })
-        };
-        group.unwrap_or(&vec![address.to_owned()]).iter().map(request).collect()
+        Ok(None)
     }
 }

@@ -3,13 +3,16 @@
 use prova_shell::files::{Access, FileError, absolute_path};
 use prova_shell::{Files, NetworkRequest, NotSimulated, ProgramCall, RequiredRequest};
 
-use super::config::{CONFIG_DIRECTORY, Listen, NginxConfig, VirtualServer};
+use super::config::{
+    ANY_ADDRESS, Block, CONFIG_DIRECTORY, Listen, NginxConfig, VirtualServer, inherited, setting,
+};
+use super::directives::{is_ipv4, parse_size};
 use super::image_files::{self, HARMLESS_FILES, TEMPORARY_PATHS};
 use super::syntax::{self, Directive};
 use crate::crash::{CrashKind, CrashReason};
 
 /// The maximum number of included files. The limit prevents endless recursion if a file includes itself.
-const MAX_FILES: usize = 200;
+pub const MAX_FILES: usize = 200;
 /// The image links these files to standard output and standard error.
 const LINKED_LOGS: [&str; 2] = ["/var/log/nginx/access.log", "/var/log/nginx/error.log"];
 
@@ -37,6 +40,8 @@ struct Reader<'r, 'f> {
     files: &'r Files<'f>,
     unknown: Option<NotSimulated>,
     count: usize,
+    /// The first file that exceeds one of Prova's limits.
+    beyond_limit: Option<String>,
 }
 
 fn errno(error: FileError) -> String {
@@ -59,16 +64,24 @@ pub(super) fn is_standard_stream(path: &str, is_in_image: bool) -> bool {
 }
 
 impl Reader<'_, '_> {
+    fn parse(&mut self, path: &str, text: &str, depth: usize) -> Result<Vec<Directive>, String> {
+        let is_within_limits = self.count <= MAX_FILES && depth <= syntax::MAX_DEPTH;
+        let Some(list) = is_within_limits.then(|| syntax::parse(path, text)).flatten() else {
+            self.beyond_limit.get_or_insert(path.to_owned());
+            return Ok(Vec::new());
+        };
+        self.expand(list?, depth)
+    }
+
     fn read(&mut self, path: &str, depth: usize) -> Result<Vec<Directive>, String> {
         self.count += 1;
         match self.files.read(path) {
+            // These files are allowed in the same contexts as `types`.
             Err(FileError::Unknown) if HARMLESS_FILES.iter().any(|name| path.ends_with(name)) => {
-                Ok(Vec::new())
+                self.parse(path, "types {}", 0)
             }
-            Ok(bytes) if self.count <= MAX_FILES && depth < syntax::MAX_DEPTH => {
-                self.expand(syntax::parse(path, &String::from_utf8_lossy(&bytes))?, depth)
-            }
-            Ok(_) | Err(FileError::Unknown) => {
+            Ok(bytes) => self.parse(path, &String::from_utf8_lossy(&bytes), depth),
+            Err(FileError::Unknown) => {
                 self.unknown.get_or_insert(NotSimulated::File(path.to_owned()));
                 Ok(Vec::new())
             }
@@ -115,25 +128,38 @@ impl Reader<'_, '_> {
     }
 }
 
+/// How nginx is started.
+#[derive(Clone, Copy)]
+pub(crate) struct Launch<'a> {
+    pub(crate) image: &'a str,
+    pub(crate) uses_entrypoint: bool,
+}
+
 /// Loads the configuration that this nginx process would read.
 pub(crate) fn load(
     call: &ProgramCall<'_>,
     files: &mut Files<'_>,
-    uses_entrypoint: bool,
+    Launch { image, uses_entrypoint }: Launch<'_>,
     now: i64,
 ) -> Result<Startup, StartupError> {
     let option = |name: &str| call.argv.iter().skip_while(|word| *word != name).nth(1);
     let unknown = uses_entrypoint.then(|| image_files::run_entrypoint(call, files, now)).flatten();
-    let mut reader = Reader { files, unknown: unknown.map(NotSimulated::File), count: 0 };
-    let mut list = syntax::parse("command line", option("-g").map_or("", String::as_str))?;
+    let mut reader =
+        Reader { files, unknown: unknown.map(NotSimulated::File), count: 0, beyond_limit: None };
+    let mut list = reader.parse("command line", option("-g").map_or("", String::as_str), 0)?;
     let path = absolute_path(CONFIG_DIRECTORY, option("-c").map_or("nginx.conf", String::as_str));
     list.extend(reader.read(&path, 0)?);
-    let mut config = NginxConfig::default();
-    config.read_block(&list, "main", &mut VirtualServer::default())?;
-    let is_complete = reader.unknown.is_none();
+    let mut config = NginxConfig::new(image);
+    if let Some(path) = &reader.beyond_limit {
+        config.skip(format!("{path} (> {MAX_FILES} files, or > {} levels)", syntax::MAX_DEPTH));
+    } else {
+        config.main = config.read_block(&list, "main", &mut VirtualServer::default())?;
+    }
+    let is_complete = reader.unknown.is_none() && reader.beyond_limit.is_none();
     config.unknown = config.unknown.or(reader.unknown);
     for server in config.servers.iter_mut().filter(|server| server.listens.is_empty()) {
         server.listens.push(Listen {
+            address: ANY_ADDRESS.to_owned(),
             port: if files.user.uid == 0 { 80 } else { 8000 },
             ..Listen::default()
         });
@@ -141,6 +167,7 @@ pub(crate) fn load(
     let mut requests = Vec::new();
     if is_complete {
         check_sections(&config)?;
+        check_server_names(&mut config);
         open_paths(&config, files, now)?;
         requests
             .extend(config.resolved.iter().filter_map(|upstream| resolution(&config, upstream)));
@@ -148,17 +175,21 @@ pub(crate) fn load(
     }
     // Assume nginx's default, `daemon on`, only if all included files are known, because an unknown file
     // could contain `daemon off`.
-    let is_daemon = config.is_daemon.unwrap_or(is_complete);
+    let is_daemon = setting(&[&config.main], "daemon")
+        .map_or(is_complete, |flag| flag.eq_ignore_ascii_case("on"));
     Ok(Startup { unknown: config.unknown.clone(), config, requests, is_daemon })
 }
 
 fn resolution(
     config: &NginxConfig,
-    (address, error): &(String, String),
+    (address, directive): &(String, Directive),
 ) -> Option<RequiredRequest> {
     let name = address.split(':').next()?.to_owned();
-    let is_name = name.starts_with(|ch: char| ch.is_ascii_alphabetic()) && name != "localhost";
-    (is_name && !config.upstreams.contains_key(&name)).then(|| RequiredRequest {
+    let is_name = !is_ipv4(&name) && name != "localhost";
+    let is_group =
+        directive.name == "proxy_pass" && config.upstreams.contains_key(&name.to_ascii_lowercase());
+    let error = directive.error(&format!("host not found in upstream \"{address}\""));
+    (is_name && !is_group).then(|| RequiredRequest {
         request: NetworkRequest::Resolve { name },
         needs_name: true,
         error: format!("nginx: [emerg] {error}"),
@@ -167,30 +198,82 @@ fn resolution(
 }
 
 fn check_sections(config: &NginxConfig) -> Result<(), String> {
-    if !config.sections.iter().any(|name| name == "events") {
+    if config.main.get("events").is_none() {
         return Err("no \"events\" section in configuration".to_owned());
     }
     if let Some(error) = &config.undefined_format {
         return Err(error.clone());
     }
-    let path_of = |name: &str| config.paths.iter().find(|(directive, _)| directive == name);
-    if let (Some((_, path)), None, None) =
-        (path_of("ssl_certificate"), path_of("ssl_certificate_key"), &config.unknown)
-    {
-        return Err(format!("no \"ssl_certificate_key\" is defined for certificate \"{path}\""));
+    for (address, directive) in config.resolved.iter().filter(|(_, by)| by.name == "proxy_pass") {
+        let is_group =
+            |(name, _): &(&str, &str)| config.upstreams.contains_key(&name.to_ascii_lowercase());
+        if let Some((name, port)) = address.split_once(':').filter(is_group) {
+            return Err(directive.error(&format!("upstream \"{name}\" may not have port {port}")));
+        }
     }
-    let has_certificate = path_of("ssl_certificate").is_some();
-    if config.unknown.is_none() && !has_certificate && config.listens().any(|listen| listen.is_tls)
-    {
-        return Err(
-            "no \"ssl_certificate\" is defined for the \"listen ... ssl\" directive".to_owned()
-        );
+    // A directive that is not simulated may provide what the following checks miss.
+    for server in config.servers.iter().filter(|_| config.unknown.is_none()) {
+        let blocks = [&config.http, &server.block];
+        let keys = inherited(&blocks, "ssl_certificate_key").len();
+        if let Some([path]) = inherited(&blocks, "ssl_certificate").get(keys) {
+            return Err(format!(
+                "no \"ssl_certificate_key\" is defined for certificate \"{path}\""
+            ));
+        }
+        let tls = server.listens.iter().filter(|listen| listen.is_tls);
+        let mut defaults =
+            tls.filter_map(|listen| config.server_at(&listen.address, listen.port, None));
+        if defaults
+            .any(|default| setting(&[&config.http, &default.block], "ssl_certificate").is_none())
+        {
+            return Err(
+                "no \"ssl_certificate\" is defined for the \"listen ... ssl\" directive".to_owned()
+            );
+        }
+        check_proxy_buffers(&blocks).map_err(str::to_owned)?;
     }
     Ok(())
 }
 
+/// Checks the sizes that apply in the last of `blocks`, and in its locations.
+///
+/// Source: nginx/nginx:src/http/modules/ngx_http_proxy_module.c `ngx_http_proxy_merge_loc_conf`.
+fn check_proxy_buffers(blocks: &[&Block]) -> Result<(), &'static str> {
+    let size = |name: &str, index: usize| parse_size(inherited(blocks, name).first()?.get(index)?);
+    let (count, each) =
+        (size("proxy_buffers", 0).unwrap_or(8), size("proxy_buffers", 1).unwrap_or(4096));
+    let largest = size("proxy_buffer_size", 0).unwrap_or(4096).max(each);
+    let busy = size("proxy_busy_buffers_size", 0).unwrap_or(largest.saturating_mul(2));
+    if count < 2 {
+        Err("there must be at least 2 \"proxy_buffers\"")
+    } else if busy < largest {
+        Err("\"proxy_busy_buffers_size\" must be equal to or greater than the largest buffer")
+    } else if busy > each.saturating_mul(count - 1) {
+        Err(
+            "\"proxy_busy_buffers_size\" must be less than the size of all \"proxy_buffers\" minus one buffer",
+        )
+    } else if size("proxy_max_temp_file_size", 0).is_some_and(|max| (1..largest).contains(&max)) {
+        Err(
+            "\"proxy_max_temp_file_size\" must be equal to zero or not less than the largest buffer",
+        )
+    } else {
+        let mut locations = blocks.last().into_iter().flat_map(|block| &block.locations);
+        locations.try_for_each(|(_, inner)| check_proxy_buffers(&[blocks, &[inner]].concat()))
+    }
+}
+
+/// Whether a long name fits into a bucket of nginx's hash table depends on the processor.
+fn check_server_names(config: &mut NginxConfig) {
+    let bucket = setting(&[&config.http], "server_names_hash_bucket_size").and_then(parse_size);
+    let max = bucket.unwrap_or(64).max(64) - 18;
+    let mut names = config.servers.iter().flat_map(|server| &server.names);
+    if let Some(name) = names.find(|name| name.len() as u64 > max && config.servers.len() > 1) {
+        config.skip(format!("server_name {name} (server_names_hash_bucket_size)"));
+    }
+}
+
 fn open_paths(config: &NginxConfig, files: &mut Files<'_>, now: i64) -> Result<(), StartupError> {
-    let has_http = config.sections.iter().any(|name| name == "http");
+    let has_http = config.main.get("http").is_some();
     let temporary = TEMPORARY_PATHS.iter().filter(|_| has_http);
     let defaults =
         temporary.map(|(directive, name)| (*directive, format!("/var/cache/nginx/{name}")));

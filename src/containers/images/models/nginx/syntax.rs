@@ -4,8 +4,10 @@ use std::iter::Peekable;
 use std::str::Chars;
 use std::sync::Arc;
 
-/// The maximum nesting depth of blocks. Simplified: nginx has no such limit.
-pub(super) const MAX_DEPTH: usize = 24;
+/// The maximum nesting depth of blocks and included files. Simplified: nginx has no such limit.
+pub const MAX_DEPTH: usize = 24;
+/// The size of the buffer that must hold a whole word.
+const BUFFER_BYTES: usize = 4096;
 
 #[derive(Clone, Debug)]
 pub(super) struct Directive {
@@ -27,10 +29,19 @@ struct Parser<'t> {
     chars: Peekable<Chars<'t>>,
     file: Arc<str>,
     line: usize,
+    is_too_deep: bool,
 }
 
-pub(super) fn parse(file: &str, text: &str) -> Result<Vec<Directive>, String> {
-    Parser { chars: text.chars().peekable(), file: file.into(), line: 1 }.block(0)
+/// A no-break space is not white space to nginx.
+const fn is_space(ch: char) -> bool {
+    matches!(ch, ' ' | '\t' | '\r' | '\n')
+}
+
+/// Returns `None` if blocks are nested more than `MAX_DEPTH` levels deep.
+pub(super) fn parse(file: &str, text: &str) -> Option<Result<Vec<Directive>, String>> {
+    let mut parser =
+        Parser { chars: text.chars().peekable(), file: file.into(), line: 1, is_too_deep: false };
+    Some(parser.block(0)).filter(|_| !parser.is_too_deep)
 }
 
 impl Parser<'_> {
@@ -55,7 +66,8 @@ impl Parser<'_> {
                 None => return Ok(directives),
                 Some('}') if depth > 0 && words.is_empty() => return Ok(directives),
                 Some('#') => while self.next().is_some_and(|ch| ch != '\n') {},
-                Some(end @ (';' | '{')) if !words.is_empty() && depth < MAX_DEPTH => {
+                Some(end @ (';' | '{')) if !words.is_empty() && !self.is_too_deep => {
+                    self.is_too_deep = end == '{' && depth >= MAX_DEPTH;
                     let (name, location) = (words.remove(0), (self.file.clone(), self.line));
                     let block = (end == '{').then(|| self.block(depth + 1)).transpose()?;
                     directives.push(Directive {
@@ -66,17 +78,17 @@ impl Parser<'_> {
                     });
                 }
                 Some(ch @ (';' | '{' | '}')) => return Err(self.unexpected(&format!("\"{ch}\""))),
-                Some(ch) if ch.is_whitespace() => {}
-                Some(first) => words.push(self.word(first)),
+                Some(ch) if is_space(ch) => {}
+                Some(first) => words.push(self.word(first)?),
             }
         }
     }
 
-    fn word(&mut self, first: char) -> String {
+    fn word(&mut self, first: char) -> Result<String, String> {
         let quote = Some(first).filter(|ch| ['"', '\''].contains(ch));
         let mut word: String = quote.is_none().then_some(first).into_iter().collect();
         while let Some(&ch) = self.chars.peek() {
-            let ends = ch.is_whitespace() || ch == ';' || ch == '{' && !word.ends_with('$');
+            let ends = is_space(ch) || ch == ';' || ch == '{' && !word.ends_with('$');
             if quote.is_none() && ends {
                 break;
             }
@@ -93,6 +105,14 @@ impl Parser<'_> {
                 _ => word.push(ch),
             }
         }
-        word
+        match self.chars.peek().copied() {
+            _ if word.len() >= BUFFER_BYTES => {
+                Err(format!("too long parameter in {}:{}", self.file, self.line))
+            }
+            Some(ch) if !is_space(ch) && !";{)".contains(ch) => {
+                Err(self.unexpected(&format!("\"{ch}\"")))
+            }
+            Some(_) | None => Ok(word),
+        }
     }
 }

@@ -1,30 +1,34 @@
-//! Tests of nginx's startup and responses. The expected results come from nginx 1.22.1.
+//! Replays the answers of the real nginx in `recordings.txt`, and tests Prova's own limits.
 
 use prova_shell::files::{Content, FileError, Inode};
 use prova_shell::{
     Files, Mount, NetworkRequest, NotSimulated, Position, ProgramCall, User, Volume,
 };
 
-use super::startup::{Startup, load};
-use super::{NginxAction, image_files};
+use super::startup::{Launch, Startup, load};
+use super::{Attempt, MAX_DEPTH, NginxAction, NginxConfig, directives, image_files};
+use crate::kernel::OrderedMap;
 use crate::servers::{HttpRequest, Page};
 
-const ROOT: &str = "root /www;";
+const RECORDINGS: &str = include_str!("recordings.txt");
+const NOT_SIMULATED: &str = "not simulated";
 
-/// Starts nginx with this `default.conf`, and with `/www/index.html`, `/www/a.txt` and `/www/docs/b.txt`.
+/// The columns of the lines of `recordings.txt`.
+fn lines() -> impl Iterator<Item = Vec<&'static str>> {
+    RECORDINGS.lines().map(|line| line.split('\t').collect())
+}
+
+/// Starts nginx with this `nginx.conf`, and with the files of the recordings.
 fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
     let mut root = Volume::new(Inode::new(Content::Directory, 0o755));
     image_files::add_to(&mut root, "nginx", 0);
-    for (path, text) in [
-        ("etc/nginx/conf.d/default.conf", text),
-        ("www/index.html", "home"),
-        ("www/a.txt", "a"),
-        ("www/docs/b.txt", "b"),
-    ] {
-        root.insert(path, Inode::file(text.as_bytes()));
+    let pages = lines().take_while(|line| line[0] != "ordinary").filter(|line| line[0] == "file");
+    let others = [("/etc/nginx/nginx.conf", text), ("/srv/tls.crt", ""), ("/srv/tls.key", "")];
+    for (path, text) in pages.map(|line| (line[1], line[2])).chain(others) {
+        root.insert(&path[1..], Inode::file(text.as_bytes()));
     }
     let (mut volumes, mounts) = ([root], [Mount { path: "/".to_owned(), ..Mount::default() }]);
-    let argv = ["nginx".to_owned()];
+    let argv = ["nginx", "-g", "daemon off;"].map(str::to_owned);
     let reason = NotSimulated::Program(Vec::new());
     let call = ProgramCall {
         pid: 1,
@@ -43,177 +47,186 @@ fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
         mounts: &mounts,
         user: &User { uid, gid: uid, ..User::default() },
     };
-    let startup = load(&call, &mut files, true, 0).map_err(|error| error.message);
+    let launch = Launch { image: "nginx:1.22.1", uses_entrypoint: true };
+    let startup = load(&call, &mut files, launch, 0).map_err(|error| error.message);
     let [root] = volumes;
     (startup, root)
 }
 
-/// Sends a GET request to nginx with the configuration `text`. Returns the status code, followed by the body
-/// if the status is 200. For a proxied request, returns the upstream URL.
-fn get(text: &str, host: &str, target: &str) -> String {
-    let (startup, root) = start(text, 0);
+/// Imitates the upstream servers of `.ci/record-nginx`.
+fn call_upstream(request: Option<NetworkRequest>) -> Attempt {
+    let Some(NetworkRequest::Http { port: port @ 9001..=9003, method, path, headers, .. }) =
+        request
+    else {
+        return Attempt::Refused;
+    };
+    let header = |name| {
+        HttpRequest { headers: &headers, ..HttpRequest::default() }.header(name).unwrap_or_default()
+    };
+    let location = path
+        .ends_with("/moved")
+        .then(|| ("Location".to_owned(), format!("http://{}/new", header("Host"))));
+    let status = if port == 9003 { 503 } else { location.as_ref().map_or(200, |_| 302) };
+    let body = format!("{port} {method} {path} {} {}", header("Host"), header("X-Test"));
+    Attempt::Answered((status, Vec::from_iter(location), body.into_bytes()))
+}
+
+/// Sends a request, and returns the answer in the format of the recordings.
+fn send(
+    config: &NginxConfig,
+    root: &Volume,
+    request: &str,
+    turns: &mut OrderedMap<String, usize>,
+) -> String {
+    let (method, url) = request.split_once(',').unwrap_or(("GET", request));
+    let (authority, target) = url.split_at(url.find('/').expect("a path"));
+    let (host, port) = authority.split_once(':').unwrap_or((authority, "80"));
+    let port = port.parse().expect("a port");
+    if config.ports().is_some_and(|ports| !ports.contains(&port)) {
+        return "closed".to_owned();
+    } else if config.is_tls(port) == Some(true) {
+        return "400".to_owned();
+    }
     let read = |path: &str| match root.get(path) {
         Ok(inode) if inode.is_directory() => Page::Directory(Vec::new()),
         Ok(inode) => Page::File(inode.bytes().to_vec()),
         Err(FileError::Unknown) => Page::Unknown,
         Err(_) => Page::Missing,
     };
-    let headers = [("Host".to_owned(), host.to_owned())];
+    let headers = [("Host".to_owned(), if host.is_empty() { "web" } else { host }.to_owned())];
     let request =
-        HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
-    match startup.expect("a valid configuration").config.route(
-        (&request, 80),
-        "web",
-        &read,
-        &mut None,
-    ) {
-        Some(NginxAction::Respond((200, _, body))) => {
-            format!("200 {}", String::from_utf8_lossy(&body))
-        }
-        Some(NginxAction::Respond((status, ..))) => status.to_string(),
-        Some(NginxAction::Proxy(upstream)) => match &upstream[..] {
-            [NetworkRequest::Http { host, port, path, .. }, ..] => format!("{host}:{port}{path}"),
-            other => panic!("{other:?}"),
-        },
-        None => "unknown".to_owned(),
+        HttpRequest { client: "127.0.0.2", address: "", method, target, headers: &headers };
+    let mut outcome = config.route((&request, port), "web", &read);
+    while let Ok(NginxAction::Proxy(mut upstream)) = outcome {
+        let turn = turns.entry(upstream.name.clone()).or_default();
+        upstream.start(std::mem::replace(turn, *turn + 1));
+        outcome = loop {
+            let attempt = call_upstream(upstream.next_request());
+            if let Some(outcome) = upstream.conclude(attempt) {
+                break outcome;
+            }
+        };
     }
-}
-
-#[test]
-fn locations_and_files_decide_the_response() {
-    let rows = [
-        ("", "/", "200 home"),
-        ("", "/docs", "301"),
-        ("", "/docs/", "403"),
-        ("", "/none", "404"),
-        ("index a.txt;", "/", "200 a"),
-        ("location /a { return 200 p; } location = /a { return 200 e; }", "/a", "200 e"),
-        ("location /a { return 200 p; } location ~ txt$ { return 200 r; }", "/a.txt", "200 r"),
-        ("location ^~ /a { return 200 p; } location ~ txt$ { return 200 r; }", "/a.txt", "200 p"),
-        ("location /a { return 200 p; } location /a/b { return 503; }", "/a/b/c", "503"),
-        ("location = /index.html { return 418; }", "/", "418"),
-        ("location / { try_files $uri $uri/ /index.html; }", "/app/route", "200 home"),
-        ("location / { try_files $uri $uri/ =404; }", "/docs", "301"),
-        ("location / { try_files $uri =410; }", "/docs", "410"),
-        ("location / { try_files $uri /missing.html; }", "/x", "500"),
-        ("location / { try_files $uri @app; } location @app { return 200 $uri; }", "/x", "200 /x"),
-        ("return 200 'all'; location / { return 404; }", "/", "200 all"),
-        ("location /api/ { proxy_pass http://127.0.0.1:81/v1/; }", "/api", "301"),
-    ];
-    for (directives, target, expected) in rows {
-        assert_eq!(
-            get(&format!("server {{ {ROOT} {directives} }}"), "", target),
-            expected,
-            "{directives} {target}"
-        );
-    }
-}
-
-#[test]
-fn host_selects_the_server() {
-    let text = "server { return 200 first; } server { listen 80 default_server; return 200 default; }
-        server { server_name shop.test; return 200 exact; } server { server_name *.test; return 200 wildcard; }";
-    let found = ["shop.test", "a.test", "other"].map(|host| get(text, host, "/"));
-    assert_eq!(found, ["200 exact", "200 wildcard", "200 default"]);
-}
-
-#[test]
-fn proxy_pass_replaces_the_prefix_only_if_it_has_a_path() {
-    let proxy = |url: &str| {
-        get(
-            &format!(
-                "upstream pool {{ server api:81; }} server {{ location /api/ {{ proxy_pass {url}; }} }}"
-            ),
-            "",
-            "/api/a?b",
-        )
+    let Ok(NginxAction::Respond((status, headers, body), _)) = outcome else {
+        return NOT_SIMULATED.to_owned();
     };
-    assert_eq!(
-        ["http://api:8080", "http://api/", "http://pool/v1/"].map(proxy),
-        ["api:8080/api/a?b", "api:80/a?b", "api:81/v1/a?b"]
-    );
+    let values = |name| {
+        headers
+            .iter()
+            .filter(|header| header.0 == name)
+            .map(|header| &*header.1)
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
+    let body = String::from_utf8_lossy(if body.starts_with(b"<html>") { &[] } else { &body });
+    let answer = format!("{status} {} {} {body}", values("Location"), values("X-Test"));
+    answer.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Returns whether everything was simulated, or else what Prova answered instead of `expected`.
+fn replay(text: &str, requests: &str, expected: &str) -> Result<bool, String> {
+    let (startup, root) = start(&text.replace('¶', "\n"), 0);
+    let config = match startup {
+        Err(error) => return if expected.starts_with("refused") { Ok(true) } else { Err(error) },
+        Ok(startup) if startup.unknown.is_some() => return Ok(false),
+        Ok(_) if expected.starts_with("refused") => return Err("a start".to_owned()),
+        Ok(startup) => startup.config,
+    };
+    let mut turns = OrderedMap::new();
+    let answers: Vec<_> =
+        requests.split(' ').map(|request| send(&config, &root, request, &mut turns)).collect();
+    let is_simulated = |answer: &String| !answer.contains(NOT_SIMULATED);
+    let agrees = answers
+        .iter()
+        .zip(expected.split(" ¦ "))
+        .all(|(answer, real)| answer == real || !is_simulated(answer));
+    if agrees { Ok(answers.iter().all(is_simulated)) } else { Err(answers.join(" ¦ ")) }
 }
 
 #[test]
-fn mistakes_stop_it() {
-    let rows = [
-        ("server { listen 80\n root /www; }", "invalid parameter \"root\""),
-        ("server { listen 80; ", "unexpected end of file, expecting \"}\""),
-        ("server { root /www }", "unexpected \"}\""),
-        (
-            "server { server_name a\n location / {} }",
-            "directive \"server_name\" is not terminated by \";\"",
-        ),
-        ("http { }", "\"http\" directive is not allowed here"),
-        ("location / { }", "\"location\" directive is not allowed here"),
-        (
-            "server { sendfile on\n root /www; }",
-            "invalid number of arguments in \"sendfile\" directive",
-        ),
-        ("server { location / {} location / {} }", "duplicate location \"/\""),
-        ("server { location / { proxy_pass api:80; } }", "invalid URL prefix"),
-        ("server { listen 443 ssl; }", "no \"ssl_certificate\" is defined"),
-        ("server { ssl_certificate /tls/a.crt; }", "no \"ssl_certificate_key\" is defined"),
-        (
-            "server { ssl_certificate /a.crt; ssl_certificate_key /a.key; }",
-            "cannot load certificate \"/a.crt\"",
-        ),
-        ("upstream u { server 127.0.0.1:1\n server 127.0.0.1:2; }", "invalid parameter \"server\""),
-        (
-            "server { location ~ a { proxy_pass http://127.0.0.1/b; } }",
-            "\"proxy_pass\" cannot have URI part",
-        ),
-        ("proxy_set_header Host;", "invalid number of arguments"),
-        ("access_log /tmp/a.log json;", "unknown log format \"json\""),
-        ("gzip on; gzip on;", "\"gzip\" directive is duplicate"),
-        ("gzip yes;", "invalid value \"yes\""),
-        ("client_max_body_size 10MB;", "\"client_max_body_size\" directive invalid value"),
-        (
-            "server { listen 81 default_server; } server { listen 81 default_server; }",
-            "a duplicate default server",
-        ),
-        ("include /none.conf;", "open() \"/none.conf\" failed (2: No such file or directory)"),
-        ("access_log /none/a.log;", "open() \"/none/a.log\" failed (2: No such file or directory)"),
-    ];
-    for (text, expected) in rows {
-        let error = start(text, 0).0.err().unwrap_or_default();
-        assert!(error.starts_with(expected), "{text}: {error}");
+fn every_recording_agrees_or_is_not_simulated() {
+    let (mut templates, mut section, mut base) = (OrderedMap::new(), "", Vec::new());
+    let (mut counts, mut disagreements) = (OrderedMap::<&str, [usize; 2]>::new(), Vec::new());
+    for line in lines() {
+        let (group, text) = match line[..] {
+            ["template", name, text] => {
+                templates.insert(name, text);
+                continue;
+            }
+            ["~", range, new, _] => {
+                let range: Vec<usize> = range.split(' ').flat_map(str::parse).collect();
+                let old = || str::chars(base[1]);
+                (
+                    "mutations",
+                    old().take(range[0]).chain(new.chars()).chain(old().skip(range[1])).collect(),
+                )
+            }
+            [_, text, _, _] => {
+                base.clone_from(&line);
+                (section, text.to_owned())
+            }
+            _ => {
+                section = line[0];
+                continue;
+            }
+        };
+        let expected = if line[3] == "=" { base[3] } else { line[3] };
+        match replay(
+            &templates.get(base[0]).expect("a template").replace('…', &text),
+            base[2],
+            expected,
+        ) {
+            Ok(is_simulated) => counts.entry(group).or_default()[usize::from(!is_simulated)] += 1,
+            Err(found) => disagreements
+                .push(format!("{text}\n  {}\n  nginx: {expected}\n  Prova: {found}", base[2])),
+        }
     }
-    let error = start("", 1000).0.err().unwrap_or_default();
+    println!("[agree, not simulated]: {counts:?}");
+    assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
+    let [agreeing, unknown] = *counts.get("ordinary").expect("ordinary recordings");
+    assert!(unknown * 10 <= agreeing + unknown && counts.values().flatten().sum::<usize>() >= 300);
+}
+
+#[test]
+fn every_known_directive_has_a_recording() {
+    let words: Vec<&str> = RECORDINGS.split([' ', '\t', ';']).collect();
+    assert_eq!(directives::known_names().find(|name| !words.contains(name)), None);
+}
+
+#[test]
+fn user_without_the_cache_directory_cannot_start() {
+    let error = start("events {} http {}", 1000).0.err().unwrap_or_default();
     assert!(error.starts_with("mkdir() \"/var/cache/nginx/client_temp\" failed (13"), "{error}");
 }
 
-#[test]
-fn other_directives_are_unknown_and_get_a_likely_spelling() {
-    let unknown = |text: &str| {
-        start(&format!("server {{ location / {{ {text} }} }}"), 0)
-            .0
-            .expect("a start")
-            .unknown
-            .map(|what| what.to_string())
-    };
-    assert_eq!(
-        unknown("proxy_passs http://a;").as_deref(),
-        Some("nginx proxy_passs in /etc/nginx/conf.d/default.conf:1 → proxy_pass?")
-    );
-    assert_eq!(
-        unknown("deny all;").as_deref(),
-        Some("nginx deny in /etc/nginx/conf.d/default.conf:1")
-    );
-    assert!(unknown("return 301 https://$hots;").is_some_and(|text| text.contains("$hots")));
-    assert_eq!(unknown("gzip on; add_header a b;"), None);
-    assert_eq!(get("server { deny all; }", "", "/"), "unknown");
+fn unknown(text: &str) -> Option<NotSimulated> {
+    start(&format!("events {{}} http {{ server {{ {text} }} }}"), 0).0.expect("a start").unknown
 }
 
 #[test]
-fn configuration_that_includes_itself_or_is_cut_off_ends() {
-    assert!(
-        start("include conf.d/*.conf; include conf.d/*.conf;", 0)
-            .0
-            .is_ok_and(|startup| startup.unknown.is_some())
+fn misspelt_directive_gets_a_likely_spelling() {
+    assert_eq!(
+        unknown("location / { proxy_passs http://a; }").map(|what| what.to_string()).as_deref(),
+        Some("nginx proxy_passs in /etc/nginx/nginx.conf:1 → proxy_pass?")
     );
-    let text = "upstream u { server a:1; } server { listen [::]:80; location ~* \"\\.(ğ|b)$\" { return 301 ${x}ı; } } # c";
-    let errors =
-        (0..text.len()).filter_map(|end| text.get(..end)).filter(|text| start(text, 0).0.is_err());
-    assert!(errors.count() > 50);
+}
+
+#[test]
+fn configuration_beyond_the_limits_is_not_simulated() {
+    let nested = |depth: usize| "location / {".repeat(depth) + &"}".repeat(depth);
+    assert_eq!(unknown(&nested(MAX_DEPTH - 2)), None);
+    let many = "include /srv/headers.conf;".repeat(super::MAX_FILES);
+    for text in
+        [&nested(MAX_DEPTH - 1), &nested(30_000), &many, "include nginx.conf; include *.conf;"]
+    {
+        assert!(matches!(unknown(text), Some(NotSimulated::Feature { .. })));
+    }
+}
+
+#[test]
+fn configuration_that_is_cut_off_is_refused() {
+    let text = "http { upstream u { server a:1; } server { location ~* \"\\.(ğ|b)$\" { return 301 ${x}ı; } } } events {}";
+    assert!(
+        (0..text.len()).filter_map(|end| text.get(..end)).all(|text| start(text, 0).0.is_err())
+    );
 }

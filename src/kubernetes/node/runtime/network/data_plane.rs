@@ -17,7 +17,7 @@ use crate::wire::request_hop::{ConnectionHop, EndpointChoice};
 use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
-use super::http_responses::{PROXY_TIMEOUT, ProxyClient, Served};
+use super::http_responses::{ProxyClient, Served, TRAFFIC_TIMEOUT};
 use super::ingress_forwarding::IngressRouting;
 use super::service_routing::{self, ConnectionRoute};
 use crate::runtime::container_process::ContainerProcess;
@@ -34,8 +34,8 @@ impl Runtime {
         let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
         if let (Some(pod), Some(url)) = (&dial.pod, &dial.url) {
-            return match self.route_http_request(cx, &rules, (pod, url)) {
-                IngressRouting::Respond => {
+            return match self.route_http_request(cx, &rules, (pod, url), None) {
+                IngressRouting::Respond | IngressRouting::Intercept(_) => {
                     cx.send(client, TrafficIn::Routed { request, pod: Box::new(pod.clone()) });
                     cx.send(client, TrafficIn::Served { request });
                 }
@@ -210,7 +210,7 @@ impl Runtime {
                 return self.call_upstream(
                     cx,
                     id,
-                    (ProxyClient::Traffic(serve.client, serve.request), PROXY_TIMEOUT),
+                    (ProxyClient::Traffic(serve.client, serve.request), Some(TRAFFIC_TIMEOUT)),
                     upstream,
                 );
             }

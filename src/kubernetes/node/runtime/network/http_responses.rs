@@ -1,11 +1,15 @@
 //! Computes the HTTP response of a container's server, for shell commands, HTTP probes and a scenario's
 //! traffic.
 
+use std::ops::Range;
+
 use prova_shell::GuessKind;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::{Container, Pod};
-use crate::images::models::nginx::{NginxAction, StatusSource, Upstream};
+use crate::images::models::nginx::{
+    Attempt, NginxAction, NginxOutcome, StatusSource, UnknownAction, Upstream,
+};
 use crate::images::servers::{HttpRequest, HttpResponse, ServerProcess, status_page};
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -14,17 +18,17 @@ use crate::wire::network_messages::{Exchange, NetworkMessage, Requester};
 use crate::wire::request_failure::FailureReason;
 
 use super::pod_requests::{http_reply, http_request};
-use crate::runtime::Runtime;
+use crate::runtime::{ProgramFinding, Runtime};
 
-/// nginx's default `proxy_connect_timeout`.
-pub(crate) const PROXY_TIMEOUT: Span = Span::secs(60);
+/// A scenario's client is assumed to have given up on a proxy after this time.
+pub(crate) const TRAFFIC_TIMEOUT: Span = Span::secs(60);
 /// Simplified: a request in a proxy loop fails after this many hops, rather than when connections are
 /// exhausted.
 const MAX_PROXY_HOPS: u8 = 8;
 
 pub(crate) enum Served {
     Response(HttpResponse, Option<StatusSource>),
-    Proxy(Upstream),
+    Proxy(Box<Upstream>),
     /// The server does not support the request's protocol.
     WrongProtocol,
     Unknown,
@@ -44,11 +48,13 @@ pub(crate) enum ProxyClient {
 struct UpstreamCall {
     container: ContainerId,
     client: ProxyClient,
-    /// The upstream servers that the proxy has not tried yet.
-    remaining: Upstream,
+    upstream: Box<Upstream>,
     /// The host and port of the upstream server that the proxy tried last.
     tried: String,
+    /// The time at which the client gives up.
     deadline: SimTime,
+    /// The start and the end of the current attempt.
+    attempt: Range<SimTime>,
 }
 
 /// The requests that the proxies of a machine have sent to their upstream servers.
@@ -56,6 +62,8 @@ struct UpstreamCall {
 pub(crate) struct UpstreamCalls {
     calls: OrderedMap<u64, UpstreamCall>,
     last_id: u64,
+    /// The number of requests that each container has passed to each of its upstreams.
+    turns: OrderedMap<(ContainerId, String), usize>,
 }
 
 impl Runtime {
@@ -77,7 +85,7 @@ impl Runtime {
     /// Determines how a container's server handles a request to a port. Call `catch_up` first, so that the
     /// pod's files are current.
     pub(crate) fn serve(
-        &self,
+        &mut self,
         now: SimTime,
         id: ContainerId,
         (request, port): (&HttpRequest<'_>, i32),
@@ -93,21 +101,31 @@ impl Runtime {
                 .respond(request, &read)
                 .map_or(Served::Unknown, |response| Served::Response(response, None));
         };
-        let mut source = None;
-        let action = match nginx.is_tls(port) {
+        let outcome = match nginx.is_tls(port) {
             Some(false) if tls => return Served::WrongProtocol,
-            Some(true) if !tls => Some(NginxAction::Respond(status_page(400))),
-            Some(_) | None => {
-                nginx.route((request, port), &server.pod.metadata.name, &read, &mut source)
-            }
+            Some(true) if !tls => Ok(NginxAction::Respond(status_page(400), None)),
+            Some(_) | None => nginx.route((request, port), &server.pod.metadata.name, &read),
         };
-        match action {
-            Some(NginxAction::Respond(mut response)) => {
-                response.1.insert(0, nginx.server_header((request, port), server.name()));
-                Served::Response(response, source)
+        let header = nginx.server_header((request, port), server.name());
+        let mut served = self.apply_outcome(id, outcome);
+        if let Served::Response(response, _) = &mut served {
+            response.1.insert(0, header);
+        }
+        served
+    }
+
+    /// Records a directive that is not simulated only now, when a request depends on it.
+    fn apply_outcome(&mut self, id: ContainerId, outcome: NginxOutcome) -> Served {
+        match outcome {
+            Ok(NginxAction::Respond(response, source)) => Served::Response(response, source),
+            Ok(NginxAction::Proxy(upstream)) => Served::Proxy(upstream),
+            Err(UnknownAction::File) => Served::Unknown,
+            Err(UnknownAction::Feature(what)) => {
+                self.record_finding(id, |name| {
+                    ProgramFinding::NotSimulated(name, format!("nginx {what}"))
+                });
+                Served::Unknown
             }
-            Some(NginxAction::Proxy(upstream)) => Served::Proxy(upstream),
-            None => Served::Unknown,
         }
     }
 
@@ -130,38 +148,68 @@ impl Runtime {
         self.change_files(cx, id, |files, now| files.append(&path, line.as_bytes(), now).ok())
     }
 
-    /// Forwards a request to the first of a proxy's upstream servers that accepts it.
+    /// Forwards a request to a proxy's upstream servers. The client waits for at most `timeout`.
     pub(crate) fn call_upstream(
         &mut self,
         cx: &mut Cx<'_>,
         container: ContainerId,
-        (client, timeout): (ProxyClient, Span),
-        mut remaining: Upstream,
+        (client, timeout): (ProxyClient, Option<Span>),
+        mut upstream: Box<Upstream>,
     ) {
+        self.take_turn(container, &mut upstream);
+        let (now, tried) = (cx.now(), String::new());
+        let deadline = timeout.map_or(SimTime::MAX, |timeout| now + timeout);
+        self.try_next_server(
+            cx,
+            UpstreamCall { container, client, upstream, tried, deadline, attempt: now..now },
+        );
+    }
+
+    fn take_turn(&mut self, container: ContainerId, upstream: &mut Upstream) {
+        let (turns, key) = (&mut self.upstream_calls.turns, (container, upstream.name.clone()));
+        let turn = turns.get(&key).copied().unwrap_or_default();
+        if turn == 0 {
+            turns.retain(|(id, _), _| self.containers.get(id).is_some());
+        }
+        turns.insert(key, turn.wrapping_add(1));
+        upstream.start(turn);
+    }
+
+    fn try_next_server(&mut self, cx: &mut Cx<'_>, mut call: UpstreamCall) -> Option<()> {
         // Derive the ID from the current time, so that a reply to a call from before a reboot cannot match
         // it.
         let id = (self.upstream_calls.last_id + 1).max(cx.now().as_nanos());
-        let first =
-            usize::try_from(self.upstream_calls.last_id / 1000 % remaining.len().max(1) as u64)
-                .unwrap_or(0);
-        remaining.rotate_left(first);
-        let call = UpstreamCall {
-            container,
-            client,
-            remaining,
-            tried: String::new(),
-            deadline: cx.now() + timeout,
-        };
-        self.upstream_calls.calls.insert(id, call);
         self.upstream_calls.last_id = id;
+        let next = call.upstream.next_request();
+        if let Some((host, port)) = next.as_ref().map(NetworkRequest::destination) {
+            call.tried = format!("{host}:{port}");
+        }
+        let Some(exchange) =
+            next.and_then(|request| self.upstream_exchange((cx.me(), id), &call, request))
+        else {
+            return self.end_attempt(cx, call, Attempt::Refused);
+        };
+        cx.after(Span::ZERO, NetworkMessage::Route(exchange));
+        call.attempt.start = cx.now();
+        self.wait_for_upstream(cx, id, call.upstream.read_timeout, call)
+    }
+
+    /// Ends the current attempt when it has lasted for `timeout`, or when the client gives up.
+    fn wait_for_upstream(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        timeout: Span,
+        mut call: UpstreamCall,
+    ) -> Option<()> {
+        call.attempt.end = (call.attempt.start + timeout).min(call.deadline).max(cx.now());
+        let reply = NetworkReply::TimedOut { address: String::new() };
         cx.after(
-            timeout,
-            NetworkMessage::Reply(
-                Requester::Upstream(id),
-                NetworkReply::TimedOut { address: String::new() },
-            ),
+            call.attempt.end.since(cx.now()),
+            NetworkMessage::Reply(Requester::Upstream(id), reply),
         );
-        self.on_upstream_reply(cx, id, NetworkReply::NoName);
+        self.upstream_calls.calls.insert(id, call);
+        None
     }
 
     pub(crate) fn on_upstream_reply(
@@ -170,41 +218,48 @@ impl Runtime {
         id: u64,
         reply: NetworkReply,
     ) -> Option<()> {
-        let mut call = self.upstream_calls.calls.remove(&id)?;
-        let has_answered = matches!(reply, NetworkReply::Http { .. });
-        let response = match reply {
-            NetworkReply::TimedOut { .. } | NetworkReply::NoServer if cx.now() >= call.deadline => {
-                Some(status_page(504))
+        let call = self.upstream_calls.calls.remove(&id)?;
+        let attempt = match reply {
+            NetworkReply::TimedOut { .. } | NetworkReply::NoServer
+                if cx.now() >= call.attempt.end =>
+            {
+                Attempt::TimedOut
             }
+            // Simplified: a server that hangs is treated like one whose packets are dropped.
             NetworkReply::TimedOut { .. } | NetworkReply::NoServer => {
-                self.upstream_calls.calls.insert(id, call);
-                return None;
+                return self.wait_for_upstream(cx, id, call.upstream.connect_timeout, call);
             }
             NetworkReply::Http { status, mut headers, body, .. } => {
                 headers.retain(|(name, _)| name != "Content-Length");
-                Some((status, headers, body))
+                Attempt::Answered((status, headers, body))
             }
             NetworkReply::NotSimulated(subject) => {
                 self.record_guess(call.container, GuessKind::Response, &subject);
-                None
+                return self.answer_proxy_client(cx, call, None, false);
             }
             NetworkReply::NoName
             | NetworkReply::Refused { .. }
             | NetworkReply::Records(_)
-            | NetworkReply::Connected { .. } => {
-                let next = call.remaining.pop();
-                if let Some((host, port)) = next.as_ref().map(NetworkRequest::destination) {
-                    call.tried = format!("{host}:{port}");
-                }
-                if let Some(exchange) =
-                    next.and_then(|request| self.upstream_exchange((cx.me(), id), &call, request))
-                {
-                    cx.after(Span::ZERO, NetworkMessage::Route(exchange));
-                    self.upstream_calls.calls.insert(id, call);
-                    return None;
-                }
-                Some(status_page(502))
+            | NetworkReply::Connected { .. } => Attempt::Refused,
+        };
+        self.end_attempt(cx, call, attempt)
+    }
+
+    fn end_attempt(&mut self, cx: &mut Cx<'_>, call: UpstreamCall, attempt: Attempt) -> Option<()> {
+        let has_answered = matches!(attempt, Attempt::Answered(_));
+        if cx.now() >= call.deadline {
+            return self.answer_proxy_client(cx, call, Some(status_page(504)), has_answered);
+        }
+        let Some(outcome) = call.upstream.conclude(attempt) else {
+            return self.try_next_server(cx, call);
+        };
+        let response = match self.apply_outcome(call.container, outcome) {
+            Served::Response(response, _) => Some(response),
+            Served::Proxy(mut upstream) => {
+                self.take_turn(call.container, &mut upstream);
+                return self.try_next_server(cx, UpstreamCall { upstream, ..call });
             }
+            Served::WrongProtocol | Served::Unknown => None,
         };
         self.answer_proxy_client(cx, call, response, has_answered)
     }

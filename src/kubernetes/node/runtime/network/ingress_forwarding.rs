@@ -5,7 +5,9 @@ use crate::api::{ObjectKey, PodSpec, Service, Str};
 use crate::kernel::Purpose;
 use crate::wire::Cx;
 use crate::wire::gateway_routing_table::{GatewayProgram, RouteDecision};
-use crate::wire::ingress_routing_table::{MatchedRoute, Url, controller_for_image};
+use crate::wire::ingress_routing_table::{
+    CommandRequest, Interception, MatchedRoute, Url, controller_for_image,
+};
 use crate::wire::node_machine_messages::ProxyRules;
 use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::pod_api_calls::InformerGroup;
@@ -23,6 +25,8 @@ const BACKEND_STREAM: Purpose = Purpose::named("backend");
 pub(crate) enum IngressRouting {
     /// The program responds itself: it is not an ingress controller, or it redirects.
     Respond,
+    /// The controller does not forward a command's request.
+    Intercept(Interception),
     /// Forward the request to this endpoint, with the rewritten path if there is one.
     Forward(MatchedRoute, EndpointChoice, Option<Str>),
     Error(Option<MatchedRoute>, RequestLossReason),
@@ -37,6 +41,7 @@ impl Runtime {
         cx: &mut Cx<'_>,
         rules: &ProxyRules,
         (pod, url): (&ObjectKey, &Url),
+        command: Option<CommandRequest<'_>>,
     ) -> IngressRouting {
         let found = self.sandboxes.values().find(|sandbox| sandbox.pod.metadata.key() == *pod);
         let Some(spec) = found.map(|sandbox| &sandbox.pod.spec) else {
@@ -58,10 +63,15 @@ impl Runtime {
             return IngressRouting::Respond;
         };
         if let Some((informer, rules)) = informers(InformerGroup::Ingresses) {
+            let watches = |namespace: &Str| informer.is_watching_namespace(namespace);
             let table = rules.ingress_rules();
-            if let Some((route, backend, path)) = table.and_then(|table| {
-                table.route((program, &|namespace| informer.is_watching_namespace(namespace)), url)
-            }) {
+            if let Some(interception) =
+                command.and_then(|command| table?.intercept((program, &watches), url, command))
+            {
+                return IngressRouting::Intercept(interception);
+            } else if let Some((route, backend, path)) =
+                table.and_then(|table| table.route((program, &watches), url))
+            {
                 return pick_upstream(cx, rules, (route, path), |service| backend.port_of(service));
             }
         }
@@ -70,7 +80,9 @@ impl Runtime {
                 IngressRouting::Forward(route, ..) | IngressRouting::Error(Some(route), _) => {
                     informer.is_watching_namespace(&route.by.namespace)
                 }
-                IngressRouting::Respond | IngressRouting::Error(None, _) => true,
+                IngressRouting::Respond
+                | IngressRouting::Intercept(_)
+                | IngressRouting::Error(None, _) => true,
             })
         });
         routed.unwrap_or(IngressRouting::Error(None, RequestLossReason::NoRule))

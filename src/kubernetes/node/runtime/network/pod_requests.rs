@@ -8,18 +8,19 @@ use std::sync::Arc;
 use prova_shell::network::{ASSUMED_HEADER, NetworkReply, NetworkRequest};
 
 use crate::api::{Container, Pod};
+use crate::images::models::nginx::uri::{decode_path, encode_path};
 use crate::images::servers::{HttpRequest, HttpResponse, status_page};
 use crate::kernel::{SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::ContainerId;
-use crate::wire::ingress_routing_table::Url;
+use crate::wire::ingress_routing_table::{CommandRequest, Interception, Url};
 use crate::wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
 use crate::wire::network_policy_table::ConnectionSource;
 use crate::wire::node_machine_messages::TargetEndpoint;
 use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::process_messages::RequestOrigin;
 
-use super::http_responses::{PROXY_TIMEOUT, ProxyClient, Served};
+use super::http_responses::{ProxyClient, Served};
 use super::ingress_forwarding::IngressRouting;
 use crate::runtime::steady_probes::MAX_STEADY_LATENCY;
 use crate::runtime::{MachineSpec, Runtime};
@@ -245,18 +246,27 @@ impl Runtime {
         mut exchange: Exchange,
         (id, target): (ContainerId, &TargetEndpoint),
     ) {
-        let Some((request, _)) = http_request(&exchange) else { return };
+        let Some((request, is_tls)) = http_request(&exchange) else { return };
+        let command = Some(CommandRequest { target: request.target, is_tls });
         let routing =
             if exchange.is_forwarded || exchange.source == LOOPBACK && exchange.pod.is_some() {
                 IngressRouting::Respond
             } else {
-                self.route_http_request(cx, &self.rules, (&target.pod, &url_of(&request)))
+                self.route_http_request(cx, &self.rules, (&target.pod, &url_of(&request)), command)
             };
         match routing {
             IngressRouting::Respond => {
                 if self.respond(cx, &exchange, (id, target)).is_none() {
                     exchange.reply(cx, Span::ZERO, unknown_response(target));
                 }
+            }
+            IngressRouting::Intercept(Interception::Redirect(status, url)) => {
+                let mut response = status_page(status);
+                response.1.push(("Location".to_owned(), url));
+                exchange.reply(cx, Span::ZERO, http_reply(&exchange, response));
+            }
+            IngressRouting::Intercept(Interception::NotSimulated(what)) => {
+                exchange.reply(cx, Span::ZERO, NetworkReply::NotSimulated(what));
             }
             IngressRouting::Error(_, reason) => {
                 let statuses =
@@ -271,7 +281,10 @@ impl Runtime {
                 if let (NetworkRequest::Http { path, .. }, Some(rewritten)) =
                     (&mut exchange.request, rewritten)
                 {
-                    path.replace_range(..path.find('?').unwrap_or(path.len()), &rewritten);
+                    path.replace_range(
+                        ..path.find('?').unwrap_or(path.len()),
+                        &encode_path(&rewritten),
+                    );
                 }
                 exchange.pod = self.pod_at(&target.address).cloned();
                 (exchange.source, exchange.is_forwarded) = (target.address.clone(), true);
@@ -297,10 +310,12 @@ impl Runtime {
         let (now, (request, tls)) = (cx.now(), http_request(exchange)?);
         let request = HttpRequest { address: &target.address, ..request };
         let known = match self.serve(now, id, (&request, target.port), tls) {
+            // For this status nginx closes the connection, which no reply can express.
+            Served::Response((444, ..), _) => return None,
             Served::Response(response, _) => Some(response),
             Served::Proxy(upstream) => {
                 let client = ProxyClient::Command(Box::new(exchange.clone()), target.port);
-                self.call_upstream(cx, id, (client, PROXY_TIMEOUT), upstream);
+                self.call_upstream(cx, id, (client, None), upstream);
                 return Some(());
             }
             Served::WrongProtocol => return None,
@@ -338,7 +353,7 @@ fn url_of(request: &HttpRequest<'_>) -> Url {
         .map(|(name, value)| (name.to_ascii_lowercase().into(), value.into()));
     Url {
         host: host.to_ascii_lowercase().into(),
-        path: request.path().into(),
+        path: decode_path(request.path()).as_deref().unwrap_or(request.path()).into(),
         headers: headers.collect(),
     }
 }
