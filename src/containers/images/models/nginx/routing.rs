@@ -103,7 +103,7 @@ pub(super) struct Routing<'a> {
 }
 
 pub(super) fn not_simulated<T>(what: &str) -> Result<T, UnknownAction> {
-    Err(UnknownAction::Feature(what.to_owned()))
+    Err(UnknownAction::Feature(format!("nginx {what}")))
 }
 
 impl NginxConfig {

@@ -18,12 +18,18 @@ fn lines() -> impl Iterator<Item = Vec<&'static str>> {
     RECORDINGS.lines().map(|line| line.split('\t').collect())
 }
 
-/// Starts nginx with this `nginx.conf`, and with the files of the recordings.
+/// Starts nginx with this `nginx.conf`, or `default.conf` after that name, and with the files of the recordings.
 fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
     let mut root = Volume::new(Inode::new(Content::Directory, 0o755));
     image_files::add_to(&mut root, "nginx", 0);
     let pages = lines().take_while(|line| line[0] != "ordinary").filter(|line| line[0] == "file");
-    let others = [("/etc/nginx/nginx.conf", text), ("/srv/tls.crt", ""), ("/srv/tls.key", "")];
+    let included =
+        text.strip_prefix("default.conf").map(|text| ("/etc/nginx/conf.d/default.conf", text));
+    let others = [
+        included.unwrap_or(("/etc/nginx/nginx.conf", text)),
+        ("/srv/tls.crt", ""),
+        ("/srv/tls.key", ""),
+    ];
     for (path, text) in pages.map(|line| (line[1], line[2])).chain(others) {
         root.insert(&path[1..], Inode::file(text.as_bytes()));
     }
@@ -185,6 +191,13 @@ fn every_recording_agrees_or_is_not_simulated() {
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
     let [agreeing, unknown] = *counts.get("ordinary").expect("ordinary recordings");
     assert!(unknown * 10 <= agreeing + unknown && counts.values().flatten().sum::<usize>() >= 300);
+}
+
+#[test]
+fn image_includes_a_server_and_replay_notices_a_wrong_answer() {
+    let text = "default.conf server { root /srv/www; access_log /srv/a.log main; }";
+    assert_eq!(replay(text, "/ /none", "200 home ¦ 404"), Ok(true));
+    assert!(["200 other", "refused"].iter().all(|wrong| replay(text, "/", wrong).is_err()));
 }
 
 #[test]

@@ -121,9 +121,7 @@ impl Runtime {
             Ok(NginxAction::Proxy(upstream)) => Served::Proxy(upstream),
             Err(UnknownAction::File) => Served::Unknown,
             Err(UnknownAction::Feature(what)) => {
-                self.record_finding(id, |name| {
-                    ProgramFinding::NotSimulated(name, format!("nginx {what}"))
-                });
+                self.record_finding(id, |name| ProgramFinding::NotSimulated(name, what));
                 Served::Unknown
             }
         }
