@@ -33,6 +33,7 @@ mod program;
 mod proxies_and_tokens;
 mod replayed;
 mod serve;
+mod server_settings;
 mod shell;
 #[path = "../common/size.rs"]
 pub mod size;

@@ -6,7 +6,7 @@ use crate::catalog_rule_types::{
     ArgumentPrefix, Capabilities, ConfigFile, Configuration, DataDirectory, DefaultBehavior,
     Dependency, DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, ImageContents, MemoryRule,
     OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule, ServiceConflict,
-    SetupRule, StartupWrites, TagPorts, UserRule,
+    SetupRule, StartupWrites, TagPorts, Tools, UserRule,
 };
 use crate::custom_resource_effects::CustomResourceRule;
 use crate::servers::Server;
@@ -131,9 +131,13 @@ program! {
     pub(crate) setup: Option<SetupRule>,
     pub(crate) requires: Vec<RequirementRule>,
     pub(crate) passwords: Vec<Password>,
+    /// The variables on which the entrypoint exits if their value ends in a newline.
+    pub(crate) single_line_variables: Vec<String>,
     pub(crate) service_conflicts: Vec<ServiceConflict>,
     pub(crate) contents: Option<ImageContents>,
     pub(crate) removed_executables: Vec<RemovedNames>,
+    /// Programs that the image has or lacks. The first rule that applies and names a program decides.
+    pub(crate) tools: Vec<Tools>,
     /// Whether the image contains only its program, unless the tag contains `alpine`.
     pub(crate) no_shell: bool,
     /// Whether the image sets no environment variables except `PATH`.

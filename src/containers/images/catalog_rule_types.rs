@@ -336,6 +336,15 @@ pub(crate) struct ImageContents {
     pub(crate) top_level: Vec<String>,
 }
 
+/// Programs that an image has or lacks, if its tag contains `tag`.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub(crate) struct Tools {
+    pub(crate) tag: String,
+    pub(crate) has: WordList,
+    pub(crate) lacks: WordList,
+}
+
 /// A configuration file that the program needs in order to start.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -51,6 +51,9 @@ crash_kinds! {
     MissingSetting "env" { tr: "program şunu istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "the program requires {subject}, which env and args do not set" }
     MissingCompanion "env" { tr: "{value} verildiğinde program şunu da istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "with {value}, the program also requires {subject}, which env and args do not set" }
     RejectedArgument "args" { tr: "programın bu sürümü şu argümanı kabul etmiyor: {subject}", en: "this version of the program rejects the argument {subject}" }
+    RejectedSetting "volumeMounts" { tr: "programın bu sürümü {value} dosyasındaki şu ayarı kabul etmiyor: {subject}", en: "this version of the program rejects the setting {subject} in {value}" }
+    Daemonizes "volumeMounts" { tr: "{subject} dosyasındaki daemonize yes ayarı sunucuyu arka plana atıyor; konteynerin ilk süreci de bu yüzden bitiyor", en: "daemonize yes in {subject} sends the server to the background, so the container's first process ends" }
+    TrailingNewline "env" { tr: "{subject} değeri satır sonu karakteriyle bitiyor (env); değeri base64 ile kodlarken echo -n kullanın", en: "the value of {subject} ends in a newline (env); use echo -n when you encode it with base64" }
     RejectedVariable "env" { tr: "programın bu sürümü şu değişkeni kabul etmiyor (env): {subject}", en: "this version of the program rejects the variable {subject} (env)" }
     VariableAndFile "env" { tr: "{subject} ve {subject}_FILE birlikte verilemez (env)", en: "{subject} and {subject}_FILE must not both be set (env)" }
     ShortPassword "env" { tr: "{subject} değeri çok kısa: en az {value} karakter olmalı (env)", en: "the value of {subject} is too short: it needs at least {value} characters (env)" }

@@ -12,12 +12,18 @@ pub trait Variables {
     fn get(&mut self, name: &str) -> Option<String>;
     /// Assigns a value to the variable. Returning `None` makes the evaluation fail.
     fn set(&mut self, name: &str, value: i64) -> Option<()>;
+
+    /// Whether only the arithmetic of POSIX is accepted, as in dash: no `++`, `--`, `**`, `,` or `2#10`, and
+    /// only numbers in variables.
+    fn is_posix(&self) -> bool {
+        false
+    }
 }
 
 type Value = Result<i64, &'static str>;
 
 const SYNTAX_ERROR: &str = "arithmetic syntax error";
-const TOO_DEEP: &str = "expression recursion loop detected";
+pub(crate) const TOO_DEEP: &str = "expression recursion loop detected";
 /// The maximum number of bytes evaluated from variables whose value is itself an expression. Without a limit,
 /// nested references could take exponential time.
 const MAX_INDIRECT_BYTES: usize = 1024;
@@ -74,6 +80,9 @@ impl<'a> Evaluator<'a> {
             self.rest = self.rest.trim_start();
             let next = OPERATORS.iter().find(|(operator, _)| self.rest.starts_with(operator));
             let Some(&(operator, level)) = next.filter(|(_, level)| *level > above) else { break };
+            if self.variables.is_posix() && ["**", ","].contains(&operator) {
+                return Err(SYNTAX_ERROR);
+            }
             self.eat(operator);
             left = if operator == "?" {
                 let then = self.binary(0, left == 0)?;
@@ -115,7 +124,8 @@ impl<'a> Evaluator<'a> {
         }
         let name = self.operand();
         if !is_name(name) {
-            return parse_number(name).ok_or(SYNTAX_ERROR);
+            let has_radix = self.variables.is_posix() && name.contains('#');
+            return parse_number(name).filter(|_| !has_radix).ok_or(SYNTAX_ERROR);
         }
         if let Some(delta) = self.increment() {
             let value = self.read(name)?;
@@ -134,6 +144,9 @@ impl<'a> Evaluator<'a> {
     }
 
     fn increment(&mut self) -> Option<i64> {
+        if self.variables.is_posix() {
+            return None;
+        }
         self.eat("++").then_some(1).or_else(|| self.eat("--").then_some(-1))
     }
 
@@ -144,6 +157,10 @@ impl<'a> Evaluator<'a> {
         let text = self.variables.get(name).ok_or(SYNTAX_ERROR)?;
         if let Some(number) = parse_number(&text) {
             return Ok(number);
+        }
+        let digits = text.trim().trim_start_matches(['-', '+']);
+        if self.variables.is_posix() && !text.trim().is_empty() && parse_number(digits).is_none() {
+            return Err("Illegal number");
         }
         *self.indirect_bytes += text.len();
         if *self.indirect_bytes > MAX_INDIRECT_BYTES {

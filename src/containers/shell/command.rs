@@ -34,6 +34,8 @@ pub(crate) enum Step {
 pub(crate) enum Stop {
     /// Prints `NAME: message` to standard error and exits with the code.
     Failed(i32, String),
+    /// Like `Failed`, for one of the [limits](crate::limits) that a real system does not have.
+    Limit(i32, String),
     NotSimulated(NotSimulated),
 }
 
@@ -85,7 +87,7 @@ pub(crate) fn with_stdin(
     let mut input = Vec::new();
     resume(move |cx| match cx.read() {
         Input::Data(_) if input.len() > MAX_BUFFER_BYTES => {
-            Err(Stop::Failed(1, "out of memory".into()))
+            Err(Stop::Limit(1, "out of memory".into()))
         }
         Input::Data(bytes) => {
             input.extend(bytes);

@@ -56,7 +56,7 @@ pub struct Host<'a> {
 /// The shell implementation that `sh` refers to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dialect {
-    /// The image's shell is unknown, so all syntax that BusyBox's shell accepts is accepted.
+    /// The image's shell is unknown, so the syntax of BusyBox and bash is accepted, as an assumption.
     #[default]
     Unknown,
     /// BusyBox's shell, ash.
@@ -80,6 +80,8 @@ pub enum Flavour {
 pub enum Lookup {
     /// This package simulates the program if it implements it. Otherwise this is treated as `Unknown`.
     Simulated,
+    /// Like `Simulated`, but the image is only assumed to contain the program.
+    Assumed,
     /// The image does not contain the program, so the command exits with 127.
     Missing,
     /// The owner of the process table runs the program when it receives [`Event::External`].

@@ -5,7 +5,7 @@
 //! results continues with both, but stops before it branches on the output of a program that is not
 //! simulated.
 
-use crate::command::Context;
+use crate::command::{Context, Stop};
 use crate::host::{Event, NotSimulated};
 
 /// The marker for the unknown output of a program. The markers are Unicode noncharacters, so they do not
@@ -47,8 +47,23 @@ pub enum GuessKind {
     Server,
     /// The image does not set the variable.
     Variable,
-    /// The image's shell supports the option.
+    /// The image's shell supports the option or the syntax.
     ShellOption,
+    /// The image contains the program.
+    Program,
+    /// The server accepts the configuration in this path.
+    Configuration,
+    /// The option's value is the address on which the program listens.
+    BindAddress,
+    /// The loop takes as long as in the simulation, which is slower than a real shell.
+    Duration,
+}
+
+impl GuessKind {
+    /// Whether the guess only says what the image contains, and leaves every result simulated.
+    pub const fn is_about_image(self) -> bool {
+        matches!(self, Self::ShellOption | Self::Program)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -91,17 +106,32 @@ impl Context<'_> {
         self.table.sessions.get(&self.current().session).is_some_and(|session| session.assumes)
     }
 
+    /// Reports a guess on which the next exit status depends.
     pub(crate) fn guess(&mut self, kind: GuessKind, subject: &str) {
+        self.report_guess(kind, subject);
+        let session = self.current().session;
+        self.table.sessions.entry(session).or_default().last_guess =
+            Some(Guess::new(kind, subject));
+    }
+
+    pub(crate) fn report_guess(&mut self, kind: GuessKind, subject: &str) {
         let (guess, session) = (Guess::new(kind, subject), self.current().session);
         let state = self.table.sessions.entry(session).or_default();
         if state.guesses.len() < MAX_GUESSES && state.guesses.insert((guess.clone(), false)) {
-            self.table.events.push(Event::Assumed {
-                session,
-                guess: guess.clone(),
-                is_decisive: false,
-            });
+            self.table.events.push(Event::Assumed { session, guess, is_decisive: false });
         }
-        self.table.sessions.entry(session).or_default().last_guess = Some(guess);
+    }
+
+    /// Makes a limit of the simulator stop a container's script as not simulated, so that it cannot fail a run.
+    /// A user's session gets an ordinary error.
+    pub(crate) fn resolve_limit(&self, stop: Stop) -> Stop {
+        match stop {
+            Stop::Limit(_, message) if self.assumes() => {
+                self.unsupported(format!("at a limit of the simulator: {message}"))
+            }
+            Stop::Limit(code, message) => Stop::Failed(code, message),
+            Stop::Failed(..) | Stop::NotSimulated(_) => stop,
+        }
     }
 
     /// Reports that the script's control flow depends on the latest guess, so that a later failure is treated

@@ -31,6 +31,8 @@ pub enum FailureReason {
     Stopping,
     /// No program listens on this port.
     ClosedPort(i32),
+    /// The program listens on this port only for callers in its own pod.
+    LoopbackOnly(i32),
     /// The container exited before it answered.
     Reset,
     /// The server itself answered the request for `path` with an error status.

@@ -168,6 +168,8 @@ crate::texts! {
         NotPassedYet { tr: "“{name}” konteyneri {probe} yoklamasını henüz geçmedi ({handler})", en: "container {name} has not passed its {probe} yet ({handler})" },
         Killed { tr: "kubelet “{name}” konteynerini öldürdü: {probe} yoklaması başarısız oldu ({handler})", en: "the kubelet killed container {name} when its {probe} failed ({handler})" },
         OtherPort { tr: "{port} portunu dinleyen yok; program şu portları dinliyor: {ports}", en: "nothing listens on port {port}; the program listens on {ports}" },
+        LoopbackOnly { tr: "program yalnızca 127.0.0.1 adresini dinliyor; bu yüzden {port} portuna podun dışından gelen bağlantılar reddediliyor. 0.0.0.0 adresini dinletin", en: "the program listens only on 127.0.0.1 (loopback), so port {port} refuses callers outside the pod; bind it to 0.0.0.0" },
+        OtherHost { tr: "yoklamayı kubelet düğümden gönderir; host: {host} onu poda değil, düğümün bu adla ulaştığı yere yollar. host alanını silin", en: "the kubelet sends the probe from the node, so with host: {host} it does not go to the pod; remove host" },
         NoPort { tr: "podda {port} portunu dinleyen yok", en: "nothing in the pod listens on port {port}" },
         UnknownPortName { tr: "konteynerin {port} adında bir portu yok", en: "the container has no port named {port}" },
         Hangs { tr: "program yanıt vermiyor", en: "the program hangs" },
@@ -409,7 +411,11 @@ crate::texts! {
         Output { tr: "{subject} beklenen çıktıyı veriyor", en: "{subject} gives the expected output" },
         Server { tr: "{subject} çalışmayı sürdürüyor", en: "{subject} keeps running" },
         Variable { tr: "imaj {subject} değişkenini tanımlamıyor", en: "the image does not set {subject}" },
-        ShellOption { tr: "imajın kabuğunda {subject} seçeneği var", en: "the image's shell has {subject}" },
+        ShellOption { tr: "imajın kabuğu {subject} kullanımını destekliyor", en: "the image's shell has {subject}" },
+        Program { tr: "imajda {subject} var", en: "the image has {subject}" },
+        Configuration { tr: "program {subject} içindeki yapılandırmayı kabul ediyor", en: "the program accepts the configuration in {subject}" },
+        BindAddress { tr: "program yalnızca {subject} adresini dinliyor", en: "the program listens only on {subject}" },
+        Duration { tr: "uzun bir {subject} döngüsü benzetimdeki kadar yavaş çalışıyor", en: "a long {subject} loop runs as slowly as in the simulation" },
     }
 }
 

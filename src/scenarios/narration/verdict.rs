@@ -285,6 +285,10 @@ fn describe_guess(guess: &Guess, lang: Lang) -> String {
         GuessKind::Server => ProgramAssumption::Server,
         GuessKind::Variable => ProgramAssumption::Variable,
         GuessKind::ShellOption => ProgramAssumption::ShellOption,
+        GuessKind::Program => ProgramAssumption::Program,
+        GuessKind::Configuration => ProgramAssumption::Configuration,
+        GuessKind::BindAddress => ProgramAssumption::BindAddress,
+        GuessKind::Duration => ProgramAssumption::Duration,
     };
     text.fill(lang, &[("subject", guess.subject.as_str())])
 }

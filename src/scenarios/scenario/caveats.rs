@@ -57,7 +57,7 @@ pub use custom_resources::find_unsimulated_scaler;
 #[doc(hidden)]
 pub use predict_generated_secrets::missing_generated_secrets;
 #[doc(hidden)]
-pub use service_target_ports::seems_closed;
+pub use service_target_ports::{declares_port, seems_closed};
 
 /// How unsimulated behavior could change a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -110,6 +110,9 @@ pub struct Caveat {
 
 const EXTERNAL_NAME: &str = "spec.externalName";
 
+/// The start of the field of a caveat about a Service that selects a pod without ports.
+const PORTLESS_POD: &str = "spec.selector (";
+
 pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
     let entries = manifests.iter().flat_map(|manifest| &manifest.objects);
     collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
@@ -148,6 +151,7 @@ fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]
             caveats
                 .extend(program_resource_requirements::requirement_caveats(catalog, object, spec));
             caveats.extend(service_target_ports::target_port_caveats(object, spec, &all));
+            caveats.extend(service_target_ports::portless_pod_caveats(object, spec, &all));
             caveats.extend(probes::probe_caveats(object, spec, &all));
             caveats.extend(stateful_set_peer_dns::peer_dns_caveat(object, spec, &all));
         }
@@ -345,10 +349,10 @@ impl Caveat {
         self.turn != CaveatKind::Blocks
     }
 
-    /// An ExternalName caveat applies only if a client calls the Service.
+    /// A caveat about an ExternalName or a pod without ports applies only if a client calls the Service.
     pub(super) fn applies_to_traffic(&self, traffic: &[Traffic]) -> bool {
         let key = (self.subject.namespace.as_str(), self.subject.name.as_str());
-        self.field != EXTERNAL_NAME
+        self.field != EXTERNAL_NAME && !self.field.starts_with(PORTLESS_POD)
             || traffic
                 .iter()
                 .any(|client| super::check::split_namespace_and_name(&client.service.value) == key)

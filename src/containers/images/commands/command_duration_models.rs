@@ -129,7 +129,11 @@ pub(super) fn may_create_files(argv: &[String]) -> bool {
     contains_word(DOWNLOAD_COMMANDS, name)
         || contains_word(FILE_CREATING_COMMANDS, name)
         || !discards && (name == "wget" || name == "curl" && has_output())
-        || INTERPRETERS.iter().any(|(program, ..)| *program == name)
+        || is_interpreter(name)
+}
+
+pub(super) fn is_interpreter(name: &str) -> bool {
+    INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
 /// Whether a command tests a condition and reports the result in its exit code.
@@ -163,7 +167,7 @@ pub(super) fn wrapper(path: &str, arguments: &[Argument]) -> Option<Wrapper> {
 pub(super) fn can_listen(name: &str) -> bool {
     let name = name.rsplit('/').next().unwrap_or(name);
     let is_server = ["nc", "ncat", "netcat", "socat", "httpd", "nginx"].contains(&name);
-    is_server || INTERPRETERS.iter().any(|(program, ..)| *program == name)
+    is_server || is_interpreter(name)
 }
 
 const fn immediate_exit_model(code: i32) -> CommandModel {

@@ -120,6 +120,8 @@ impl<'a> DryRun<'a> {
     ) -> Self {
         let stdin = if table.process_count() == 0 { launch.spawn.stdin } else { Stdin::Closed };
         let session = launch.start(&mut table, Spawn { stdin, ..launch.spawn.clone() });
+        // The date on which the real container runs is unknown, but elapsed time is known.
+        table.hide_calendar();
         let (volumes, mounts) = create_files(image);
         let behavior = endless_behavior();
         DryRun {
@@ -190,9 +192,6 @@ impl<'a> DryRun<'a> {
             started: Cell::default(),
             crash: Cell::default(),
         };
-        // The date on which the real container runs is unknown, but elapsed time is known. So detect whether
-        // the script measures elapsed time with `date +%s`.
-        let measures_time = self.spawn.argv.iter().any(|word| word.contains("%s"));
         let progress = self.table.run(&mut Host {
             now: self.now.as_nanos(),
             epoch_seconds: crate::api::meta::EPOCH_UNIX_SECS.cast_signed(),
@@ -201,7 +200,7 @@ impl<'a> DryRun<'a> {
             flavour: image.flavour(),
             dialect: image.dialect(self.history),
             lookup: &|name| {
-                if name == "kubectl" || name == "date" && !measures_time {
+                if name == "kubectl" {
                     Lookup::Unknown
                 } else {
                     image.lookup(name, programs.history.get())
@@ -235,7 +234,7 @@ impl<'a> DryRun<'a> {
             Event::NotSimulated { what, .. } | Event::Skipped { what, .. } => {
                 self.depend_on(what.to_string())
             }
-            Event::Assumed { .. } => self.is_assumed = true,
+            Event::Assumed { guess, .. } => self.is_assumed |= !guess.kind.is_about_image(),
             Event::ProgramStarted { program, .. } => {
                 let Some(index) = self.announced.iter().position(|started| started.pid == program)
                 else {

@@ -6,7 +6,8 @@
 //! | File | Contents |
 //! |---|---|
 //! | `process_model` `direct_start` | one process; a container whose command needs no shell |
-//! | `script_programs` `nginx_process` `file_effects` | the programs that a script starts, and their writes |
+//! | `script_programs` `program_certainty` `nginx_process` `busybox_httpd` `file_effects` | the programs that a script starts, and their writes |
+//! | `server_settings` | mounted configuration files and bind addresses |
 //! | `dry_run` | a bounded run of the shell without a cluster |
 //! | `environment` `service_env_vars` | a program's environment; Service environment variables |
 //! | `command_duration_models` | models of well-known commands |
@@ -19,6 +20,7 @@
 //! | `python_exit_codes` | exit codes of small Python programs |
 //! | `daemonizing_servers` | servers that daemonize |
 
+mod busybox_httpd;
 mod command_duration_models;
 mod contacted_hosts;
 mod daemonizing_servers;
@@ -33,8 +35,10 @@ mod image_defaults;
 mod listeners;
 mod nginx_process;
 mod process_model;
+mod program_certainty;
 mod python_exit_codes;
 mod script_programs;
+mod server_settings;
 mod service_env_vars;
 mod stress_resource_usage;
 #[cfg(test)]
@@ -46,6 +50,8 @@ use crate::container_index::ContainerIndex;
 use crate::crash::Crash;
 use crate::kernel::Span;
 
+#[doc(hidden)]
+pub use busybox_httpd::httpd_response;
 #[doc(hidden)]
 pub use contacted_hosts::classify_host;
 use environment::Environment;
@@ -61,11 +67,15 @@ pub use image_defaults::{
 };
 pub use listeners::known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
 pub use listeners::localhost_bound_servers::is_bound_only_to_localhost;
+#[doc(hidden)]
+pub use listeners::localhost_bound_servers::{LoopbackBind, is_loopback};
 pub use listeners::probe_responses::known_probe_failure;
 #[doc(hidden)]
 pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
 #[doc(hidden)]
 pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
+#[doc(hidden)]
+pub use server_settings::ServerSettings;
 pub use service_env_vars::ServiceLinks;
 pub use stress_resource_usage::StressLoad;
 

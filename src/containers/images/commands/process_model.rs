@@ -1,5 +1,7 @@
 //! Predicts the behavior of one process from the tables of well-known commands.
 
+use prova_shell::signals;
+
 use crate::crash::{Crash, CrashKind};
 use crate::kernel::{OrderedMap, Span};
 
@@ -55,6 +57,18 @@ impl Process<'_> {
             matches!(lifetime, Lifetime::Daemonizes | Lifetime::Unknown | Lifetime::MayDaemonize);
         let port = listen_port(self.path, self.arguments).or(may_listen.then_some(None));
         port.filter(|_| !matches!(lifetime, Lifetime::Fails(..)))
+    }
+
+    /// Parses the process name and the signal from a command such as `killall -QUIT nginx`.
+    pub(super) fn signal_by_name(&self) -> Option<(String, u8)> {
+        contains_word("killall pkill", self.name()).then_some(())?;
+        match self.arguments {
+            [Some(name)] => Some((name.clone(), signals::TERM)),
+            [Some(option), Some(name)] => {
+                Some((name.clone(), signals::parse(option.strip_prefix('-')?)?))
+            }
+            _ => None,
+        }
     }
 
     pub(super) fn lifetime(&self, fs: ContainerFs<'_>) -> Lifetime {

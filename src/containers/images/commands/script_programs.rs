@@ -10,18 +10,18 @@ use std::sync::Arc;
 use prova_shell::files::{FileError, absolute_path};
 use prova_shell::{
     Certainty, Files, Guess, GuessKind, NotSimulated, Pid, Position, ProgramBehavior, ProgramCall,
-    Spawn, Wrapper, is_unknown, signals,
+    Spawn, Wrapper, is_unknown,
 };
 
 use crate::api::pod_env::{EnvVar, REDACTED_VALUE};
 use crate::api::{Container, PodSpec, Str};
-use crate::crash::Crash;
+use crate::crash::{Crash, CrashKind};
 use crate::kernel::{SimTime, Span};
 use crate::models::nginx::NginxConfig;
 use crate::servers::ServerProcess;
 
 use super::command_duration_models::{
-    Argument, contains_word, is_check, may_create_files, wrapper,
+    Argument, contains_word, is_interpreter, may_create_files, wrapper,
 };
 use super::contacted_hosts::{DefaultServer, is_client, ping_output, required_request};
 use super::direct_start::catalog_failure;
@@ -33,14 +33,13 @@ use super::filesystem::container_image::ContainerImage;
 use super::filesystem::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_server};
 use super::process_model::{Lifetime, Process};
-use super::{StressLoad, has_shared_pid_namespace, service_env_vars};
+use super::server_settings::ServerSettings;
+use super::{StressLoad, service_env_vars};
 
 /// The ID of the shell session that runs the container's command.
 pub(super) const MAIN: Pid = 1;
 /// The assumed duration of an unknown program that is not the container's main program.
 const SETUP_TIME: Span = Span::secs(1);
-/// The commands that inspect or signal other processes.
-const PROCESS_COMMANDS: &str = "fuser killall pgrep pidof pkill ps top";
 
 /// How a container's main program behaves if nothing else is known about it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -74,6 +73,9 @@ pub struct StartedProgram {
     /// A copy of the container spec with this program as its command.
     pub container: Option<Arc<Container>>,
     pub nginx: Option<Arc<NginxConfig>>,
+    /// The directory that BusyBox's `httpd` serves.
+    pub document_root: Option<String>,
+    pub settings: ServerSettings,
     /// Whether the program only reloads the configuration of the running nginx.
     pub is_reload: bool,
     /// Whether this is the container's main program, whose duration is determined by `ProgramRole`.
@@ -95,6 +97,10 @@ pub struct ScriptPrograms<'a> {
     pub crash: Cell<Option<Crash>>,
 }
 
+fn known_arguments(argv: &[String]) -> Vec<Argument> {
+    argv[1..].iter().map(|word| (!is_unknown(word)).then(|| word.clone())).collect()
+}
+
 fn base_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
@@ -111,8 +117,7 @@ impl ScriptPrograms<'_> {
         let argv = &call.argv[usize::from(is_entrypoint)..];
         let uses_entrypoint =
             is_entrypoint || fs.container.command.is_empty() && argv == self.launch.argv;
-        let arguments: Vec<Argument> =
-            argv[1..].iter().map(|word| (!is_unknown(word)).then(|| word.clone())).collect();
+        let arguments = known_arguments(argv);
         let wraps = if is_entrypoint && prova_shell::is_simulated(base_name(&argv[0])) {
             Some(Wrapper { first: 1, is_init: false, changes_user: false })
         } else {
@@ -126,13 +131,28 @@ impl ScriptPrograms<'_> {
         if base_name(&argv[0]) == "nginx" && fs.is_nginx() && arguments.iter().all(Option::is_some)
         {
             return self.model_nginx(call, files, (effective, uses_entrypoint));
-        } else if !call.assumes {
-            return None;
+        } else if fs.is_busybox_httpd(base_name(&argv[0]))
+            && let Some(behavior) = self.model_httpd(call, files, effective)
+        {
+            return Some(behavior);
         }
+        call.assumes.then(|| self.model_program(call, files, effective, argv))
+    }
+
+    /// Models a program from the catalogue and the tables of commands. `effective` has it as its command.
+    fn model_program(
+        &self,
+        call: &ProgramCall<'_>,
+        files: &mut Files<'_>,
+        effective: ContainerFs<'_>,
+        argv: &[String],
+    ) -> ProgramBehavior {
+        let (is_program, arguments) =
+            (matches!(call.reason, NotSimulated::Program(_)), known_arguments(argv));
         let environment = Environment::for_container(
-            fs.catalog,
+            effective.catalog,
             effective.container,
-            (&self.image.pod.metadata, &spec),
+            (&self.image.pod.metadata, effective.spec),
             None,
         );
         let has_file = |file: &str| match files.stat(&absolute_path(call.cwd, file)) {
@@ -148,23 +168,28 @@ impl ScriptPrograms<'_> {
             has_stdin: call.has_stdin,
             has_file: &has_file,
         };
+        let settings = effective.server_settings(Some(files));
         let failure = (is_program && !call.is_user_changed)
-            .then(|| self.catalog_failure(effective, &environment));
-        if let Some(crash) = failure.flatten() {
+            .then(|| self.catalog_failure(effective, &environment, files));
+        if let Some(crash) =
+            failure.flatten().or(settings.crash.clone().filter(|crash| crash.code != 0))
+        {
             let line = crash.termination_message(effective).map(|line| format!("{line}\n"));
-            return Some(ProgramBehavior {
-                output: Some(String::new()),
-                ..self.fail(call, crash, line)
-            });
+            return ProgramBehavior { output: Some(String::new()), ..self.fail(call, crash, line) };
         }
-        let lifetime = process.lifetime(effective);
+        let lifetime = if settings.crash.is_some() {
+            Lifetime::Daemonizes
+        } else {
+            process.lifetime(effective)
+        };
         let (mut behavior, started) = self.model_lifetime(call, (effective, &process), &lifetime);
         behavior.certainty =
             self.certainty(call, files, &process, &lifetime).unwrap_or(behavior.certainty);
         if !(self.is_probe)(call.session) {
             self.expose_files(call, files, effective, &lifetime);
         }
-        Some(self.announce(call, behavior, started))
+        let settings = if started.ports.is_some() { settings } else { ServerSettings::default() };
+        self.announce(call, behavior, StartedProgram { settings, ..started })
     }
 
     /// Returns a copy of the pod spec in which this process is the container's command.
@@ -197,14 +222,20 @@ impl ScriptPrograms<'_> {
         fs.spec.with_container(usize::from(fs.index.0), container)
     }
 
-    fn catalog_failure(&self, fs: ContainerFs<'_>, environment: &Environment) -> Option<Crash> {
-        // Skip failures caused by the initial files of a new volume, such as `lost+found`, if the script may
-        // have removed them. These files are not simulated, so their removal cannot be observed.
-        let may_remove =
-            self.launch.argv.iter().any(|word| word.contains("rm ") || word.ends_with(".sh"));
-        let is_prepared =
-            self.history.get().has_prepared || may_remove && fs.container.command.is_empty();
-        catalog_failure(fs, environment, is_prepared).filter(Crash::is_certain)
+    fn catalog_failure(
+        &self,
+        fs: ContainerFs<'_>,
+        environment: &Environment,
+        files: &Files<'_>,
+    ) -> Option<Crash> {
+        // The catalogue's rules know the files at the container's start, which the script may have changed.
+        catalog_failure(fs, environment, self.history.get().has_prepared).filter(|crash| {
+            let (kind, path) = (crash.reason.kind, &crash.reason.subject);
+            let is_emptied = kind == CrashKind::DirectoryNotEmpty
+                && files.stat(&absolute_path(path, "lost+found")).is_err();
+            let is_created = kind == CrashKind::MissingFile && files.stat(path).is_ok();
+            crash.is_certain() && !is_emptied && !is_created
+        })
     }
 
     /// Records a crash. The program prints `error`, or else the reason.
@@ -286,11 +317,17 @@ impl ScriptPrograms<'_> {
                     Some(0) => Certainty::Assumed(guess),
                     Some(_) => Certainty::Known,
                 };
-                behavior.signal = signal_by_name(process);
+                behavior.signal = process.signal_by_name();
             }
             Lifetime::Fails(crash) => behavior = self.fail(call, crash.clone(), None),
             Lifetime::Forever(load) => {
-                (behavior.certainty, started.load, started.ports) = (Certainty::Known, *load, ports)
+                (started.load, started.ports) = (*load, ports);
+                // Inline code is not run. That it never ends is read from its text.
+                behavior.certainty = if is_interpreter(name) {
+                    Certainty::Assumed(Guess::new(GuessKind::Server, name))
+                } else {
+                    Certainty::Known
+                };
             }
             Lifetime::Daemonizes => return self.server(fs, true),
             Lifetime::Unknown if is_server(fs.catalog, fs.container) => {
@@ -354,61 +391,6 @@ impl ScriptPrograms<'_> {
         }
     }
 
-    /// Determines whether the program's result is assumed or guessed, in the cases where this depends on its
-    /// arguments or files.
-    fn certainty(
-        &self,
-        call: &ProgramCall<'_>,
-        files: &Files<'_>,
-        process: &Process<'_>,
-        lifetime: &Lifetime,
-    ) -> Option<Certainty> {
-        let name = process.name();
-        let assume = |kind, subject| {
-            if is_check(name) {
-                Certainty::Guessed(Guess::new(kind, subject))
-            } else {
-                Certainty::Assumed(Guess::new(kind, subject))
-            }
-        };
-        let is_ending = matches!(lifetime, Lifetime::Exits(..));
-        match call.reason {
-            _ if contains_word(PROCESS_COMMANDS, name)
-                && has_shared_pid_namespace(self.image.fs.spec) =>
-            {
-                let feature = "with shareProcessNamespace or hostPID".to_owned();
-                Some(Certainty::Skipped(NotSimulated::Feature {
-                    command: name.to_owned(),
-                    feature,
-                }))
-            }
-            NotSimulated::Feature { .. }
-                if process.port(lifetime).is_none() || is_ending || !name.starts_with('n') =>
-            {
-                Some(Certainty::Skipped(call.reason.clone()))
-            }
-            NotSimulated::File(path)
-                if is_check(name) && files.holds_output(&absolute_path(call.cwd, path)) =>
-            {
-                Some(Certainty::UnknownInput)
-            }
-            // `ls` succeeds for an existing directory, even if some of the entries are unknown.
-            NotSimulated::File(path) if name == "ls" && files.stat(path).is_ok() => {
-                Some(Certainty::Known)
-            }
-            NotSimulated::File(path) if is_ending => Some(assume(GuessKind::File, path)),
-            NotSimulated::Host(address) if is_ending => Some(assume(GuessKind::Response, address)),
-            NotSimulated::Program(_) if is_check(name) && prova_shell::is_simulated(name) => {
-                Some(Certainty::UnknownInput)
-            }
-            NotSimulated::Program(_)
-            | NotSimulated::Feature { .. }
-            | NotSimulated::File(_)
-            | NotSimulated::Host(_)
-            | NotSimulated::Output(_) => None,
-        }
-    }
-
     fn expose_files(
         &self,
         call: &ProgramCall<'_>,
@@ -422,10 +404,11 @@ impl ScriptPrograms<'_> {
         let changes_owners =
             contains_word("chgrp chmod chown find install setfacl", name) || name.ends_with("sh");
         forget_edited_files(call, files, self.unix_time());
-        if fs.has_known_contents() && is_server(fs.catalog, fs.container) {
-            expose_mounts(files, false, &|path| {
-                path != "/" && self.image.server_may_write(path, true)
-            });
+        let server = ContainerImage { fs, ..self.image };
+        if fs.has_known_contents() && is_server(fs.catalog, fs.container)
+            || server.has_known_writes()
+        {
+            expose_mounts(files, false, &|path| path != "/" && server.server_may_write(path, true));
         } else if is_unknown_program || changes_owners || may_create_files(call.argv) {
             expose_mounts(files, changes_owners, &|_| true);
             let history = self.history.get();
@@ -470,17 +453,5 @@ impl ScriptPrograms<'_> {
             self.started.set(all);
         }
         behavior
-    }
-}
-
-/// Parses the process name and the signal from a command such as `killall -QUIT nginx`.
-fn signal_by_name(process: &Process<'_>) -> Option<(String, u8)> {
-    contains_word("killall pkill", process.name()).then_some(())?;
-    match process.arguments {
-        [Some(name)] => Some((name.clone(), signals::TERM)),
-        [Some(option), Some(name)] => {
-            Some((name.clone(), signals::parse(option.strip_prefix('-')?)?))
-        }
-        _ => None,
     }
 }

@@ -5,6 +5,7 @@ use crate::api::{Kind, Object};
 
 mod images;
 mod script_stdout;
+mod server_settings;
 mod value_dependent_exits;
 
 const MINUTE: Span = Span::secs(60);

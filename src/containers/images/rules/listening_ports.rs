@@ -13,18 +13,23 @@ pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
     port.or_else(|| probe.grpc.as_ref().map(|action| action.port))
 }
 
+/// The `host` of a probe, which is empty if the probe goes to the pod's address.
+pub fn probe_host(probe: &Probe) -> &str {
+    let http = probe.http_get.as_ref().map(|action| &action.host);
+    http.or(probe.tcp_socket.as_ref().map(|action| &action.host)).map_or("", Str::as_str)
+}
+
 /// Whether the container listens on `port`, based on its image and manifest. `None` if unknown: only a probe
 /// or hook uses the port, the manifest declares other ports, and the image is inconclusive.
 ///
+/// The address on which it listens is not considered here.
 /// Simplified: a declared port is open unless the options of a known program show otherwise. In reality,
 /// declared ports can be incomplete or wrong.
 pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
     if let Some(is_open) = commands::is_serving_health_checks(catalog, container, port) {
         return Some(is_open);
     }
-    if commands::is_bound_only_to_localhost(container) {
-        return Some(false);
-    }
+
     // Any argument or variable that mentions the number may still open the port.
     let by_options = commands::is_port_opened_by_options(catalog, container, port);
     if let Some(opens) = by_options.filter(|opens| *opens || !is_port_mentioned(container, port)) {
@@ -48,6 +53,16 @@ pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> O
         return Some(true);
     }
     is_image_listening_on(catalog, container, port)
+}
+
+/// Whether a container declares no port, and neither the catalogue nor its arguments or probes suggest `port`.
+pub fn is_portless(catalog: &Catalog, container: &Container, port: i32) -> bool {
+    let image = Container { image: container.image.clone(), ..Container::default() };
+    let by_arguments = Container { env: Vec::new(), env_from: Vec::new(), ..container.clone() };
+    container.ports.is_empty()
+        && commands::known_ports(catalog, &image).is_none_or(|ports| !ports.contains(&port))
+        && !is_port_mentioned(&by_arguments, port)
+        && is_listening_on(catalog, container, port) == Some(false)
 }
 
 /// Servers that listen only on the port set by their options. Without such an option, a file or a variable
@@ -224,14 +239,6 @@ mod tests {
             (otel, 4317, 13134, serde_json::json!({}), None),
             ("jaegertracing/all-in-one:1.57", 4317, 16686, serde_json::json!({}), Some(true)),
             ("shop/api", 9102, 8000, serde_json::json!({"args": ["gunicorn", "a:b"]}), None),
-            // uvicorn listens on 127.0.0.1 by default.
-            (
-                "shop/api",
-                9102,
-                8000,
-                serde_json::json!({"command": ["uvicorn", "a:b"]}),
-                Some(false),
-            ),
             (
                 "shop/api",
                 9102,

@@ -31,6 +31,9 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
         ([], Some(unit)) if "seconds".starts_with(unit) => "%FT%T+00:00",
         _ => return Err(cx.unsupported(args.join(" "))),
     };
+    if cx.table.hides_calendar && !format.contains("%s") && !options.has("d") {
+        return Err(crate::NotSimulated::Program(cx.current().argv.to_vec()).into());
+    }
     let (seconds, nanos) = chosen_time(cx, &options)?;
     let text =
         format_time(format, seconds, nanos).ok_or_else(|| cx.unsupported(format!("+{format}")))?;

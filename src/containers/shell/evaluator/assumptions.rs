@@ -61,6 +61,10 @@ impl Shell {
                 cx.variables().is_incomplete = true
             }
             "printf" if first == 0 || arguments[0].contains(['d', 'f']) => cx.print_unknown(),
+            "kill" if cx.shares_processes() => cx.skip_feature(NotSimulated::Feature {
+                command: name.into(),
+                feature: "with shareProcessNamespace or hostPID".into(),
+            }),
             "cd" | "kill" | "let" | "shift" | "umask" | "wait" => {}
             _ => return None,
         }

@@ -18,7 +18,7 @@ use crate::utilities::{self, Options};
 /// prefix it stay in effect afterwards.
 pub(super) const SPECIAL_BUILTINS: &str =
     ": . break continue eval exec exit export local readonly return set shift source trap unset";
-const REGULAR_BUILTINS: &str = "echo [ true test printf false alias cd command declare hash jobs kill let pwd read type typeset umask unalias wait";
+const REGULAR_BUILTINS: &str = "echo [ [[ true test printf false alias cd command declare hash jobs kill let pwd read type typeset umask unalias wait";
 /// Builtins that are not simulated. They must not be looked up as programs, which would report them as
 /// missing from the image.
 const UNSUPPORTED_BUILTINS: &str = "bg builtin complete disown fg getopts history mapfile popd pushd readarray shopt time times ulimit";
@@ -74,6 +74,7 @@ impl Shell {
                 }
                 0
             }
+            "[[" => super::dialects::ash_test(cx, arguments)?,
             "unset" => self.unset(cx, arguments)?,
             "trap" => trap(cx, arguments)?,
             "cd" => change_directory(cx, arguments)?,
@@ -104,9 +105,20 @@ impl Shell {
 
     fn source(&mut self, cx: &mut Context, arguments: &[String]) -> Result<i32, Stop> {
         let Some((name, rest)) = arguments.split_first() else { return Ok(2) };
-        let script = read_script(cx, cx.search_path(name, Access::Read).as_ref().unwrap_or(name))?;
-        let outer =
-            (!rest.is_empty()).then(|| std::mem::replace(&mut self.scope.arguments, rest.into()));
+        let found = cx.search_path(name, Access::Read);
+        let is_in_path_only =
+            self.scope.syntax.is_strict() && found.is_none() && !name.contains('/');
+        if is_in_path_only && cx.files.read(&cx.absolute(name)).is_ok() {
+            // Dash does not search the working directory. Whether BusyBox does is an option of its build.
+            return Err(if self.scope.is_dash() {
+                error(format!("{name}: not found"))
+            } else {
+                cx.unsupported(name)
+            });
+        }
+        let script = read_script(cx, found.as_ref().unwrap_or(name))?;
+        let outer = (!rest.is_empty() && !self.scope.is_dash())
+            .then(|| std::mem::replace(&mut self.scope.arguments, rest.into()));
         self.push(Frame::Cleanup(Cleanup::Source(outer)));
         Ok(self.evaluate(script))
     }
@@ -115,7 +127,9 @@ impl Shell {
     fn leave(&mut self, cx: &mut Context, returns: bool, code: Option<&String>) -> Outcome {
         let code = match code {
             Some(text) if unknown::is_unknown(text) => Some(STATUS_UNKNOWN),
-            Some(text) if self.scope.is_bash => Some(number::<i32>(text)? & 0xff),
+            Some(text) if self.scope.is_bash() => {
+                Some(text.parse().map_or(2, |code: i32| code & 0xff))
+            }
             Some(text) => Some(number::<u32>(text)?.cast_signed() & 0xff),
             None => None,
         };
@@ -126,6 +140,9 @@ impl Shell {
         if let Some(depth) = call.or(cx.current().is_interactive.then_some(1)).filter(|_| returns) {
             self.unwind(cx, depth);
             return Ok(self.finish(code.unwrap_or(self.scope.status)));
+        }
+        if returns && self.scope.is_bash() {
+            return Err(error("can only `return' from a function or sourced script"));
         }
         let before_trap = frames().rev().find_map(|frame| {
             if let Frame::EndTrap(status) | Frame::Exit(status) = frame {
@@ -156,8 +173,11 @@ impl Shell {
             let kinds = [
                 (is_listed(KEYWORDS, name), "a shell keyword"),
                 (self.scope.functions.contains_key(name.as_str()), "a function"),
-                (is_listed(SPECIAL_BUILTINS, name), "a special shell builtin"),
-                (is_builtin(name), "a shell builtin"),
+                (
+                    is_listed(SPECIAL_BUILTINS, name) && !self.lacks_builtin(name),
+                    "a special shell builtin",
+                ),
+                (is_builtin(name) && !self.lacks_builtin(name), "a shell builtin"),
             ];
             let (short, long) = if let Some(text) = self.scope.aliases.get(name) {
                 (format!("alias {name}={}", quote(text)), format!("an alias for {text}"))
@@ -169,7 +189,7 @@ impl Shell {
                 if is_verbose {
                     cx.print(format!("{name}: not found\n"));
                 }
-                status = 127;
+                status = if self.scope.is_bash() { 1 } else { 127 };
                 continue;
             };
             cx.print(if is_verbose { format!("{name} is {long}\n") } else { short + "\n" });
@@ -190,7 +210,7 @@ impl Shell {
                 aliases.get(&operand),
             ) {
                 (Some(_), _) if aliases.len() >= MAX_DEFINITIONS => {
-                    return Err(error("too many aliases"));
+                    return Err(Stop::Limit(2, "too many aliases".into()));
                 }
                 (Some((name, text)), _) => drop(aliases.insert(name.into(), text.into())),
                 (None, Some(text)) => cx.print(format!("{operand}={}\n", quote(text))),
@@ -223,7 +243,7 @@ fn run_utility(cx: &mut Context, name: &str, arguments: &[String]) -> Result<i32
     Err(NotSimulated::Program([&[name.to_owned()], arguments].concat()).into())
 }
 
-fn trap(cx: &mut Context, arguments: &[String]) -> Result<i32, Stop> {
+pub(super) fn trap(cx: &mut Context, arguments: &[String]) -> Result<i32, Stop> {
     let operands = Options::parse(cx, arguments, "")?.operands;
     let (action, names) = match operands {
         [] => {

@@ -2,15 +2,18 @@
 
 use std::sync::Arc;
 
-use super::{Cleanup, Expanded, Frame, Scope, Shell, error};
+use super::{Cleanup, Expanded, Frame, Scope, Shell};
 use crate::command::{Context, Step, Stop};
 use crate::grammar::{Node, WhileLoop, Word};
 use crate::host::Pid;
-use crate::limits::MAX_DEFINITIONS;
+use crate::limits::{BURST_STEPS, MAX_DEFINITIONS};
 use crate::pattern::Pattern;
 use crate::process_table::{Environment, Revision};
-use crate::unknown;
+use crate::unknown::{self, GuessKind};
 use crate::utilities::test;
+
+/// A loop with this many iterations is about to use up its burst of steps.
+const LONG_LOOP: u64 = BURST_STEPS.unsigned_abs() / 25;
 
 #[derive(Clone, Debug)]
 pub(super) struct RunningLoop {
@@ -40,18 +43,20 @@ impl Shell {
     pub(super) fn start_node(&mut self, cx: &mut Context, node: &Node) -> Expanded<Step> {
         match node.clone() {
             Node::Simple(command) => return self.start_simple(cx, &command),
-            Node::Test(_) | Node::Arithmetic(_) if self.scope.is_dash => {
-                let name =
-                    if let Node::Arithmetic(inner) = node { inner.source.trim() } else { "[[" };
-                self.scope.status = self.fail_as_missing(cx, name);
-                self.push(Frame::Check);
-            }
             Node::Test(words) => {
                 self.scope.status = self.extended_test(cx, &words)?;
                 self.push(Frame::Check);
             }
             Node::Arithmetic(expression) => {
-                self.scope.status = (self.expand_arithmetic(cx, &expression.word)? == 0).into();
+                let text = self.expand_text(cx, &expression.word)?;
+                self.scope.status = match self.calculate(cx, &text) {
+                    // Unlike an error in `$((…))`, this one only fails the command.
+                    Err(Stop::Failed(_, message)) => {
+                        self.report(cx, &message);
+                        1
+                    }
+                    value => (value? == 0).into(),
+                };
                 self.push(Frame::Check);
             }
             Node::List(nodes) if nodes.is_empty() => self.scope.status = 0,
@@ -94,7 +99,7 @@ impl Shell {
             Node::Case { word, arms } => return self.start_case(cx, &word, &arms),
             Node::Function { name, body } => {
                 if self.scope.functions.len() >= MAX_DEFINITIONS {
-                    return Err(error("too many functions").into());
+                    return Err(Stop::Limit(2, "too many functions".into()).into());
                 }
                 Arc::make_mut(&mut self.scope.functions).insert(name, body);
                 self.scope.status = 0;
@@ -199,6 +204,19 @@ impl Shell {
             scope: self.scope.clone(),
             env: cx.current().env.clone(),
         };
+        // From here on the step budget slows down a computation that a real shell finishes in moments.
+        let is_counting = previous
+            .as_ref()
+            .is_some_and(|(before, at)| *at == cx.now() && before.env != state.env);
+        if running.iterations % LONG_LOOP == 1
+            && running.iterations > 1
+            && is_counting
+            && cx.assumes()
+            && !self.is_unconditional(&running.definition)
+        {
+            cx.guess(GuessKind::Duration, if running.definition.until { "until" } else { "while" });
+            cx.rely_on_last_guess();
+        }
         let since = previous.filter(|previous| previous.0 == state).map(|previous| previous.1);
         running.previous = is_sampled.then_some((state, cx.now()));
         since.map(|since| cx.now().saturating_sub(since))

@@ -6,7 +6,7 @@ use super::variables::check_size;
 use super::{Expanded, Interruption, Shell, error};
 use crate::arithmetic;
 use crate::command::{Context, Stop};
-use crate::grammar::{Modifier, Part, Word, is_name};
+use crate::grammar::{Modifier, Part, Syntax, Word, is_name};
 use crate::host::NotSimulated;
 use crate::pattern::Pattern;
 use crate::unknown::{self, STATUS_UNKNOWN};
@@ -29,13 +29,16 @@ impl Shell {
             let count = fields.len();
             if let Some(text) = word
                 .as_literal()
-                .filter(|text| *text == "[" || !text.contains(['*', '?', '[', '{', '~']))
+                .filter(|text| *text == "[" || !text.contains(['*', '?', '[', '{', '~', '+']))
             {
                 fields.push(text.to_owned());
-            } else if is_declaration && let Some((name, value)) = word.as_assignment() {
+            } else if is_declaration
+                && let Some((name, value)) = word.as_assignment(self.scope.syntax)
+            {
                 fields.push(format!("{name}={}", self.expand_text(cx, &value)?));
             } else {
-                let alternatives = if self.scope.is_bash { expand_braces(cx, word)? } else { None };
+                let alternatives =
+                    if self.scope.is_bash() { expand_braces(cx, word)? } else { None };
                 for word in alternatives.as_deref().unwrap_or(std::slice::from_ref(word)) {
                     self.expand(cx, word, Origin::Literal)?.into_fields(
                         cx,
@@ -58,7 +61,12 @@ impl Shell {
 
     /// Expands a word into a pattern, in which quoted characters are escaped.
     pub(super) fn expand_pattern(&mut self, cx: &mut Context, word: &Word) -> Expanded<String> {
-        Ok(self.expand(cx, word, Origin::Literal)?.pattern())
+        let pattern = self.expand(cx, word, Origin::Literal)?.pattern();
+        // Whether dash negates a set with `^` depends on its build.
+        if self.scope.is_dash() && pattern.contains("[^") {
+            return Err(cx.unsupported("[^…]").into());
+        }
+        Ok(pattern)
     }
 
     pub(super) fn expand_arithmetic(&mut self, cx: &mut Context, word: &Word) -> Expanded<i64> {
@@ -67,7 +75,9 @@ impl Shell {
     }
 
     pub(super) fn calculate(&mut self, cx: &mut Context, text: &str) -> Result<i64, Stop> {
-        if self.scope.is_bash && text.contains('[') {
+        if self.scope.is_bash() && text.contains('[')
+            || self.scope.syntax == Syntax::Ash && text.contains('"')
+        {
             return Err(cx.unsupported(text));
         }
         if unknown::is_unknown(text) {
@@ -75,8 +85,15 @@ impl Shell {
         }
         cx.charge_within_limit(16 * text.len())?;
         let mut variables = ArithmeticVariables { shell: self, cx, stop: None };
-        arithmetic::evaluate(text, &mut variables)
-            .map_err(|message| variables.stop.unwrap_or_else(|| error(message)))
+        arithmetic::evaluate(text, &mut variables).map_err(|message| {
+            variables.stop.unwrap_or_else(|| {
+                if message == arithmetic::TOO_DEEP {
+                    Stop::Limit(2, message.into())
+                } else {
+                    error(message)
+                }
+            })
+        })
     }
 
     /// Expands a word into pieces. `origin` applies to its literal text, and determines whether that text is
@@ -118,7 +135,11 @@ impl Shell {
                         value => pieces.push(expanded, value?.to_string()),
                     }
                 }
-                Part::Unsupported(_) if self.scope.is_dash => {
+                Part::Unsupported(text)
+                    if self.scope.syntax.is_strict()
+                        && text.starts_with("${")
+                        && (self.scope.is_dash() || !text.contains('/')) =>
+                {
                     return Err(error("Bad substitution").into());
                 }
                 // Arrays are not simulated, so treat an array as an unknown value.
@@ -160,14 +181,14 @@ impl Shell {
                         Some(self.expand_text(cx, word)?).filter(|message| !message.is_empty());
                     let default =
                         if *for_empty { "parameter not set or null" } else { "parameter not set" };
-                    return Err(self.unset_error(name, message.as_deref().unwrap_or(default)));
+                    return Err(self.unset_error(cx, name, message.as_deref().unwrap_or(default)));
                 }
                 _ => {}
             }
         } else if value.is_none() {
             value = image_value(cx, name)?;
             if value.is_none() && self.has_option('u') {
-                return Err(self.unset_error(name, "parameter not set"));
+                return Err(self.unset_error(cx, name, "parameter not set"));
             }
         }
         if name == "@" || name == "*" && origin != Origin::Quoted {
@@ -186,8 +207,12 @@ impl Shell {
         Ok(pieces)
     }
 
-    fn unset_error(&self, name: &str, message: &str) -> Interruption {
-        Stop::Failed(if self.scope.is_bash { 1 } else { 2 }, format!("{name}: {message}")).into()
+    fn unset_error(&self, cx: &Context, name: &str, message: &str) -> Interruption {
+        let is_inline =
+            self.has_option('c') && !self.has_option('e') && self.scope.pid == cx.current().pid;
+        let in_bash = if is_inline { 127 } else { 1 };
+        Stop::Failed(if self.scope.is_bash() { in_bash } else { 2 }, format!("{name}: {message}"))
+            .into()
     }
 
     fn modify(
@@ -198,7 +223,7 @@ impl Shell {
     ) -> Expanded<String> {
         Ok(match modifier {
             None | Some(Modifier::Fallback { .. }) => value,
-            Some(Modifier::Replace { .. } | Modifier::Slice { .. }) if self.scope.is_dash => {
+            Some(Modifier::Replace { .. } | Modifier::Slice { .. }) if self.scope.is_dash() => {
                 return Err(error("Bad substitution").into());
             }
             Some(_) if unknown::is_unknown(&value) => {
@@ -269,7 +294,7 @@ impl Shell {
                     cx.variables().get("IFS").unwrap_or(" ").chars().take(1).collect();
                 scope.arguments.join(&separator)
             }
-            "RANDOM" | "EPOCHSECONDS" if scope.is_dash => return Ok(None),
+            "RANDOM" | "EPOCHSECONDS" if scope.is_dash() => return Ok(None),
             "RANDOM" => {
                 cx.has_effect = true;
                 // Generate the next random number with SplitMix64.
@@ -278,12 +303,12 @@ impl Shell {
                 ((mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb) >> 49).to_string()
             }
             "EPOCHSECONDS" => cx.unix_time().0.to_string(),
-            "UID" | "EUID" if scope.is_bash => cx.files.user.uid.to_string(),
-            "SECONDS" if scope.is_bash => {
+            "UID" | "EUID" if scope.is_bash() => cx.files.user.uid.to_string(),
+            "SECONDS" if scope.is_bash() => {
                 cx.has_effect = true;
                 (cx.now().saturating_sub(scope.started_at) / 1_000_000_000).to_string()
             }
-            _ if scope.is_bash && name.starts_with("BASH")
+            _ if scope.is_bash() && name.starts_with("BASH")
                 || super::builtins::is_listed(UNSUPPORTED_VARIABLES, name) =>
             {
                 return unknown_value(cx, name, unknown::VALUE);
@@ -336,6 +361,10 @@ impl arithmetic::Variables for ArithmeticVariables<'_, '_> {
             }
         });
         value.map_err(|stop| self.stop = Some(stop)).ok()
+    }
+
+    fn is_posix(&self) -> bool {
+        self.shell.scope.is_dash()
     }
 
     fn set(&mut self, name: &str, value: i64) -> Option<()> {

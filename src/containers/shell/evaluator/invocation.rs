@@ -5,8 +5,8 @@ use std::sync::Arc;
 use super::variables::check_size;
 use super::{Frame, Scope, Shell, error};
 use crate::command::{Context, Input, Outcome, Step, Stop};
-use crate::grammar::{Node, Repetition, SyntaxError, check_line, is_posix_line, parse_line};
-use crate::host::Dialect;
+use crate::grammar::{Node, Repetition, Syntax, SyntaxError, check_line, parse_line};
+
 use crate::limits::MAX_VARIABLE_BYTES;
 use crate::process_table::Body;
 
@@ -49,7 +49,7 @@ pub(super) struct LineReader {
 
 impl LineReader {
     /// Appends a line to the pending command. Returns the command's text if it is now complete.
-    fn add_line(&mut self, cx: &mut Context, line: &str) -> Option<String> {
+    fn add_line(&mut self, cx: &mut Context, line: &str, syntax: Syntax) -> Option<String> {
         match self.chunks.last_mut() {
             Some(chunk) if chunk.len() < CHUNK_BYTES => Arc::make_mut(chunk).push_str(line),
             Some(_) | None => self.chunks.push(Arc::new(line.to_owned())),
@@ -57,23 +57,24 @@ impl LineReader {
         self.size_bytes += line.len();
         self.has_prompted = false;
         let may_continue = line.ends_with('\n') && self.size_bytes <= MAX_VARIABLE_BYTES;
-        if may_continue && self.is_incomplete_after(cx, line) {
+        if may_continue && self.is_incomplete_after(cx, line, syntax) {
             return None;
         }
         Some(self.chunks.iter().map(|chunk| chunk.as_str()).collect())
     }
 
-    fn is_incomplete_after(&mut self, cx: &mut Context, line: &str) -> bool {
+    fn is_incomplete_after(&mut self, cx: &mut Context, line: &str, syntax: Syntax) -> bool {
         if self.delimiter.as_ref().is_some_and(|end| end.trim() != line.trim()) {
             return true;
         }
         self.outline.push_str(line);
         cx.charge(self.outline.len());
-        let (reason, repetition) = check_line(&self.outline);
+        let (reason, repetition) = check_line(&self.outline, syntax);
         self.delimiter = match reason {
             Some(SyntaxError::OpenHereDocument(end)) => Some(end),
             Some(SyntaxError::Incomplete(_)) => None,
-            Some(SyntaxError::Unexpected(_) | SyntaxError::TooDeep) | None => return false,
+            Some(SyntaxError::Unexpected(_) | SyntaxError::Invalid(_) | SyntaxError::TooDeep)
+            | None => return false,
         };
         let Some(repetition) = repetition else { return true };
         if let Some(index) = self.repetitions.iter().position(|(known, _)| *known == repetition) {
@@ -88,15 +89,18 @@ impl LineReader {
 /// Starts `sh` or `bash`.
 pub(crate) fn start(cx: &mut Context, arguments: &[String]) -> Outcome {
     let (name, pid) = (cx.current().argv[0].as_str().into(), cx.current().pid);
-    let is_bash = cx.name() == "bash";
-    let is_dash =
-        cx.name() == "dash" || cx.name() == "sh" && matches!(cx.dialect, Dialect::Dash { .. });
-    let scope = Scope { name, pid, started_at: cx.now(), is_bash, is_dash, ..Scope::default() };
+    let syntax = super::dialects::syntax_of(cx);
+    cx.process().env.is_bash = syntax == Syntax::Bash;
+    let scope = Scope { name, pid, started_at: cx.now(), syntax, ..Scope::default() };
     let mut shell = Shell { scope, random: cx.random_seed(), ..Shell::default() };
     shell.initialize_variables(cx)?;
     let mut operands = shell.set_options(cx, arguments, "cils")?.unwrap_or_default().iter();
     if shell.has_option('c') {
         let script = operands.next().ok_or_else(|| error("-c requires an argument"))?;
+        if shell.scope.is_dash() {
+            // Debian's dash does not replace itself with its last command, so it stays PID 1.
+            shell.push(Frame::List([].into(), 0));
+        }
         shell.push(Frame::Script(script.as_str().into(), 0));
         operands.next().into_iter().for_each(|name| shell.scope.name = name.as_str().into());
     } else if !shell.has_option('s')
@@ -153,7 +157,7 @@ impl Shell {
             for mut flag in letters.chars() {
                 if flag == 'o' {
                     let name = words.next().map_or("", String::as_str);
-                    if name.ends_with('\r') {
+                    if name.ends_with('\r') || name == "errtrace" && self.scope.is_dash() {
                         return Err(error(format!("illegal option -o {name}")));
                     } else if name == "pipefail" {
                         self.check_pipefail(cx)?;
@@ -180,12 +184,10 @@ impl Shell {
         text: &Arc<str>,
         offset: usize,
     ) -> Result<(), Stop> {
-        let (node, rest) =
-            parse_line(&text[offset..], false).map_err(|reason| self.syntax_error(cx, &reason))?;
-        let end = text.len() - rest.len();
-        if self.scope.is_dash && !is_posix_line(&text[offset..]) {
-            return Err(error("Syntax error: dash has no `function` and no `<<<`"));
-        }
+        let line = parse_line(&text[offset..], self.scope.syntax, false)
+            .map_err(|reason| self.syntax_error(cx, &reason))?;
+        let (node, rest, end) = (line.node, line.rest, text.len() - line.rest.len());
+        line.extension.into_iter().for_each(|extension| self.assume_extension(cx, extension));
         cx.charge(4 * (end - offset));
         if !rest.trim_start().is_empty() {
             self.push(Frame::Script(text.clone(), end));
@@ -204,9 +206,9 @@ impl Shell {
 
     fn syntax_error(&self, cx: &Context, reason: &SyntaxError) -> Stop {
         // Bash has syntax that this parser lacks, such as `select` and `@(a|b)`, so the script may be valid.
-        let may_be_bash = self.scope.is_bash && !cx.current().is_interactive;
+        let may_be_bash = self.scope.is_bash() && !cx.current().is_interactive;
         if *reason == SyntaxError::TooDeep
-            || may_be_bash && matches!(reason, SyntaxError::Unexpected(_))
+            || may_be_bash && matches!(reason, SyntaxError::Unexpected(_) | SyntaxError::Invalid(_))
         {
             return cx.unsupported(format!("({reason})"));
         }
@@ -242,14 +244,14 @@ impl Shell {
                 return Ok(Step::Wait(None));
             }
         };
-        let Some(text) = reader.add_line(cx, &line) else {
+        let Some(text) = reader.add_line(cx, &line, self.scope.syntax) else {
             self.push(Frame::Lines(reader));
             return Ok(Step::Continue);
         };
         self.push(Frame::Lines(LineReader::default()));
-        let (node, _) = parse_line(&text, line.ends_with('\n'))
+        let parsed = parse_line(&text, self.scope.syntax, line.ends_with('\n'))
             .map_err(|reason| self.syntax_error(cx, &reason))?;
-        self.run_line(cx, node);
+        self.run_line(cx, parsed.node);
         Ok(Step::Continue)
     }
 }

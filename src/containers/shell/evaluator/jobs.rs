@@ -106,7 +106,9 @@ impl Shell {
 
     pub(super) fn start_substitution(&mut self, cx: &mut Context, body: Node) -> Outcome {
         let (pipe, mut shell) = (cx.pipe(), self.subshell(cx, body));
-        shell.set_option('e', false);
+        // Only dash keeps `set -e` in a substitution, and there even inside a condition.
+        shell.set_option('e', self.scope.is_dash() && self.has_option('e'));
+        shell.stack.iter_mut().for_each(|(_, is_tested)| *is_tested &= !self.scope.is_dash());
         let child = cx.fork(Body::Shell(shell))?;
         child.env.descriptors.insert(1, Descriptor::Writer(pipe));
         self.push(Frame::Capture(child.pid, Vec::new()));

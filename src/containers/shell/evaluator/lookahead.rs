@@ -2,13 +2,13 @@
 
 use super::builtins::{is_builtin, is_listed};
 use super::{Frame, Shell};
-use crate::grammar::{Node, RedirectKind, SimpleCommand, Word, parse_script};
+use crate::grammar::{Node, RedirectKind, SimpleCommand, WhileLoop, Word, parse_script};
 use crate::host::Pid;
 use crate::program_model::Position;
 use crate::utilities::{is_simulated, parse_duration};
 
 /// Commands that scripts typically run after their main program has exited, to report the result or clean up.
-const HARMLESS_COMMANDS: &str = ": [ date echo exit false kill printf return rm test true wait";
+const HARMLESS_COMMANDS: &str = ": [ [[ date echo exit false kill printf return rm test true wait";
 /// The longest `sleep` that is treated as cleanup. A longer `sleep` is assumed to be there to keep the
 /// container running.
 const MAX_HARMLESS_SLEEP_NANOS: u64 = 600_000_000_000;
@@ -96,13 +96,11 @@ impl Shell {
 
     /// Whether the shell is in a loop that only a signal or, with `set -e`, a failure can end.
     pub(crate) fn is_in_unconditional_loop(&self) -> bool {
-        self.stack.iter().any(|(frame, _)| {
-            let Frame::While(running) = frame else { return false };
-            let definition = &running.definition;
-            !definition.until
-                && always_succeeds(&definition.test)
-                && !self.may_leave(&definition.body)
-        })
+        self.stack.iter().any(|(frame, _)| matches!(frame, Frame::While(running) if self.is_unconditional(&running.definition)))
+    }
+
+    pub(super) fn is_unconditional(&self, definition: &WhileLoop) -> bool {
+        !definition.until && always_succeeds(&definition.test) && !self.may_leave(&definition.body)
     }
 
     fn may_leave(&self, node: &Node) -> bool {

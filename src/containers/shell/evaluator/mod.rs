@@ -8,7 +8,7 @@
 //! | `jobs` | subshells, pipelines, background jobs |
 //! | `expansion` `fields` | parameters and substitutions; field splitting, globs and braces |
 //! | `builtins` `variables` `read` | the commands that change the shell |
-//! | `dash` | the differences of dash |
+//! | `dialects` | the differences between dash, BusyBox's shell and bash |
 //! | `assumptions` `lookahead` | going on without a result; what a script has still to run |
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html
@@ -16,7 +16,7 @@
 mod assumptions;
 mod builtins;
 mod control_flow;
-mod dash;
+mod dialects;
 mod expansion;
 mod fields;
 mod invocation;
@@ -32,7 +32,7 @@ use std::sync::Arc;
 pub(crate) use invocation::start;
 
 use crate::command::{Context, Outcome, Step, Stop};
-use crate::grammar::Node;
+use crate::grammar::{Node, Syntax};
 use crate::host::Pid;
 use crate::limits::MAX_STACK_FRAMES;
 use crate::process_table::Variable;
@@ -72,9 +72,18 @@ struct Scope {
     status: i32,
     pid: Pid,
     started_at: u64,
-    is_bash: bool,
-    is_dash: bool,
+    syntax: Syntax,
     call_depth: usize,
+}
+
+impl Scope {
+    fn is_bash(&self) -> bool {
+        self.syntax == Syntax::Bash
+    }
+
+    fn is_dash(&self) -> bool {
+        self.syntax == Syntax::Dash
+    }
 }
 
 type SavedVariables = Vec<(String, Option<Variable>)>;
@@ -158,16 +167,31 @@ impl Shell {
     }
 
     pub(crate) fn step(&mut self, cx: &mut Context) -> Outcome {
+        let untrapped = cx
+            .current()
+            .pending_signals
+            .iter()
+            .find(|signal| !cx.current().env.traps.contains_key(signal));
+        if let Some(&signal) =
+            untrapped.filter(|_| self.scope.is_bash() && cx.current().env.traps.contains_key(&0))
+        {
+            // Bash runs its `EXIT` trap at once, without waiting for the foreground command.
+            cx.process().pending_signals.remove(&signal);
+            return Ok(self.exit(cx, 128 + i32::from(signal)));
+        }
         self.handle_signals(cx);
         self.undo.clear();
         let Some((frame, is_tested)) = self.stack.pop() else {
             return Ok(self.exit(cx, self.scope.status));
         };
         self.is_tested = is_tested;
-        let outcome = self.resume(cx, frame);
+        let is_command = matches!(frame, Frame::Run(_) | Frame::For { .. });
+        let outcome = self.resume(cx, frame).map_err(|stop| cx.resolve_limit(stop));
         let Err(Stop::Failed(code, message)) = outcome else { return outcome };
         self.report(cx, &message);
-        if !cx.current().is_interactive {
+        if self.scope.is_bash() && is_command && code == 2 && !cx.current().is_interactive {
+            return Ok(self.skip_bash_line(cx));
+        } else if !cx.current().is_interactive {
             return Ok(self.exit(cx, code));
         }
         self.abandon_line(cx, code);
@@ -227,7 +251,7 @@ impl Shell {
     /// retries the command afterwards.
     fn attempt(&mut self, cx: &mut Context, node: Node) -> Outcome {
         if self.stack.len() > MAX_STACK_FRAMES {
-            return Err(error("commands or function calls are nested too deeply"));
+            return Err(Stop::Limit(2, "commands or function calls are nested too deeply".into()));
         }
         self.used_substitutions = 0;
         let outcome = match self.start_node(cx, &node) {

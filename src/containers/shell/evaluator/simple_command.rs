@@ -5,7 +5,9 @@ use super::variables::DECLARATIONS;
 use super::{Cleanup, Expanded, Frame, Shell};
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::files::{Device, FileError, absolute_path};
-use crate::grammar::{Node, Redirect, RedirectKind, SimpleCommand, Word, is_name_char, quote};
+use crate::grammar::{
+    Node, Redirect, RedirectKind, SimpleCommand, Syntax, Word, is_name_char, quote,
+};
 use crate::host::Stream;
 use crate::streams::Descriptor;
 use crate::unknown::{self, GuessKind};
@@ -21,7 +23,8 @@ impl Shell {
         let targets = self.expand_targets(cx, &command.redirects)?;
         let name = argv.first().map_or("", String::as_str);
         let is_special = is_listed(SPECIAL_BUILTINS, name);
-        let is_temporary = !argv.is_empty() && (!is_special || name == "exec");
+        let is_temporary =
+            !argv.is_empty() && (!is_special || name == "exec" || self.scope.is_bash());
         let mut saved = Vec::new();
         for (name, word) in &command.assignments {
             let value = self.expand_text(cx, word)?;
@@ -42,8 +45,8 @@ impl Shell {
             self.push(Frame::Cleanup(Cleanup::Restore(count, saved)));
         }
         if !self.redirect(cx, &command.redirects, targets)? {
-            let is_fatal = is_special && !cx.current().is_interactive && !self.scope.is_bash;
-            return Ok(if is_fatal { self.exit(cx, 1) } else { Step::Continue });
+            let is_fatal = is_special && !cx.current().is_interactive && !self.scope.is_bash();
+            return Ok(if is_fatal { self.exit(cx, self.scope.status) } else { Step::Continue });
         }
         if argv.is_empty() {
             return Ok(self.finish(self.substitutions.last().map_or(0, |(_, status)| *status)));
@@ -53,6 +56,13 @@ impl Shell {
         }
         let is_active = self.scope.active_aliases.iter().any(|alias| alias == literal);
         if let Some(text) = self.scope.aliases.get(literal).filter(|_| !is_active) {
+            if self.scope.syntax != Syntax::Any
+                && !cx.current().is_interactive
+                && !cx.is_workstation()
+            {
+                // In a script, whether an alias applies depends on the shell and on the line that defines it.
+                return Err(cx.unsupported(format!("alias {literal}")).into());
+            }
             // Simplified: an alias is replaced when its command runs, not when it is parsed.
             let script =
                 argv[1..].iter().fold(text.clone(), |script, word| script + " " + &quote(word));
@@ -90,17 +100,19 @@ impl Shell {
             let pid = cx.spawn(argv.to_vec())?.pid;
             return Ok(self.await_children(cx, vec![pid]));
         }
-        if name == "time" && cx.assumes() {
+        if self.lacks_builtin(name) {
+            self.report(cx, &format!("{name}: not found"));
+            return Ok(self.finish(127));
+        } else if name == "time" && cx.assumes() {
             return self.run_command(cx, arguments, false);
         }
         cx.builtin = Some(name.clone());
-        let in_dash =
-            self.scope.is_dash.then(|| self.run_dash_builtin(cx, name, arguments)).flatten();
-        let status = in_dash.or_else(|| Self::status_for_unknown_arguments(cx, name, arguments));
-        let outcome = match status {
-            Some(status) => Ok(self.finish(status)),
-            None => self.run_builtin(cx, name, arguments),
-        };
+        let outcome = self.check_builtin(cx, name, arguments).and_then(|status| {
+            match status.or_else(|| Self::status_for_unknown_arguments(cx, name, arguments)) {
+                Some(status) => Ok(self.finish(status)),
+                None => self.run_builtin(cx, name, arguments),
+            }
+        });
         let outcome = match outcome {
             Err(Stop::NotSimulated(what)) if cx.assumes() => {
                 Ok(self.finish(Self::assume_builtin(cx, name, what)))
@@ -108,13 +120,13 @@ impl Shell {
             outcome => outcome,
         };
         cx.builtin = None;
-        match cx.write_error.take().map_or(outcome, Err) {
-            Err(Stop::Failed(code, message)) if is_special && !self.scope.is_bash => {
+        match cx.write_error.take().map_or(outcome, Err).map_err(|stop| cx.resolve_limit(stop)) {
+            Err(Stop::Failed(code, message)) if is_special && !self.scope.is_bash() => {
                 Err(Stop::Failed(code, format!("{name}: {message}")))
             }
             Err(Stop::Failed(code, message)) => {
                 self.report(cx, &format!("{name}: {message}"));
-                Ok(self.finish(code))
+                Ok(self.finish(self.failure_status(name, code)))
             }
             outcome => outcome,
         }
@@ -139,7 +151,7 @@ impl Shell {
             let opened = self.open(cx, redirect.kind, target);
             if let Err(Stop::Failed(code, message)) = opened {
                 self.report(cx, &message);
-                self.scope.status = code;
+                self.scope.status = if self.scope.is_dash() { 2 } else { code };
                 return Ok(false);
             }
             let old = cx.set_descriptor(redirect.fd.into(), opened?);

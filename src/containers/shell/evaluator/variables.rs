@@ -14,10 +14,13 @@ pub(super) const DECLARATIONS: &str = "export local readonly declare typeset";
 
 pub(super) fn check_size(bytes: usize) -> Result<(), Stop> {
     if bytes > MAX_VARIABLE_BYTES {
-        return Err(error(format!(
-            "out of memory (at most {} MiB of variables or arguments)",
-            MAX_VARIABLE_BYTES >> 20
-        )));
+        return Err(Stop::Limit(
+            2,
+            format!(
+                "out of memory (at most {} MiB of variables or arguments)",
+                MAX_VARIABLE_BYTES >> 20
+            ),
+        ));
     }
     Ok(())
 }
@@ -78,8 +81,8 @@ impl Shell {
     pub(super) fn assign(&mut self, cx: &mut Context, name: &str, value: &str) -> Result<(), Stop> {
         match name {
             "RANDOM" => self.random = value.parse().unwrap_or_default(),
-            "SECONDS" if self.scope.is_bash && value == "0" => self.scope.started_at = cx.now(),
-            "SECONDS" if self.scope.is_bash => return Err(cx.unsupported("SECONDS=")),
+            "SECONDS" if self.scope.is_bash() && value == "0" => self.scope.started_at = cx.now(),
+            "SECONDS" if self.scope.is_bash() => return Err(cx.unsupported("SECONDS=")),
             _ => {
                 let old = writable(cx, name)?;
                 check_size(
@@ -146,9 +149,14 @@ impl Shell {
         });
         if let Some(locals) = locals.filter(|locals| locals.iter().all(|(local, _)| local != name))
         {
-            let unset =
-                Variable { is_exported: writable(cx, name)?.is_exported, ..Variable::default() };
-            locals.push((name.into(), cx.variables().replace(name, Some(unset))));
+            // In dash, a local variable starts with the outer value.
+            let outer = writable(cx, name)?;
+            let local = if self.scope.is_dash() {
+                outer
+            } else {
+                Variable { is_exported: outer.is_exported, ..Variable::default() }
+            };
+            locals.push((name.into(), cx.variables().replace(name, Some(local))));
         }
         Ok(())
     }

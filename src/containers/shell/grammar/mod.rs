@@ -2,19 +2,40 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `parser` | lists, pipelines, compound commands, redirections |
+//! | `parser` `redirections` | lists, pipelines and compound commands; redirections |
 //! | `words` | quotes, expansions, here-documents |
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html, 2.2 to 2.10.
 
 mod parser;
+mod redirections;
 mod words;
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 pub use parser::parse_script;
-pub(crate) use parser::{Repetition, check_line, is_posix_line, parse_line};
+pub(crate) use parser::{Repetition, check_line, parse_line};
+
+/// The shell whose grammar the parser follows.
+///
+/// Source: the answers that `.ci/record-shells` records.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Syntax {
+    /// The shell is unknown, so the syntax of BusyBox and the common syntax of bash are accepted.
+    #[default]
+    Any,
+    Bash,
+    Ash,
+    Dash,
+}
+
+impl Syntax {
+    /// Whether the shell rejects the syntax that only bash has.
+    pub(crate) const fn is_strict(self) -> bool {
+        matches!(self, Self::Ash | Self::Dash)
+    }
+}
 
 /// A command. Cloning it is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -175,11 +196,12 @@ impl Word {
         self.parts.iter().any(|part| matches!(part, Part::Quoted(_)))
     }
 
-    /// Splits `NAME=value`. `NAME+=value` becomes `NAME=${NAME}value`.
-    pub(crate) fn as_assignment(&self) -> Option<(String, Word)> {
+    /// Splits `NAME=value`. In a shell that has it, `NAME+=value` becomes `NAME=${NAME}value`.
+    pub(crate) fn as_assignment(&self, syntax: Syntax) -> Option<(String, Word)> {
         let (Part::Text(first), rest) = self.parts.split_first()? else { return None };
         let (target, value) = first.split_once('=')?;
-        let name = Some(target.strip_suffix('+').unwrap_or(target)).filter(|name| is_name(name))?;
+        let appended = target.strip_suffix('+').filter(|_| !syntax.is_strict());
+        let name = Some(appended.unwrap_or(target)).filter(|name| is_name(name))?;
         let before = (name != target).then(|| Part::Variable { name: name.into(), modifier: None });
         let parts = before.into_iter().chain([Part::Text(value.into())]).chain(rest.to_vec());
         Some((name.into(), Word { parts: parts.collect() }))
@@ -193,6 +215,8 @@ pub enum SyntaxError {
     /// The text ends inside a here-document that has this delimiter.
     OpenHereDocument(String),
     Unexpected(String),
+    /// A name or a number that the shell does not accept in this place.
+    Invalid(&'static str),
     TooDeep,
 }
 
@@ -203,6 +227,7 @@ impl fmt::Display for SyntaxError {
             Self::Incomplete(message) => f.write_str(message),
             Self::OpenHereDocument(end) => write!(f, "missing \"{end}\""),
             Self::Unexpected(token) => write!(f, "unexpected {token}"),
+            Self::Invalid(what) => write!(f, "bad {what}"),
             Self::TooDeep => f.write_str("nested too deeply"),
         }
     }

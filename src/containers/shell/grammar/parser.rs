@@ -1,11 +1,8 @@
-//! Parses lists, pipelines, compound commands and redirections.
+//! Parses lists, pipelines and compound commands.
 
-use std::sync::Arc;
-
+use super::redirections::stderr_to_stdout;
 use super::words::{HereDocument, METACHARACTERS, Quoting};
-use super::{
-    Node, Part, Redirect, RedirectKind, SimpleCommand, SyntaxError, WhileLoop, Word, is_name,
-};
+use super::{Node, Part, SimpleCommand, Syntax, SyntaxError, WhileLoop, Word, is_name};
 use crate::limits::MAX_SYNTAX_DEPTH;
 
 pub(super) type Parsed<T> = Result<T, SyntaxError>;
@@ -14,15 +11,25 @@ pub(super) type Parsed<T> = Result<T, SyntaxError>;
 const CLOSERS: [&str; 11] =
     ["", ")", ";;", "}", "then", "elif", "else", "fi", "do", "done", "esac"];
 
+/// The syntax beyond POSIX that BusyBox's shell shares with bash. Dash has none of it.
+const ASH_EXTENSIONS: [&str; 4] = ["&>", "$'", "<(", "function"];
+
 /// Parses a whole script into a [`Node::List`].
 pub fn parse_script(script: &str) -> Result<Node, SyntaxError> {
-    Parser::new(script, 0).block("")
+    Parser::new(script, Syntax::Any).block("")
 }
 
-/// Parses the commands of the first line, with its continuation lines. Returns the rest of the text too.
-pub(crate) fn parse_line(text: &str, may_continue: bool) -> Parsed<(Node, &str)> {
-    let mut parser = Parser { may_continue, ..Parser::new(text, 0) };
-    parser.line().map(|node| (node, parser.rest))
+/// The commands of a script's first line, with its continuation lines.
+pub(crate) struct Line<'a> {
+    pub(crate) node: Node,
+    pub(crate) rest: &'a str,
+    /// The first syntax in the line that POSIX lacks.
+    pub(crate) extension: Option<&'static str>,
+}
+
+pub(crate) fn parse_line(text: &str, syntax: Syntax, may_continue: bool) -> Parsed<Line<'_>> {
+    let mut parser = Parser { may_continue, ..Parser::new(text, syntax) };
+    parser.line().map(|node| Line { node, rest: parser.rest, extension: parser.extension })
 }
 
 /// A repeated construct of the grammar, such as a command list or a quoted string, identified by its offset
@@ -34,17 +41,10 @@ pub(crate) type Repetition = (usize, &'static str);
 
 /// Parses a possibly incomplete line. Returns the syntax error, if any, and the repeated construct inside
 /// which the text ends.
-pub(crate) fn check_line(text: &str) -> (Option<SyntaxError>, Option<Repetition>) {
-    let mut parser = Parser { may_continue: true, ..Parser::new(text, 0) };
+pub(crate) fn check_line(text: &str, syntax: Syntax) -> (Option<SyntaxError>, Option<Repetition>) {
+    let mut parser = Parser { may_continue: true, ..Parser::new(text, syntax) };
     let error = parser.line().err();
     (error, parser.repetition.map(|(length, kind)| (text.len() - length, kind)))
-}
-
-/// Whether the first command line of the text avoids the non-POSIX `function` keyword and here-strings.
-pub(crate) fn is_posix_line(text: &str) -> bool {
-    let mut parser = Parser::new(text, 0);
-    while parser.eat("\n") {}
-    parser.list(true).is_err() || !parser.has_extension
 }
 
 pub(super) struct Parser<'a> {
@@ -54,22 +54,30 @@ pub(super) struct Parser<'a> {
     pub(super) may_continue: bool,
     /// The here-documents that start on the next line.
     pub(super) pending: Vec<HereDocument>,
-    /// Whether the parser has read syntax that dash does not support.
-    has_extension: bool,
+    pub(super) syntax: Syntax,
+    extension: Option<&'static str>,
     /// The [`Repetition`] inside which the text ends, with its offset counted from the end of the text.
     repetition: Option<(usize, &'static str)>,
 }
 
 impl<'a> Parser<'a> {
-    pub(super) fn new(rest: &'a str, depth: u32) -> Self {
+    pub(super) fn new(rest: &'a str, syntax: Syntax) -> Self {
         Self {
             rest,
-            depth,
+            depth: 0,
             may_continue: false,
             pending: Vec::new(),
-            has_extension: false,
+            syntax,
+            extension: None,
             repetition: None,
         }
+    }
+
+    /// Whether the shell has this syntax, which POSIX lacks. Records that the text uses it.
+    pub(super) fn allows(&mut self, extension: &'static str) -> bool {
+        self.extension.get_or_insert(extension);
+        !self.syntax.is_strict()
+            || self.syntax == Syntax::Ash && ASH_EXTENSIONS.contains(&extension)
     }
 
     /// Records that the parser is between two items of a repeated construct. `start` is the value that `rest`
@@ -102,13 +110,15 @@ impl<'a> Parser<'a> {
 
     /// Returns the next operator, or the text up to the next metacharacter, without consuming it. Returns an
     /// empty string at the end of the input.
-    fn peek(&mut self) -> &'a str {
+    pub(super) fn peek(&mut self) -> &'a str {
         while self.strip(" ") || self.strip("\t") || self.strip("\\\n") {}
         if self.rest.starts_with('#') {
             self.take_while(|ch| ch != '\n');
         }
         let length = match self.rest.as_bytes() {
-            [b';', b';', ..] | [b'&', b'&' | b'>', ..] | [b'|', b'|' | b'&', ..] => 2,
+            [b';', b';', ..] | [b'&', b'&', ..] | [b'|', b'|', ..] => 2,
+            [b'&', b'>', ..] if self.syntax != Syntax::Dash => 2,
+            [b'|', b'&', ..] if self.allows("|&") => 2,
             _ => self
                 .rest
                 .find(|ch| METACHARACTERS.contains(ch))
@@ -151,14 +161,16 @@ impl<'a> Parser<'a> {
 
     fn next_word(&mut self) -> Parsed<Option<Word>> {
         let is_word = self.peek().starts_with(|ch| !METACHARACTERS.contains(ch));
-        if self.strip("<(") || self.strip(">(") {
+        let is_substitution = self.rest.starts_with("<(") || self.rest.starts_with(">(");
+        if is_substitution && self.allows("<(") {
+            self.rest = &self.rest[2..];
             self.block(")")?;
             return Ok(Some(Word { parts: vec![Part::Unsupported("<(…)".into())] }));
         }
         is_word.then(|| self.word(METACHARACTERS, Quoting::None)).transpose()
     }
 
-    fn required_word(&mut self) -> Parsed<Word> {
+    pub(super) fn required_word(&mut self) -> Parsed<Word> {
         self.next_word()?.ok_or_else(|| self.unexpected())
     }
 
@@ -222,6 +234,9 @@ impl<'a> Parser<'a> {
 
     fn pipeline(&mut self) -> Parsed<Node> {
         let is_negated = self.eat("!");
+        if is_negated && self.syntax != Syntax::Any && self.peek() == "!" {
+            return Err(self.unexpected());
+        }
         let (start, mut nodes) = (self.rest, Vec::new());
         let mut node = self.nested(Self::command)?;
         while let operator @ ("|" | "|&") = self.peek() {
@@ -243,7 +258,7 @@ impl<'a> Parser<'a> {
 
     fn command(&mut self) -> Parsed<Node> {
         self.require_command()?;
-        let node = if let Some(text) = self.double_parentheses() {
+        let node = if let Some(text) = self.arithmetic_command() {
             Node::Arithmetic(self.expression(text)?.into())
         } else {
             let (token, start) = (self.peek(), self.rest);
@@ -260,9 +275,8 @@ impl<'a> Parser<'a> {
                 }
                 "for" => self.for_loop()?,
                 "case" => self.case()?,
-                "[[" => self.test()?,
-                "function" => {
-                    self.has_extension = true;
+                "[[" if self.allows("[[") => self.test()?,
+                "function" if self.allows("function") => {
                     return self.required_word().and_then(|name| self.function(&name));
                 }
                 _ => {
@@ -278,6 +292,11 @@ impl<'a> Parser<'a> {
         } else {
             Node::Redirected(node.into(), redirects.into())
         })
+    }
+
+    /// Reads `((…))` in a shell that has it. Other shells read two nested subshells.
+    fn arithmetic_command(&mut self) -> Option<&'a str> {
+        (self.rest.starts_with("((") && self.allows("((")).then(|| self.double_parentheses())?
     }
 
     fn conditional(&mut self) -> Parsed<Node> {
@@ -304,16 +323,21 @@ impl<'a> Parser<'a> {
 
     fn for_loop(&mut self) -> Parsed<Node> {
         let name = self.peek();
-        if let Some(header) = self.double_parentheses() {
+        if let Some(header) = self.arithmetic_command() {
             return self.arithmetic_for(header);
         }
-        if !is_name(name) {
+        if !is_name(name) && self.syntax.is_strict() {
+            return Err(SyntaxError::Invalid("for loop variable"));
+        } else if !is_name(name) {
             return Err(self.unexpected());
         }
         self.strip(name);
         self.newlines()?;
-        let words =
-            if self.eat("in") { self.words()? } else { Parser::new("\"$@\"", 0).words()? };
+        let words = if self.eat("in") {
+            self.words()?
+        } else {
+            Parser::new("\"$@\"", self.syntax).words()?
+        };
         Ok(Node::For { name: name.into(), words: words.into(), body: self.loop_body()?.into() })
     }
 
@@ -377,7 +401,18 @@ impl<'a> Parser<'a> {
         if self.eat("(") {
             self.expect(")")?;
         }
-        Ok(Node::Function { name, body: self.nested(Self::command)?.into() })
+        let body = self.nested(Self::command)?;
+        if self.syntax == Syntax::Bash && matches!(body, Node::Simple(_)) {
+            return Err(SyntaxError::Invalid("function body"));
+        }
+        Ok(Node::Function { name, body: body.into() })
+    }
+
+    /// In BusyBox's shell, `[[` is an ordinary command, except that `&&` and `||` are among its arguments.
+    fn is_in_ash_test(&self, words: &[Word]) -> bool {
+        self.syntax == Syntax::Ash
+            && words.first().and_then(Word::as_literal) == Some("[[")
+            && words.iter().all(|word| word.as_literal() != Some("]]"))
     }
 
     fn simple_command(&mut self) -> Parsed<Node> {
@@ -388,17 +423,39 @@ impl<'a> Parser<'a> {
                 self.mark_repetition(start, "arguments");
             }
             while self.redirect(&mut command.redirects)? {}
+            if let operator @ ("&&" | "||") = self.peek()
+                && self.is_in_ash_test(&command.words)
+            {
+                self.strip(operator);
+                command.words.push(Word::literal(operator));
+                continue;
+            }
             let Some(mut word) = self.next_word()? else { break };
-            if word.as_literal().is_some_and(|text| text.ends_with('=')) && self.strip("(") {
+            if word.as_literal().is_some_and(|text| text.ends_with('='))
+                && self.rest.starts_with('(')
+                && self.allows("NAME=(…)")
+                && self.strip("(")
+            {
                 while self.eat("\n") || self.next_word()?.is_some() {}
                 self.expect(")")?;
                 word.parts.push(Part::Unsupported("NAME=(…)".into()));
             }
             if !command.words.is_empty() {
                 command.words.push(word);
-            } else if let Some(assignment) = word.as_assignment() {
+            } else if let Some(assignment) = word.as_assignment(self.syntax) {
+                if word.as_assignment(Syntax::Dash).is_none() {
+                    self.allows("+=");
+                }
                 command.assignments.push(assignment);
             } else if self.peek() == "(" {
+                if self.syntax.is_strict() && !word.as_literal().is_some_and(is_name) {
+                    let is_array = word.as_assignment(Syntax::Any).is_some();
+                    return Err(if is_array {
+                        self.unexpected()
+                    } else {
+                        SyntaxError::Invalid("function name")
+                    });
+                }
                 return self.function(&word);
             } else {
                 command.words.push(word);
@@ -409,59 +466,4 @@ impl<'a> Parser<'a> {
         }
         Ok(Node::Simple(command.into()))
     }
-
-    /// Parses a redirection if one follows.
-    fn redirect(&mut self, into: &mut Vec<Redirect>) -> Parsed<bool> {
-        use RedirectKind::{Append, Duplicate, Overwrite, Read, ReadWrite, Text, Write};
-        const OPERATORS: [&str; 12] =
-            ["<<<", "<<-", "<<", "<&", "<>", "<", ">>", ">&", ">|", ">", "&>>", "&>"];
-        self.peek();
-        let start = self.rest;
-        let digits = self.take_while(|ch| ch.is_ascii_digit());
-        let number = digits.parse::<u8>().ok().filter(|_| !self.rest.starts_with('&'));
-        let operator = OPERATORS.into_iter().find(|operator| self.strip(operator));
-        let is_valid = digits.is_empty() == number.is_none() && !self.rest.starts_with('(');
-        let Some(operator) = operator.filter(|_| is_valid) else {
-            self.rest = start;
-            return Ok(false);
-        };
-        let fd = number.unwrap_or(operator.starts_with(['>', '&']).into());
-        self.peek();
-        let start = self.rest;
-        let mut target = self.required_word()?;
-        let is_file =
-            target.as_literal().is_some_and(|text| text != "-" && text.parse::<u8>().is_err());
-        let is_both = operator.starts_with('&') || operator == ">&" && fd == 1 && is_file;
-        let kind = match operator {
-            "<<" | "<<-" => {
-                let document = HereDocument {
-                    delimiter: self.since(start).replace(['\'', '"', '\\'], ""),
-                    is_quoted: target.is_quoted(),
-                    strips_tabs: operator == "<<-",
-                    body: Arc::default(),
-                };
-                into.push(Redirect { fd, kind: Text, target: document.body.clone() });
-                self.pending.push(document);
-                return Ok(true);
-            }
-            "<<<" => {
-                self.has_extension = true;
-                target.push('\n');
-                Text
-            }
-            "<" => Read,
-            "<>" => ReadWrite,
-            ">|" => Overwrite,
-            ">>" | "&>>" => Append,
-            "<&" | ">&" if !is_both => Duplicate,
-            _ => Write,
-        };
-        into.push(Redirect::new(fd, kind, target));
-        into.extend(is_both.then(stderr_to_stdout));
-        Ok(true)
-    }
-}
-
-fn stderr_to_stdout() -> Redirect {
-    Redirect::new(2, RedirectKind::Duplicate, Word::literal("1"))
 }

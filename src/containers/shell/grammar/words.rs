@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use super::parser::{Parsed, Parser};
-use super::{Expression, Modifier, Part, SyntaxError, Word, is_name_char};
+use super::{Expression, Modifier, Part, Syntax, SyntaxError, Word, is_name_char};
 use crate::utilities::printf::unescape;
 
 /// Characters that end an unquoted word.
@@ -55,7 +55,9 @@ impl<'a> Parser<'a> {
 
     /// Parses an extracted piece of text with a separate parser. Further input lines cannot continue it.
     fn inner<T>(&self, text: &str, parse: fn(&mut Parser) -> Parsed<T>) -> Parsed<T> {
-        Parser::new(text, self.depth).nested(parse).map_err(|error| {
+        let mut parser = Parser::new(text, self.syntax);
+        parser.depth = self.depth;
+        parser.nested(parse).map_err(|error| {
             let is_cut = matches!(error, SyntaxError::Incomplete(_));
             if is_cut { SyntaxError::Unexpected("end of file".into()) } else { error }
         })
@@ -123,7 +125,18 @@ impl<'a> Parser<'a> {
             variable
                 .filter(|_| is_whole)
                 .unwrap_or_else(|| Part::Unsupported(format!("${}", self.since(start))))
-        } else if quoting == Quoting::None && self.strip("'") {
+        } else if self.syntax == Syntax::Bash && self.rest.starts_with('[') {
+            Part::Unsupported("$[…]".into())
+        } else if self.syntax == Syntax::Bash
+            && quoting == Quoting::None
+            && self.rest.starts_with('"')
+        {
+            Part::Text(String::new())
+        } else if quoting == Quoting::None
+            && self.rest.starts_with('\'')
+            && self.allows("$'")
+            && self.strip("'")
+        {
             let mut text = String::new();
             while let Some(ch) = self.next_if(|ch| ch != '\'') {
                 text.push(self.next_if(|next| ch == '\\' && "'\"".contains(next)).unwrap_or(ch));
@@ -153,10 +166,15 @@ impl<'a> Parser<'a> {
             self.rest = &start[end + 1..];
             return Ok(Part::Unsupported("$($(…))".into()));
         }
-        Ok(Part::Substitution {
-            body: body?,
-            source: self.since(start).strip_suffix(')').unwrap_or_default().into(),
-        })
+        let (mut body, source) = (body?, self.since(start).strip_suffix(')').unwrap_or_default());
+        // Bash reads the file of `$(< file)`. In other shells, a redirection alone prints nothing.
+        if self.syntax == Syntax::Bash
+            && source.trim_start().starts_with('<')
+            && !source.contains("<(")
+        {
+            body = self.inner(&format!("cat {source}"), |parser| parser.block(""))?;
+        }
+        Ok(Part::Substitution { body, source: source.into() })
     }
 
     fn braced_variable(&mut self, quoting: Quoting) -> Parsed<Option<Part>> {
@@ -207,7 +225,14 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn expression(&self, text: &str) -> Parsed<Expression> {
-        let word = self.inner(text, |parser| parser.word("", Quoting::Double))?.into_quoted();
+        // Only bash removes quotes from an expression.
+        let parse = |parser: &mut Parser| {
+            parser.word(
+                "",
+                if parser.syntax.is_strict() { Quoting::HereDocument } else { Quoting::Double },
+            )
+        };
+        let word = self.inner(text, parse)?.into_quoted();
         Ok(Expression { source: text.into(), word })
     }
 

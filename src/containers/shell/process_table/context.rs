@@ -190,7 +190,11 @@ impl<'a> Context<'a> {
         if let Err(error) = self.try_write(fd, bytes)
             && fd == 1
         {
-            self.write_error = Some(Stop::Failed(1, format!("write error: {error}")));
+            // Only the limit on output can make a write to a session fail.
+            let is_limit =
+                matches!(self.current().env.descriptors.get(&fd), Some(Descriptor::Output(..)));
+            let stop = if is_limit { Stop::Limit } else { Stop::Failed };
+            self.write_error = Some(stop(1, format!("write error: {error}")));
         }
     }
 
@@ -273,7 +277,7 @@ impl<'a> Context<'a> {
     pub(crate) fn charge_within_limit(&mut self, bytes: usize) -> Result<(), Stop> {
         self.charge(bytes);
         if self.work_bytes > MAX_STEP_WORK_BYTES {
-            return Err(Stop::Failed(2, "the expansion takes too much work".into()));
+            return Err(Stop::Limit(2, "the expansion takes too much work".into()));
         }
         Ok(())
     }
@@ -354,7 +358,7 @@ impl<'a> Context<'a> {
         let held: usize =
             self.table.buffers.values().map(|buffer| buffer.unread().len() + PIPE_BYTES).sum();
         if held > 8 * MAX_BUFFER_BYTES {
-            return Err(Stop::Failed(1, "Too many open files".into()));
+            return Err(Stop::Limit(1, "Too many open files".into()));
         }
         self.charge(bytes.len() / 8);
         Ok(Descriptor::Reader(self.table.add_buffer(Buffer::new(bytes, false))))
@@ -366,7 +370,7 @@ impl<'a> Context<'a> {
             let message = format!(
                 "can't fork: Resource temporarily unavailable (at most {MAX_PROCESSES} processes)"
             );
-            return Err(Stop::Failed(2, message));
+            return Err(Stop::Limit(2, message));
         }
         self.charge((2 + count / 2) * BYTES_PER_STEP);
         let pid = self.table.next_pid();

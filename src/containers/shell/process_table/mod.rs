@@ -23,7 +23,7 @@ pub(crate) use context::Context;
 use process::External;
 pub(crate) use process::{Body, Environment, Process, Revision, Variable, Variables};
 
-use crate::command::Input;
+use crate::command::{Input, Stop};
 use crate::evaluator::Shell;
 use crate::host::{Event, NotSimulated, Pid, Spawn, Stdin, Stream, signals};
 use crate::limits::{BURST_STEPS, MAX_BUFFER_BYTES, STEPS_PER_SECOND};
@@ -50,6 +50,8 @@ pub struct ProcessTable {
     last_id: u64,
     signal_count: u64,
     random_count: u64,
+    /// Whether `date` tells only seconds, with which a script measures elapsed time.
+    pub(crate) hides_calendar: bool,
     /// The function that decodes a script's bytes into text. It is set only on a workstation.
     pub(crate) script_decoder: Option<ScriptDecoder>,
 }
@@ -157,6 +159,11 @@ impl ProcessTable {
         self.sessions.entry(session).and_modify(|session| session.assumes = true);
     }
 
+    /// Makes the calendar date and the time of day unknown to `date`.
+    pub const fn hide_calendar(&mut self) {
+        self.hides_calendar = true;
+    }
+
     /// Whether a session's first process is a shell in an infinite loop, which only a signal can end.
     pub fn is_in_endless_loop(&self, session: Pid) -> bool {
         self.shell(session).is_some_and(Shell::is_in_endless_loop)
@@ -168,7 +175,7 @@ impl ProcessTable {
 
     /// Whether a process has a trap or a handler for a signal.
     pub fn handles(&self, pid: Pid, signal: u8) -> bool {
-        self.process(pid).is_some_and(|process| process.env.traps.contains_key(&signal))
+        self.process(pid).is_some_and(|process| process.env.handles(signal))
     }
 
     fn has_open_stdin(&self, pid: Pid) -> bool {
@@ -360,8 +367,8 @@ impl ProcessTable {
             self.events.push(Event::Cancelled { pid });
             return (Vec::new(), false);
         } else if external.read_bytes > MAX_BUFFER_BYTES {
-            self.external_output(pid, Stream::Stderr, b"out of memory\n");
-            self.external_exit(pid, 1);
+            let limit = Stop::Limit(1, "out of memory".into());
+            self.update_external(pid, |external| external.result = Some(Err(limit)));
             self.events.push(Event::Cancelled { pid });
             return (Vec::new(), false);
         }
@@ -378,7 +385,7 @@ impl ProcessTable {
 
     /// Ends an external program whose result is unknown.
     pub fn external_not_simulated(&mut self, pid: Pid, what: NotSimulated) {
-        self.update_external(pid, |external| external.result = Some(Err(what)));
+        self.update_external(pid, |external| external.result = Some(Err(what.into())));
     }
 
     fn update_external(&mut self, pid: Pid, update: impl FnOnce(&mut External)) {

@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::NotSimulated;
-use crate::command::Command;
+use crate::command::{Command, Stop};
 use crate::evaluator::Shell;
-use crate::host::{Pid, Stream};
+use crate::host::{Pid, Stream, signals};
 use crate::network::NetworkReply;
 use crate::streams::{BufferId, Descriptor};
 
@@ -64,7 +63,16 @@ pub(crate) struct Environment {
     /// The trap action for each signal. An empty action ignores the signal, and only ignored signals are
     /// inherited by children.
     pub(crate) traps: BTreeMap<u8, Arc<str>>,
+    /// Whether the shell is bash, which runs its `EXIT` trap when a signal ends it.
+    pub(crate) is_bash: bool,
     pub(super) is_user_changed: bool,
+}
+
+impl Environment {
+    pub(super) fn handles(&self, signal: u8) -> bool {
+        let is_fatal = [signals::HUP, signals::INT, signals::TERM].contains(&signal);
+        self.traps.contains_key(&signal) || self.is_bash && is_fatal && self.traps.contains_key(&0)
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -82,7 +90,7 @@ pub(crate) enum Body {
 pub(crate) struct External {
     pub(super) is_opaque: bool,
     pub(super) output: Vec<(Stream, Vec<u8>)>,
-    pub(super) result: Option<Result<i32, NotSimulated>>,
+    pub(super) result: Option<Result<i32, Stop>>,
     pub(super) read_bytes: usize,
 }
 

@@ -5,7 +5,7 @@ use super::{Body, Context};
 use crate::command::{Outcome, Step, Stop};
 use crate::files::{Access, Content, FileError};
 use crate::host::{Event, Flavour, Lookup, NotSimulated};
-use crate::unknown::is_unknown;
+use crate::unknown::{GuessKind, is_unknown};
 use crate::utilities::find;
 
 /// The directories that contain the image's programs.
@@ -41,6 +41,11 @@ impl Context<'_> {
         (is_standard || is_elsewhere).then_some(lookup)
     }
 
+    /// Whether other containers' processes, which are not in this table, can be seen and signaled.
+    pub(crate) fn shares_processes(&self) -> bool {
+        (self.lookup)("kill") == Lookup::Unknown
+    }
+
     /// The path of a program, if it exists.
     pub(crate) fn locate(&self, name: &str) -> Result<Option<String>, Stop> {
         if let Some(path) = self.search_path(name, Access::Execute) {
@@ -54,10 +59,12 @@ impl Context<'_> {
             }
             Some(Lookup::Missing) => return Ok(None),
             Some(Lookup::External) => "/usr/local/bin",
-            Some(Lookup::Simulated) if name.rsplit('/').next().and_then(find).is_some() => {
+            Some(Lookup::Simulated | Lookup::Assumed)
+                if name.rsplit('/').next().and_then(find).is_some() =>
+            {
                 if self.flavour == Flavour::Gnu { "/usr/bin" } else { "/bin" }
             }
-            Some(Lookup::Simulated | Lookup::Unknown) => {
+            Some(Lookup::Simulated | Lookup::Assumed | Lookup::Unknown) => {
                 return Err(NotSimulated::Program(vec![name.into()]).into());
             }
         };
@@ -76,7 +83,11 @@ impl Context<'_> {
             return Err(NotSimulated::Program(argv.to_vec()).into());
         } else if let Some(path) = self.search_path(name, Access::Execute) {
             return self.start_script(&path, arguments);
-        } else if arguments.iter().any(|word| is_unknown(word))
+        }
+        if self.installed(name) == Some(Lookup::Assumed) && self.assumes() {
+            self.report_guess(GuessKind::Program, name.rsplit('/').next().unwrap_or(name));
+        }
+        if arguments.iter().any(|word| is_unknown(word))
             && self.installed(name).is_some()
             && !(passes_arguments_on || is_missing)
         {
@@ -85,8 +96,8 @@ impl Context<'_> {
         match (self.installed(name), find(self.name())) {
             (None, _) => self.start_script(name, arguments),
             (Some(Lookup::Missing), _) => self.fail_to_start(name, FileError::NotFound),
-            (Some(Lookup::Simulated), Some(start)) => start(self, arguments),
-            (Some(Lookup::Simulated | Lookup::Unknown), _) => {
+            (Some(Lookup::Simulated | Lookup::Assumed), Some(start)) => start(self, arguments),
+            (Some(Lookup::Simulated | Lookup::Assumed | Lookup::Unknown), _) => {
                 Err(NotSimulated::Program(argv.to_vec()).into())
             }
             (Some(Lookup::External), _) => {

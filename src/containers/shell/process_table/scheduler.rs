@@ -184,9 +184,11 @@ impl Context<'_> {
         }
         let is_unknown = matches!(outcome, Err(Stop::NotSimulated(_)));
         let is_shell = matches!(self.current().body, Body::Shell(_));
-        match self.write_error.take().filter(|_| !is_unknown && !is_shell).map_or(outcome, Err) {
+        let outcome =
+            self.write_error.take().filter(|_| !is_unknown && !is_shell).map_or(outcome, Err);
+        match outcome.map_err(|stop| self.resolve_limit(stop)) {
             Err(Stop::NotSimulated(what)) => self.table.stop_not_simulated(self.index, what),
-            Err(Stop::Failed(code, message)) => {
+            Err(Stop::Failed(code, message) | Stop::Limit(code, message)) => {
                 self.warn(message);
                 self.table.exit(pid, code);
             }

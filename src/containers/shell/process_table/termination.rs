@@ -73,6 +73,9 @@ impl ProcessTable {
                 process.abandon = Some(128 + i32::from(INT));
                 process.wait.is_blocked = false;
             }
+        } else if !is_forced && process.env.handles(signal) {
+            process.pending_signals.insert(signal);
+            process.wait.is_blocked = false;
         } else if is_forced || pid != 1 && !is_opaque && !HARMLESS_SIGNALS.contains(&signal) {
             // `STOP`, `TSTP`, `TTIN` and `TTOU`.
             process.is_stopped = (STOP..STOP + 4).contains(&signal);

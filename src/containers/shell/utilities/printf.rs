@@ -5,6 +5,8 @@ use crate::arithmetic::parse_number;
 use crate::command::{Context, Outcome, Step, Stop};
 use crate::limits::MAX_BUFFER_BYTES;
 
+const OUT_OF_MEMORY: &str = "out of memory";
+
 /// The suffix of the error message for a format specifier that [`format`] does not support.
 const INVALID_FORMAT: &str = ": invalid format";
 
@@ -19,7 +21,7 @@ pub(super) fn echo(cx: &mut Context, arguments: &[String]) -> Outcome {
     print_and_exit(cx, output)
 }
 
-pub(super) fn printf(cx: &mut Context, arguments: &[String]) -> Outcome {
+pub(crate) fn printf(cx: &mut Context, arguments: &[String]) -> Outcome {
     let arguments = arguments.strip_prefix(&["--".to_owned()]).unwrap_or(arguments);
     let (template, values) = match arguments.split_first() {
         None => return Err(Stop::Failed(2, "usage: printf FORMAT [ARGUMENT...]".into())),
@@ -27,6 +29,9 @@ pub(super) fn printf(cx: &mut Context, arguments: &[String]) -> Outcome {
         Some(split) => split,
     };
     let (output, mut errors) = format(template, values);
+    if errors.last().is_some_and(|error| error == OUT_OF_MEMORY) {
+        return Err(Stop::Limit(1, OUT_OF_MEMORY.into()));
+    }
     // Only BusyBox reports an error for an empty or missing number.
     errors.retain(|error| cx.flavour != crate::Flavour::Gnu || !error.ends_with(" ''"));
     let unknown = errors.last().and_then(|error| error.strip_suffix(INVALID_FORMAT));
@@ -96,7 +101,7 @@ impl<'a> Formatter<'a> {
             rest = if conversion.is_empty() { conversion } else { self.convert(conversion)? };
             if self.output.len() > MAX_BUFFER_BYTES {
                 self.output.clear();
-                self.errors.push("out of memory".into());
+                self.errors.push(OUT_OF_MEMORY.into());
                 return None;
             }
         }

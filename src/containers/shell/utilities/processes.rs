@@ -3,8 +3,8 @@
 use super::{Options, failure, print_and_exit};
 use crate::command::{Context, Outcome, Step, Stop, resume};
 use crate::commands::id;
-use crate::host::{Flavour, Pid, signals};
-use crate::process_table::{Process, Variables};
+use crate::host::{Dialect, Flavour, Pid, signals};
+use crate::process_table::{Body, Process, Variables};
 
 /// Parses `5`, `0.5`, `2m` or `infinity` into nanoseconds.
 pub(crate) fn parse_duration(text: &str) -> Option<u64> {
@@ -62,6 +62,18 @@ pub(super) fn timeout(cx: &mut Context, arguments: &[String]) -> Outcome {
     let last = first.saturating_add(options.value('k').map_or(Ok(u64::MAX), duration)?);
     let mut alarms =
         vec![(last, signals::KILL), (first, options.value('s').map_or(Ok(signals::TERM), signal)?)];
+    // BusyBox's `timeout` becomes the command, and a second process sends the signals. That matters for PID 1,
+    // which ignores the signals that it does not handle. Source: the process tree of BusyBox 1.35.
+    if cx.current().pid == 1 && cx.dialect == Dialect::Ash {
+        let watch = move |cx: &mut Context| {
+            if let Some((_, signal)) = alarms.pop_if(|(time, _)| *time <= cx.now()) {
+                cx.kill(1, signal);
+            }
+            Ok(alarms.last().map_or(Step::Exit(0), |(time, _)| Step::Wait(Some(*time))))
+        };
+        cx.fork(Body::Command(Box::new(watch)))?;
+        return Ok(cx.exec(command));
+    }
     let child = cx.spawn(command.to_vec())?.pid;
     cx.has_effect = true;
     // Trap these signals so that they can be forwarded to the command.
@@ -116,6 +128,14 @@ pub(super) fn kill(cx: &mut Context, arguments: &[String]) -> Outcome {
     for target in targets.iter().filter(|target| **target != "--") {
         let number: i64 =
             target.parse().map_err(|_| failure(format!("invalid number '{target}'")))?;
+        let is_child = |pid: Pid| {
+            cx.current().exit_codes.contains_key(&pid)
+                || cx.table.process(pid).is_some_and(|child| child.parent == cx.current().pid)
+        };
+        // In a shared process namespace, any other ID may belong to a process of another container.
+        if cx.shares_processes() && number != 0 && !Pid::try_from(number).is_ok_and(is_child) {
+            return Err(cx.unsupported("with shareProcessNamespace or hostPID"));
+        }
         let is_target = |process: &&Process| match number {
             1.. => i64::from(process.pid) == number,
             0 => process.group == cx.current().group,

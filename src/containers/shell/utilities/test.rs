@@ -90,7 +90,9 @@ impl Test<'_, '_> {
         let is_unary = |word: &str| matches!(word.as_bytes(), [b'-', flag] if b"bcdefghknprstuvwxzGLOS".contains(flag));
         let words = self.rest;
         let (holds, length) = match *words {
-            _ if depth > MAX_SYNTAX_DEPTH => return Err(invalid("nested too deeply")),
+            _ if depth > MAX_SYNTAX_DEPTH => {
+                return Err(Stop::Limit(2, "nested too deeply".into()));
+            }
             [left, operator, right, ..] if COMPARISONS.contains(&operator) => {
                 (self.is_skipping || self.compare(left, operator, right)?, 3)
             }

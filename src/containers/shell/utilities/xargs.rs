@@ -33,7 +33,7 @@ fn count(options: &Options, flag: char) -> Result<Option<usize>, Stop> {
 }
 
 fn build_commands(options: &Options, input: &str) -> Result<Vec<Vec<String>>, Stop> {
-    let too_long = || failure("argument line too long");
+    let too_long = || Stop::Limit(1, "argument line too long".into());
     if input.len() > MAX_VARIABLE_BYTES {
         return Err(too_long());
     }

@@ -15,7 +15,7 @@ use crate::wire::node_machine_messages::AppModel;
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
-use crate::images::commands::CommandBehavior;
+use crate::images::commands::{CommandBehavior, LoopbackBind};
 use crate::images::crash::Crash;
 use crate::images::{Catalog, rules};
 
@@ -39,6 +39,8 @@ pub(crate) struct ContainerProcess {
     pub(super) has_probed: [bool; 3],
     /// Whether a client's request for a URL has reached the server.
     pub(super) has_served_url: bool,
+    /// The programs that accept connections only from their own pod.
+    pub(super) loopback: Vec<LoopbackBind>,
     /// The informer caches of a program that watches the API server.
     pub(super) informers: Vec<InPodInformers>,
     /// The manifest's first port, if the program listens on it. Cached because most requests target it and
@@ -147,6 +149,7 @@ impl ContainerProcess {
             has_error_statuses: false,
             has_probed: [false; 3],
             has_served_url: false,
+            loopback: Vec::new(),
             informers: Vec::new(),
             first_open_port,
             state: RunState::Created,
@@ -255,6 +258,25 @@ impl ContainerProcess {
         container: &Container,
         port: i32,
     ) -> bool {
+        !self.hides(port) && self.has_open_port(catalog, container, port)
+    }
+
+    /// Whether the port, if it is open at all, is open only on the loopback address.
+    pub(super) fn hides(&self, port: i32) -> bool {
+        self.loopback.iter().any(|bind| bind.hides(port))
+    }
+
+    pub(super) fn is_listening_only_on_loopback(
+        &self,
+        catalog: &Catalog,
+        container: &Container,
+        port: i32,
+    ) -> bool {
+        self.loopback.iter().any(|bind| bind.port == Some(port))
+            || self.hides(port) && self.has_open_port(catalog, container, port)
+    }
+
+    fn has_open_port(&self, catalog: &Catalog, container: &Container, port: i32) -> bool {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
             None if self.first_open_port == Some(port) => true,
@@ -412,84 +434,4 @@ impl CpuUsage {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::api::Quantity;
-
-    fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
-        let mut spec = Container::default();
-        spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(limit_milli));
-        let model = AppModel {
-            cpu_per_request: Span::millis(10),
-            idle_cpu_milli: 0,
-            ..AppModel::default()
-        };
-        let ids = (Uid::new(1), SandboxId(1), ContainerIndex(0));
-        let mut process =
-            ContainerProcess::new(ids, 0, Arc::new(model), (&spec, 4000), Catalog::built_in());
-        process.mark_running(SimTime::ZERO);
-        process
-    }
-
-    /// Sends `process` a request every `gap` for one second.
-    fn send_requests(process: &mut ContainerProcess, gap: Span) {
-        let mut now = SimTime::from_secs(2);
-        while now < SimTime::from_secs(3) {
-            process.enqueue_request(now, (Slot(9), 0), Span::ZERO);
-            now += gap;
-        }
-    }
-
-    #[test]
-    fn cpu_usage_reflects_the_requests_served() {
-        let mut process = process_with_cpu_limit(1000);
-        process.measure_cpu(SimTime::from_secs(2));
-        send_requests(&mut process, Span::millis(20)); // 50 requests of 10 ms
-        let (used, elapsed) = process.measure_cpu(SimTime::from_secs(3));
-        assert_eq!((used, elapsed), (Span::millis(500), Span::secs(1)));
-    }
-
-    #[test]
-    fn requests_wait_when_the_cpu_limit_is_reached() {
-        let mut process = process_with_cpu_limit(100); // 10 requests per second at most
-        process.measure_cpu(SimTime::from_secs(2));
-        send_requests(&mut process, Span::millis(50)); // 20 per second
-        let now = SimTime::from_secs(3);
-        let (used, _) = process.measure_cpu(now);
-        assert_eq!(used, Span::millis(100));
-        let last = process.queue.back().expect("it was given requests");
-        assert!(last.done_at > now + Span::millis(900), "{:?}", last.done_at);
-        let probe =
-            process.probe(now, (ProbeKind::Liveness, Span::millis(500)), (Span::ZERO, false));
-        assert_eq!(probe.1, ProbeOutcome::TimedOut);
-    }
-
-    #[test]
-    fn raising_the_cpu_limit_speeds_up_queued_requests() {
-        let mut process = process_with_cpu_limit(100);
-        send_requests(&mut process, Span::millis(50));
-        let now = SimTime::from_secs(3);
-        let last = |process: &ContainerProcess| {
-            process.queue.back().expect("a request").done_at.since(now)
-        };
-        let (before, delay) = (last(&process), process.queueing_delay(now));
-        let mut spec = Container::default();
-        spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(1000));
-        process.set_limits(now, &spec, 4000);
-        assert_eq!(last(&process), before.scaled(100, 1000));
-        assert_eq!(process.queueing_delay(now), delay.scaled(100, 1000));
-    }
-
-    #[test]
-    fn process_listens_before_it_becomes_ready() {
-        let process = process_with_cpu_limit(1000);
-        let outcome_at = |at, probe| {
-            let request = (probe, Span::secs(1));
-            process.probe(SimTime::ZERO + Span::millis(at), request, (Span::ZERO, false)).1
-        };
-        assert_eq!(outcome_at(499, ProbeKind::Liveness), ProbeOutcome::Refused);
-        assert_eq!(outcome_at(500, ProbeKind::Liveness), ProbeOutcome::Success);
-        assert_eq!(outcome_at(999, ProbeKind::Readiness), ProbeOutcome::Unhealthy);
-        assert_eq!(outcome_at(1000, ProbeKind::Readiness), ProbeOutcome::Success);
-    }
-}
+mod tests;

@@ -8,6 +8,7 @@ use prova_shell::GuessKind;
 use crate::api::PodSpec;
 use crate::api::pod_probes::HttpGetAction;
 use crate::images::commands::{self, FileChanges, ServiceDependency};
+use crate::images::rules::probe_host;
 use crate::images::servers::HttpRequest;
 use crate::kernel::Span;
 use crate::wire::Cx;
@@ -16,12 +17,16 @@ use crate::wire::cri::{ContainerId, HookKind, ProbeKind, ProbeOutcome, RuntimeRe
 use super::Runtime;
 use super::container_process::ContainerProcess;
 use super::handler_specs::{self, HookAction};
+use super::network::endpoint_selection::EndpointSelection;
 use super::network::http_responses::{ProxyClient, Served};
 use super::sandbox::Sandbox;
 use super::steady_probes::MAX_STEADY_LATENCY;
 
 /// Source: kubernetes/kubernetes:pkg/probe/http/http.go `RedirectChecker`.
 const MAX_REDIRECTS: usize = 10;
+
+/// The ports of a node's own components, and those of NodePort Services.
+const NODE_PORTS: [std::ops::RangeInclusive<i32>; 2] = [10_248..=10_259, 30_000..=32_767];
 
 /// A probe's outcome, or the HTTP status code if no `ProbeOutcome` represents it.
 pub(super) type ProbeResult = Result<ProbeOutcome, u16>;
@@ -57,12 +62,21 @@ impl Runtime {
         let (pod, known_healthy) = (sandbox.pod.clone(), process.known_healthy);
         let container = process.index.of(&pod.spec)?;
         let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
-        let (delay, outcome) =
-            if port.is_some_and(|port| !self.is_port_open((process, sandbox), port)) {
-                (Span::ZERO, ProbeOutcome::Refused)
-            } else {
-                process.probe(cx.now(), request, (sandbox.extra_latency, sandbox.not_ready))
-            };
+        let host = handler_specs::probe_spec(container, kind).map_or("", probe_host);
+        // The kubelet sends the probe, so its loopback address is the pod's only on the host network.
+        let is_local = pod.spec.host_network && commands::is_loopback(host);
+        if let Some(port) = port.filter(|_| !host.is_empty() && sandbox.ip != host && !is_local) {
+            return self.probe_other_host(cx, (id, kind), host, port);
+        }
+        let is_open = |port| {
+            self.is_port_open((process, sandbox), port)
+                || is_local && self.find_loopback_listener(sandbox, port).is_some()
+        };
+        let (delay, outcome) = if port.is_some_and(|port| !is_open(port)) {
+            (Span::ZERO, ProbeOutcome::Refused)
+        } else {
+            process.probe(cx.now(), request, (sandbox.extra_latency, sandbox.not_ready))
+        };
         let mut result = Ok(outcome);
         if let Some((probe, port)) = handler_specs::probe_spec(container, kind)
             .zip(port)
@@ -114,6 +128,36 @@ impl Runtime {
         {
             self.report_steady_probe(cx, id, kind);
         }
+        Some(())
+    }
+
+    /// Sends a probe to a `host` that is not the pod. If something may listen there, it is assumed to answer.
+    ///
+    /// Simplified: a name that the node cannot resolve is reported as a refused connection.
+    fn probe_other_host(
+        &mut self,
+        cx: &mut Cx<'_>,
+        (id, kind): (ContainerId, ProbeKind),
+        host: &str,
+        port: i32,
+    ) -> Option<()> {
+        let is_node = commands::is_loopback(host)
+            || ["0.0.0.0", &self.machine.address, &self.machine.node].contains(&host);
+        let service = self.rules.services().find(|rules| rules.service.spec.cluster_ip == host);
+        let may_answer = if is_node {
+            self.find_host_port(port).is_some()
+                || NODE_PORTS.iter().any(|ports| ports.contains(&port))
+        } else if let Some(rules) = service {
+            EndpointSelection::for_port(rules, port).count > 0
+        } else {
+            // The node does not use the cluster's DNS.
+            host.contains(['.', ':']) && !host.ends_with(".svc") && !host.contains(".cluster.local")
+        };
+        if may_answer {
+            self.record_guess(id, GuessKind::Response, &format!("{host}:{port}"));
+        }
+        let outcome = if may_answer { ProbeOutcome::Success } else { ProbeOutcome::Refused };
+        self.report_probe(cx, (id, kind), Span::ZERO, Ok(outcome));
         Some(())
     }
 

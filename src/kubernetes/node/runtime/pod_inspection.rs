@@ -3,6 +3,7 @@
 
 use crate::api::service::dns_service_key;
 use crate::api::{Pod, Str};
+use crate::images::commands::LoopbackBind;
 use crate::images::crash::Crash;
 use crate::kernel::SimTime;
 use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
@@ -28,6 +29,8 @@ pub struct ContainerRun<'r> {
     pub model: &'r AppModel,
     /// The modeled crash with which the run ended, if any.
     pub crash: Option<&'r Crash>,
+    /// The programs that accept connections only from their own pod.
+    pub loopback: &'r [LoopbackBind],
 }
 
 impl Runtime {
@@ -52,6 +55,7 @@ impl Runtime {
                     attempt: process.attempt,
                     state: process.state,
                     model: &process.model,
+                    loopback: &process.loopback,
                     crash: process
                         .crash
                         .as_deref()

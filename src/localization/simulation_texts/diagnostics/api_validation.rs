@@ -350,4 +350,15 @@ super::codes! {
               "The suffix `m` means one thousandth for every resource: `400m` of memory is 0.4 bytes. The API server \
                accepts the value with a warning, but a container with such a memory limit never starts.";
     }
+    SECRET_NEWLINE = "P0345" {
+        "{name} değişkeninin bir Secret'tan aldığı değer satır sonu karakteriyle bitiyor",
+        "the variable {name} gets a value from a Secret that ends in a newline";
+        help: "değeri `echo -n DEĞER | base64` ile kodlayın ya da stringData kullanın",
+              "encode the value with `echo -n VALUE | base64`, or use stringData";
+        page: "`echo DEĞER | base64` komutu sondaki satır sonunu da kodlar; Kubernetes bu karakteri silmez. Parola artık \
+               sandığınız parola değildir; MySQL ve MongoDB imajları böyle bir root parolasıyla başlamaz.",
+              "`echo VALUE | base64` encodes the final newline too, and Kubernetes does not remove it. The password \
+               then differs from the one that you meant, and the images of MySQL and MongoDB exit on such a root \
+               password.";
+    }
 }

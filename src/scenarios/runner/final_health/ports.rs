@@ -3,10 +3,10 @@
 use crate::Run;
 use crate::api::service::{ServicePort, ServiceType};
 use crate::api::{Container, IntOrString, Kind, ObjectKey, Pod, Service, Str};
-use crate::images::rules::is_listening_on;
+use crate::images::rules::{is_listening_on, is_portless};
 use crate::kernel::OrderedMap;
 use crate::runtime::{ContainerRun, ProgramFinding};
-use crate::scenario::caveats::seems_closed;
+use crate::scenario::caveats::{declares_port, seems_closed};
 
 use super::root_owner;
 
@@ -30,6 +30,8 @@ pub struct ClosedPort {
     pub number: i32,
     /// The ports that the pod listens on instead.
     pub open: Vec<i32>,
+    /// Whether a program listens on the port, but only on the loopback address.
+    pub is_loopback: bool,
     pub evidence: PortEvidence,
 }
 
@@ -60,13 +62,28 @@ fn target_of(port: &ServicePort) -> IntOrString {
 /// Returns the port if the latest runs of the pod's containers do not listen on it. Returns `None` if a
 /// container has not run, or has crashed.
 pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
+    find_closed_port(run, pod, number, false)
+}
+
+/// `is_declared_by_others` says that other pods of the Service declare the port.
+fn find_closed_port(
+    run: &Run,
+    pod: &Pod,
+    number: i32,
+    is_declared_by_others: bool,
+) -> Option<ClosedPort> {
     let (catalog, model) = (&run.plan().cluster.catalog, &run.seen()?.model);
     let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);
     let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
     let containers: Vec<&Container> = pod.spec.containers.iter().chain(sidecars).collect();
     // If a pod declares no ports, the runtime lets an unknown program in it accept every port.
     let declares_no_port = containers.iter().all(|container| container.ports.is_empty());
-    let mut closed = ClosedPort { number, open: Vec::new(), evidence: PortEvidence::Certain };
+    let mut closed = ClosedPort {
+        number,
+        open: Vec::new(),
+        is_loopback: false,
+        evidence: PortEvidence::Certain,
+    };
     for container in containers {
         let (latest, resolved) = runs.iter().rev().find_map(|run: &ContainerRun<'_>| {
             Some((run, run.index.of(&run.pod.spec).filter(|spec| spec.name == container.name)?))
@@ -74,6 +91,14 @@ pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
         // A program that crashes opens no port, and the crash is then the problem.
         if latest.crash.is_some() {
             return None;
+        } else if let Some(bind) = latest.loopback.iter().find(|bind| bind.hides(number)) {
+            closed.is_loopback = true;
+            closed.evidence = closed.evidence.min(if bind.guess.is_some() {
+                PortEvidence::Likely
+            } else {
+                PortEvidence::Certain
+            });
+            continue;
         } else if let Some(ports) = &latest.model.ports {
             if ports.contains(&number) {
                 return None;
@@ -82,7 +107,10 @@ pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
             continue;
         }
         let is_open = |port: &i32| is_listening_on(catalog, resolved, *port).unwrap_or(true);
-        if declares_no_port || is_open(&number) {
+        if declares_no_port && is_declared_by_others && is_portless(catalog, resolved, number) {
+            closed.evidence = closed.evidence.min(PortEvidence::Likely);
+            continue;
+        } else if declares_no_port || is_open(&number) {
             return None;
         }
         closed.open.extend(container.ports.iter().map(|port| port.container_port).filter(is_open));
@@ -144,7 +172,12 @@ pub fn broken_target_port<'m>(
             broken.push(BrokenTargetPort { port, pod: first, closed: None });
         } else if port.protocol != "UDP" {
             broken.extend(endpoints.into_iter().filter_map(|(pod, number)| {
-                Some(BrokenTargetPort { port, pod, closed: Some(closed_port(run, pod, number)?) })
+                let is_declared = pods.iter().any(|other| declares_port(&other.spec, number));
+                Some(BrokenTargetPort {
+                    port,
+                    pod,
+                    closed: Some(find_closed_port(run, pod, number, is_declared)?),
+                })
             }));
         }
     }

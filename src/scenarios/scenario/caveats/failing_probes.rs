@@ -3,7 +3,7 @@
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
 use crate::images::container_index::ContainerIndex;
-use crate::images::rules::probe_port;
+use crate::images::rules::{probe_host, probe_port};
 use crate::images::{Catalog, shell};
 
 /// Returns the field path of each probe that targets a closed port or an unknown path, or uses the wrong
@@ -39,6 +39,5 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
 /// Whether a probe's host is a loopback address. The kubelet sends the probe, so that address refers to the
 /// node and not the pod.
 fn asks_the_node(probe: &Probe) -> bool {
-    let get = probe.http_get.as_ref();
-    get.is_some_and(|get| ["localhost", "127.0.0.1"].contains(&get.host.as_str()))
+    shell::is_loopback(probe_host(probe))
 }

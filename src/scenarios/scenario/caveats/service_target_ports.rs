@@ -5,9 +5,11 @@
 //! and asks [`seems_closed`] about unknown programs.
 
 use super::object_index::ObjectIndex;
-use super::{Caveat, CaveatKind};
+use super::{Caveat, CaveatKind, PORTLESS_POD};
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
+use crate::images::container_index::ContainerIndex;
 use crate::images::reference::repository;
+use crate::images::rules::is_portless;
 use crate::images::{Catalog, ProgramModel, shell};
 
 /// The highest port that traditionally requires root.
@@ -147,6 +149,61 @@ fn mounted_file_contents<'o>(
         }
     }
     named.into_iter().filter_map(|(kind, name)| find(kind, name)).flat_map(Object::texts).collect()
+}
+
+/// Whether a container of the pod lists this port.
+pub fn declares_port(spec: &PodSpec, number: i32) -> bool {
+    spec.containers
+        .iter()
+        .flat_map(|container| &container.ports)
+        .any(|port| port.container_port == number)
+}
+
+/// Caveats for Services that select an unknown program without ports, such as a migration, among pods that
+/// declare the target port. The run lets that program answer.
+pub(super) fn portless_pod_caveats(
+    object: &Object,
+    spec: &PodSpec,
+    objects: &ObjectIndex<'_>,
+) -> Vec<Caveat> {
+    let mut caveats = Vec::new();
+    if spec.containers.iter().any(|container| !container.ports.is_empty()) {
+        return caveats;
+    }
+    let may_listen = |index| {
+        shell::predict_behavior(
+            objects.catalog,
+            (spec, ContainerIndex(index)),
+            object.meta(),
+            &|_| Some(true),
+        )
+        .is_none_or(|behavior| behavior.serves.is_some() && behavior.ports.is_none())
+    };
+    for service in objects.services_selecting(object) {
+        let Object::Service(typed) = service else { continue };
+        let targets =
+            typed.spec.ports.iter().map(|port| {
+                (port, port.target_port.clone().unwrap_or(IntOrString::Int(port.port)))
+            });
+        let mut numbers =
+            targets.filter_map(|(port, target)| spec.resolve_port(&target, &port.protocol));
+        let is_doubtful = numbers.any(|number| {
+            let mut others =
+                objects.workloads_selected_by(typed).into_iter().filter_map(Object::pod_spec);
+            others.any(|other| declares_port(other, number))
+                && spec
+                    .containers
+                    .iter()
+                    .all(|container| is_portless(objects.catalog, container, number))
+        });
+        if is_doubtful
+            && (0..).skip(spec.init_containers.len()).take(spec.containers.len()).any(may_listen)
+        {
+            let field = format!("{PORTLESS_POD}{}/{})", object.kind().name(), object.meta().name);
+            caveats.push(Caveat::new(service, &field, CaveatKind::Blocks));
+        }
+    }
+    caveats
 }
 
 /// Caveats for Services whose target port appears to be closed.

@@ -20,6 +20,7 @@ pub(crate) fn check_cross_object_rules(manifests: &[&Manifest], diagnostics: &mu
     check_duplicates(manifests, diagnostics);
     super::ingress_annotations::warn_of_annotations(manifests, diagnostics);
     super::millibytes::warn_of_millibytes(manifests, diagnostics);
+    super::secret_newlines::warn_of_secret_newlines(manifests, diagnostics);
     CustomKinds::from_manifests(manifests.iter().copied())
         .warn_missing_crds(manifests, diagnostics);
     if !diagnostics.has_errors() {

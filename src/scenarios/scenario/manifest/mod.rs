@@ -16,6 +16,7 @@ mod normalize_to_stored_form;
 mod prerequisites;
 pub mod rules;
 mod schema_check;
+mod secret_newlines;
 mod static_pod_checks;
 mod unsimulated_objects;
 mod validation_errors;

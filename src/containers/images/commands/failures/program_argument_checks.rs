@@ -60,6 +60,7 @@ pub(crate) fn argument_failure(
         .filter(|_| !reads_file)
         .or_else(|| invocation.weak_password_failure(fs))
         .or_else(bad_variable)
+        .or_else(|| invocation.trailing_newline_failure(fs))
         .or_else(|| invocation.missing_setting_failure(fs))
 }
 
@@ -164,6 +165,22 @@ impl ProgramInvocation<'_> {
             }
         }
         Some(false)
+    }
+
+    fn trailing_newline_failure(&self, fs: ContainerFs<'_>) -> Option<Crash> {
+        let has_newline = |name: &&String| {
+            self.variables
+                .get(*name)
+                .and_then(Option::as_ref)
+                .is_some_and(|value| value.ends_with('\n'))
+        };
+        let name = fs
+            .program()
+            .single_line_variables
+            .iter()
+            .find(has_newline)
+            .filter(|_| self.name.is_none())?;
+        Some(CrashKind::TrailingNewline.about(name).exits(1, Span::ZERO))
     }
 
     fn weak_password_failure(&self, fs: ContainerFs<'_>) -> Option<Crash> {

@@ -357,15 +357,23 @@ impl<'s> ContainerFs<'s> {
         if by_path && !PATH.contains(&folder) {
             return self.has_file(name).filter(|exists| !exists);
         }
-        let image = self.image_contents()?;
         let has_custom_path = self.container.env.iter().any(|var| var.name == "PATH");
         if has_custom_path && !by_path || PATH.iter().any(|folder| self.is_mounted(folder)) {
             return None;
         }
+        let tag = tag(&self.container.image);
+        let mut rules =
+            self.program_or_mirror().tools.iter().filter(|rule| tag.contains(&rule.tag));
+        if let Some(rule) =
+            rules.find(|rule| rule.has.contains_name(program) || rule.lacks.contains_name(program))
+            && !crate::reference::may_be_private(&self.container.image)
+        {
+            return Some(rule.has.contains_name(program));
+        }
+        let image = self.image_contents()?;
         // Treat curl as absent from a plain distribution image, which contains no application that could have
         // installed it as a dependency.
         let is_absent = program == "curl" && self.has_no_variables();
-        let tag = tag(&self.container.image);
         let is_absent = is_absent || image.absent.contains_name(program) && !tag.contains("alpine");
         image.has_executable(tag, program).or(is_absent.then_some(false))
     }
@@ -402,6 +410,13 @@ mod tests {
             ("python:3.12", "git", Some(true)),
             ("python:3.12-slim", "git", Some(false)),
             ("node:22", "npm", Some(true)),
+            ("python:3.12-slim", "curl", Some(false)),
+            ("node:22-alpine", "curl", Some(false)),
+            ("node:22-alpine", "wget", Some(true)),
+            ("nginx:1.27-alpine-slim", "curl", Some(false)),
+            ("php:8-fpm-alpine", "curl", Some(true)),
+            ("mongo:7", "curl", Some(false)),
+            ("registry.example.com/ruby:3-slim", "curl", None),
             ("shop/web", "anything", None),
             ("shop/web", "sleep 3600", Some(false)),
             ("nginx", "/app/server", Some(false)),

@@ -17,7 +17,7 @@ use crate::reference::{contains_word, parse_tag_version, tag};
 use crate::rules::default_user;
 use crate::servers::{ServerProcess, document_root};
 
-use super::container_filesystem::{ContainerFs, ROOT_DIRS, is_within_dir};
+use super::container_filesystem::{ContainerFs, ROOT_DIRS};
 use super::image_contents::is_named_like_utility;
 use crate::commands::command_duration_models::wrapper;
 use crate::commands::contacted_hosts::is_client;
@@ -90,6 +90,11 @@ impl ContainerFs<'_> {
         }
     }
 
+    pub(crate) fn is_busybox_httpd(&self, name: &str) -> bool {
+        name == "httpd"
+            && self.image_contents().is_some_and(|image| image.base == BaseImage::Busybox)
+    }
+
     /// Whether a command must run in the simulated shell: its program is simulated, may be a mounted script,
     /// wraps another command or is a network client.
     fn needs_shell(&self, argv: &[Str]) -> bool {
@@ -104,6 +109,7 @@ impl ContainerFs<'_> {
         (name == "kubectl" || prova_shell::is_simulated(name)) && !is_named_like_utility(path)
             || path.contains('/') && self.is_mounted(path)
             || is_client(name)
+            || self.is_busybox_httpd(name)
             || is_wrapper()
             || name == super::image_contents::ENTRYPOINT_SCRIPT
                 && argv.len() > 1
@@ -116,7 +122,7 @@ impl ContainerFs<'_> {
 pub struct ContainerImage<'p> {
     pub(crate) fs: ContainerFs<'p>,
     pub(crate) pod: &'p Pod,
-    index: ContainerIndex,
+    pub(crate) index: ContainerIndex,
 }
 
 impl<'p> ContainerImage<'p> {
@@ -150,7 +156,7 @@ impl<'p> ContainerImage<'p> {
     /// installed it.
     pub fn lacks(&self, program: &str, history: ProgramHistory) -> bool {
         let may_be_installed = history.has_prepared
-            && !program.contains(['/', ' '])
+            && is_package_program(program)
             && !self.fs.can_never_have_program(program);
         self.fs.lacks_executable(program) && !may_be_installed
     }
@@ -159,7 +165,12 @@ impl<'p> ContainerImage<'p> {
         match name {
             _ if self.lacks(name, history) => Lookup::Missing,
             "kubectl" => Lookup::External,
-            "ps" if crate::commands::has_shared_pid_namespace(&self.pod.spec) => Lookup::Unknown,
+            "kill" | "ps" if crate::commands::has_shared_pid_namespace(&self.pod.spec) => {
+                Lookup::Unknown
+            }
+            "bash" | "curl" | "pgrep" | "wget" if self.fs.has_program(name) != Some(true) => {
+                Lookup::Assumed
+            }
             _ => Lookup::Simulated,
         }
     }
@@ -431,25 +442,12 @@ impl<'p> ContainerImage<'p> {
     pub fn startup_log(&self, catalog: &Catalog, now: SimTime) -> Option<String> {
         ServerProcess { catalog, pod: self.pod, container: self.container(), now }.startup_log()
     }
+}
 
-    /// Whether the image's known server may write to a volume that is mounted at `path`.
-    pub fn server_may_write(&self, path: &str, is_shared: bool) -> bool {
-        let is_document_root = path.split('/').any(|name| contains_word("htdocs html www", name));
-        let is_data = ["/var", "/run"].iter().any(|directory| is_within_dir(path, directory))
-            || self.fs.image_contents().is_some_and(|image| {
-                image.top_level.iter().any(|top| path.trim_matches('/') == top)
-            })
-            || self.container().env.iter().any(|variable| is_within_dir(&variable.value, path));
-        // A custom configuration may make the server write logs or sockets to a volume that a sidecar shares.
-        let Container { args, command, volume_mounts, .. } = self.container();
-        let is_configured = volume_mounts.len() > 1 || !args.is_empty() || !command.is_empty();
-        // nginx writes only to the paths that its configuration names.
-        let is_unused = self.fs.is_nginx()
-            && !["/var/cache", "/var/run", "/run"]
-                .iter()
-                .any(|directory| is_within_dir(path, directory));
-        !is_document_root && !is_unused && (is_data || is_shared && is_configured)
-    }
+/// Whether a package could install a program of this name, unlike `i++` or `x+=1` from a misread script.
+fn is_package_program(name: &str) -> bool {
+    contains_word("c++ clang++ g++", name)
+        || name.chars().all(|ch| ch.is_ascii_alphanumeric() || "._-".contains(ch))
 }
 
 /// Whether a command is `sleep` with one valid duration.

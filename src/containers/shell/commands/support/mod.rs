@@ -39,10 +39,10 @@ pub(super) fn print_line(cx: &mut Context, line: impl AsRef<[u8]>) {
 /// Fails if `size_bytes` exceeds the memory limit for one command.
 pub(super) fn check_memory(size_bytes: usize) -> Result<(), Stop> {
     if size_bytes > MAX_BUFFER_BYTES {
-        return Err(failure(format!(
-            "out of memory (at most {} MiB at once)",
-            MAX_BUFFER_BYTES >> 20
-        )));
+        return Err(Stop::Limit(
+            1,
+            format!("out of memory (at most {} MiB at once)", MAX_BUFFER_BYTES >> 20),
+        ));
     }
     Ok(())
 }

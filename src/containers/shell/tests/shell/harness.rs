@@ -1,8 +1,8 @@
 //! A container for the tests: a process table with its files and its clock.
 
 use prova_shell::{
-    Event, Files, Flavour, Host, Lookup, Mount, NotSimulated, Pid, ProcessTable, Progress, Spawn,
-    Stdin, Stream, User, Volume,
+    Dialect, Event, Files, Flavour, Host, Lookup, Mount, NotSimulated, Pid, ProcessTable, Progress,
+    Spawn, Stdin, Stream, User, Volume,
 };
 
 pub(crate) const SECOND: u64 = 1_000_000_000;
@@ -23,6 +23,10 @@ pub(crate) struct Container {
     pub(crate) mounts: Vec<Mount>,
     pub(crate) user: User,
     pub(crate) flavour: Flavour,
+    pub(crate) dialect: Dialect,
+    /// Whether the container lacks every program that is not simulated.
+    pub(crate) is_minimal: bool,
+    pub(crate) shares_processes: bool,
     pub(crate) now: u64,
     pub(crate) events: Vec<Event>,
     /// The result of the last `ProcessTable::run` call, without its events.
@@ -67,12 +71,14 @@ impl Container {
             epoch_seconds: 1_767_225_600,
             files: Files { volumes: &mut self.volumes, mounts: &self.mounts, user: &self.user },
             hostname: "web",
-            dialect: prova_shell::Dialect::Unknown,
+            dialect: self.dialect,
             models: None,
             flavour: self.flavour,
             lookup: &|name| match name {
                 "kubectl" => Lookup::External,
                 "nosuch" => Lookup::Missing,
+                "kill" if self.shares_processes => Lookup::Unknown,
+                _ if self.is_minimal && !prova_shell::is_simulated(name) => Lookup::Missing,
                 _ => Lookup::Simulated,
             },
         });

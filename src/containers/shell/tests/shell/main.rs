@@ -2,6 +2,7 @@
 
 mod busybox;
 mod commands;
+mod dialects;
 mod harness;
 mod language;
 mod network_commands;

@@ -294,9 +294,10 @@ fn probe_error(
 ) -> (String, String) {
     let container = index.of(&worker.pod.spec);
     let ip = worker.sandbox.as_ref().map(|(_, ip)| ip.clone()).unwrap_or_default();
+    let host = Some(crate::images::rules::probe_host(probe)).filter(|host| !host.is_empty());
     let address = |port: &IntOrString| {
         let port = container.and_then(|container| container.resolve_port(port)).unwrap_or_default();
-        format!("{ip}:{port}")
+        format!("{}:{port}", host.unwrap_or(&ip))
     };
     let tcp_error = |port: &IntOrString| (String::new(), tcp_probe_error(&address(port), outcome));
     match probe {

@@ -300,8 +300,9 @@ impl Runtime {
         let named = running().find(|(_, process)| opens(process));
         let first = || {
             let portless = handler_specs::has_no_declared_ports(spec);
-            let mut portless =
-                running().filter(|(_, process)| portless && process.model.ports.is_none());
+            let mut portless = running().filter(|(_, process)| {
+                portless && process.model.ports.is_none() && !process.hides(port)
+            });
             let start = spec.init_containers.len();
             let regular = start..start + spec.regular_containers().len();
             portless.find(|(_, process)| regular.contains(&usize::from(process.index.0)))

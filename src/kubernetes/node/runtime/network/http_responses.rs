@@ -93,6 +93,10 @@ impl Runtime {
     ) -> Served {
         let Some(server) = self.server_process(now, id) else { return Served::Unknown };
         let read = |path: &str| self.read_page(id, path);
+        if let Some(root) = self.httpd_root(id, port).filter(|_| !tls) {
+            let response = crate::images::commands::httpd_response(root, request, &read);
+            return response.map_or(Served::Unknown, |response| Served::Response(response, None));
+        }
         let Some(nginx) = self.nginx_of(id) else {
             if server.rejects_protocol(tls) {
                 return Served::WrongProtocol;

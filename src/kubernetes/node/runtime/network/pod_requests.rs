@@ -219,7 +219,10 @@ impl Runtime {
             sandbox.containers.iter().filter(|_| exchange.source == LOOPBACK).find_map(|id| {
                 let process: &crate::runtime::ContainerProcess =
                     self.containers.get(id).filter(|process| process.is_running())?;
-                self.nginx_of(*id)?.has_port(target.port).then_some((&**sandbox, *id, process))
+                let is_local_server =
+                    self.find_loopback_listener(sandbox, target.port) == Some(*id);
+                (is_local_server || self.nginx_of(*id)?.has_port(target.port))
+                    .then_some((&**sandbox, *id, process))
             });
         let Some((_, id, process)) = on_loopback.or_else(|| self.find_target_container(target))
         else {

@@ -55,6 +55,9 @@ impl Runtime {
         now: SimTime,
         port: i32,
     ) -> Option<(ContainerId, FailureReason)> {
+        if let Some(id) = self.find_loopback_listener(sandbox, port) {
+            return Some((id, FailureReason::LoopbackOnly(port)));
+        }
         let spec = &sandbox.pod.spec;
         let is_intended = |process: &ContainerProcess| {
             process.index.of(spec).is_some_and(|container| {

@@ -49,7 +49,10 @@ impl Runtime {
             ProcessMessage::LeaseLost { pod, log } => self.exit_after_lost_lease(cx, &pod, &log),
             ProcessMessage::Network(message) => self.handle_network_message(cx, *message),
             ProcessMessage::SetUpVolumes(sources) => self.set_up_volumes(cx, &sources),
-            ProcessMessage::RunCommand(id) => self.enter(cx, id),
+            ProcessMessage::RunCommand(id) => {
+                self.enter(cx, id);
+                self.read_configuration(cx, id);
+            }
             ProcessMessage::Wake(sandbox, token) => {
                 if let Some(pod) = self.processes.pods.get_mut(&sandbox)
                     && pod.timer.rings(token)

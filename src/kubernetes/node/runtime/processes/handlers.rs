@@ -158,6 +158,7 @@ impl Runtime {
             {
                 return Some(());
             }
+            Event::Assumed { guess, .. } if guess.kind.is_about_image() => return Some(()),
             Event::Assumed { .. } | Event::Skipped { .. } => {
                 handler.is_assumed = true;
                 return Some(());

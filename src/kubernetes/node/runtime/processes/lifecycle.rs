@@ -91,7 +91,10 @@ impl Runtime {
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(id) else { return };
         let pod = &sandbox.pod;
-        if process.behavior.is_none() && pod.spec.volumes.is_empty() || !process.can_start() {
+        let has_arguments = process.index.of(&pod.spec).is_some_and(|spec| !spec.args.is_empty());
+        if process.behavior.is_none() && pod.spec.volumes.is_empty() && !has_arguments
+            || !process.can_start()
+        {
             return;
         }
         let Some(image) = self.image_of(id) else { return };
@@ -100,8 +103,12 @@ impl Runtime {
             && !self.is_from_dump(pod, process.index);
         if !is_script {
             let serves_files = image.serves_mounted_files() && !process.known_healthy;
+            let reads_files = self.reads_configuration(id);
+            if !reads_files && image.main_program() != MainProgram::Sleep {
+                self.apply_settings(id, &[image.server_settings(None)]);
+            }
             self.expose_volumes_to_program(cx, id);
-            if serves_files {
+            if serves_files || reads_files {
                 cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
             }
             return;

@@ -109,7 +109,11 @@ impl Log {
                 | GuessKind::Output
                 | GuessKind::Server
                 | GuessKind::Variable
-                | GuessKind::ShellOption => {}
+                | GuessKind::ShellOption
+                | GuessKind::Program
+                | GuessKind::Configuration
+                | GuessKind::BindAddress
+                | GuessKind::Duration => {}
             }
         }
     }

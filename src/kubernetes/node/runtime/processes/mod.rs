@@ -10,6 +10,7 @@
 //! | `lifecycle` | starting, signalling and ending a container's command |
 //! | `events` | messages, timers, and the effects of processes on the cluster |
 //! | `running_servers` | the ports and resources of the programs that a script starts |
+//! | `server_settings` | the configuration files and bind addresses of servers |
 //! | `findings` | what was assumed or not simulated, for the verdict |
 //! | `handlers` | exec probes and hooks |
 //! | `sessions` | `exec` and `attach`; programs that run outside the simulation |
@@ -27,6 +28,7 @@ mod log;
 mod pod_processes;
 mod projected_volumes;
 mod running_servers;
+mod server_settings;
 mod sessions;
 mod storage;
 

@@ -166,9 +166,11 @@ impl ContainerShell {
         let hides_processes = !handlers.is_empty()
             && (self.servers.container().is_some()
                 || self.table.is_opaque(MAIN) && !setup.is_sleep);
-        let lookup = |name: &str| match image.lookup(name, programs.history.get()) {
-            Lookup::Simulated if name == "ps" && hides_processes => Lookup::Unknown,
-            found @ (Lookup::Simulated | Lookup::Missing | Lookup::External | Lookup::Unknown) => {
+        let lookup = |name: &str| {
+            let found = image.lookup(name, programs.history.get());
+            if found == Lookup::Simulated && name == "ps" && hides_processes {
+                Lookup::Unknown
+            } else {
                 found
             }
         };

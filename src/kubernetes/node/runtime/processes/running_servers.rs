@@ -34,6 +34,11 @@ impl RunningServers {
         self.running.iter().rev().find_map(|(_, program)| program.nginx.as_deref())
     }
 
+    fn document_root(&self, port: i32) -> Option<&str> {
+        let has_port = |program: &&StartedProgram| program.ports == Some(Some(vec![port]));
+        self.running.iter().map(|(_, program)| program).find(has_port)?.document_root.as_deref()
+    }
+
     pub(super) fn container(&self) -> Option<&Container> {
         self.running.iter().rev().find_map(|(_, program)| program.container.as_deref())
     }
@@ -91,6 +96,11 @@ impl Runtime {
         self.shell(id)?.servers.nginx()
     }
 
+    /// The directory that a container's BusyBox `httpd` serves on `port`.
+    pub(in crate::runtime) fn httpd_root(&self, id: ContainerId, port: i32) -> Option<&str> {
+        self.shell(id)?.servers.document_root(port)
+    }
+
     /// The container spec with its command replaced by that of the server that the script has started.
     pub(in crate::runtime) fn server_container(&self, id: ContainerId) -> Option<&Container> {
         self.shell(id)?.servers.container()
@@ -132,8 +142,13 @@ impl Runtime {
         model.idle_cpu_milli = load.and_then(|load| load.cpu_milli).unwrap_or(role.idle_cpu_milli);
         let newest = servers.running.last().map(|(_, program)| program.pid);
         let container = servers.container().unwrap_or(image.container());
+        let listeners = servers.running.iter().filter(|(_, program)| program.ports.is_some());
+        let settings: Vec<_> =
+            listeners.clone().map(|(_, program)| program.settings.clone()).collect();
         let has_error_statuses =
-            servers.nginx().is_some() || self.has_error_statuses(pod, container);
+            listeners.clone().any(|(_, program)| program.document_root.is_some())
+                || servers.nginx().is_some()
+                || self.has_error_statuses(pod, container);
         let process = self.containers.get_mut(&id)?;
         process.replace_model(cx.now(), model);
         (process.memory, process.has_error_statuses) =
@@ -147,6 +162,7 @@ impl Runtime {
         } else if memory.is_some() {
             self.check_memory_pressure(cx);
         }
+        self.apply_settings(id, &settings);
         self.wake_pod_probes(cx, id);
         if let Some((program, reason)) = newest.zip(self.port_conflict(id)) {
             let now = cx.now();

@@ -13,12 +13,12 @@ use crate::api::persistent_volume::PROVISIONED_BY;
 use crate::api::{
     Object, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, Resource as _, Str,
 };
-use crate::images::commands::{MainProgram, allow_unknown_files};
+use crate::images::commands::{ContainerImage, MainProgram, allow_unknown_files};
 use crate::images::servers::Page;
 use crate::kernel::SimTime;
 use crate::runtime::Runtime;
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, SandboxId};
+use crate::wire::cri::{ContainerId, ContainerIndex, SandboxId};
 use crate::wire::process_messages::ProcessMessage;
 
 use super::NodeProcesses;
@@ -169,7 +169,25 @@ impl Runtime {
         let storage = &mut self.processes.storage;
         let stored =
             storage.get(&name).cloned().or_else(|| storage.remove(&saved_name(pod, &name)));
-        let mut volume = stored.unwrap_or_else(|| Volume::new(Inode { mtime, ..root }));
+        // The kubelet marks a new disk with its file system type, and no driver.
+        let csi = pod
+            .spec
+            .rest
+            .at(&format!("/volumes/{position}/csi"))
+            .filter(|csi| csi.get("driver").is_none());
+        let is_ext =
+            csi.and_then(|csi| csi["fsType"].as_str()).is_some_and(|kind| kind.starts_with("ext"));
+        let mut volume = stored.unwrap_or_else(|| {
+            let mut volume = Volume::new(Inode { mtime, ..root });
+            // Simplified: only a pod whose database minds `lost+found` gets it.
+            let mut images = (0..u16::MAX).map_while(|index| {
+                ContainerImage::new(&self.config.catalog, pod, ContainerIndex(index))
+            });
+            if is_ext && images.any(|image| image.needs_empty_directory()) {
+                volume.insert("lost+found", Inode { mtime, ..directory(true, 0o700) });
+            }
+            volume
+        });
         if let Some(group) = fs_group(&pod.spec).filter(|_| !name.starts_with("host:")) {
             volume.apply_fs_group(group, false);
         }
@@ -193,10 +211,10 @@ impl Runtime {
             written.extend(position.filter(|position| !is_projected(&pod.spec, *position)).filter(
                 |_| match process.main_program(image) {
                     MainProgram::Sleep | MainProgram::Script => false,
-                    MainProgram::KnownServer => {
+                    MainProgram::Unknown if !image.has_known_writes() => true,
+                    MainProgram::KnownServer | MainProgram::Unknown => {
                         image.server_may_write(&mount.mount_path, users.count() > 1)
                     }
-                    MainProgram::Unknown => true,
                 },
             ));
         }

@@ -59,8 +59,13 @@ fn format_handler(probe: &Probe) -> String {
 impl Explainer<'_> {
     /// Names the ports that a pod's programs listen on instead of the closed one.
     pub(super) fn closed_port_finding(&self, closed: &ClosedPort) -> Finding {
-        let key =
-            if closed.open.is_empty() { ProbeDiagnosis::NoPort } else { ProbeDiagnosis::OtherPort };
+        let key = if closed.is_loopback {
+            ProbeDiagnosis::LoopbackOnly
+        } else if closed.open.is_empty() {
+            ProbeDiagnosis::NoPort
+        } else {
+            ProbeDiagnosis::OtherPort
+        };
         self.problem(key, &[("port", &closed.number), ("ports", &list(&closed.open))])
     }
 
@@ -73,6 +78,10 @@ impl Explainer<'_> {
         let Some(number) = container.resolve_port(&port) else {
             return Some(self.problem(ProbeDiagnosis::UnknownPortName, &[("port", &port)]));
         };
+        let host = crate::images::rules::probe_host(probe);
+        if !host.is_empty() && !pod.spec.host_network {
+            return Some(self.problem(ProbeDiagnosis::OtherHost, &[("host", &quote(host))]));
+        }
         Some(self.closed_port_finding(&closed_port(self.run, pod, number)?))
     }
 

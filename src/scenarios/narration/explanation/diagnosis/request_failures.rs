@@ -7,7 +7,7 @@ use crate::images::models::nginx::StatusSource;
 use crate::kernel::{SimTime, StableSort as _};
 use crate::number_format::format_count;
 use crate::observe::FactId;
-use crate::simulation_texts::diagnosis::RequestDiagnosis;
+use crate::simulation_texts::diagnosis::{ProbeDiagnosis, RequestDiagnosis};
 use crate::wire::Note;
 use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 use crate::wire::request_failure::{FailureReason, RequestFailure};
@@ -95,6 +95,9 @@ impl Explainer<'_> {
             }
             FailureReason::ClosedPort(port) => {
                 problem(RequestDiagnosis::ClosedPort, &[("port", port)])
+            }
+            FailureReason::LoopbackOnly(port) => {
+                self.problem(ProbeDiagnosis::LoopbackOnly, &[("port", port)])
             }
             FailureReason::Starting { needs, has_readiness_probe } => {
                 let finding = match needs {
