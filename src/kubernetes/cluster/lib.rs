@@ -1,8 +1,9 @@
 //! Builds the cluster and dispatches messages. This is the only package that depends on every component.
 //!
 //! [`Cluster`] owns all actors and implements [`kernel::World`] by passing each message
-//! to the actor in its slot. It contains no Kubernetes logic. If a process is down but its machine is up, it
-//! replies "connection refused". If the machine is down, there is no reply.
+//! to the actor in its slot. If a process is down but its machine is up, it replies "connection refused". If
+//! the machine is down, there is no reply. The package also creates what a cluster starts with: the objects
+//! that kubeadm installs, or those of a dump.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -20,7 +21,7 @@
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |
 //! | `snapshot` | starting from an existing cluster |
-//! | `pod_network` | routing of the requests of commands and outside clients |
+//! | `network_dispatch` | delivery of the requests of commands and outside clients |
 //! | `queries` | read-only queries over the cluster |
 //! | `rest_layer_accessors` | read access for the REST layer: etcd revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
@@ -58,8 +59,8 @@ mod external_apiserver_access;
 mod kubeadm;
 mod kubernetes_versions;
 mod message_dispatch;
+mod network_dispatch;
 mod note_detail;
-mod pod_network;
 mod queries;
 mod rest_layer_accessors;
 mod settings_by_flag_name;

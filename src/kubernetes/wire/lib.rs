@@ -4,6 +4,9 @@
 //! combines the inboxes, so sending an unsupported message is a compile error. A component's timers are
 //! defined in the same file, because they use the same queue.
 //!
+//! Components may not import each other, so this package also holds what several of them read: the routing
+//! and policy tables, the definition of settings, and the syntax of `etcdctl` commands.
+//!
 //! | File | Contents |
 //! |---|---|
 //! | `api` `api_reply` `status_errors` | the API server's protocol: requests · responses and events · errors |

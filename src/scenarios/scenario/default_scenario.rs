@@ -13,7 +13,7 @@ use crate::expect::predicate::{
 };
 use crate::expect::sometime::Sometime;
 use crate::images::reference::public_pull_error;
-use crate::images::{Catalog, shell};
+use crate::images::{Catalog, commands};
 use crate::kernel::{OrderedSet, Span as TimeSpan};
 use crate::manifest::{Manifest, find_apply_start_indexes};
 use crate::scalar_types::{Duration, ObjectRef};
@@ -159,10 +159,10 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
     let meta = ObjectMeta::default();
     let end_of = |index: u16| {
         let behavior =
-            shell::predict_behavior(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
+            commands::predict_behavior(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
         match behavior.map(|behavior| behavior.end) {
-            Some(shell::ProcessEnd::Exits(after, code)) => Some((after, code)),
-            Some(shell::ProcessEnd::Never | shell::ProcessEnd::Unknown(_)) | None => None,
+            Some(commands::ProcessEnd::Exits(after, code)) => Some((after, code)),
+            Some(commands::ProcessEnd::Never | commands::ProcessEnd::Unknown(_)) | None => None,
         }
     };
     let deadline = |seconds: i64| TimeSpan::secs(u64::try_from(seconds).unwrap_or_default());

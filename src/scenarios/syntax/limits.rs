@@ -4,7 +4,7 @@
 //! the memory. `book/manual/limits.md` lists them; a test compares it with [`ALL`]. Kubernetes' own limits
 //! are defined with its validation rules.
 
-use crate::images::commands::limits as shell;
+use crate::images::commands::limits as shell_limits;
 
 /// Declares the limits and [`ALL`], the list of them.
 macro_rules! limits {
@@ -39,19 +39,19 @@ limits! {
     /// interpreted.
     SHELL_DEPTH: u32 = crate::images::commands::NESTING_MAX;
     // These are defined and documented in `prova-shell`.
-    #[doc(hidden)] SHELL_FILE_BYTES: usize = shell::MAX_FILE_BYTES;
-    #[doc(hidden)] SHELL_VOLUME_BYTES: usize = shell::MAX_VOLUME_BYTES;
-    #[doc(hidden)] SHELL_VOLUME_FILES: usize = shell::MAX_VOLUME_FILES;
-    #[doc(hidden)] SHELL_PATH_BYTES: usize = shell::MAX_PATH_BYTES;
-    #[doc(hidden)] SHELL_BUFFER_BYTES: usize = shell::MAX_BUFFER_BYTES;
-    #[doc(hidden)] SHELL_OUTPUT_BYTES: usize = shell::MAX_OUTPUT_BYTES;
-    #[doc(hidden)] SHELL_VARIABLE_BYTES: usize = shell::MAX_VARIABLE_BYTES;
-    #[doc(hidden)] SHELL_STEP_WORK_BYTES: usize = shell::MAX_STEP_WORK_BYTES;
-    #[doc(hidden)] SHELL_DEFINITIONS: usize = shell::MAX_DEFINITIONS;
-    #[doc(hidden)] SHELL_STACK_FRAMES: usize = shell::MAX_STACK_FRAMES;
-    #[doc(hidden)] SHELL_PROCESSES: usize = shell::MAX_PROCESSES;
-    #[doc(hidden)] SHELL_BURST_STEPS: i64 = shell::BURST_STEPS;
-    #[doc(hidden)] SHELL_STEPS_PER_SECOND: i64 = shell::STEPS_PER_SECOND;
+    #[doc(hidden)] SHELL_FILE_BYTES: usize = shell_limits::MAX_FILE_BYTES;
+    #[doc(hidden)] SHELL_VOLUME_BYTES: usize = shell_limits::MAX_VOLUME_BYTES;
+    #[doc(hidden)] SHELL_VOLUME_FILES: usize = shell_limits::MAX_VOLUME_FILES;
+    #[doc(hidden)] SHELL_PATH_BYTES: usize = shell_limits::MAX_PATH_BYTES;
+    #[doc(hidden)] SHELL_BUFFER_BYTES: usize = shell_limits::MAX_BUFFER_BYTES;
+    #[doc(hidden)] SHELL_OUTPUT_BYTES: usize = shell_limits::MAX_OUTPUT_BYTES;
+    #[doc(hidden)] SHELL_VARIABLE_BYTES: usize = shell_limits::MAX_VARIABLE_BYTES;
+    #[doc(hidden)] SHELL_STEP_WORK_BYTES: usize = shell_limits::MAX_STEP_WORK_BYTES;
+    #[doc(hidden)] SHELL_DEFINITIONS: usize = shell_limits::MAX_DEFINITIONS;
+    #[doc(hidden)] SHELL_STACK_FRAMES: usize = shell_limits::MAX_STACK_FRAMES;
+    #[doc(hidden)] SHELL_PROCESSES: usize = shell_limits::MAX_PROCESSES;
+    #[doc(hidden)] SHELL_BURST_STEPS: i64 = shell_limits::BURST_STEPS;
+    #[doc(hidden)] SHELL_STEPS_PER_SECOND: i64 = shell_limits::STEPS_PER_SECOND;
     #[doc(hidden)] NGINX_FILES: usize = crate::images::models::nginx::MAX_FILES;
     #[doc(hidden)] NGINX_DEPTH: usize = crate::images::models::nginx::MAX_DEPTH;
     /// The maximum number of manifest copies that a `many` entry can generate.

@@ -8,7 +8,7 @@ use crate::api::{Container, Kind, Pod, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::ContainerIndex;
 
-use crate::images::{Catalog, shell};
+use crate::images::{Catalog, commands};
 
 #[derive(Clone, Debug, Default)]
 pub struct KnownHealthyContainers {
@@ -34,9 +34,9 @@ fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
 /// Whether the image or command suggests that the container fails even if all Services are reachable.
 pub(super) fn is_predicted_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
     let behavior =
-        shell::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
+        commands::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
     behavior.is_some_and(
-        |behavior| matches!(behavior.end, shell::ProcessEnd::Exits(_, code) if code != 0),
+        |behavior| matches!(behavior.end, commands::ProcessEnd::Exits(_, code) if code != 0),
     )
 }
 

@@ -4,7 +4,7 @@ use crate::api::pod_probes::Probe;
 use crate::api::{Container, PodSpec};
 use crate::images::container_index::ContainerIndex;
 use crate::images::rules::{probe_host, probe_port};
-use crate::images::{Catalog, shell};
+use crate::images::{Catalog, commands};
 
 /// Returns the field path of each probe that targets a closed port or an unknown path, or uses the wrong
 /// protocol.
@@ -12,7 +12,7 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
     let containers = || spec.init_containers.iter().chain(&*spec.containers);
     let is_closed = |port: i32| {
         let is_deaf = |container: &Container| {
-            shell::known_ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
+            commands::known_ports(catalog, container).is_some_and(|ports| !ports.contains(&port))
         };
         containers().all(is_deaf)
     };
@@ -27,7 +27,7 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
             let Some(probe) = probe else { continue };
             if probe_port(container, probe).is_some_and(is_closed)
                 || asks_the_node(probe) && !spec.host_network
-                || shell::known_probe_failure(catalog, (spec, index), probe).is_some()
+                || commands::known_probe_failure(catalog, (spec, index), probe).is_some()
             {
                 fields.push(format!("containers[{}].{name}", container.name));
             }
@@ -39,5 +39,5 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
 /// Whether a probe's host is a loopback address. The kubelet sends the probe, so that address refers to the
 /// node and not the pod.
 fn asks_the_node(probe: &Probe) -> bool {
-    shell::is_loopback(probe_host(probe))
+    commands::is_loopback(probe_host(probe))
 }

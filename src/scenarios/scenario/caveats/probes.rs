@@ -13,7 +13,7 @@ use crate::api::pod_probes::Probe;
 use crate::api::{Container, Object, PodSpec};
 use crate::images::models::vault_seal_status;
 use crate::images::rules::{is_listening_on, probe_port};
-use crate::images::{Catalog, shell};
+use crate::images::{Catalog, commands};
 
 /// Caveats for probes that might never succeed.
 pub(super) fn probe_caveats(
@@ -35,7 +35,7 @@ pub(super) fn probe_caveats(
                 .as_ref()
                 .and_then(|probe| find_unverifiable_port(catalog, container, probe, spec));
             if let Some(port) = port.filter(|_| {
-                !spec.containers.iter().any(|other| shell::has_nginx_configuration(catalog, other))
+                !spec.containers.iter().any(|other| commands::has_nginx_configuration(catalog, other))
             }) {
                 let field = format!("spec.containers[{}].{name} ({port})", container.name);
                 caveats.push(Caveat::new(object, &field, CaveatKind::Unready));
@@ -71,7 +71,7 @@ fn find_unverifiable_port(
         .containers
         .iter()
         .any(|container| is_listening_on(catalog, container, port) == Some(true));
-    let is_simulated = shell::known_ports(catalog, container).is_some();
+    let is_simulated = commands::known_ports(catalog, container).is_some();
     (is_listening_on(catalog, container, port).is_none() && !is_open && !is_simulated)
         .then_some(port)
 }

@@ -10,7 +10,7 @@ use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
 use crate::images::container_index::ContainerIndex;
 use crate::images::reference::repository;
 use crate::images::rules::is_portless;
-use crate::images::{Catalog, ProgramModel, shell};
+use crate::images::{Catalog, ProgramModel, commands};
 
 /// The highest port that traditionally requires root.
 const PRIVILEGED_MAX: i32 = 1023;
@@ -42,18 +42,18 @@ fn is_port_closed(
     texts: &[String],
 ) -> bool {
     // Known programs' ports are simulated.
-    if shell::known_ports(catalog, container).is_some() {
+    if commands::known_ports(catalog, container).is_some() {
         return false;
     }
     if catalog.program(&container.image).has_health_port(port) {
         return false;
     }
-    if shell::is_bound_only_to_localhost(container) {
+    if commands::is_bound_only_to_localhost(container) {
         return true;
     }
     // Configuration often changes the client port, but rarely the peer ports.
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let defaults = shell::known_ports(catalog, &image).unwrap_or_default();
+    let defaults = commands::known_ports(catalog, &image).unwrap_or_default();
     if defaults.len() > 1 && port > PRIVILEGED_MAX && defaults.contains(&port) {
         return false;
     }
@@ -75,7 +75,7 @@ fn is_port_closed(
             && has_visible_config(catalog, spec, container, port)
     };
     // Command-line options take precedence over declared ports.
-    let is_shut = shell::is_port_opened_by_options(catalog, container, port) == Some(false);
+    let is_shut = commands::is_port_opened_by_options(catalog, container, port) == Some(false);
     let is_open =
         !is_shut && container.ports.iter().any(|declared| declared.container_port == port);
     (declares || is_shut || is_known())
@@ -111,7 +111,7 @@ fn has_visible_config(catalog: &Catalog, spec: &PodSpec, container: &Container, 
     // Traefik enables its internal port with a flag that does not contain the number.
     let is_inner = entry.is(ProgramModel::Traefik) && port == 8080;
     let is_inner =
-        is_inner && shell::is_port_opened_by_options(catalog, container, port) != Some(false);
+        is_inner && commands::is_port_opened_by_options(catalog, container, port) != Some(false);
     is_default && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
 }
 
@@ -171,7 +171,7 @@ pub(super) fn portless_pod_caveats(
         return caveats;
     }
     let may_listen = |index| {
-        shell::predict_behavior(
+        commands::predict_behavior(
             objects.catalog,
             (spec, ContainerIndex(index)),
             object.meta(),

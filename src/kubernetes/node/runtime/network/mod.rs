@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `pod_requests` | network requests of the shell's commands |
+//! | `command_routing/` | name resolution and routing of those requests, across nodes |
 //! | `refused_requests` | why a connection is refused |
 //! | `http_responses` | a server's response to a command, a probe or a client; proxies |
 //! | `data_plane` | rules, connections, requests |
@@ -14,6 +15,7 @@
 //! | `network_policy_enforcement` | NetworkPolicy enforcement |
 
 pub(super) mod admission_webhook_serving;
+pub(super) mod command_routing;
 pub(super) mod data_plane;
 pub(super) mod dns_resolver;
 pub(super) mod endpoint_selection;

@@ -256,7 +256,7 @@ impl<'a> Router<'a, '_> {
         Some(records)
     }
 
-    /// Returns the Service data of a reachable DNS pod. See `dns_lookup_shortcut` for DNS pods on control
+    /// Returns the Service data of a reachable DNS pod. See the cluster's `dns_lookup_shortcut` for DNS pods on control
     /// plane machines.
     fn dns_server_rules(&mut self, local: &'a Runtime, pod: &Pod) -> Option<&'a ProxyRules> {
         let (cluster, rules) = (self.cluster, local.packet_rules());

@@ -10,27 +10,21 @@ mod name_resolution;
 
 use prova_shell::network::{NetworkReply, NetworkRequest};
 
-use crate::api::{Kind, ObjectKey, Service, Str};
+use crate::api::{Kind, Object, ObjectKey, Service, Str};
 use crate::kernel::{Purpose, Slot, Span, fnv};
 use crate::runtime::Runtime;
 use crate::wire::Cx;
-use crate::wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
-use crate::wire::node_machine_messages::{RuntimeIn, TargetEndpoint};
-use crate::wire::process_messages::ProcessMessage;
-
-use super::actor_directory::ActorRole;
-use super::message_dispatch::Cluster;
+use crate::wire::network_messages::{Exchange, LOOPBACK, tcp_endpoint};
+use crate::wire::node_machine_messages::TargetEndpoint;
 
 const ENDPOINT_STREAM: Purpose = Purpose::named("command endpoint");
-/// The maximum number of unread replies that are kept for clients outside the cluster.
-const MAX_OUTSIDE_REPLIES: usize = 256;
 
 /// The target pod's endpoint and node, or the reply to return if the request reaches no pod.
 type Route = Result<(TargetEndpoint, Str), NetworkReply>;
 
 /// The state for routing one request.
 struct Router<'a, 'c> {
-    cluster: &'a Cluster,
+    cluster: &'a dyn ClusterNetwork,
     cx: &'a mut Cx<'c>,
     exchange: Exchange,
     /// The machine of the calling pod; `None` outside the cluster.
@@ -40,51 +34,44 @@ struct Router<'a, 'c> {
     is_api_request: bool,
 }
 
-impl Cluster {
-    /// Removes and returns the reply to a client outside the cluster.
-    #[doc(hidden)]
-    pub fn take_outside_reply(&mut self, id: u64) -> Option<NetworkReply> {
-        self.processes.outside_replies.remove(&id)
-    }
+/// Read access to the other nodes and to the stored objects. A request is routed in one step, so the router
+/// reads them directly.
+pub trait ClusterNetwork {
+    /// The runtimes of all nodes; none for machines without Kubernetes.
+    fn runtimes(&self) -> Box<dyn Iterator<Item = &Runtime> + '_>;
+    fn runtime(&self, node: &str) -> Option<&Runtime>;
+    fn runtime_of(&self, node: &str) -> Option<Slot>;
+    fn is_on_control_plane(&self, runtime: Slot) -> bool;
+    fn stored(&self, kind: Kind) -> Vec<Object>;
+    fn find(&self, kind: Kind, key: &ObjectKey) -> Option<Object>;
+}
 
-    pub(super) fn deliver_network_message(
-        &mut self,
-        cx: &mut Cx<'_>,
-        from: Slot,
-        role: ActorRole,
-        message: NetworkMessage,
-    ) {
-        let node = if let ActorRole::Runtime(number) = role { Some(number) } else { None };
-        if let NetworkMessage::Route(exchange) = message {
-            let local = node.map(|node| &*self.nodes[node as usize].runtime);
-            let mut router = Router {
-                cluster: self,
-                cx,
-                exchange,
-                local,
-                assumes_dns: false,
-                is_api_request: false,
-            };
-            let route = router.route();
-            let assumes_dns = router.assumes_dns;
-            if router.is_api_request {
-                let exchange = router.exchange;
-                self.processes.api_requests.push(exchange);
-                self.processes.external_programs_revision += 1;
-            } else {
-                router.send(route);
-            }
-            self.assumes_dns |= assumes_dns;
-        } else if let NetworkMessage::Reply(Requester::Outside(id), reply) = message {
-            self.processes.outside_replies.insert(id, reply);
-            if self.processes.outside_replies.len() > MAX_OUTSIDE_REPLIES {
-                self.processes.outside_replies.pop_first();
-            }
-        } else if let Some(node) = node {
-            let message = ProcessMessage::Network(Box::new(message));
-            self.deliver_to_runtime(cx, from, node, RuntimeIn::Process(Box::new(message)));
-        }
+/// What routing a request leaves to the caller.
+#[non_exhaustive]
+pub struct RoutedRequest {
+    /// The request, if it goes to the API server. It has not been sent.
+    pub api_request: Option<Exchange>,
+    /// Whether an unreachable DNS pod was assumed to answer.
+    pub assumes_dns: bool,
+}
+
+/// Sends a request to its pod, or replies to it. `local` is the calling pod's node, and `None` outside the
+/// cluster.
+pub fn route_request<'a>(
+    cluster: &'a dyn ClusterNetwork,
+    cx: &'a mut Cx<'_>,
+    local: Option<&'a Runtime>,
+    exchange: Exchange,
+) -> RoutedRequest {
+    let mut router =
+        Router { cluster, cx, exchange, local, assumes_dns: false, is_api_request: false };
+    let route = router.route();
+    let assumes_dns = router.assumes_dns;
+    if router.is_api_request {
+        return RoutedRequest { api_request: Some(router.exchange), assumes_dns };
     }
+    router.send(route);
+    RoutedRequest { api_request: None, assumes_dns }
 }
 
 fn is_address(host: &str) -> bool {
@@ -93,7 +80,7 @@ fn is_address(host: &str) -> bool {
 
 impl<'a> Router<'a, '_> {
     fn machines(&self) -> impl Iterator<Item = &'a Runtime> + use<'a> {
-        self.cluster.nodes.iter().map(|node| &*node.runtime)
+        self.cluster.runtimes()
     }
 
     /// Whether packets pass in both directions between the client and a running node.
@@ -142,7 +129,7 @@ impl<'a> Router<'a, '_> {
     fn route(&mut self) -> Route {
         let (host, port) = self.exchange.destination();
         let host = host.to_ascii_lowercase();
-        if self.cluster.hosts.is_some() || self.cluster.nodes.is_empty() {
+        if self.machines().next().is_none() {
             return Err(self.not_simulated());
         }
         if matches!(self.exchange.request, NetworkRequest::Resolve { .. }) {
