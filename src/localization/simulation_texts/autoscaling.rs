@@ -59,17 +59,3 @@ crate::texts! {
         LoadFell { tr: "yük azaldı: {since} anında saniyede {before} istek geliyordu; bu sayı {rate} oldu", en: "the load fell from {before} requests per second at {since} to {rate}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<FormulaText>();
-        assert_all_keys_translated::<ScalingHeadline>();
-        assert_all_keys_translated::<ScalingDecisionText>();
-        assert_all_keys_translated::<ScalingCauseText>();
-    }
-}

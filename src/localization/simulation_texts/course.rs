@@ -90,11 +90,3 @@ crate::texts! {
         Broken { tr: "alıştırmanın kendisi bozuk: {why}", en: "the exercise itself is broken: {why}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_message_has_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::CourseMessage>();
-    }
-}

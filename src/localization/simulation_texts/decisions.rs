@@ -62,16 +62,3 @@ crate::texts! {
         Unneeded { tr: "küme ölçekleyicisi düğümü {since} anında gereksiz saydı: podlarının talebi %{percent} (scale-down-utilization-threshold: {threshold}) ve hiçbiri düğümün kaldırılmasına engel değil", en: "the cluster autoscaler found the node unneeded at {since}: its pods request {percent}% of it (scale-down-utilization-threshold: {threshold}), and none of them prevents its removal" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<DeletionText>();
-        assert_all_keys_translated::<RolloutText>();
-        assert_all_keys_translated::<ClusterAutoscalerText>();
-    }
-}

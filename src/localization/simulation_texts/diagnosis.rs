@@ -418,30 +418,3 @@ crate::texts! {
         Duration { tr: "uzun bir {subject} döngüsü benzetimdeki kadar yavaş çalışıyor", en: "a long {subject} loop runs as slowly as in the simulation" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<ObjectDiagnosis>();
-        assert_all_keys_translated::<ControlPlaneDiagnosis>();
-        assert_all_keys_translated::<NodeDiagnosis>();
-        assert_all_keys_translated::<PodDiagnosis>();
-        assert_all_keys_translated::<ContainerDiagnosis>();
-        assert_all_keys_translated::<ProbeDiagnosis>();
-        assert_all_keys_translated::<SchedulingDiagnosis>();
-        assert_all_keys_translated::<ReferenceDiagnosis>();
-        assert_all_keys_translated::<ClaimDiagnosis>();
-        assert_all_keys_translated::<WorkloadDiagnosis>();
-        assert_all_keys_translated::<CreationDiagnosis>();
-        assert_all_keys_translated::<JobDiagnosis>();
-        assert_all_keys_translated::<AutoscalerDiagnosis>();
-        assert_all_keys_translated::<ServiceDiagnosis>();
-        assert_all_keys_translated::<RequestDiagnosis>();
-        assert_all_keys_translated::<ExplanationText>();
-        assert_all_keys_translated::<ProgramAssumption>();
-    }
-}

@@ -14,11 +14,3 @@ crate::texts! {
         More { tr: "{count} sorun daha var (hepsi için -v)", en: "{count} more problem(s) (-v shows all)" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        crate::assert_all_keys_translated::<super::EarlierText>();
-    }
-}

@@ -58,15 +58,3 @@ crate::texts! {
         Reached { tr: "ender durumlar", en: "rare situations" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_english_and_turkish_text() {
-        assert_all_keys_translated::<ViolationDetail>();
-        assert_all_keys_translated::<EtcdRunMessage>();
-    }
-}

@@ -33,11 +33,3 @@ crate::texts! {
         Edit { tr: "düzenleyin: {file}; sonra çalıştırın: prova learn {shell_id}", en: "edit {file}; then again: prova learn {shell_id}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_message_has_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::LearnerProgramMessage>();
-    }
-}

@@ -195,7 +195,7 @@ pub fn extract_placeholder_names(template: &str) -> Vec<&str> {
 
 /// A message key: an enum with one variant per message.
 ///
-/// Declare such enums with [`texts!`](crate::texts!) and test them with [`assert_all_keys_translated`].
+/// Declare such enums with [`texts!`](crate::texts!).
 pub trait Key: Copy + 'static {
     /// All keys, in declaration order.
     const ALL: &'static [Self];
@@ -217,7 +217,7 @@ pub trait Key: Copy + 'static {
     }
 }
 
-/// Declares an enum of message keys with their texts in both languages.
+/// Declares an enum of message keys with their texts in both languages, and a test that they are complete.
 ///
 /// ```ignore
 /// texts! {
@@ -255,6 +255,12 @@ macro_rules! texts {
                     $(Self::$variant => stringify!($variant),)+
                 }
             }
+        }
+
+        #[test]
+        #[expect(non_snake_case, reason = "the test has the name of the enum that it checks")]
+        fn $name() {
+            $crate::assert_all_keys_translated::<$name>();
         }
     };
 }
@@ -368,7 +374,6 @@ mod tests {
 
     #[test]
     fn texts_macro_declares_both_languages() {
-        assert_all_keys_translated::<SampleMessage>();
         assert_eq!(
             SampleMessage::Started.fill(Lang::Tr, &[("pod", "web")]),
             "web adlı pod başladı"

@@ -376,17 +376,3 @@ crate::texts! {
         },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<FaultTargetText>();
-        assert_all_keys_translated::<NarrationMessage>();
-        assert_all_keys_translated::<SymbolLabel>();
-        assert_all_keys_translated::<ExpectationClause>();
-    }
-}

@@ -50,11 +50,3 @@ crate::texts! {
         NoRecords { tr: "{name}: böyle bir ad yok (NXDOMAIN)", en: "{name}: there is no such name (NXDOMAIN)" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        crate::assert_all_keys_translated::<super::RequestPathText>();
-    }
-}

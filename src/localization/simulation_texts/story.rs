@@ -164,12 +164,10 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Key as _, assert_all_keys_translated, extract_placeholder_names};
+    use crate::{Key as _, extract_placeholder_names};
 
     #[test]
     fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<StoryText>();
-        assert_all_keys_translated::<StoryEnding>();
         for message in ComponentMessage::ALL {
             let mut captured = extract_placeholder_names(message.pair().en);
             captured.retain(|name| *name != "_");

@@ -442,24 +442,6 @@ crate::texts! {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<VerdictText>();
-        assert_all_keys_translated::<VerdictStatusText>();
-        assert_all_keys_translated::<ExpectationText>();
-        assert_all_keys_translated::<ObservationText>();
-        assert_all_keys_translated::<ReplayText>();
-        assert_all_keys_translated::<SweepText>();
-        assert_all_keys_translated::<ExplainText>();
-        assert_all_keys_translated::<StorageStatusText>();
-    }
-}
-
 crate::texts! {
     /// Messages for comparing two runs.
     pub enum ComparisonText {

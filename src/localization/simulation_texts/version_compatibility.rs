@@ -57,11 +57,3 @@ crate::texts! {
         PartDiffers { tr: "şimdiki sürümde bu bölüm farklı", en: "the current version has a different one" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_text_has_both_languages() {
-        crate::assert_all_keys_translated::<super::VersionCompatibilityMessage>();
-    }
-}

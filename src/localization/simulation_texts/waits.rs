@@ -76,15 +76,3 @@ crate::texts! {
         Filtered { tr: "{text}; elenenler: {filtered}", en: "{text}; filtered out: {filtered}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<WaitText>();
-        assert_all_keys_translated::<ChainText>();
-    }
-}

@@ -354,15 +354,3 @@ crate::texts! {
         },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        assert_all_keys_translated::<HelpText>();
-        assert_all_keys_translated::<CliMessage>();
-    }
-}

@@ -271,14 +271,3 @@ crate::texts! {
         },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        assert_all_keys_translated::<ExamText>();
-    }
-}

@@ -90,14 +90,3 @@ crate::texts! {
         InGroup { tr: "{first}–{last}. komutlar birlikte: {verdict}", en: "commands {first}–{last} together: {verdict}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        assert_all_keys_translated::<GradeCommandText>();
-    }
-}

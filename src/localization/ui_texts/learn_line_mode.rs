@@ -39,11 +39,3 @@ crate::texts! {
         NothingToRestore { tr: "geri yüklenecek bir şey yok; var olan kayıt: {kept}", en: "there is nothing to restore; records in place: {kept}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_text_has_both_languages() {
-        crate::assert_all_keys_translated::<super::LineModeText>();
-    }
-}

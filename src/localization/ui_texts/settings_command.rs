@@ -24,14 +24,3 @@ crate::texts! {
         Nothing { tr: "Adında `{filter}` geçen bir ayar yok.", en: "No setting has `{filter}` in its name." },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::assert_all_keys_translated;
-
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        assert_all_keys_translated::<SettingsCommandText>();
-    }
-}

@@ -79,11 +79,3 @@ crate::texts! {
         },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::ShardText>();
-    }
-}

@@ -94,11 +94,3 @@ crate::texts! {
         },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn all_keys_are_translated() {
-        crate::assert_all_keys_translated::<super::ShellText>();
-    }
-}

@@ -113,12 +113,3 @@ crate::texts! {
         Bookmark { tr: "ihlal", en: "violation" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::StormText>();
-        crate::assert_all_keys_translated::<super::StormScenarioText>();
-    }
-}

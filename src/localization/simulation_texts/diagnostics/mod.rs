@@ -141,7 +141,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{assert_all_keys_translated, assert_translation_complete};
+    use crate::{assert_translation_complete};
 
     #[test]
     fn every_diagnostic_has_a_message_and_explanation_in_english_and_turkish() {
@@ -153,19 +153,6 @@ mod tests {
             }
             assert!(entry.page.tr.chars().count() >= 60, "{}: the page is too short", entry.code);
         }
-        assert_all_keys_translated::<schema_mismatch::ValueTypeName>();
-        assert_all_keys_translated::<charts::ChartText>();
-        assert_all_keys_translated::<ron_syntax::RonTokenName>();
-        assert_all_keys_translated::<component_flags::SettingTypeName>();
-        assert_all_keys_translated::<component_flags::SettingOrigin>();
-        assert_all_keys_translated::<component_flags::FlagFormat>();
-        assert_all_keys_translated::<component_flags::StartupRule>();
-        assert_all_keys_translated::<contradictions::ImplicitTarget>();
-        assert_all_keys_translated::<contradictions::ResourceLabel>();
-        assert_all_keys_translated::<input::CharacterName>();
-        assert_all_keys_translated::<input::InputLimitMessage>();
-        assert_all_keys_translated::<DiagnosticHeading>();
-        assert_all_keys_translated::<SecondaryLabel>();
     }
 
     #[test]

@@ -122,11 +122,3 @@ crate::texts! {
         Mark { tr: "tutmadı: {name}", en: "failed: {name}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_text_has_both_languages() {
-        crate::assert_all_keys_translated::<super::ExercisePanelText>();
-    }
-}

@@ -66,11 +66,3 @@ crate::texts! {
         ClientAction { tr: "istemci: {what}", en: "client: {what}" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::KubectlPromptText>();
-    }
-}

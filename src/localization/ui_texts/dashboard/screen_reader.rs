@@ -23,11 +23,3 @@ crate::texts! {
         NothingHere { tr: "üzerinde bir şey çalışmıyor", en: "nothing runs there" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn all_messages_have_english_and_turkish_text() {
-        crate::assert_all_keys_translated::<super::ScreenReaderText>();
-    }
-}

@@ -117,14 +117,3 @@ impl MissReason {
         )
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use crate::simulation_texts::assert_all_keys_translated;
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        assert_all_keys_translated::<super::StepText>();
-        assert_all_keys_translated::<super::MissReason>();
-    }
-}

@@ -254,11 +254,3 @@ impl Causes {
         }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        crate::simulation_texts::assert_all_keys_translated::<super::CauseText>();
-    }
-}
