@@ -346,7 +346,7 @@ fn uses_obsolete_image_format(repository: &str, tag: &str) -> bool {
 /// Whether `name` is one of the words in `names`.
 pub fn contains_word(names: &str, name: &str) -> bool {
     // Most names do not match, and a substring search is faster than splitting.
-    names.contains(name) && names.split_whitespace().any(|word| word == name)
+    names.contains(name) && names.split_ascii_whitespace().any(|word| word == name)
 }
 
 /// Whether the strings differ by one deletion, insertion, substitution or adjacent transposition.

@@ -17,7 +17,7 @@ impl Options {
     /// is reported as not simulated.
     pub(crate) fn parse(cx: &Context, args: &[String], spec: &'static str) -> Result<Self, Stop> {
         let find = |name: &str| {
-            spec.split_whitespace().find_map(|entry| {
+            spec.split_ascii_whitespace().find_map(|entry| {
                 let mut names = entry.trim_end_matches(['=', '?']).split('|');
                 let key = names.clone().next()?;
                 names
