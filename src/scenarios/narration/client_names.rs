@@ -5,7 +5,7 @@
 
 use crate::simulation_texts::Lang;
 
-const NAMES: [(&str, &str); 9] = [
+const NAMES: &[(&str, &str)] = &[
     ("müşteriler", "customers"),
     ("müşteri", "customer"),
     ("siparişler", "orders"),
@@ -15,6 +15,24 @@ const NAMES: [(&str, &str); 9] = [
     ("kalabalık", "crowd"),
     ("n1'den", "from n1"),
     ("n2'den", "from n2"),
+    ("n3'ten", "from n3"),
+    ("n1'dekiler", "users on n1"),
+    ("n2'dekiler", "users on n2"),
+    ("n3'tekiler", "users on n3"),
+    ("ödemeler", "payments"),
+    ("mağaza", "shop"),
+    ("sepet", "cart"),
+    ("nöbetçi", "monitor"),
+    ("deneyen", "tester"),
+    ("rastgele", "random"),
+    ("yapışkan", "sticky"),
+    ("vitrine bakan", "storefront visitor"),
+    ("sepete bakan", "cart visitor"),
+    ("takma adla", "by alias"),
+    ("içeriden", "from inside"),
+    ("dışarıdan", "from outside"),
+    ("birinciler", "first group"),
+    ("ikinciler", "second group"),
 ];
 
 /// The display name of a client in `lang`.
