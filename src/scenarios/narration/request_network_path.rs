@@ -23,6 +23,25 @@ const MAX_PODS: usize = 12;
 /// A heading and its (label, text) rows.
 pub type PathSection = (String, Vec<(String, String)>);
 
+/// Describes a client's latest lost request, if it has lost any.
+pub fn build_lost_request_section(
+    client: &ClientRequestPaths,
+    observation: &Observation,
+    lang: Lang,
+) -> Option<PathSection> {
+    Some(request_section(RequestPathText::Lost, client.lost.as_ref()?, observation, lang))
+}
+
+fn request_section(
+    title: RequestPathText,
+    path: &RequestPath,
+    observation: &Observation,
+    lang: Lang,
+) -> PathSection {
+    let at = number_format::format_timestamp(lang, path.at);
+    (title.fill(lang, &[("at", at)]), describe_path(path, observation, lang))
+}
+
 /// Describes a client's latest requests and the responses per pod.
 pub fn build_path_sections(
     client: &ClientRequestPaths,
@@ -33,11 +52,7 @@ pub fn build_path_sections(
         [(RequestPathText::Served, &client.served), (RequestPathText::Lost, &client.lost)];
     paths.stable_sort_by_key(|(_, path)| std::cmp::Reverse(path.as_ref().map(|path| path.at)));
     let requests = paths.into_iter().filter_map(|(title, path)| {
-        let path = path.as_ref()?;
-        Some((
-            title.fill(lang, &[("at", number_format::format_timestamp(lang, path.at))]),
-            describe_path(path, observation, lang),
-        ))
+        Some(request_section(title, path.as_ref()?, observation, lang))
     });
     let pods = build_pod_histogram_rows(client, (lang, ascii));
     let pods = (!pods.is_empty()).then(|| (RequestPathText::Pods.text(lang).to_owned(), pods));

@@ -6,7 +6,9 @@ use serde_json::json;
 use crate::api::ObjectKey;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Subject, explain};
-use crate::narration::request_network_path::{self, PathSection};
+use crate::narration::request_network_path::{
+    self, PathSection, build_lost_request_section, build_path_sections,
+};
 use crate::observe::Observation;
 use crate::runner::Run;
 use crate::ui_texts::network::RequestPathText;
@@ -51,7 +53,7 @@ impl NetworkQuery {
     pub(crate) fn print(&self, run: &Run, as_json: bool, screen: &mut CliScreen) -> CliExit {
         let Some(observation) = run.seen() else { return CliExit::Success };
         let lang = if as_json { Lang::En } else { screen.lang };
-        let (mut sections, explanation) = match self {
+        let (sections, explanation) = match self {
             NetworkQuery::Dns(service) => {
                 (vec![dns_section(run, (observation, service), lang)], None)
             }
@@ -60,10 +62,15 @@ impl NetworkQuery {
                 let Some(paths) = observation.ways.of(&client) else {
                     return report_unknown_client(name, observation, screen);
                 };
-                let sections =
-                    request_network_path::build_path_sections(paths, observation, (lang, as_json));
                 let explanation =
                     (!screen.hides_answers).then(|| explain(run, &Subject::Client(client), lang));
+                // If requests are being lost, the served requests are shown only with `--verbose`.
+                let is_losing = explanation.iter().any(|found| !found.diagnosis.is_empty());
+                let sections = if is_losing && !as_json && !screen.options.verbose {
+                    Vec::from_iter(build_lost_request_section(paths, observation, lang))
+                } else {
+                    build_path_sections(paths, observation, (lang, as_json))
+                };
                 (sections, explanation)
             }
         };
@@ -80,9 +87,6 @@ impl NetworkQuery {
         for explanation in losing {
             print_findings(explanation, screen);
             print_chain(explanation, screen);
-            // If requests are being lost, show the served requests only with `--verbose`.
-            let lost = RequestPathText::Lost.text(lang).split('{').next().unwrap_or_default();
-            sections.retain(|(title, _)| title.starts_with(lost) || screen.options.verbose);
         }
         for (title, lines) in &sections {
             screen.write_line(&screen.styled(title, CliTextStyle::Bold));
