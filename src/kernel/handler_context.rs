@@ -129,14 +129,14 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     /// Sets a timer: delivers `msg` to this actor after `span`, bypassing the network.
     pub fn after(&mut self, span: Span, msg: impl Into<M>) {
         let at = self.core.now + span;
-        self.core.push(at, self.event, (self.me, self.me), msg.into());
+        self.core.push(at, self.event, self.me, self.me, msg.into());
     }
 
     /// Delivers `msg` to a process on the same host after `span`, bypassing the network.
     pub fn hand_over(&mut self, to: Slot, span: Span, msg: impl Into<M>) {
         let at = self.core.now + span;
         let to = self.core.address(to);
-        self.core.push(at, self.event, (self.me, to), msg.into());
+        self.core.push(at, self.event, self.me, to, msg.into());
     }
 
     /// The random stream of this actor for `purpose`.
@@ -224,30 +224,28 @@ impl<M: Message, N: From<KernelNote>> Cx<'_, M, N> {
     }
 
     fn dispatch(&mut self, to: ActorId, msg: M, delivery: DeliveryOutcome) {
-        let pair = (self.me, to);
+        let from = self.me;
         let now = self.core.now;
         match delivery {
-            DeliveryOutcome::Arrives(delay) => self.core.push(now + delay, self.event, pair, msg),
+            DeliveryOutcome::Arrives(delay) => {
+                self.core.push(now + delay, self.event, from, to, msg)
+            }
             DeliveryOutcome::Duplicated(first, second) => {
-                self.core.push(now + first, self.event, pair, msg.clone());
-                self.core.push(now + second, self.event, pair, msg);
+                self.core.push(now + first, self.event, from, to, msg.clone());
+                self.core.push(now + second, self.event, from, to, msg);
             }
             DeliveryOutcome::Partitioned => {
-                self.core.drop_message(self.event, pair, DropReason::Cut)
+                self.core.drop_message(self.event, (from, to), DropReason::Cut)
             }
-            DeliveryOutcome::Lost => self.core.drop_message(self.event, pair, DropReason::Lossy),
+            DeliveryOutcome::Lost => {
+                self.core.drop_message(self.event, (from, to), DropReason::Lossy)
+            }
         }
     }
 }
 
 impl<M: Message, N: From<KernelNote>> EngineState<M, N> {
-    pub(super) fn push(
-        &mut self,
-        at: SimTime,
-        cause: EventId,
-        (from, to): (ActorId, ActorId),
-        msg: M,
-    ) {
+    pub(super) fn push(&mut self, at: SimTime, cause: EventId, from: ActorId, to: ActorId, msg: M) {
         self.last_id += 1;
         let event = Event { at, id: EventId(self.last_id), cause, from, to, msg };
         self.queue.push(at, event);

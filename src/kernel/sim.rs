@@ -234,7 +234,7 @@ impl<W: World> Sim<W> {
     pub fn inject_because(&mut self, cause: EventId, to: Slot, msg: impl Into<W::Msg>) -> EventId {
         let outside = ActorId { slot: Slot::OUTSIDE, life: 0 };
         let to = self.core.address(to);
-        self.core.push(self.core.now, cause, (outside, to), msg.into());
+        self.core.push(self.core.now, cause, outside, to, msg.into());
         EventId(self.core.last_id)
     }
 

@@ -102,7 +102,8 @@ fn check_logs(picture: &ElectionPicture, members: &[&Member]) {
         assert_eq!((seat.commit, seat.last), (node.commit(), node.last().index));
         assert!(picture.columns.contains(&Some(seat.last)), "the end of {} is hidden", seat.name);
         let terms = picture.columns.iter().map(|index| node.term_at((*index)?));
-        assert_eq!(seat.log, terms.collect::<Vec<_>>());
+        assert_eq!(seat.column_terms, terms.collect::<Vec<_>>());
+        assert!(seat.log.iter().zip(picture.first..).all(|(term, at)| *term == node.term_at(at)));
     }
     let Some(win) = picture.rows.iter().rposition(|row| row.step == ElectionStep::Won) else {
         return;

@@ -151,7 +151,7 @@ fn redirect(request: &HttpRequest<'_>, path: &str) -> HttpResponse {
 }
 
 /// The response for a path that does not end with a slash.
-fn file_response(request: &HttpRequest<'_>, path: &str, page: Page) -> HttpResponse {
+pub(crate) fn file_response(request: &HttpRequest<'_>, path: &str, page: Page) -> HttpResponse {
     match page {
         Page::File(_) if !matches!(request.method, "GET" | "HEAD") => status_page(405),
         Page::File(bytes) => with_content_type(200, bytes),

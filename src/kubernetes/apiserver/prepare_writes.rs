@@ -89,7 +89,8 @@ impl ApiServer {
         cx: &mut Cx<'_>,
         id: u64,
         call: &mut InFlightRequest,
-        (prerequisite, txn): (&Object, &TxnResponse),
+        prerequisite: &Object,
+        txn: &TxnResponse,
     ) -> RequestPoll {
         let (kind, key) = (prerequisite.kind(), prerequisite.key());
         if txn.succeeded {

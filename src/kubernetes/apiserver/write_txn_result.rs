@@ -59,7 +59,7 @@ impl ApiServer {
         let pending = match std::mem::replace(&mut call.step, RequestState::Processing) {
             RequestState::Write(pending) => pending,
             RequestState::WritePrerequisite(prerequisite) => {
-                return self.on_prerequisite_written(cx, id, call, (&prerequisite.response, txn));
+                return self.on_prerequisite_written(cx, id, call, &prerequisite.response, txn);
             }
             RequestState::Processing
             | RequestState::ReadObject

@@ -173,7 +173,7 @@ impl Autoscaler {
     ) -> Result<bool, (ObjectKey, DrainObstacle)> {
         let name = &node.metadata.name;
         let drains = self.pods_to_move((name, snapshot), now).and_then(|pods| {
-            let stranded = self.try_reschedule_pods(node, &pods, (snapshot, targets), now);
+            let stranded = self.try_reschedule_pods(node, &pods, snapshot, targets, now);
             stranded.map_or(Ok(!pods.is_empty()), |pod| Err((pod, DrainObstacle::NoOtherNode)))
         });
         if drains.is_err() {
@@ -217,7 +217,8 @@ impl Autoscaler {
         &self,
         node: &Arc<Node>,
         pods: &[Arc<Pod>],
-        (snapshot, targets): (&mut Snapshot, &mut Vec<NodeId>),
+        snapshot: &mut Snapshot,
+        targets: &mut Vec<NodeId>,
         now: SimTime,
     ) -> Option<Arc<Pod>> {
         let name = &node.metadata.name;

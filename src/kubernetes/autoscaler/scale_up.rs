@@ -133,7 +133,8 @@ impl Autoscaler {
                 None => {
                     let headroom = self.groups[number].max.saturating_sub(status.target);
                     choices.extend(self.estimate_expansion(
-                        (number, headroom),
+                        number,
+                        headroom,
                         snapshot,
                         waiting,
                         &mut reasons,
@@ -174,7 +175,8 @@ impl Autoscaler {
     /// Estimates the scale-up of a group that can grow by `headroom` machines.
     fn estimate_expansion(
         &self,
-        (group, headroom): (usize, u32),
+        group: usize,
+        headroom: u32,
         snapshot: &Snapshot,
         waiting: &[Arc<PodInfo>],
         reasons: &mut NoScaleUpReasons,

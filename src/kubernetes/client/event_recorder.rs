@@ -347,8 +347,10 @@ impl EventRecorder {
         let signer = self.config.signer.clone();
         client.call_without_rate_limit(
             cx,
-            (CallOrigin::Event(self.last_write_id), signer),
-            (call, None),
+            CallOrigin::Event(self.last_write_id),
+            signer,
+            call,
+            None,
         );
     }
 

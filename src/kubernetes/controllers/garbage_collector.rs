@@ -205,7 +205,7 @@ impl Controller for GarbageCollector {
             }
             GcPhase::Fresh => self.on_object_fetched(view, id, results.into_iter().next()),
             GcPhase::Owners { latest, asked: requested, absent } => {
-                self.on_owners_fetched(view, &latest, (requested, absent), &results)
+                self.on_owners_fetched(view, &latest, requested, absent, &results)
             }
             GcPhase::Orphaning | GcPhase::Unblocking(_) if results.iter().any(is_failure) => {
                 ReconcilePlan::retry()
@@ -282,7 +282,8 @@ impl GarbageCollector {
         &mut self,
         view: &ControllerView<'_>,
         latest: &Object,
-        (requested, mut dangling): (Vec<OwnerReference>, Vec<OwnerReference>),
+        requested: Vec<OwnerReference>,
+        mut dangling: Vec<OwnerReference>,
         results: &[CallResult],
     ) -> ReconcilePlan<GcPhase> {
         let (mut solid, mut waiting, mut events) = (0, Vec::new(), Vec::new());

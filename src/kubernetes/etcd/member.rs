@@ -275,7 +275,7 @@ impl Member {
                 }
             }
             EtcdIn::LinkHeartbeat { from: id, skew_ms, dials } => {
-                self.on_link_heartbeat(cx, (from, NodeId(id)), skew_ms, dials);
+                self.on_link_heartbeat(cx, from, NodeId(id), skew_ms, dials);
             }
             EtcdIn::Forward { id, request } => self.on_forwarded_request(cx, (from, id), &request),
             EtcdIn::Forwarded { id, result } => self.on_forwarded_response(cx, id, *result),

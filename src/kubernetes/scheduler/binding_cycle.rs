@@ -74,7 +74,7 @@ impl Scheduler {
             format!("binding rejected: running Bind plugin \"DefaultBinder\": {}", status.message);
         self.queue.give_back(uid, PluginSet::default(), &self.profile, cx.now());
         let none = Some(Str::new());
-        if let Some(call) = self.record_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
+        if let Some(call) = self.record_failure(cx, pod, SCHEDULER_ERROR, message.into(), none) {
             self.client.call(cx, SchedulerRequestTag::Condition, call);
         }
     }
@@ -94,7 +94,7 @@ impl Scheduler {
         let message = format!("running PreBind plugin \"{plugin}\": {reason}");
         self.queue.give_back(uid, PluginSet::default(), &self.profile, cx.now());
         let none = Some(Str::new());
-        if let Some(call) = self.record_failure(cx, pod, (SCHEDULER_ERROR, message.into()), none) {
+        if let Some(call) = self.record_failure(cx, pod, SCHEDULER_ERROR, message.into(), none) {
             self.client.call(cx, SchedulerRequestTag::Condition, call);
         }
     }
@@ -113,8 +113,7 @@ impl Scheduler {
             ScheduleResult::NoNodes | ScheduleResult::Node(_) => PluginSet::default(),
         };
         self.queue.give_back(uid, refused_by, &self.profile, cx.now());
-        let call =
-            self.record_failure(cx, pod, (UNSCHEDULABLE, failure_message(outcome)), nominated);
+        let call = self.record_failure(cx, pod, UNSCHEDULABLE, failure_message(outcome), nominated);
         if let Some(call) = call {
             self.writes_failure = true;
             self.client.call(cx, SchedulerRequestTag::Failure, call);
@@ -126,7 +125,8 @@ impl Scheduler {
         &mut self,
         cx: &mut Cx<'_>,
         pod: &PodInfo,
-        (reason, message): (Str, Str),
+        reason: Str,
+        message: Str,
         nominated: Option<Str>,
     ) -> Option<ApiCall> {
         self.record_event(

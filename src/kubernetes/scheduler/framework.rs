@@ -358,13 +358,7 @@ macro_rules! scores {
     ($($field:ident: $plugin:ident),* $(,)?) => {
         impl Profile {
             /// Runs PreScore, Score and NormalizeScore on the feasible nodes and sums the weighted scores.
-            pub(super) fn score(
-                &self,
-                pod: &PodInfo,
-                nodes: &[NodeId],
-                snapshot: &mut Snapshot,
-                (table, memory): (&mut ScoreTable, &mut PluginResultCache),
-            ) {
+            pub(super) fn score(&self, pod: &PodInfo, nodes: &[NodeId], snapshot: &mut Snapshot, table: &mut ScoreTable, memory: &mut PluginResultCache) {
                 table.clear();
                 table.totals.resize(nodes.len(), 0);
                 $(if self.weights.$field != 0

@@ -86,8 +86,15 @@ pub fn find_candidates<E: Fn(&PodInfo) -> bool, O: Fn(&Pod, &Pod) -> Ordering>(
         // Keep at most `enough` candidates that violate a PodDisruptionBudget.
         let may_violate =
             found.iter().filter(|candidate| candidate.violations > 0).count() < enough;
-        let budgets = (budgets, may_violate);
-        let tried = select_victims_on_node((profile, pod), &mut trial, *node, &eligible, budgets);
+        let tried = select_victims_on_node(
+            profile,
+            pod,
+            &mut trial,
+            *node,
+            &eligible,
+            budgets,
+            may_violate,
+        );
         let Some(mut candidate) = tried else { continue };
         candidate.victims.stable_sort_by(|first, other| order(&first.pod, &other.pod));
         found.push(candidate);
@@ -120,7 +127,7 @@ impl PreemptionDryRun<'_> {
         }
     }
 
-    fn can_fit_pod(&mut self, (profile, pod): (&Profile, &PodInfo)) -> bool {
+    fn can_fit_pod(&mut self, profile: &Profile, pod: &PodInfo) -> bool {
         match self {
             PreemptionDryRun::Node(node, states) => profile.filter(states, pod, node).is_ok(),
             PreemptionDryRun::Cluster(snapshot, node) => {
@@ -134,24 +141,26 @@ impl PreemptionDryRun<'_> {
 /// in order of importance and starting with pods protected by a PodDisruptionBudget. It gives up if a budget
 /// would be violated, unless violations are allowed.
 fn select_victims_on_node(
-    pod: (&Profile, &PodInfo),
+    profile: &Profile,
+    pod: &PodInfo,
     trial: &mut PreemptionDryRun<'_>,
     node: NodeId,
     eligible: &[Arc<PodInfo>],
-    (budgets, may_violate): (&[&Arc<PodDisruptionBudget>], bool),
+    budgets: &[&Arc<PodDisruptionBudget>],
+    may_violate: bool,
 ) -> Option<PreemptionCandidate> {
     for other in eligible {
         trial.remove_pod(other);
     }
     let mut candidate = PreemptionCandidate { node, victims: Vec::new(), violations: 0 };
-    let fits = trial.can_fit_pod(pod);
+    let fits = trial.can_fit_pod(profile, pod);
     let (violating, free) = split_by_pdb_violation(eligible, budgets);
     let violating = violating.into_iter().map(|other| (other, 1));
     let mut removed = violating.chain(free.into_iter().map(|other| (other, 0)));
     let mut is_allowed = true;
     while is_allowed && let Some((other, violation)) = removed.next() {
         trial.add_pod(&other);
-        if fits && !trial.can_fit_pod(pod) {
+        if fits && !trial.can_fit_pod(profile, pod) {
             trial.remove_pod(&other);
             candidate.violations += violation;
             candidate.victims.push(other);

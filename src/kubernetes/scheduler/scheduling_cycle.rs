@@ -117,7 +117,7 @@ impl SchedulingAlgorithm {
         }
         let only = narrowed.as_ref().map(|(only, _)| &only[..]);
         self.cache.select_shape(pod, snapshot.places());
-        self.find_feasible_nodes(profile, pod, snapshot, (&states, only));
+        self.find_feasible_nodes(profile, pod, snapshot, &states, only);
         match self.feasible.as_slice() {
             [] => self.diagnose_failure(
                 nodes,
@@ -126,8 +126,7 @@ impl SchedulingAlgorithm {
             ),
             [only] => ScheduleResult::Node(*only),
             _ => {
-                let into = (&mut self.table, &mut self.cache);
-                profile.score(pod, &self.feasible, snapshot, into);
+                profile.score(pod, &self.feasible, snapshot, &mut self.table, &mut self.cache);
                 self.work.scored = self.feasible.len();
                 if self.table.columns().iter().any(|c| c.plugin == PluginId::PodTopologySpread) {
                     self.work.counted += nodes;
@@ -166,7 +165,8 @@ impl SchedulingAlgorithm {
         profile: &Profile,
         pod: &PodInfo,
         snapshot: &Snapshot,
-        (states, only): (&FilterStates, Option<&[NodeId]>),
+        states: &FilterStates,
+        only: Option<&[NodeId]>,
     ) {
         let all = snapshot.listed();
         let nodes = only.unwrap_or(all);

@@ -86,11 +86,10 @@ impl EtcdctlCommandRunner {
                 );
             }
             EtcdctlRequest::Watch(watch, duration) => {
-                self.watches.start_watch(cx, (id, text), (slots, watch), duration);
+                self.watches.start_watch(cx, id, text, slots, watch, duration);
             }
             EtcdctlRequest::KeepAlive(lease, duration) => {
-                let running =
-                    LeaseKeepAliveCommand::begin(cx, (id, text), (slots, lease), duration);
+                let running = LeaseKeepAliveCommand::begin(cx, id, text, slots, lease, duration);
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {

@@ -202,7 +202,8 @@ impl ExperimentOutcome {
     pub(super) fn record_failure(
         &mut self,
         trial: &AskTrial,
-        (at, object): (SimTime, String),
+        at: SimTime,
+        object: String,
         text: String,
         cause: String,
     ) {
@@ -227,7 +228,7 @@ impl ExperimentOutcome {
         let (ready, desired) =
             (trial.watch.serving_count(&workload.owner), desired_replicas(trial, workload));
         let text = localize!(lang, ProblemText::EndsWith, ready = ready, wanted = desired);
-        self.record_failure(trial, (at, workload.name()), text, shortage.text.clone());
+        self.record_failure(trial, at, workload.name(), text, shortage.text.clone());
         shortage
     }
 

@@ -32,7 +32,8 @@ impl UnresponsiveTracker {
     /// loss is reported without a cause.
     pub(super) fn record_fault(
         &mut self,
-        (fact, at): (FactId, SimTime),
+        fact: FactId,
+        at: SimTime,
         effect: FaultEffect,
         actors: &[Slot],
         pods: &[ObjectKey],
@@ -116,20 +117,20 @@ mod tests {
         let mut tracker = UnresponsiveTracker::default();
         let (crashed, isolated) = (Slot(7), Slot(8));
         let at = SimTime::from_secs;
-        tracker.record_fault((FactId(1), at(10)), FaultEffect::Silences, &[crashed], &[]);
-        tracker.record_fault((FactId(2), at(10)), FaultEffect::Cuts, &[isolated], &[]);
-        tracker.record_fault((FactId(3), at(12)), FaultEffect::Harms, &[crashed], &[]);
+        tracker.record_fault(FactId(1), at(10), FaultEffect::Silences, &[crashed], &[]);
+        tracker.record_fault(FactId(2), at(10), FaultEffect::Cuts, &[isolated], &[]);
+        tracker.record_fault(FactId(3), at(12), FaultEffect::Harms, &[crashed], &[]);
         assert_eq!(tracker.process_fault_since(crashed, at(100)), Some(FactId(1)));
-        tracker.record_fault((FactId(4), at(20)), FaultEffect::Mends, &[crashed], &[]);
+        tracker.record_fault(FactId(4), at(20), FaultEffect::Mends, &[crashed], &[]);
         assert_eq!(tracker.process_fault_since(crashed, at(19)), Some(FactId(1)));
         assert_eq!(tracker.process_fault_since(crashed, at(21)), None);
-        tracker.record_fault((FactId(5), at(30)), FaultEffect::Mends, &[isolated], &[]);
+        tracker.record_fault(FactId(5), at(30), FaultEffect::Mends, &[isolated], &[]);
         assert_eq!(
             tracker.process_fault_since(isolated, at(40)),
             Some(FactId(2)),
             "a cut outlasts a restart"
         );
-        tracker.record_fault((FactId(6), at(50)), FaultEffect::Heals, &[], &[]);
+        tracker.record_fault(FactId(6), at(50), FaultEffect::Heals, &[], &[]);
         assert_eq!(tracker.process_fault_since(isolated, at(51)), None);
         assert_eq!(tracker.process_fault_since(Slot(9), at(0)), None);
     }
@@ -139,7 +140,8 @@ mod tests {
         let mut tracker = UnresponsiveTracker::default();
         let (pod, at) = (ObjectKey::new("default", "web"), SimTime::from_secs);
         tracker.record_fault(
-            (FactId(1), at(10)),
+            FactId(1),
+            at(10),
             FaultEffect::Silences,
             &[],
             std::slice::from_ref(&pod),

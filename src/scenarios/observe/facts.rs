@@ -288,7 +288,7 @@ impl FactStore {
             self.metrics.insert(target.split(" = ").next().unwrap_or_default().into(), id);
         }
         if let Note::Fault { machines, effect, actors, pods, .. } = &record.note {
-            self.active_faults.record_fault((id, record.at), *effect, actors, pods);
+            self.active_faults.record_fault(id, record.at, *effect, actors, pods);
             for machine in machines.iter() {
                 self.faults.insert(machine.clone(), id);
             }

@@ -358,7 +358,7 @@ impl Observation {
             }
         }
         if let Note::Wrote { pod, container, path, text } = &record.note {
-            self.disks.record_file_write(&self.model, (pod, container), (path, text));
+            self.disks.record_file_write(&self.model, pod, container, path, text);
             self.journal.push(JournalEntry::File);
         }
         if let Note::Kubectl { command, outcome } = &record.note {

@@ -41,8 +41,10 @@ impl WrittenFileStore {
     pub(super) fn record_file_write(
         &mut self,
         model: &CommittedState,
-        (pod, container): (&ObjectKey, &Str),
-        (path, text): (&Str, &Str),
+        pod: &ObjectKey,
+        container: &Str,
+        path: &Str,
+        text: &Str,
     ) {
         let pod = model.get(Kind::Pod, pod).and_then(Pod::of);
         if let Some(location) =

@@ -159,7 +159,9 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
     let meta = ObjectMeta::default();
     let end_of = |index: u16| {
         let behavior =
-            commands::predict_behavior(catalog, (spec, ContainerIndex(index)), &meta, &|_| Some(true));
+            commands::predict_behavior(catalog, (spec, ContainerIndex(index)), &meta, &|_| {
+                Some(true)
+            });
         match behavior.map(|behavior| behavior.end) {
             Some(commands::ProcessEnd::Exits(after, code)) => Some((after, code)),
             Some(commands::ProcessEnd::Never | commands::ProcessEnd::Unknown(_)) | None => None,

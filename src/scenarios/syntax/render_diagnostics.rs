@@ -42,10 +42,10 @@ pub fn render_diagnostic(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lan
     // Writing to a String cannot fail; the results are dropped on purpose in this file.
     let _ = writeln!(out, "{severity}[{}]: {message}", diagnostic.code.code);
     let margin = gutter_width(diagnostic, files);
-    write_excerpt(&mut out, files, diagnostic.place, ("-->", '^', None), margin);
+    write_excerpt(&mut out, files, diagnostic.place, "-->", '^', None, margin);
     for related in &diagnostic.related {
         let label = related.label.fill(lang, &args);
-        write_excerpt(&mut out, files, related.place, (":::", '-', Some(&label)), margin);
+        write_excerpt(&mut out, files, related.place, ":::", '-', Some(&label), margin);
     }
     if !diagnostic.suggestions.is_empty() {
         let suggestions = diagnostic.suggestions.iter().map(|word| to_single_line(word));
@@ -182,7 +182,9 @@ fn write_excerpt(
     out: &mut String,
     files: &SourceFiles,
     location: SourceLocation,
-    (arrow, mark, label): (&str, char, Option<&str>),
+    arrow: &str,
+    mark: char,
+    label: Option<&str>,
     margin: usize,
 ) {
     let Some(file) = files.get(location.file) else { return };

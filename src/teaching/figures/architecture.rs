@@ -55,8 +55,10 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         draw_worker_node(
             canvas,
             cx,
-            (node, &processes),
-            (column.with_y_and_height(column.y, end - column.y), api_rect),
+            node,
+            &processes,
+            column.with_y_and_height(column.y, end - column.y),
+            api_rect,
         );
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
         machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 34, 64));
@@ -189,8 +191,10 @@ fn draw_control_plane(
 fn draw_worker_node(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
-    (node, processes): (&NodeView, &[ProcessView]),
-    (rect, (api_rect, api_runs)): (Rect, (Rect, bool)),
+    node: &NodeView,
+    processes: &[ProcessView],
+    rect: Rect,
+    (api_rect, api_runs): (Rect, bool),
 ) {
     let is_special = machines::is_down(node) || node.fault == Some(MachineFault::Cut);
     let status = machines::status_text(canvas, node);

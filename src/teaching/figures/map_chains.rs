@@ -70,7 +70,7 @@ pub(super) fn draw(
         if is_compact && chain.card.state == ElementState::Well && chain.absent.is_none() {
             keep_only_name(&mut chain.card, canvas.narrow);
         }
-        y = draw_chain(canvas, cx, (&chain, chains.subject), y, is_compact) + gap;
+        y = draw_chain(canvas, cx, &chain, chains.subject, y, is_compact) + gap;
     }
     let hidden = chains.all.len().saturating_sub(max) + chains.hidden;
     if hidden > 0 {
@@ -184,7 +184,8 @@ pub(super) fn draw_pods(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, pods: &Lay
 fn draw_chain(
     canvas: &mut SvgCanvas,
     cx: &ViewContext<'_>,
-    (chain, topic): (&ConnectionChain, LayerKind),
+    chain: &ConnectionChain,
+    topic: LayerKind,
     top: i32,
     is_aligned: bool,
 ) -> i32 {

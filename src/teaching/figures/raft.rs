@@ -66,7 +66,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     for ((index, member), centre) in election.seats.iter().enumerate().zip(centres) {
         let is_slow = is_raft && figure_models::has_slow_disk(cx, index);
-        draw_member(canvas, (&election, member), index, *centre, is_slow);
+        draw_member(canvas, &election, member, index, *centre, is_slow);
     }
     if is_raft {
         draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
@@ -164,7 +164,8 @@ fn add_leader_toggles(canvas: &mut SvgCanvas, election: &ElectionPicture) {
 
 fn draw_member(
     canvas: &mut SvgCanvas,
-    (election, member): (&ElectionPicture, &ElectionMember),
+    election: &ElectionPicture,
+    member: &ElectionMember,
     index: usize,
     (x, y): Point,
     has_slow_disk: bool,
@@ -328,9 +329,10 @@ fn draw_logs(
     let mut entries = Vec::new();
     for member in &election.seats {
         canvas.draw_text("", (area.x, y + row / 2 + 5), 50, &member.name);
-        for ((column, term), index) in member.log.iter().enumerate().zip(&election.columns) {
+        for ((column, term), index) in member.column_terms.iter().enumerate().zip(&election.columns)
+        {
             let Some((term, index)) = term.zip(*index) else { continue };
-            let leader_term = leader.and_then(|member| *member.log.get(column)?);
+            let leader_term = leader.and_then(|member| *member.column_terms.get(column)?);
             let tone = match leader_term {
                 Some(leader_term) if leader_term != term => StatusColor::Lost,
                 Some(_) | None if index <= member.commit => StatusColor::Healthy,

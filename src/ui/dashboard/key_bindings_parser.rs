@@ -229,13 +229,13 @@ impl BindingsParser {
                     .map(|binding| (binding.command, binding.name));
                 match (owner, untouched) {
                     (Some((owner, first)), _) => {
-                        self.report_conflict((*press, row.name, owner), *at, Some(first));
+                        self.report_conflict(*press, row.name, owner, *at, Some(first));
                     }
                     (None, Some((command, owner))) if is_fixed_binding(command, *press) => {
                         self.report_fixed_key(*press, owner, *at);
                     }
                     (None, Some((_, owner))) => {
-                        self.report_conflict((*press, row.name, owner), *at, None)
+                        self.report_conflict(*press, row.name, owner, *at, None)
                     }
                     (None, None) => {}
                 }
@@ -246,7 +246,9 @@ impl BindingsParser {
 
     fn report_conflict(
         &mut self,
-        (press, command, owner): (KeyPress, LocalizedText, LocalizedText),
+        press: KeyPress,
+        command: LocalizedText,
+        owner: LocalizedText,
         at: Span,
         first: Option<Span>,
     ) {

@@ -207,7 +207,7 @@ impl RuleValidator {
         }
         let message = text("message").trim();
         let label = if message.is_empty() { text("rule").trim() } else { message };
-        if self.evaluate_rule(&expression, variables, (path, kind, label))? {
+        if self.evaluate_rule(&expression, variables, path, kind, label)? {
             return Ok(());
         }
         let at = resolve_field_path(path, text("fieldPath"), target.schema);
@@ -242,7 +242,9 @@ impl RuleValidator {
         &mut self,
         expression: &Expression,
         variables: &RuleVariables,
-        (path, kind, label): (&str, &str, &str),
+        path: &str,
+        kind: &str,
+        label: &str,
     ) -> Result<bool, BudgetExhausted> {
         let Ok(result) = self.evaluate(expression, variables) else {
             self.push_rule_error(path, kind, OUT_OF_BUDGET);

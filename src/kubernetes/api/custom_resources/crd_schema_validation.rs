@@ -153,7 +153,7 @@ fn validate_nested_rules(
     };
     for (index, rule) in rules.iter().enumerate() {
         let cost_error = |rule: &Expression| cel_cost_budget::cost_limit_error(rule, schema, count);
-        check_rule(rule, (&ty, &cost_error), (&format!("{path}[{index}]"), uncorrelatable), errors);
+        check_rule(rule, &ty, &cost_error, &format!("{path}[{index}]"), uncorrelatable, errors);
     }
 }
 
@@ -162,8 +162,10 @@ type CostCheck<'a> = dyn Fn(&Expression) -> Option<String> + 'a;
 
 fn check_rule(
     rule: &Json,
-    (ty, cost_error): (&cel_types::SchemaType<'_>, &CostCheck<'_>),
-    (path, uncorrelatable): (&str, Option<&str>),
+    ty: &cel_types::SchemaType<'_>,
+    cost_error: &CostCheck<'_>,
+    path: &str,
+    uncorrelatable: Option<&str>,
     errors: &mut Vec<FieldError>,
 ) {
     let text = |field: &str| rule.get(field).and_then(Json::as_str).unwrap_or_default();

@@ -209,7 +209,7 @@ impl RbacObjectBuilder {
         }
         fields.insert("rules".to_owned(), entry.rules.clone().into());
         let joined = entry.option_value("joins=").map(|role| format!("{AGGREGATE_TO}{role}"));
-        self.build_object((Kind::ClusterRole, Kind::Role), (entry.name, joined), fields)
+        self.build_object(Kind::ClusterRole, Kind::Role, entry.name, joined, fields)
     }
 
     fn binding_from_entry(&self, entry: &PolicyTableEntry) -> Object {
@@ -233,15 +233,17 @@ impl RbacObjectBuilder {
         if !subjects.is_empty() {
             fields.insert("subjects".to_owned(), subjects.into());
         }
-        self.build_object((Kind::ClusterRoleBinding, Kind::RoleBinding), (name, None), fields)
+        self.build_object(Kind::ClusterRoleBinding, Kind::RoleBinding, name, None, fields)
     }
 
     /// Builds a role or binding. It has the namespaced kind if `name` has a namespace prefix, and the
     /// cluster-scoped kind otherwise.
     fn build_object(
         &self,
-        (cluster_kind, local): (Kind, Kind),
-        (name, label): (&str, Option<String>),
+        cluster_kind: Kind,
+        local: Kind,
+        name: &str,
+        label: Option<String>,
         fields: Map<String, Value>,
     ) -> Object {
         let (namespace, name) = name.split_once('/').unwrap_or(("", name));

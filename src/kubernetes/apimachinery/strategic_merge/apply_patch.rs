@@ -51,7 +51,8 @@ impl MergeMode {
                 self.merge_ordered_list(
                     shape.child_or_unknown(name),
                     target,
-                    (name, patch.get(name)),
+                    name,
+                    patch.get(name),
                     value,
                 )?;
             } else if !is_directive(key) && !patch.contains_key(&format!("{SET_ORDER}{key}")) {
@@ -102,7 +103,8 @@ impl MergeMode {
         self,
         shape: SchemaCursor<'_>,
         target: &mut Object,
-        (name, patch): (&str, Option<&Value>),
+        name: &str,
+        patch: Option<&Value>,
         order: &Value,
     ) -> Result<(), String> {
         let not_list = |value: &Value| {

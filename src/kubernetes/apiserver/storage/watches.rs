@@ -76,7 +76,8 @@ impl ApiServer {
             return;
         }
         let closes_at = self.random_watch_deadline(cx);
-        let watcher = CacheWatcher::new(id, start.scope, start.from, (cx.now(), closes_at));
+        let watcher =
+            CacheWatcher::new(client, start.watch, start.scope, start.from, cx.now(), closes_at);
         let watcher = watcher.with_pace(start.pace);
         if has_watch_cache(kind) {
             let cache = &mut self.caches[kind.index()];

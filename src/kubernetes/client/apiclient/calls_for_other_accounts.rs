@@ -16,15 +16,17 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         (tag, signer): (T, Option<Signer>),
         (call, spelled): (ApiCall, Option<VerbAndSubresource>),
     ) {
-        self.call_without_rate_limit(cx, (CallOrigin::Caller(tag), signer), (call, spelled));
+        self.call_without_rate_limit(cx, CallOrigin::Caller(tag), signer, call, spelled);
     }
 
     /// Like `call_for`, but the caller specifies which part of the component receives the response.
     pub(in super::super) fn call_without_rate_limit(
         &mut self,
         cx: &mut Cx<'_>,
-        (origin, signer): (CallOrigin<T>, Option<Signer>),
-        (call, spelling): (ApiCall, Option<VerbAndSubresource>),
+        origin: CallOrigin<T>,
+        signer: Option<Signer>,
+        call: ApiCall,
+        spelling: Option<VerbAndSubresource>,
     ) {
         let options = CallOptions { timeout: None, unlimited: true };
         self.send_or_queue(cx, QueuedCall { origin, call, options, signer, spelling });

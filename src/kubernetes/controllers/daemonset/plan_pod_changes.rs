@@ -145,7 +145,9 @@ impl<'a> DaemonSetSnapshot<'a> {
             } else if eligible.keep {
                 self.plan_pod_changes_on_node(
                     name,
-                    (pods, eligible.run && surges, surges),
+                    pods,
+                    eligible.run && surges,
+                    surges,
                     &mut changes,
                 );
             } else {
@@ -169,7 +171,9 @@ impl<'a> DaemonSetSnapshot<'a> {
     fn plan_pod_changes_on_node(
         &self,
         node: &Str,
-        (pods, refills, surges): (&[NodePod<'a>], bool, bool),
+        pods: &[NodePod<'a>],
+        refills: bool,
+        surges: bool,
         changes: &mut DaemonPodChanges,
     ) {
         if matches!(pods, [(_, only)] if !only.is_terminal() && !only.metadata.is_terminating()) {

@@ -22,7 +22,7 @@ impl GatewayStatusBuilder<'_> {
         let message = "Handled by Traefik controller".to_owned();
         let existing = class.at("/status/conditions");
         let accepted =
-            self.build_condition((class, existing), "Accepted", (true, "Handled", message));
+            self.build_condition(class, existing, "Accepted", (true, "Handled", message));
         json!({"conditions": [accepted]})
     }
 
@@ -56,8 +56,8 @@ impl GatewayStatusBuilder<'_> {
         json!({
             "addresses": self.gateway_addresses(),
             "conditions": [
-                self.build_condition((object, existing), "Accepted", accepted),
-                self.build_condition((object, existing), "Programmed", programmed),
+                self.build_condition(object, existing, "Accepted", accepted),
+                self.build_condition(object, existing, "Programmed", programmed),
             ],
             "listeners": listeners,
         })
@@ -83,7 +83,7 @@ impl GatewayStatusBuilder<'_> {
         let mut before = before.into_iter().flatten();
         let existing = before.find(|entry| entry["name"] == listener.name.as_str());
         let existing = existing.map(|entry| &entry["conditions"]);
-        let condition = |kind: &str, result| self.build_condition((object, existing), kind, result);
+        let condition = |kind: &str, result| self.build_condition(object, existing, kind, result);
         let refused = self.program.refuses(listener);
         let accepted = match refused {
             None => (true, "Accepted", "the listener is served".to_owned()),
@@ -140,8 +140,8 @@ impl GatewayStatusBuilder<'_> {
                 "controllerName": self.program.controller,
                 "parentRef": parent_ref,
                 "conditions": [
-                    self.build_condition((object, existing), "Accepted", accepted),
-                    self.build_condition((object, existing), "ResolvedRefs", self.check_backend_refs(route)),
+                    self.build_condition(object, existing, "Accepted", accepted),
+                    self.build_condition(object, existing, "ResolvedRefs", self.check_backend_refs(route)),
                 ],
             }))
         });
@@ -187,7 +187,8 @@ impl GatewayStatusBuilder<'_> {
     /// Keeps `lastTransitionTime` if the status is unchanged.
     fn build_condition(
         &self,
-        (object, existing): (&Unstructured, Option<&Value>),
+        object: &Unstructured,
+        existing: Option<&Value>,
         kind: &str,
         (is_true, reason, message): ConditionResult<'_>,
     ) -> Value {

@@ -150,7 +150,7 @@ pub fn replicas_for_utilization(
     let fallback = |pod: &Str| requests.get(pod).copied().unwrap_or(0).saturating_mul(full) / 100;
     let recompute =
         |metrics: &PodMetricMap| Ok(calculate_utilization(metrics, &requests, target)?.0);
-    let replicas = conservative_replicas(cx, &groups, (ratio, metrics), (&fallback, &recompute))?;
+    let replicas = conservative_replicas(cx, &groups, ratio, metrics, (&fallback, &recompute))?;
     Ok(ReplicaProposal { replicas, usage: i64::from(usage), raw })
 }
 
@@ -170,7 +170,7 @@ pub fn replicas_for_average_value(
     let groups = retain_usable_metrics(cx, resource, &mut metrics)?;
     let (ratio, usage) = average_usage_ratio(&metrics, target);
     let recompute = |metrics: &PodMetricMap| Ok(average_usage_ratio(metrics, target).0);
-    let replicas = conservative_replicas(cx, &groups, (ratio, metrics), (&|_| target, &recompute))?;
+    let replicas = conservative_replicas(cx, &groups, ratio, metrics, (&|_| target, &recompute))?;
     Ok(ReplicaProposal { replicas, usage, raw: usage })
 }
 
@@ -318,7 +318,8 @@ type MissingMetricFallbacks<'a> =
 fn conservative_replicas(
     cx: &CalculatorContext<'_>,
     groups: &PodGroups<'_>,
-    (ratio, mut metrics): (f64, PodMetricMap),
+    ratio: f64,
+    mut metrics: PodMetricMap,
     (fallback, recompute): MissingMetricFallbacks<'_>,
 ) -> Result<i32, CalculatorError> {
     let up_with_unready = !groups.unready.is_empty() && ratio > 1.0;

@@ -54,7 +54,7 @@ impl NodeLifecycleController {
             return ReconcilePlan::then(vec![write], NodeLifecyclePhase::Write(before))
                 .saying(events);
         }
-        self.update_taints_and_pods(view, name, (before, before), events)
+        self.update_taints_and_pods(view, name, before, before, events)
     }
 
     /// Updates taints and pod readiness after the Ready condition changed from `before` to `ready`.
@@ -62,7 +62,8 @@ impl NodeLifecycleController {
         &mut self,
         view: &ControllerView<'_>,
         name: &Str,
-        (before, ready): (ConditionStatus, ConditionStatus),
+        before: ConditionStatus,
+        ready: ConditionStatus,
         mut events: Vec<PendingEvent>,
     ) -> ReconcilePlan<NodeLifecyclePhase> {
         let (Some(node), Some(state)) = (get_node(view, name), self.nodes.get_mut(name)) else {

@@ -214,7 +214,8 @@ impl Controller for NodeLifecycleController {
                 self.update_taints_and_pods(
                     view,
                     name,
-                    (before, ConditionStatus::Unknown),
+                    before,
+                    ConditionStatus::Unknown,
                     Vec::new(),
                 )
             }

@@ -68,7 +68,8 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         &mut self,
         view: &ControllerView<'_>,
         key: &ObjectKey,
-        (mut sync, batch): (ReplicaSetSync, SlowStartBatch),
+        mut sync: ReplicaSetSync,
+        batch: SlowStartBatch,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<ReplicaSetSync> {
         let mut events = EventBuilder::about(O::KIND, &sync.rs.metadata);
@@ -117,7 +118,8 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         &mut self,
         view: &ControllerView<'_>,
         key: &ObjectKey,
-        (mut sync, pods): (ReplicaSetSync, Vec<Arc<Pod>>),
+        mut sync: ReplicaSetSync,
+        pods: Vec<Arc<Pod>>,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<ReplicaSetSync> {
         let mut events = EventBuilder::about(O::KIND, &sync.rs.metadata);

@@ -199,10 +199,8 @@ impl<O: ReplicaSetLike> Controller for ReplicaSetController<O> {
                 ReconcilePlan::then(calls, sync)
             }
             ReplicaSetPhase::Claim(claims) => self.on_pods_claimed(view, sync, claims, &results),
-            ReplicaSetPhase::Create(batch) => {
-                self.on_pods_created(view, key, (sync, batch), results)
-            }
-            ReplicaSetPhase::Delete(pods) => self.on_pods_deleted(view, key, (sync, pods), results),
+            ReplicaSetPhase::Create(batch) => self.on_pods_created(view, key, sync, batch, results),
+            ReplicaSetPhase::Delete(pods) => self.on_pods_deleted(view, key, sync, pods, results),
             ReplicaSetPhase::UpdateStatus(is_retry) => {
                 Self::on_status_updated(view, sync, is_retry, &results)
             }

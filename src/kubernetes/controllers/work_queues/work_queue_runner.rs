@@ -197,7 +197,8 @@ impl<C: Controller> Runner<C> {
         &mut self,
         view: &ControllerView<'_>,
         worker: u16,
-        (key, cause): (C::Key, Option<EventId>),
+        key: C::Key,
+        cause: Option<EventId>,
         mut plan: ReconcilePlan<C::Progress>,
     ) -> Vec<PendingEvent> {
         let mut events = std::mem::take(&mut plan.events);
@@ -205,7 +206,7 @@ impl<C: Controller> Runner<C> {
         // If the plan has no API calls to wait for, run the next step immediately.
         while plan.calls.is_empty() {
             let NextStep::Resume(progress) = plan.next else {
-                self.finish_sync(view.now.0, worker, (&key, cause), sync_outcome(&plan.next, &[]));
+                self.finish_sync(view.now.0, worker, &key, cause, sync_outcome(&plan.next, &[]));
                 return events;
             };
             plan = self.controller.resume(view, &key, progress, Vec::new());
@@ -223,7 +224,8 @@ impl<C: Controller> Runner<C> {
         &mut self,
         now: SimTime,
         worker: u16,
-        (key, cause): (&C::Key, Option<EventId>),
+        key: &C::Key,
+        cause: Option<EventId>,
         outcome: SyncOutcome,
     ) {
         self.workers[usize::from(worker)] = None;
@@ -357,7 +359,7 @@ impl<C: Controller> DynRunner for Runner<C> {
         let sync = self.workers.get_mut(usize::from(worker)).and_then(Option::take);
         let Some(ActiveSync { key, cause, next: None, .. }) = sync else { return Vec::new() };
         let plan = self.controller.reconcile(view, &key);
-        self.execute_plan(view, worker, (key, cause), plan)
+        self.execute_plan(view, worker, key, cause, plan)
     }
 
     fn answer(
@@ -379,12 +381,13 @@ impl<C: Controller> DynRunner for Runner<C> {
         let results: Vec<CallResult> = results.into_iter().flatten().collect();
         if let NextStep::Resume(progress) = next {
             let plan = self.controller.resume(view, &key, progress, results);
-            self.execute_plan(view, call_id.worker, (key, cause), plan)
+            self.execute_plan(view, call_id.worker, key, cause, plan)
         } else {
             self.finish_sync(
                 view.now.0,
                 call_id.worker,
-                (&key, cause),
+                &key,
+                cause,
                 sync_outcome(&next, &results),
             );
             Vec::new()

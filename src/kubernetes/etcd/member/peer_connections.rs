@@ -125,7 +125,8 @@ impl Member {
     pub(super) fn on_link_heartbeat(
         &mut self,
         cx: &mut Cx<'_>,
-        (slot, id): (Slot, NodeId),
+        slot: Slot,
+        id: NodeId,
         skew_ms: i64,
         dials: bool,
     ) {

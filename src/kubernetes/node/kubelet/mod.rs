@@ -299,10 +299,10 @@ impl Kubelet {
                 self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }
             RuntimeReply::Probed { pod, container, probe, outcome } => {
-                self.on_probed(cx, pod, (container, probe, outcome, Str::new()));
+                self.on_probed(cx, pod, container, probe, outcome, Str::new());
             }
             RuntimeReply::ProbeFailed { pod, container, probe, output } => {
-                self.on_probed(cx, pod, (container, probe, ProbeOutcome::Unhealthy, output));
+                self.on_probed(cx, pod, container, probe, ProbeOutcome::Unhealthy, output);
             }
             RuntimeReply::ProbeSteady { pod, container, probe, at } => {
                 self.on_probe_steady(cx, (pod, container, probe), at);
@@ -311,8 +311,9 @@ impl Kubelet {
                 self.on_probes_may_fail(cx, pod, before_calls);
             }
             RuntimeReply::HookEnded { pod, container, hook, outcome } => {
-                let ended = (container, hook, outcome);
-                self.notify_worker(cx, pod, ended, WorkerContext::on_hook_finished);
+                self.with_worker(cx, pod, |worker_cx, cx, worker| {
+                    worker_cx.on_hook_finished(cx, worker, container, hook, outcome);
+                });
             }
             RuntimeReply::List(list) => {
                 self.worker_cx.wake_probes(cx, None);
@@ -334,9 +335,14 @@ impl Kubelet {
         &mut self,
         cx: &mut Cx<'_>,
         pod: Uid,
-        result: (ContainerId, ProbeKind, ProbeOutcome, Str),
+        container: ContainerId,
+        probe: ProbeKind,
+        outcome: ProbeOutcome,
+        output: Str,
     ) {
-        self.notify_worker(cx, pod, result, WorkerContext::on_probe_result);
+        self.with_worker(cx, pod, |worker_cx, cx, worker| {
+            worker_cx.on_probe_result(cx, worker, container, probe, outcome, output);
+        });
     }
 
     fn notify_worker<T>(

@@ -79,7 +79,7 @@ impl WorkerContext {
             worker.container_indexes().filter(runs).partition(|index| worker.is_sidecar(*index));
         for index in others.into_iter().chain(sidecars) {
             let message = format!("Stopping container {}", container_name_at(worker, index));
-            self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
+            self.kill_container(cx, worker, index, effective_grace_period(worker), message);
         }
         self.send_stop_signals(cx, worker);
         if worker.records.iter().any(|record| record.is_running_or_starting()) {
@@ -101,7 +101,8 @@ impl WorkerContext {
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
         index: ContainerIndex,
-        (grace, message): (Span, String),
+        grace: Span,
+        message: String,
     ) {
         let record = worker.container_record_mut(index);
         let Some(container) = record.container else { return };

@@ -343,8 +343,10 @@ impl ContainerProcess {
     pub(super) fn probe(
         &self,
         now: SimTime,
-        (probe, timeout): (ProbeKind, Span),
-        (slow, not_ready): (Span, bool),
+        probe: ProbeKind,
+        timeout: Span,
+        slow: Span,
+        not_ready: bool,
     ) -> (Span, ProbeOutcome) {
         let Some(since) = self.running_since().filter(|since| now >= *since) else {
             return (Span::ZERO, ProbeOutcome::Refused);

@@ -73,7 +73,7 @@ impl Runtime {
             }
             CriCall::Probe { container, probe, timeout } => {
                 if self.start_handler(cx, container, HandlerKind::Probe(probe), timeout).is_none() {
-                    self.run_probe(cx, container, (probe, timeout), false);
+                    self.run_probe(cx, container, probe, timeout, false);
                 }
             }
             CriCall::RunHook { container, hook, timeout } => {

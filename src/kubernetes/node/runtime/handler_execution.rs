@@ -55,10 +55,11 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
-        request: (ProbeKind, Span),
+        kind: ProbeKind,
+        timeout: Span,
         mut is_volatile: bool,
     ) -> Option<()> {
-        let ((process, sandbox), kind) = (self.process_and_sandbox(id)?, request.0);
+        let (process, sandbox) = self.process_and_sandbox(id)?;
         let (pod, known_healthy) = (sandbox.pod.clone(), process.known_healthy);
         let container = process.index.of(&pod.spec)?;
         let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
@@ -66,7 +67,7 @@ impl Runtime {
         // The kubelet sends the probe, so its loopback address is the pod's only on the host network.
         let is_local = pod.spec.host_network && commands::is_loopback(host);
         if let Some(port) = port.filter(|_| !host.is_empty() && sandbox.ip != host && !is_local) {
-            return self.probe_other_host(cx, (id, kind), host, port);
+            return self.probe_other_host(cx, id, kind, host, port);
         }
         let is_open = |port| {
             self.is_port_open((process, sandbox), port)
@@ -75,7 +76,7 @@ impl Runtime {
         let (delay, outcome) = if port.is_some_and(|port| !is_open(port)) {
             (Span::ZERO, ProbeOutcome::Refused)
         } else {
-            process.probe(cx.now(), request, (sandbox.extra_latency, sandbox.not_ready))
+            process.probe(cx.now(), kind, timeout, sandbox.extra_latency, sandbox.not_ready)
         };
         let mut result = Ok(outcome);
         if let Some((probe, port)) = handler_specs::probe_spec(container, kind)
@@ -83,18 +84,13 @@ impl Runtime {
             .filter(|_| outcome == ProbeOutcome::Success)
         {
             let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
-            match get.and_then(|get| self.serve_probe(cx, (id, kind), (get, port))) {
+            match get.and_then(|get| self.serve_probe(cx, id, kind, get, port)) {
                 Some(Served::Response((status, ..), _)) => result = outcome_of(status),
                 Some(Served::WrongProtocol) if self.nginx_of(id).is_some() => {
                     result = Ok(ProbeOutcome::Misunderstood)
                 }
                 Some(Served::Proxy(upstream)) => {
-                    self.call_upstream(
-                        cx,
-                        id,
-                        (ProxyClient::Probe(kind), Some(request.1)),
-                        upstream,
-                    );
+                    self.call_upstream(cx, id, ProxyClient::Probe(kind), Some(timeout), upstream);
                     return Some(());
                 }
                 Some(Served::Unknown | Served::WrongProtocol) | None => {
@@ -120,11 +116,11 @@ impl Runtime {
                 }
             }
         }
-        self.report_probe(cx, (id, kind), delay, result);
+        self.report_probe(cx, id, kind, delay, result);
         if result == Ok(ProbeOutcome::Success)
             && delay <= MAX_STEADY_LATENCY
             && !is_volatile
-            && self.is_probe_success_stable(cx.now(), self.process_and_sandbox(id)?, request)
+            && self.is_probe_success_stable(cx.now(), self.process_and_sandbox(id)?, kind, timeout)
         {
             self.report_steady_probe(cx, id, kind);
         }
@@ -137,7 +133,8 @@ impl Runtime {
     fn probe_other_host(
         &mut self,
         cx: &mut Cx<'_>,
-        (id, kind): (ContainerId, ProbeKind),
+        id: ContainerId,
+        kind: ProbeKind,
         host: &str,
         port: i32,
     ) -> Option<()> {
@@ -157,7 +154,7 @@ impl Runtime {
             self.record_guess(id, GuessKind::Response, &format!("{host}:{port}"));
         }
         let outcome = if may_answer { ProbeOutcome::Success } else { ProbeOutcome::Refused };
-        self.report_probe(cx, (id, kind), Span::ZERO, Ok(outcome));
+        self.report_probe(cx, id, kind, Span::ZERO, Ok(outcome));
         Some(())
     }
 
@@ -166,8 +163,10 @@ impl Runtime {
     fn serve_probe(
         &mut self,
         cx: &mut Cx<'_>,
-        (id, kind): (ContainerId, ProbeKind),
-        (get, port): (&HttpGetAction, i32),
+        id: ContainerId,
+        kind: ProbeKind,
+        get: &HttpGetAction,
+        port: i32,
     ) -> Option<Served> {
         let (process, sandbox) = self.process_and_sandbox(id)?;
         let listener = if sandbox.containers.len() == 1 {
@@ -196,7 +195,7 @@ impl Runtime {
                 headers: &headers,
                 ..HttpRequest::default()
             };
-            served = self.serve(cx.now(), listener, (&request, port), get.scheme == "HTTPS");
+            served = self.serve(cx.now(), listener, &request, port, get.scheme == "HTTPS");
             let Served::Response((300..400, headers, _), _) = &served else { break };
             let Some((_, location)) = headers.iter().find(|(name, _)| name == "Location") else {
                 break;
@@ -224,7 +223,8 @@ impl Runtime {
     pub(super) fn report_probe(
         &mut self,
         cx: &mut Cx<'_>,
-        (container, probe): (ContainerId, ProbeKind),
+        container: ContainerId,
+        probe: ProbeKind,
         delay: Span,
         result: ProbeResult,
     ) {
@@ -288,8 +288,13 @@ impl Runtime {
                 let opens = process.index.of(spec).is_some_and(|container| {
                     process.is_listening_on_port(&self.config.catalog, container, port)
                 });
-                let request = (ProbeKind::Liveness, timeout);
-                let result = process.probe(cx.now(), request, (sandbox.extra_latency, false));
+                let result = process.probe(
+                    cx.now(),
+                    ProbeKind::Liveness,
+                    timeout,
+                    sandbox.extra_latency,
+                    false,
+                );
                 if opens { result } else { (Span::ZERO, ProbeOutcome::Refused) }
             }
         };

@@ -24,13 +24,13 @@ impl Runtime {
         &self,
         now: SimTime,
         (process, sandbox): (&ContainerProcess, &Sandbox),
-        request: (ProbeKind, Span),
+        kind: ProbeKind,
+        timeout: Span,
     ) -> bool {
-        let (kind, _) = request;
         // A program's probe results only improve over time, as it starts listening, becomes ready and works
         // through its request backlog.
         let (delay, outcome) =
-            process.probe(now, request, (sandbox.extra_latency, sandbox.not_ready));
+            process.probe(now, kind, timeout, sandbox.extra_latency, sandbox.not_ready);
         let is_healthy = outcome == ProbeOutcome::Success && delay <= MAX_STEADY_LATENCY;
         let is_last = kind == ProbeKind::Startup || process.terminating;
         if !self.lets_probes_sleep

@@ -29,8 +29,10 @@ pub(super) struct LeaseKeepAliveCommand {
 impl LeaseKeepAliveCommand {
     pub(super) fn begin(
         cx: &mut Cx<'_>,
-        (id, text): (u64, Str),
-        (endpoints, lease): (Vec<Slot>, LeaseId),
+        id: u64,
+        text: Str,
+        endpoints: Vec<Slot>,
+        lease: LeaseId,
         duration: Option<Span>,
     ) -> Self {
         let now = cx.now();

@@ -43,8 +43,10 @@ impl WatchCommands {
     pub(super) fn start_watch(
         &mut self,
         cx: &mut Cx<'_>,
-        (id, text): (u64, Str),
-        (endpoints, request): (Vec<Slot>, WatchCreateRequest),
+        id: u64,
+        text: Str,
+        endpoints: Vec<Slot>,
+        request: WatchCreateRequest,
         duration: Option<Span>,
     ) {
         let interrupted_at = duration.map(|span| cx.now() + span);

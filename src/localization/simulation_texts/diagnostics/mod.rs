@@ -141,7 +141,7 @@ crate::texts! {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{assert_translation_complete};
+    use crate::assert_translation_complete;
 
     #[test]
     fn every_diagnostic_has_a_message_and_explanation_in_english_and_turkish() {

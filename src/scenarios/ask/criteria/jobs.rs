@@ -161,7 +161,7 @@ pub(crate) fn record_jobs(
         if outcome.has_failed_workload(workload) {
             let lost = trial.watch.history(&workload.owner).and_then(|record| record.first_loss);
             let at = lost.unwrap_or(trial.start);
-            outcome.record_failure(trial, (at, workload.name()), text, cause.clone());
+            outcome.record_failure(trial, at, workload.name(), text, cause.clone());
         }
     }
     let (operated, jobs): (Vec<_>, Vec<_>) = affected_workloads(trial, nodes)

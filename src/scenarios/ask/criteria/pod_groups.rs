@@ -173,7 +173,7 @@ impl PodGroup {
                 .filter(|pod| self.is_service() || dead.contains(&pod.spec.node_name));
             let pods = lost.map(|pod| format!("{} ({})", pod.metadata.name, pod.spec.node_name));
             let cause = localize!(lang, FindingText::DependsOn, pods = format_names(pods, lang));
-            outcome.record_failure(trial, (trial.start, object.clone()), text.clone(), cause);
+            outcome.record_failure(trial, trial.start, object.clone(), text.clone(), cause);
         }
         outcome.add_row(WorkloadResult { object, state, text, ready, desired, down_for: None });
         is_violated

@@ -274,7 +274,7 @@ pub(super) fn explain_failure(
                 localize!(lang, ProblemText::NoReadyPod),
                 localize!(lang, FindingText::LastPodEvicted),
             );
-            outcome.record_failure(trial, (at, workload.name()), text, cause);
+            outcome.record_failure(trial, at, workload.name(), text, cause);
             planner.add_changes(propose_redundancy(workload, None, trial.committed_state()));
         } else {
             let shortage = outcome.record_shortage(trial, workload, lang);
@@ -295,8 +295,8 @@ pub(super) fn explain_failure(
             _ if stuck.is_retrying => localize!(lang, ProblemText::DrainHangs),
             _ => localize!(lang, ProblemText::DrainFails),
         };
-        let at = (stuck.started_at + TICK, format!("node/{}", stuck.node));
-        outcome.record_failure(trial, at, text, entry.blocker.cause.clone());
+        let (at, node) = (stuck.started_at + TICK, format!("node/{}", stuck.node));
+        outcome.record_failure(trial, at, node, text, entry.blocker.cause.clone());
     }
     let remedies = results.diagnoses().flat_map(|(_, entry)| entry.remedies.clone());
     let (mut nodes, others): (Vec<_>, Vec<_>) = remedies.partition(ProposedRemedy::is_adding_nodes);

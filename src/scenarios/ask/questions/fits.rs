@@ -202,15 +202,21 @@ impl FitExperiment {
     fn explain_failure(
         &self,
         trial: &AskTrial,
-        (workloads, errors): (&[SurveyedWorkload], &[Str]),
+        workloads: &[SurveyedWorkload],
+        errors: &[Str],
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
         let (model, mut planner) = (trial.committed_state(), RemedyPlanner::default());
         for line in errors.iter().flat_map(|error| error.lines()) {
             let problem = localize!(lang, ProblemText::ApplyRefused);
-            let subject = (trial.start, self.name.clone());
-            outcome.record_failure(trial, subject, problem, truncate_lines(line));
+            outcome.record_failure(
+                trial,
+                trial.start,
+                self.name.clone(),
+                problem,
+                truncate_lines(line),
+            );
             let namespace = self.rejected_object_namespace(line).into_iter();
             planner.add_changes(
                 namespace.flat_map(|namespace| propose_quota_increases(line, namespace, 1)),
@@ -252,8 +258,8 @@ impl FitExperiment {
                 describe_failed_pod(trial, workload, lang).unwrap_or((text, shortage.text.clone()));
             let detail = format!("{text}: {cause}");
             outcome.rows.push(workload_row(trial, workload, WorkloadImpact::Degraded, detail));
-            let subject = (shortage.since.unwrap_or(trial.start), workload.name());
-            outcome.record_failure(trial, subject, text, cause);
+            let since = shortage.since.unwrap_or(trial.start);
+            outcome.record_failure(trial, since, workload.name(), text, cause);
             let missing = desired.saturating_sub(placed).max(1);
             planner.add_shortage(trial, (&workload.owner, &shortage), missing);
         }
@@ -351,7 +357,7 @@ impl Experiment for FitExperiment {
             .map(SurveyedWorkload::name)
             .collect();
         outcome.rows.retain(|row| !failed.contains(&row.object));
-        self.explain_failure(&trial, (&workloads, &errors), &mut outcome, lang);
+        self.explain_failure(&trial, &workloads, &errors, &mut outcome, lang);
         let affected = trial
             .survey
             .evaluated_workloads()

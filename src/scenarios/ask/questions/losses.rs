@@ -88,7 +88,8 @@ impl NodeLoss {
         &self,
         study: &ClusterDumpStudy,
         trial: &AskTrial,
-        (lost, strict): (&OrderedSet<Str>, Option<&WorkloadId>),
+        lost: &OrderedSet<Str>,
+        strict: Option<&WorkloadId>,
         groups: &[PodGroup],
     ) -> Vec<TrialExpectation> {
         let lang = study.lang;
@@ -210,7 +211,7 @@ impl NodeLoss {
         self.schedule_crashes(study, &mut trial)?;
         let groups = find_pod_groups(study, &trial);
         let build =
-            |trial: &AskTrial| self.build_expectations(study, trial, (&lost, strict), &groups);
+            |trial: &AskTrial| self.build_expectations(study, trial, &lost, strict, &groups);
         trial.set_expectations(study, build(&trial))?;
         trial.mark_nodes_lost(&names);
         let detected = self.wait_for_detection(&mut trial);
@@ -234,7 +235,7 @@ impl NodeLoss {
             ProblemText::UntilNodeIsBack
         };
         outcome.add_affected_workloads(&trial, Some(until_back), lang);
-        self.explain_failure(&trial, (&lost, &groups), &mut outcome, lang);
+        self.explain_failure(&trial, &lost, &groups, &mut outcome, lang);
         let mut serving = trial.survey.evaluated_workloads().flat_map(|workload| &workload.serving);
         if let Some(span) =
             detected.filter(|_| serving.any(|pod| lost.contains(&pod.spec.node_name)))
@@ -269,7 +270,8 @@ impl NodeLoss {
     fn explain_failure(
         &self,
         trial: &AskTrial,
-        (lost, groups): (&OrderedSet<Str>, &[PodGroup]),
+        lost: &OrderedSet<Str>,
+        groups: &[PodGroup],
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
@@ -282,14 +284,15 @@ impl NodeLoss {
             let object = localize!(lang, ProblemText::ControlPlane);
             outcome.record_failure(
                 trial,
-                (trial.start, object),
+                trial.start,
+                object,
                 localize!(lang, ProblemText::Stops),
                 cause,
             );
             outcome.notes.push(localize!(lang, AnswerNoteText::NothingMoves));
             planner.add_changes([advise(AdviceText::ControlPlane, self.target_name().to_string())]);
         }
-        self.explain_outages(trial, lost, (&mut *outcome, &mut planner), lang);
+        self.explain_outages(trial, lost, &mut *outcome, &mut planner, lang);
         for group in groups.iter().filter(|group| group.record_impact(trial, outcome, lang)) {
             planner.add_changes(self.propose_for_group(trial, (lost, group), lang));
         }
@@ -347,7 +350,8 @@ impl NodeLoss {
         &self,
         trial: &AskTrial,
         lost: &OrderedSet<Str>,
-        (outcome, planner): (&mut ExperimentOutcome, &mut RemedyPlanner),
+        outcome: &mut ExperimentOutcome,
+        planner: &mut RemedyPlanner,
         lang: Lang,
     ) {
         let fails = |workload: &&SurveyedWorkload| {
@@ -392,7 +396,8 @@ impl NodeLoss {
             let at = record.first_down.unwrap_or(trial.start);
             outcome.record_failure(
                 trial,
-                (at, workload.name()),
+                at,
+                workload.name(),
                 localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );

@@ -353,7 +353,7 @@ impl NodeRemovalExperiment {
                 localize!(lang, FindingText::IsNeeded),
                 localize!(lang, FindingText::NoOtherNode, pod = pod),
             );
-            outcome.record_failure(&trial, (trial.start, format!("node/{node}")), text, cause);
+            outcome.record_failure(&trial, trial.start, format!("node/{node}"), text, cause);
         }
         drains::explain_failure(&trial, &mut outcome, &results, &[], lang);
         outcome.remedies.retain(|remedy| !remedy.is_adding_nodes());

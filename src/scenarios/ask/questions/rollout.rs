@@ -177,7 +177,8 @@ impl RolloutExperiment {
     fn explain_failure(
         &self,
         trial: &AskTrial,
-        (workload, observed): (&SurveyedWorkload, &RolloutObservation),
+        workload: &SurveyedWorkload,
+        observed: &RolloutObservation,
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) {
@@ -197,7 +198,8 @@ impl RolloutExperiment {
             });
             outcome.record_failure(
                 trial,
-                (at, workload.name()),
+                at,
+                workload.name(),
                 localize!(lang, ProblemText::RolloutStops),
                 cause,
             );
@@ -224,7 +226,8 @@ impl RolloutExperiment {
             let cause = localize!(lang, text, strategy = strategy, count = other.desired);
             outcome.record_failure(
                 trial,
-                (at, other.name()),
+                at,
+                other.name(),
                 localize!(lang, ProblemText::NoReadyPod),
                 cause,
             );
@@ -235,7 +238,7 @@ impl RolloutExperiment {
         if let Some(at) =
             observed.first_loss.filter(|_| outcome.is_violated(&ExpectationSubject::Requests))
         {
-            planner.add_changes([self.explain_lost_requests(trial, (workload, at), outcome, lang)]);
+            planner.add_changes([self.explain_lost_requests(trial, workload, at, outcome, lang)]);
         }
         outcome.remedies = planner.into_changes(trial);
     }
@@ -244,7 +247,8 @@ impl RolloutExperiment {
     fn explain_lost_requests(
         &self,
         trial: &AskTrial,
-        (workload, at): (&SurveyedWorkload, SimTime),
+        workload: &SurveyedWorkload,
+        at: SimTime,
         outcome: &mut ExperimentOutcome,
         lang: Lang,
     ) -> ProposedRemedy {
@@ -270,7 +274,8 @@ impl RolloutExperiment {
             self.service.as_ref().map(|(name, _)| format!("service/{name}")).unwrap_or_default();
         outcome.record_failure(
             trial,
-            (at, service),
+            at,
+            service,
             localize!(lang, ProblemText::LosesRequests),
             cause,
         );
@@ -340,13 +345,14 @@ impl Experiment for RolloutExperiment {
             if outcome.is_violated(&ExpectationSubject::Requests) {
                 outcome.record_failure(
                     &trial,
-                    (trial.start, format!("service/{service}")),
+                    trial.start,
+                    format!("service/{service}"),
                     text,
                     cause,
                 );
             }
         }
-        self.explain_failure(&trial, (workload, &observed), &mut outcome, lang);
+        self.explain_failure(&trial, workload, &observed, &mut outcome, lang);
         let finished =
             observed.finished.filter(|_| !outcome.is_violated(&ExpectationSubject::Command));
         let elapsed = finished.map(|at| trial.elapsed_at(at));

@@ -341,7 +341,8 @@ impl LoadSpikeExperiment {
             );
             outcome.record_failure(
                 trial,
-                (at.unwrap_or(trial.start), workload.name()),
+                at.unwrap_or(trial.start),
+                workload.name(),
                 text,
                 causes.join("; "),
             );

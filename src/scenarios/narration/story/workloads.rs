@@ -201,8 +201,9 @@ impl Story {
             } else {
                 episode.stall_message(progress.is_some(), has_warning)
             };
-            if let Some(message) = message.filter(|_| !is_folded) {
-                let mut line = episode.line(name, message, progress.unwrap_or_default(), self.lang);
+            if let Some((tone, message)) = message.filter(|_| !is_folded) {
+                let mut line =
+                    episode.line(name, tone, message, progress.unwrap_or_default(), self.lang);
                 line.object = object.cloned();
                 self.timeline.add(line);
             }
@@ -299,7 +300,8 @@ impl Episode {
     fn line(
         &self,
         name: &str,
-        (tone, message): (LineSeverity, StoryText),
+        tone: LineSeverity,
+        message: StoryText,
         progress: WorkloadProgress,
         lang: Lang,
     ) -> StoryLine {

@@ -50,7 +50,8 @@ impl LeaseChecker {
         entry: Position,
         lease: LeaseId,
         now: SimTime,
-        (fault, gained): (Exemption, Span),
+        fault: Exemption,
+        gained: Span,
     ) {
         if let Some(until) = self.deadlines.get(&lease).filter(|until| now < **until) {
             let early = until.since(now);

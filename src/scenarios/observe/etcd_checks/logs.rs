@@ -136,12 +136,8 @@ impl EtcdChecks {
     ) {
         if let Mutation::LeaseRevoke(lease) = command.mutation {
             let clock = self.member_by_id(state.id).map(|view| (view.clock_fault, view.clock_gain));
-            self.leases.on_revoke_proposed(
-                entry,
-                lease,
-                self.results.now,
-                clock.unwrap_or_default(),
-            );
+            let (fault, gained) = clock.unwrap_or_default();
+            self.leases.on_revoke_proposed(entry, lease, self.results.now, fault, gained);
         }
         if !is_configuration_change(command) || state.role != Role::Leader {
             return;

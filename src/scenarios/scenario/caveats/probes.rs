@@ -35,7 +35,10 @@ pub(super) fn probe_caveats(
                 .as_ref()
                 .and_then(|probe| find_unverifiable_port(catalog, container, probe, spec));
             if let Some(port) = port.filter(|_| {
-                !spec.containers.iter().any(|other| commands::has_nginx_configuration(catalog, other))
+                !spec
+                    .containers
+                    .iter()
+                    .any(|other| commands::has_nginx_configuration(catalog, other))
             }) {
                 let field = format!("spec.containers[{}].{name} ({port})", container.name);
                 caveats.push(Caveat::new(object, &field, CaveatKind::Unready));

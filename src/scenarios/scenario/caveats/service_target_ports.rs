@@ -27,7 +27,7 @@ pub fn seems_closed<'o>(
 ) -> bool {
     workload.pod_spec().is_none_or(|spec| {
         let is_closed =
-            |texts: &[String]| is_port_closed(catalog, (workload, spec), container, port, texts);
+            |texts: &[String]| is_port_closed(catalog, workload, spec, container, port, texts);
         // Mounted files can only add ports, so they are read last.
         is_closed(&[]) && is_closed(&mounted_file_contents(spec, find))
     })
@@ -36,7 +36,8 @@ pub fn seems_closed<'o>(
 /// Whether a container appears not to listen on `port`, based on its image, its spec and the mounted `texts`.
 fn is_port_closed(
     catalog: &Catalog,
-    (object, spec): (&Object, &PodSpec),
+    object: &Object,
+    spec: &PodSpec,
     container: &Container,
     port: i32,
     texts: &[String],
@@ -260,7 +261,7 @@ mod tests {
             let pod = json!({"metadata": {"name": "p"}, "spec": {"containers": [container]}});
             let pod = Object::from_json(Kind::Pod, pod).expect("a pod");
             let spec = pod.pod_spec().expect("a pod");
-            is_port_closed(Catalog::built_in(), (&pod, spec), &spec.containers[0], port, &[])
+            is_port_closed(Catalog::built_in(), &pod, spec, &spec.containers[0], port, &[])
         };
         assert!(!closed("rabbitmq:3.13-management", 25672));
         assert!(closed("rabbitmq:3.13-management", 8080));

@@ -100,8 +100,10 @@ impl StepContext<'_> {
     pub(crate) fn start_member_fault(
         &mut self,
         slots: &[Slot],
-        (fault, undo): (MemberFault, MemberFault),
-        (name, duration): (Option<&str>, Option<Duration>),
+        fault: MemberFault,
+        undo: MemberFault,
+        name: Option<&str>,
+        duration: Option<Duration>,
     ) {
         self.active.last_member_fault += 1;
         let number = self.active.last_member_fault;

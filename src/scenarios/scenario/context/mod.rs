@@ -174,7 +174,7 @@ impl<'r> StepContext<'r> {
         slots: &[Slot],
     ) -> EventId {
         let machines = resolve_targets::machine_names(self.sim, slots);
-        self.record_fault(description, target, (slots, machines), Vec::new())
+        self.record_fault(description, target, slots, machines, Vec::new())
     }
 
     /// Reports a fault that affects pods.
@@ -185,14 +185,15 @@ impl<'r> StepContext<'r> {
         pods: Vec<ObjectKey>,
     ) -> EventId {
         let description = if pods.is_empty() { &crash::NO_TARGET } else { description };
-        self.record_fault(description, target, (&[], Vec::new()), pods)
+        self.record_fault(description, target, &[], Vec::new(), pods)
     }
 
     fn record_fault(
         &mut self,
         description: &FaultDescription,
         target: String,
-        (actors, machines): (&[Slot], Vec<Str>),
+        actors: &[Slot],
+        machines: Vec<Str>,
         pods: Vec<ObjectKey>,
     ) -> EventId {
         let event = self.sim.intervene(Slot::OUTSIDE, 10);

@@ -83,8 +83,10 @@ impl StepAction for ClockDrift {
         let name = self.name.as_ref().map(|name| name.value.as_str());
         cx.start_member_fault(
             &slots,
-            (MemberFault::ClockDrift { faster, slower }, undo),
-            (name, self.lasting),
+            MemberFault::ClockDrift { faster, slower },
+            undo,
+            name,
+            self.lasting,
         );
     }
 

@@ -82,7 +82,7 @@ impl<D: MessageFaultKind> StepAction for MessageFault<D> {
         let slots = cx.report_member_fault(&Self::TOLD[0], target, &self.share.to_string());
         let fault = D::fault(self.share.0, self.delay.map_or(DEFAULT_DELAY, |delay| delay.0));
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        cx.start_member_fault(&slots, (fault, D::fault(0, Span::ZERO)), (name, self.lasting));
+        cx.start_member_fault(&slots, fault, D::fault(0, Span::ZERO), name, self.lasting);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

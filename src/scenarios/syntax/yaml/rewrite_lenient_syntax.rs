@@ -107,7 +107,9 @@ impl SyntaxFixups {
     pub(super) fn try_add_fixup(
         &mut self,
         text: &str,
-        (info, pos, in_flow): (&str, usize, bool),
+        info: &str,
+        pos: usize,
+        in_flow: bool,
         diagnostic: &Diagnostic,
     ) -> bool {
         let Some(retries) = self.retries.checked_sub(1) else { return false };

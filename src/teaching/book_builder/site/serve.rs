@@ -11,13 +11,22 @@ use crate::ui_texts::Lang;
 
 const HTML: &str = "text/html; charset=utf-8";
 
+/// Serves `folder` on 127.0.0.1 until the process ends.
+///
+/// Errors: the port cannot be bound.
+pub fn serve(folder: &Path, port: u16) -> Result<(), String> {
+    let started = serve_in_background(folder.to_owned(), port, |_| None);
+    let (_, thread) = started.map_err(|error| error.to_string())?;
+    thread.join().map_err(|_| "the server's thread panicked".to_owned())
+}
+
 /// Serves `folder` on 127.0.0.1 in a thread that never ends, and returns the port and that thread.
 ///
 /// While `progress` returns a sentence, the site is still being built. Every request then gets a page that
 /// shows the sentence, in the language of the requested edition, and reloads itself.
 ///
 /// Errors: the port cannot be bound.
-pub fn serve(
+pub fn serve_in_background(
     folder: PathBuf,
     port: u16,
     progress: impl Fn(Lang) -> Option<String> + Send + 'static,

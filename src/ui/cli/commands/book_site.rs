@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 
 use crate::book_builder::build::build_edition;
-use crate::book_builder::serve::serve;
+use crate::book_builder::serve::serve_in_background;
 use crate::book_builder::site_inventory;
 use crate::book_builder::source_loader::BookSources;
 use crate::book_builder::web_engine::WebEngine;
@@ -157,10 +157,11 @@ impl BookSiteTarget {
             let args = [("ended", runs.read()[0].to_string())];
             (!is_built.load(Ordering::SeqCst)).then(|| BookMessage::PreparingPage.fill(lang, &args))
         };
-        let (port, thread) = serve(self.folder.clone(), port, progress).map_err(|error| {
-            let args = [("port", port.to_string()), ("why", describe_io_error(&error, lang))];
-            report_error(&BookMessage::NoPort.fill(lang, &args), screen)
-        })?;
+        let (port, thread) =
+            serve_in_background(self.folder.clone(), port, progress).map_err(|error| {
+                let args = [("port", port.to_string()), ("why", describe_io_error(&error, lang))];
+                report_error(&BookMessage::NoPort.fill(lang, &args), screen)
+            })?;
         let path = if lang == Lang::En && book.has_english_edition() { "/en/" } else { "" };
         let args = [("port", &*port.to_string()), ("path", path)];
         screen.write_line(&BookMessage::Serving.fill(lang, &args));

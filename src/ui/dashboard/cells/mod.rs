@@ -379,7 +379,7 @@ impl ScreenRenderer<'_> {
             Some(LineSelection::Line(block, _)) if matches!(page.blocks.get(block), Some(Block::Prose(_)))
         );
         let highlight = panel.active && (panel.moved || !is_prose);
-        self.draw_page(&page, panel.chosen.as_ref(), highlight, (page_area, tier, panel.focus));
+        self.draw_page(&page, panel.chosen.as_ref(), highlight, page_area, tier, panel.focus);
         if let Some(spare) = spare {
             // Clear the part of the selection highlight that extends into this area.
             Clear.render(spare, self.buffer);

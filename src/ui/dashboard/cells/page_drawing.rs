@@ -19,7 +19,9 @@ impl ScreenRenderer<'_> {
         page: &Page,
         selected: Option<&LineSelection>,
         active: bool,
-        (area, tier, focus): (Rect, SizeTier, Focus),
+        area: Rect,
+        tier: SizeTier,
+        focus: Focus,
     ) {
         // Reserve the last column for the scroll indicators.
         let layout = self.layout_options(usize::from(area.width.saturating_sub(1)), tier);

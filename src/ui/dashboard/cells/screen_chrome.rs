@@ -62,7 +62,7 @@ impl ScreenRenderer<'_> {
             self.draw_text(line, &text);
         }
         let tier = tier_for_screen_size(self.screen.size);
-        self.draw_page(&overlay.page, overlay.chosen.as_ref(), true, (list, tier, Focus::Main));
+        self.draw_page(&overlay.page, overlay.chosen.as_ref(), true, list, tier, Focus::Main);
     }
 
     /// Draws the notice over the last rows of an area.

@@ -8,7 +8,7 @@ use crate::raft::{Index, Term};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::ElectionStep;
 
-use super::{EtcdMemberState, Headline};
+use super::{EtcdMemberState, Headline, RecentEvent};
 
 /// With an election timeout given as a range, Raft counts microseconds, which are not shown as ticks.
 const MAX_SHOWN_TICKS: u32 = 999;
@@ -36,6 +36,10 @@ pub struct ElectionPicture {
     pub lease: Option<String>,
     /// Whether any request or pod waits, and a description of them.
     pub waiting: Option<(bool, String)>,
+    /// The index at which each member's `log` begins. It is not drawn, but kept for programs.
+    pub first: Index,
+    /// The latest events, oldest first. They are not drawn, but kept for programs.
+    pub events: Vec<RecentEvent>,
 }
 
 impl ElectionPicture {
@@ -84,9 +88,17 @@ pub struct ElectionMember {
     pub timer: Option<ElectionTimer>,
     /// Each member's answer to this candidate, or to this winner of a recent election. Otherwise empty.
     pub ballots: Vec<VoteMark>,
+    /// The votes that a candidate has counted.
+    pub votes: usize,
+    /// The candidate that a follower voted for in this term.
+    pub voted: Option<Str>,
+    /// What is left of a follower's election timeout, in thousandths.
+    pub patience: Option<u64>,
     /// The candidate that the member voted for, or another remark.
     pub note: String,
     /// The term of the entry in each column, with `None` for gaps and for missing or compacted entries.
+    pub column_terms: Vec<Option<Term>>,
+    /// The terms of consecutive entries, from the picture's `first`.
     pub log: Vec<Option<Term>>,
     /// The index of the member's last entry.
     pub last: Index,
@@ -110,6 +122,10 @@ impl ElectionMember {
             timer: None,
             ballots: Vec::new(),
             note: String::new(),
+            votes: 0,
+            voted: None,
+            patience: None,
+            column_terms: Vec::new(),
             log: Vec::new(),
             last: 0,
             commit: 0,

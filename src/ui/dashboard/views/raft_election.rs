@@ -21,12 +21,14 @@ use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 use super::elections::rows::{build_rows, index_of};
 use super::elections::{Election, lease, logs, waiting};
 use super::headline;
-use super::map::{current_leader, is_partitioned, last_step_sentence, member_role};
+use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
 
 /// An upper bound on a message's transit time, except on slow links.
 const LOOKAHEAD: Span = Span::millis(20);
 /// The maximum number of steps simulated ahead to find in-flight messages.
 const LOOKAHEAD_STEPS_MAX: usize = 600;
+/// The length of `ElectionMember::log`.
+const LOG_ENTRIES: u64 = 9;
 
 pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
     page_of(cx, &Election::shown(cx.seen))
@@ -108,6 +110,8 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         is_takeover: election.is_takeover(),
         messages: if is_recent { Vec::new() } else { in_flight_messages(cx, &election.slots) },
         waiting: waiting::describe_waiting(cx, election),
+        first: *visible_log_index_range(cx, LOG_ENTRIES).start(),
+        events: recent_events::recent_entries(cx),
         ..ElectionPicture::default()
     };
     for (index, (member, slot)) in members().enumerate() {
@@ -161,9 +165,9 @@ fn build_member(
             && picture.is_recent
             && picture.rows.iter().any(is_candidate)
     });
-    let vote = vote.and_then(|candidate| member_slots(cx).get(candidate).copied());
-    let note = vote
-        .map(|slot| PictureLabel::VotedFor.fill(lang, &[("name", cx.seen.directory.name(slot))]));
+    let name_of = |index: usize| Some(cx.seen.directory.name(*member_slots(cx).get(index)?));
+    let note =
+        vote.and_then(name_of).map(|name| PictureLabel::VotedFor.fill(lang, &[("name", name)]));
     ElectionMember {
         role,
         is_cut: is_partitioned(cx, slot),
@@ -172,7 +176,11 @@ fn build_member(
         term: node.term(),
         timer,
         note: note.unwrap_or_default(),
-        log: picture.columns.iter().map(|index| node.term_at((*index)?)).collect(),
+        votes: node.votes().iter().filter(|(_, is_granted)| *is_granted).count(),
+        voted: node.vote().map(index_of).and_then(name_of).filter(|_| is_follower),
+        patience: timer.map(|timer| 1_000 - timer.permille()),
+        log: visible_log_index_range(cx, LOG_ENTRIES).map(|index| node.term_at(index)).collect(),
+        column_terms: picture.columns.iter().map(|index| node.term_at((*index)?)).collect(),
         last: node.last().index,
         commit: node.commit(),
         log_note: logs::describe_log(cx, member),

@@ -65,8 +65,10 @@ fn check_non_empty(object: &Unstructured, field: &str, errors: &mut Vec<FieldErr
 }
 
 fn check_field_in_range(
-    (parent, field): (&Value, &str),
-    (min, max): (i64, i64),
+    parent: &Value,
+    field: &str,
+    min: i64,
+    max: i64,
     path: &str,
     errors: &mut Vec<FieldError>,
 ) {
@@ -102,7 +104,7 @@ fn check_listeners(listeners: Option<&Value>, errors: &mut Vec<FieldError>) {
         for field in ["name", "port", "protocol"] {
             check_required(Some(listener), field, &path, errors);
         }
-        check_field_in_range((listener, "port"), (1, 65_535), &path, errors);
+        check_field_in_range(listener, "port", 1, 65_535, &path, errors);
         let from = listener.pointer("/allowedRoutes/namespaces/from").and_then(Value::as_str);
         if let Some(from) = from.filter(|from| !FROM_NAMESPACES.contains(from)) {
             let path = format!("{path}.allowedRoutes.namespaces.from");
@@ -228,8 +230,8 @@ fn check_route_match(entry: &Value, path: &str, errors: &mut Vec<FieldError>) {
 
 fn check_backend(backend: &Value, path: &str, errors: &mut Vec<FieldError>) {
     check_required(Some(backend), "name", path, errors);
-    check_field_in_range((backend, "port"), (1, 65_535), path, errors);
-    check_field_in_range((backend, "weight"), (0, WEIGHT_MAX), path, errors);
+    check_field_in_range(backend, "port", 1, 65_535, path, errors);
+    check_field_in_range(backend, "weight", 0, WEIGHT_MAX, path, errors);
     let is_service = str_field(backend, "group").is_empty()
         && matches!(str_field(backend, "kind"), "" | "Service");
     if is_service && backend.get("port").is_none() {

@@ -35,7 +35,7 @@ pub(crate) fn check_raw_fields(
     check_restart_rules(container, raw, at, errors);
     check_resize_policy(raw, spec.restart_policy == RestartPolicy::Never, at, errors);
     for (index, mount) in indexed_items(raw.get("volumeMounts")) {
-        check_mount((container, mount), raw, (at, index), errors);
+        check_mount(container, mount, raw, at, index, errors);
     }
     check_volume_devices((container, spec), raw, at, errors);
     check_resource_claims(raw, spec, at, errors);

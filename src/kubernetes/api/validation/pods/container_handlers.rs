@@ -85,7 +85,8 @@ const SIGNALS: [&str; 65] = [
 /// Validates lifecycle hooks. `raw` holds the fields that `Container` does not model.
 pub(crate) fn check_hooks(
     container: &Container,
-    (grace, os): (i64, &str),
+    grace: i64,
+    os: &str,
     raw: Option<&Value>,
     at: &dyn Fn() -> String,
     errors: &mut Vec<FieldError>,

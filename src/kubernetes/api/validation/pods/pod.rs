@@ -189,7 +189,7 @@ fn check_containers(spec: &PodSpec, path: &str, errors: &mut Vec<FieldError>) {
             check_environment(container, raw, &at, errors);
             let os = spec.rest.at("/os/name").and_then(Value::as_str).unwrap_or("");
             let grace = spec.termination_grace_period_seconds;
-            check_hooks(container, (grace, os), raw, &at, errors);
+            check_hooks(container, grace, os, raw, &at, errors);
             container_fields::check_raw_fields((container, spec), raw, &at, errors);
             if list == "initContainers" {
                 check_init_container(container, &at, errors);

@@ -15,9 +15,11 @@ const PROPAGATION_MODES: [&str; 3] = ["Bidirectional", "HostToContainer", "None"
 
 /// Validates a volume mount. Upstream omits the mount's index from most error paths.
 pub(crate) fn check_mount(
-    (container, mount): (&Container, &Value),
+    container: &Container,
+    mount: &Value,
     raw: &Value,
-    (at, index): (&dyn Fn() -> String, usize),
+    at: &dyn Fn() -> String,
+    index: usize,
     errors: &mut Vec<FieldError>,
 ) {
     let path = |field: &str| format!("{}.volumeMounts.{field}", at());

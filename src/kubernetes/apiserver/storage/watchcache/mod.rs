@@ -356,7 +356,7 @@ impl KindCache {
         conns: &mut ClientConnections,
         (round, force_renewal): (usize, bool),
     ) -> Vec<(Slot, WatchId)> {
-        self.watchers.send_bookmarks_and_expire(cx, conns, (round, self.revision, force_renewal))
+        self.watchers.send_bookmarks_and_expire(cx, conns, round, self.revision, force_renewal)
     }
 }
 

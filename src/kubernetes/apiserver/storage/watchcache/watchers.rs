@@ -65,10 +65,12 @@ pub(crate) struct WatcherRegistry {
 
 impl CacheWatcher {
     pub(crate) fn new(
-        (client, watch): (Slot, WatchId),
+        client: Slot,
+        watch: WatchId,
         scope: ListWatchScope,
         version: u64,
-        (now, closes_at): (SimTime, SimTime),
+        now: SimTime,
+        closes_at: SimTime,
     ) -> Self {
         let timeout = Span::nanos(closes_at.since(now).as_nanos() / 6)
             .clamp(INFORMER_TIMEOUT_RANGE.0, INFORMER_TIMEOUT_RANGE.1);
@@ -299,7 +301,9 @@ impl WatcherRegistry {
         &mut self,
         cx: &mut Cx<'_>,
         conns: &mut ClientConnections,
-        (round, revision, force_renewal): (usize, u64, bool),
+        round: usize,
+        revision: u64,
+        force_renewal: bool,
     ) -> Vec<(Slot, WatchId)> {
         let mut ended = Vec::new();
         let mut expired = Vec::new();

@@ -29,7 +29,7 @@ impl WorkerContext {
                 record.force_restart = true;
                 let name = container_name_at(worker, index);
                 let message = format!("Container {name} definition changed, will be restarted");
-                self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
+                self.kill_container(cx, worker, index, effective_grace_period(worker), message);
             }
         }
     }

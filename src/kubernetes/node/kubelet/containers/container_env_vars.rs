@@ -115,8 +115,8 @@ impl WorkerContext {
                         EventDetails::warning("Failed", format!("Error: {message}")),
                     );
                     let retry = cx.now() + self.back_off_period(cx);
-                    let message = ("CreateContainerConfigError", message);
-                    return self.delay_container_start(cx, worker, (index, retry), message);
+                    let reason = "CreateContainerConfigError";
+                    return self.delay_container_start(cx, worker, index, retry, reason, message);
                 }
             }
         }

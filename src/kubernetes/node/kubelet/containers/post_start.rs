@@ -37,7 +37,9 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (container, hook, outcome): (ContainerId, HookKind, ProbeOutcome),
+        container: ContainerId,
+        hook: HookKind,
+        outcome: ProbeOutcome,
     ) {
         match (hook, worker.find_container_index(container)) {
             (HookKind::PreStop, _) => self.on_pre_stop_finished(cx, worker, (container, outcome)),
@@ -80,10 +82,10 @@ impl WorkerContext {
             cx,
             worker,
             index,
-            (effective_grace_period(worker), "FailedPostStartHook".to_owned()),
+            effective_grace_period(worker),
+            "FailedPostStartHook".to_owned(),
         );
-        let reason = ("PostStartHookError", message);
-        self.delay_container_start(cx, worker, (index, SimTime::ZERO), reason);
+        self.delay_container_start(cx, worker, index, SimTime::ZERO, "PostStartHookError", message);
     }
 }
 

@@ -429,7 +429,7 @@ impl WorkerContext {
                     "Container {} resize requires restart",
                     container_name_at(worker, index)
                 );
-                self.kill_container(cx, worker, index, (effective_grace_period(worker), message));
+                self.kill_container(cx, worker, index, effective_grace_period(worker), message);
             }
         }
         self.continue_sync(cx, worker);

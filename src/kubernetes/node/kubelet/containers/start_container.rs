@@ -74,7 +74,7 @@ impl WorkerContext {
                 EventDetails::warning("InspectFailed", error.clone()),
             );
             let retry = cx.now() + self.back_off_period(cx);
-            return self.on_image_error(cx, worker, (index, retry), ("InvalidImageName", error));
+            return self.on_image_error(cx, worker, index, retry, "InvalidImageName", error);
         }
         worker.step = SyncStep::Image(index);
         self.call_runtime(cx, CriCall::ImageStatus { pod: worker.uid(), index, image });
@@ -104,7 +104,7 @@ impl WorkerContext {
                     EventDetails::warning("ErrImageNeverPull", error.clone()),
                 );
                 let retry = cx.now() + self.config.image_back_off_initial;
-                self.on_image_error(cx, worker, (index, retry), ("ErrImageNeverPull", error));
+                self.on_image_error(cx, worker, index, retry, "ErrImageNeverPull", error);
             }
             (PullPolicy::Never | PullPolicy::IfNotPresent, Some(_)) => {
                 let message = format!("Container image \"{image}\" already present on machine");
@@ -129,7 +129,7 @@ impl WorkerContext {
             let retry = record.pull_failed + record.pulls.delay();
             let message = format!("Back-off pulling image \"{image}\"");
             self.record_event(cx, &worker.pod, EventDetails::normal("BackOff", message.clone()));
-            self.on_image_error(cx, worker, (index, retry), ("ImagePullBackOff", message));
+            self.on_image_error(cx, worker, index, retry, "ImagePullBackOff", message);
             return;
         }
         record.pull_requested_at = now;
@@ -173,12 +173,7 @@ impl WorkerContext {
                 self.record_event(cx, &worker.pod, EventDetails::warning("Failed", message));
                 // The next sync reports ImagePullBackOff.
                 let retry = now + self.config.pleg_relist_period;
-                self.on_image_error(
-                    cx,
-                    worker,
-                    (index, retry),
-                    ("ErrImagePull", error.to_string()),
-                );
+                self.on_image_error(cx, worker, index, retry, "ErrImagePull", error.to_string());
             }
         }
     }
@@ -188,15 +183,17 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (index, retry_at): (ContainerIndex, SimTime),
-        (reason, message): (&'static str, String),
+        index: ContainerIndex,
+        retry_at: SimTime,
+        reason: &'static str,
+        message: String,
     ) {
         self.record_event(
             cx,
             &worker.pod,
             EventDetails::warning("Failed", format!("Error: {reason}")),
         );
-        self.delay_container_start(cx, worker, (index, retry_at), (reason, message));
+        self.delay_container_start(cx, worker, index, retry_at, reason, message);
     }
 
     /// Marks a container as waiting until `retry_at` and continues with the others.
@@ -204,8 +201,10 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (index, retry_at): (ContainerIndex, SimTime),
-        (reason, message): (&'static str, String),
+        index: ContainerIndex,
+        retry_at: SimTime,
+        reason: &'static str,
+        message: String,
     ) {
         let policy = restart_policy_of(worker, index);
         let record = worker.container_record_mut(index);

@@ -104,7 +104,7 @@ impl Kubelet {
         let violations: Vec<(Uid, String)> = violations.collect();
         let any = !violations.is_empty();
         for (pod, message) in violations {
-            self.evict_pod(cx, pod, (message, false, IMMEDIATE_GRACE_PERIOD));
+            self.evict_pod(cx, pod, message, false, IMMEDIATE_GRACE_PERIOD);
         }
         any
     }
@@ -132,7 +132,7 @@ impl Kubelet {
         let message = spec
             .map(|pod| eviction_message(threshold, &pod.spec, used(victim)))
             .unwrap_or_default();
-        self.evict_pod(cx, victim, (message, true, threshold.grace));
+        self.evict_pod(cx, victim, message, true, threshold.grace);
         true
     }
 
@@ -140,7 +140,9 @@ impl Kubelet {
         &mut self,
         cx: &mut Cx<'_>,
         pod: Uid,
-        (message, disrupts, grace): (String, bool, Span),
+        message: String,
+        disrupts: bool,
+        grace: Span,
     ) {
         self.worker_cx.pressure.evicting.push(pod);
         self.worker_cx.pressure.evicting_since = cx.now();

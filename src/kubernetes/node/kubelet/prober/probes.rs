@@ -102,7 +102,9 @@ impl WorkerContext {
         &self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (index, kind, period): (ContainerIndex, ProbeKind, Span),
+        index: ContainerIndex,
+        kind: ProbeKind,
+        period: Span,
     ) -> SimTime {
         let mut epochs = worker.extra.iter().flat_map(|extra| &extra.probe_epochs);
         if let Some((.., base)) = epochs.find(|entry| (entry.0, entry.1) == (index, kind)) {
@@ -132,7 +134,7 @@ impl WorkerContext {
         let now = cx.now();
         // Find the probe's next scheduled execution after the initial delay has passed.
         let earliest = now.max(since + span_from_seconds(probe.initial_delay_seconds));
-        let base = self.probe_epoch(cx, worker, (index, kind, period));
+        let base = self.probe_epoch(cx, worker, index, kind, period);
         let elapsed = earliest.since(base).as_nanos();
         let ticks = elapsed.div_ceil(period.as_nanos());
         let at = base + period.saturating_mul(ticks);
@@ -140,14 +142,15 @@ impl WorkerContext {
             let key = (worker.uid(), container, kind);
             self.probes.add(Prober { key, period, timeout, cause: cx.event() }, now, at);
         }
-        self.schedule_probe(cx, worker, (container, kind), at.since(now));
+        self.schedule_probe(cx, worker, container, kind, at.since(now));
     }
 
     fn schedule_probe(
         &self,
         cx: &mut Cx<'_>,
         worker: &PodWorker,
-        (container, kind): (ContainerId, ProbeKind),
+        container: ContainerId,
+        kind: ProbeKind,
         wait: Span,
     ) {
         cx.after(wait, KubeletIn::Timer(KubeletTimer::Probe(worker.uid(), container, kind)));
@@ -157,7 +160,8 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (container, kind): (ContainerId, ProbeKind),
+        container: ContainerId,
+        kind: ProbeKind,
         tick: Option<ProbeTick>,
     ) {
         let Some(index) = worker.find_container_index(container) else { return };
@@ -176,7 +180,8 @@ impl WorkerContext {
         self.schedule_probe(
             cx,
             worker,
-            (container, kind),
+            container,
+            kind,
             span_from_seconds(probe.period_seconds.max(1)),
         );
     }
@@ -185,7 +190,10 @@ impl WorkerContext {
         &mut self,
         cx: &mut Cx<'_>,
         worker: &mut PodWorker,
-        (container, kind, outcome, output): (ContainerId, ProbeKind, ProbeOutcome, Str),
+        container: ContainerId,
+        kind: ProbeKind,
+        outcome: ProbeOutcome,
+        output: Str,
     ) {
         let Some(index) = worker.find_container_index(container) else { return };
         let Some(probe) = self.probe_spec(worker, index, kind).cloned() else { return };
@@ -263,7 +271,7 @@ impl WorkerContext {
             let reason = DecisionReason::ProbeKill { container: name, probe: kind, started };
             cx.note(|| reason.about(Kind::Pod, worker.pod.metadata.key()).into());
         }
-        self.kill_container(cx, worker, index, (grace, message));
+        self.kill_container(cx, worker, index, grace, message);
     }
 }
 

@@ -113,7 +113,7 @@ impl Kubelet {
         }
         let (pod, container, kind) = tick.map_or(key, |tick| tick.prober.key);
         self.with_worker(cx, pod, |worker_cx, cx, worker| {
-            worker_cx.on_probe_due(cx, worker, (container, kind), tick)
+            worker_cx.on_probe_due(cx, worker, container, kind, tick)
         });
     }
 

@@ -43,7 +43,7 @@ fn requests_wait_when_the_cpu_limit_is_reached() {
     assert_eq!(used, Span::millis(100));
     let last = process.queue.back().expect("it was given requests");
     assert!(last.done_at > now + Span::millis(900), "{:?}", last.done_at);
-    let probe = process.probe(now, (ProbeKind::Liveness, Span::millis(500)), (Span::ZERO, false));
+    let probe = process.probe(now, ProbeKind::Liveness, Span::millis(500), Span::ZERO, false);
     assert_eq!(probe.1, ProbeOutcome::TimedOut);
 }
 
@@ -66,8 +66,7 @@ fn raising_the_cpu_limit_speeds_up_queued_requests() {
 fn process_listens_before_it_becomes_ready() {
     let process = process_with_cpu_limit(1000);
     let outcome_at = |at, probe| {
-        let request = (probe, Span::secs(1));
-        process.probe(SimTime::ZERO + Span::millis(at), request, (Span::ZERO, false)).1
+        process.probe(SimTime::ZERO + Span::millis(at), probe, Span::secs(1), Span::ZERO, false).1
     };
     assert_eq!(outcome_at(499, ProbeKind::Liveness), ProbeOutcome::Refused);
     assert_eq!(outcome_at(500, ProbeKind::Liveness), ProbeOutcome::Success);

@@ -34,7 +34,7 @@ impl Runtime {
         let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
         if let (Some(pod), Some(url)) = (&dial.pod, &dial.url) {
-            return match self.route_http_request(cx, &rules, (pod, url), None) {
+            return match self.route_http_request(cx, &rules, pod, url, None) {
                 IngressRouting::Respond | IngressRouting::Intercept(_) => {
                     cx.send(client, TrafficIn::Routed { request, pod: Box::new(pod.clone()) });
                     cx.send(client, TrafficIn::Served { request });
@@ -204,13 +204,14 @@ impl Runtime {
             HttpRequest { method: "GET", target, headers: &headers, ..HttpRequest::default() };
         // A scenario's client is assumed to use TLS if and only if the port expects it.
         let tls = self.nginx_of(id).and_then(|nginx| nginx.is_tls(serve.target.port)) == Some(true);
-        let (status, source) = match self.serve(cx.now(), id, (&request, serve.target.port), tls) {
+        let (status, source) = match self.serve(cx.now(), id, &request, serve.target.port, tls) {
             Served::Response((status, ..), source) => (status, source),
             Served::Proxy(upstream) => {
                 return self.call_upstream(
                     cx,
                     id,
-                    (ProxyClient::Traffic(serve.client, serve.request), Some(TRAFFIC_TIMEOUT)),
+                    ProxyClient::Traffic(serve.client, serve.request),
+                    Some(TRAFFIC_TIMEOUT),
                     upstream,
                 );
             }
@@ -232,7 +233,7 @@ impl Runtime {
         };
         let error = (status >= 400)
             .then(|| (status, FailureReason::Status { path: target.to_owned(), source }));
-        self.answer_traffic(cx, id, (serve.client, serve.request), error);
+        self.answer_traffic(cx, id, serve.client, serve.request, error);
     }
 
     /// Responds to a request from a scenario's traffic client. `error` is a status of 400 or higher with its
@@ -241,7 +242,8 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
-        (client, request): (Slot, u64),
+        client: Slot,
+        request: u64,
         error: Option<(u16, FailureReason)>,
     ) {
         let slow = self

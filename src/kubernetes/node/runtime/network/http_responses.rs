@@ -88,7 +88,8 @@ impl Runtime {
         &mut self,
         now: SimTime,
         id: ContainerId,
-        (request, port): (&HttpRequest<'_>, i32),
+        request: &HttpRequest<'_>,
+        port: i32,
         tls: bool,
     ) -> Served {
         let Some(server) = self.server_process(now, id) else { return Served::Unknown };
@@ -155,7 +156,8 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         container: ContainerId,
-        (client, timeout): (ProxyClient, Option<Span>),
+        client: ProxyClient,
+        timeout: Option<Span>,
         mut upstream: Box<Upstream>,
     ) {
         self.take_turn(container, &mut upstream);
@@ -309,15 +311,13 @@ impl Runtime {
                     response.map_or_else(unknown, |response| http_reply(&exchange, response)),
                 );
             }
-            ProxyClient::Probe(probe) if cx.now() >= call.deadline => self.report_probe(
-                cx,
-                (call.container, probe),
-                Span::ZERO,
-                Ok(ProbeOutcome::TimedOut),
-            ),
+            ProxyClient::Probe(probe) if cx.now() >= call.deadline => {
+                self.report_probe(cx, call.container, probe, Span::ZERO, Ok(ProbeOutcome::TimedOut))
+            }
             ProxyClient::Probe(probe) => self.report_probe(
                 cx,
-                (call.container, probe),
+                call.container,
+                probe,
                 Span::ZERO,
                 crate::runtime::handler_execution::outcome_of(status),
             ),
@@ -327,7 +327,8 @@ impl Runtime {
                 self.answer_traffic(
                     cx,
                     call.container,
-                    (client, request),
+                    client,
+                    request,
                     (status >= 400).then_some((status, reason)),
                 )
             }

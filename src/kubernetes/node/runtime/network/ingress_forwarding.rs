@@ -40,7 +40,8 @@ impl Runtime {
         &self,
         cx: &mut Cx<'_>,
         rules: &ProxyRules,
-        (pod, url): (&ObjectKey, &Url),
+        pod: &ObjectKey,
+        url: &Url,
         command: Option<CommandRequest<'_>>,
     ) -> IngressRouting {
         let found = self.sandboxes.values().find(|sandbox| sandbox.pod.metadata.key() == *pod);

@@ -255,7 +255,7 @@ impl Runtime {
             if exchange.is_forwarded || exchange.source == LOOPBACK && exchange.pod.is_some() {
                 IngressRouting::Respond
             } else {
-                self.route_http_request(cx, &self.rules, (&target.pod, &url_of(&request)), command)
+                self.route_http_request(cx, &self.rules, &target.pod, &url_of(&request), command)
             };
         match routing {
             IngressRouting::Respond => {
@@ -312,13 +312,13 @@ impl Runtime {
         self.enter(cx, id);
         let (now, (request, tls)) = (cx.now(), http_request(exchange)?);
         let request = HttpRequest { address: &target.address, ..request };
-        let known = match self.serve(now, id, (&request, target.port), tls) {
+        let known = match self.serve(now, id, &request, target.port, tls) {
             // For this status nginx closes the connection, which no reply can express.
             Served::Response((444, ..), _) => return None,
             Served::Response(response, _) => Some(response),
             Served::Proxy(upstream) => {
                 let client = ProxyClient::Command(Box::new(exchange.clone()), target.port);
-                self.call_upstream(cx, id, (client, None), upstream);
+                self.call_upstream(cx, id, client, None, upstream);
                 return Some(());
             }
             Served::WrongProtocol => return None,

@@ -19,7 +19,7 @@ impl Runtime {
     ) {
         match message {
             ProcessMessage::Start { session, container, command, stdin } => {
-                self.start_session(cx, session, container, (command, stdin));
+                self.start_session(cx, session, container, command, stdin);
             }
             ProcessMessage::Input(id, bytes) => {
                 self.send_input(cx, id, &|table, pid| table.write_stdin(pid, &bytes))

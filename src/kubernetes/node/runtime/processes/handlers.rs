@@ -180,7 +180,7 @@ impl Runtime {
             HandlerKind::Probe(probe) if handler.is_assumed && code == 0 => {
                 let is_volatile =
                     handler.is_volatile || cx.now().since(handler.started) > MAX_STEADY_LATENCY;
-                self.run_probe(cx, id, (probe, handler.deadline.since(cx.now())), is_volatile);
+                self.run_probe(cx, id, probe, handler.deadline.since(cx.now()), is_volatile);
             }
             HandlerKind::Probe(_) | HandlerKind::Hook(_) => {
                 if matches!(event, Event::NotSimulated { .. }) {

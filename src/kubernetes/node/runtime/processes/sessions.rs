@@ -149,7 +149,8 @@ impl Runtime {
         cx: &mut Cx<'_>,
         id: SessionId,
         container: ContainerId,
-        (argv, stdin): (Vec<String>, Stdin),
+        argv: Vec<String>,
+        stdin: Stdin,
     ) {
         let ended =
             self.processes.sessions.iter().rev().filter(|(_, session)| session.exit_code.is_some());

@@ -22,7 +22,9 @@ impl TreeBuilder<'_> {
         let in_flow = self.innermost_flow_collection().is_some() || before.ends_with(['[', '{']);
         if fixups.try_add_fixup(
             &self.file.text[..self.part.end],
-            (error.info(), offset, in_flow),
+            error.info(),
+            offset,
+            in_flow,
             &diagnostic,
         ) {
             return ParseOutcome::Retry;

@@ -116,7 +116,7 @@ pub(super) fn assign_files(
         let read = reason
             .map_or_else(|| read_exam_file(&path, lang), |reason| Err(("not-graded", reason)));
         match read.map(|file| (owners.get(&file.code()), file)) {
-            Ok((Some(owner), file)) => assign_file((path, file), *owner, &named, class, lang),
+            Ok((Some(owner), file)) => assign_file(path, file, *owner, &named, class, lang),
             Ok((None, _)) => {
                 let remark = remark(ExamText::UnlistedCode.text(lang));
                 rejected.push(Rejected { path, senders: named, problem: "other-code", remark });
@@ -139,7 +139,8 @@ pub(super) fn assign_files(
 
 /// Records a file with the code of `owner`, whose path names the students `named`.
 fn assign_file(
-    (path, file): (PathBuf, ExamFile),
+    path: PathBuf,
+    file: ExamFile,
     owner: usize,
     named: &[usize],
     class: &mut [HandIn],

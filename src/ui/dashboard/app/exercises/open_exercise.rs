@@ -196,7 +196,7 @@ impl Exercises {
                 exercise_session.is_untried = exercise_session.exercise.needs_more_seeds()
                     && exercise_session.exercise.is_starter_text(&text);
                 exercise_session.revision = revision;
-                self.on_graded(ui, kubectl, (text, attempt), saved);
+                self.on_graded(ui, kubectl, text, attempt, saved);
                 if failed && revision != RevisionStatus::Current && (saved || ui.notice.is_none()) {
                     ui.notify(
                         Role::Warning,

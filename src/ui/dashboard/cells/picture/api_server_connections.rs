@@ -163,7 +163,7 @@ fn draw_pending_pods(
         let x = start + number * (tile + 2);
         let text = crate::dashboard::cells::styled_line::truncate(&format!("○ {}", pod.name), tile);
         let text = format!("{text:<tile$}");
-        canvas.draw_on_background(x, bottom - 2, &text, (Tint::Loud, Tint::Pod));
+        canvas.draw_on_background(x, bottom - 2, &text, Tint::Loud, Tint::Pod);
         canvas.add_selectable_region((x, bottom - 2), (tile, 1), &pod.target);
     }
     if visible < total {

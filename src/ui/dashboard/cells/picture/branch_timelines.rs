@@ -172,7 +172,7 @@ fn draw_outage_bar(
     };
     if display_width(&label) + 2 <= to - from {
         if is_down {
-            canvas.draw_on_background(from + 1, y, &label, (Tint::OnHeld, Tint::Held));
+            canvas.draw_on_background(from + 1, y, &label, Tint::OnHeld, Tint::Held);
         } else {
             canvas.draw_text(from + 1, y, &label, Tint::Text);
         }

@@ -66,7 +66,8 @@ impl PictureCanvas<'_> {
         x: usize,
         y: usize,
         text: &str,
-        (tint, background): (Tint, Tint),
+        tint: Tint,
+        background: Tint,
     ) -> usize {
         self.write_tinted_text((x, y), text, tint, Some(background))
     }
@@ -135,7 +136,7 @@ impl PictureCanvas<'_> {
     ) {
         let blank = " ".repeat(width);
         (y..y + height).for_each(|row| {
-            self.draw_on_background(x, row, &blank, (Tint::Text, background));
+            self.draw_on_background(x, row, &blank, Tint::Text, background);
         });
     }
 
@@ -169,14 +170,15 @@ impl PictureCanvas<'_> {
         let left = length.saturating_sub(display_width(&text)) / 2;
         let right = length.saturating_sub(display_width(&text) + left);
         let line = format!("{}{text}{}", " ".repeat(left), " ".repeat(right));
-        self.draw_on_background(x, y, &line, (Tint::OnHeld, Tint::Held));
+        self.draw_on_background(x, y, &line, Tint::OnHeld, Tint::Held);
         if self.palette.is_none() {
-            self.draw_on_background(x, y, &"═".repeat(left), (Tint::OnHeld, Tint::Held));
+            self.draw_on_background(x, y, &"═".repeat(left), Tint::OnHeld, Tint::Held);
             self.draw_on_background(
                 x + length - right,
                 y,
                 &"═".repeat(right),
-                (Tint::OnHeld, Tint::Held),
+                Tint::OnHeld,
+                Tint::Held,
             );
         }
     }

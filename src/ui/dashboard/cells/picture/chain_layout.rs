@@ -91,7 +91,7 @@ pub(super) fn draw_chains(
     let mut y = top + (spare - gap * visible.len().saturating_sub(1)) / 2;
     let columns = ChainColumns::new(canvas.width(), chains);
     for (chain, (height, rows)) in visible.into_iter().zip(sizes) {
-        draw_chain(canvas, columns, (y, rows, height), chain, chains.subject);
+        draw_chain(canvas, columns, y, rows, height, chain, chains.subject);
         y += rows + gap;
     }
     if hidden > 0 {
@@ -139,7 +139,7 @@ fn draw_node_band(
         if host.fault.is_some() {
             canvas.draw_text(x, top, "✖", tint);
         }
-        draw_node_status(canvas, (x + 2, top), (available_width, available_width), host);
+        draw_node_status(canvas, (x + 2, top), available_width, available_width, host);
         draw_countdown(canvas, (x + 2, top + 1), width - 2, cluster, host);
     }
     draw_write_barrier(canvas, top + 1, cluster.shut);
@@ -244,7 +244,9 @@ fn draw_hidden_count(canvas: &mut PictureCanvas<'_>, (x, y): (usize, usize), cou
 fn draw_chain(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
-    (top, rows, height): (usize, usize, usize),
+    top: usize,
+    rows: usize,
+    height: usize,
     chain: &ConnectionChain,
     subject: LayerKind,
 ) {
@@ -260,14 +262,13 @@ fn draw_chain(
     } else {
         draw_card(canvas, rect, &chain.card, BorderChars::THIN);
     }
-    draw_sources(canvas, columns, (top, rows, middle), &chain.sources);
+    draw_sources(canvas, columns, top, rows, middle, &chain.sources);
     let (end, available_width) = columns.end;
-    let link =
-        (WireState::Open, if subject == LayerKind::Services { Tint::Live } else { Tint::Quiet });
+    let tint = if subject == LayerKind::Services { Tint::Live } else { Tint::Quiet };
     match (&chain.disk, &chain.absent) {
         (Some(disk), lost) => {
             let half = available_width.saturating_sub(1) / 2;
-            draw_wire(canvas, (x + width, end), middle, link, "▶");
+            draw_wire(canvas, x + width, end, middle, WireState::Open, tint, "▶");
             draw_card(
                 canvas,
                 CellRect { x: end, y: middle - low / 2, width: half, height: low },
@@ -289,7 +290,7 @@ fn draw_chain(
         }
         (None, Some(lost)) => {
             if subject == LayerKind::Services {
-                draw_wire(canvas, (x + width, end), middle, (WireState::Closed, Tint::Wait), "▶");
+                draw_wire(canvas, x + width, end, middle, WireState::Closed, Tint::Wait, "▶");
             }
             draw_missing_card(
                 canvas,
@@ -299,11 +300,11 @@ fn draw_chain(
             let first = top + height + usize::from(height > 3);
             let below = (top + rows).saturating_sub(first);
             if below > 0 {
-                draw_sinks(canvas, columns, (first, below, first), &chain.sinks, link.1);
+                draw_sinks(canvas, columns, first, below, first, &chain.sinks, tint);
             }
         }
         (None, None) if height == 1 => draw_sinks_inline(canvas, columns, middle, chain, subject),
-        (None, None) => draw_sinks(canvas, columns, (top, rows, middle), &chain.sinks, link.1),
+        (None, None) => draw_sinks(canvas, columns, top, rows, middle, &chain.sinks, tint),
     }
 }
 
@@ -312,7 +313,9 @@ fn draw_chain(
 fn draw_sources(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
-    (top, rows, middle): (usize, usize, usize),
+    top: usize,
+    rows: usize,
+    middle: usize,
     sources: &[PodOrClientTile],
 ) {
     let ((x, tile_width), (card, _)) = (columns.sources, columns.card);
@@ -348,7 +351,7 @@ fn draw_sources(
                 Tint::Quiet,
             );
         }
-        draw_wire(canvas, (x + taken, joint + 1), *y, (source.link, wire_tint(source)), "");
+        draw_wire(canvas, x + taken, joint + 1, *y, source.link, wire_tint(source), "");
     }
     if let Some(y) = tile_rows.get(tiles.len()) {
         draw_hidden_count(canvas, (x + 2, *y), hidden);
@@ -362,9 +365,11 @@ fn draw_sources(
     let is_blocked = best.link == WireState::Closed && best.target.is_some();
     draw_wire(
         canvas,
-        (joint + 1, card),
+        joint + 1,
+        card,
         middle,
-        (best.link, wire_tint(best)),
+        best.link,
+        wire_tint(best),
         if is_blocked { "✖" } else { "▶" },
     );
 }
@@ -373,7 +378,9 @@ fn draw_sources(
 fn draw_sinks(
     canvas: &mut PictureCanvas<'_>,
     columns: ChainColumns,
-    (top, rows, middle): (usize, usize, usize),
+    top: usize,
+    rows: usize,
+    middle: usize,
     sinks: &[PodOrClientTile],
     open: Tint,
 ) {
@@ -396,9 +403,11 @@ fn draw_sinks(
         };
         draw_wire(
             canvas,
-            (joint, x),
+            joint,
+            x,
             *y,
-            (sink.link, tint),
+            sink.link,
+            tint,
             if sink.link == WireState::Open { "▶" } else { " " },
         );
         draw_tile(canvas, (x, *y), width, sink, &sink.name);
@@ -416,9 +425,10 @@ fn draw_sinks(
     }
     if !linked.is_empty() {
         let is_open = tiles.iter().any(|sink| sink.link == WireState::Open);
-        let link = if is_open { (WireState::Open, open) } else { (WireState::Closed, Tint::Quiet) };
-        draw_wire(canvas, (from, joint), middle, link, "");
-        draw_vertical_wire(canvas, joint, (&[middle], &linked), link.1);
+        let (link, tint) =
+            if is_open { (WireState::Open, open) } else { (WireState::Closed, Tint::Quiet) };
+        draw_wire(canvas, from, joint, middle, link, tint, "");
+        draw_vertical_wire(canvas, joint, (&[middle], &linked), tint);
     }
 }
 
@@ -440,9 +450,9 @@ fn draw_sinks_inline(
     };
     let width = longest.min(available_width);
     let is_open = chain.sinks.iter().any(|sink| sink.link == WireState::Open);
-    let link =
+    let (link, tint) =
         if is_open { (WireState::Open, Tint::Live) } else { (WireState::Closed, Tint::Quiet) };
-    draw_wire(canvas, (columns.card.0 + columns.card.1, x), y, link, "▶");
+    draw_wire(canvas, columns.card.0 + columns.card.1, x, y, link, tint, "▶");
     let (tiles, hidden) = visible_tiles(&chain.sinks, (available_width + 1) / (width + 1));
     for (number, sink) in tiles.iter().enumerate() {
         draw_tile(canvas, (x + number * (width + 1), y), width, sink, &text(sink));

@@ -201,7 +201,7 @@ pub(super) fn draw_plot(
         let value = if plot.subject == PlotKind::Pods { values.min() } else { values.max() };
         let Some(value) = value else { continue };
         let desired = plot.desired.as_ref().and_then(|curve| curve.value_at(to)).unwrap_or(0);
-        draw_bar(canvas, (time.left + column, bottom), plot, scale, (value, desired));
+        draw_bar(canvas, time.left + column, bottom, plot, scale, value, desired);
     }
 }
 
@@ -238,10 +238,12 @@ fn draw_value_axis(
 /// Draws one column: the value, the desired value above it, and any excess over the target in orange.
 fn draw_bar(
     canvas: &mut PictureCanvas<'_>,
-    (x, bottom): (usize, usize),
+    x: usize,
+    bottom: usize,
     plot: &Plot,
     scale: ValueScale,
-    (value, desired): (u64, u64),
+    value: u64,
+    desired: u64,
 ) {
     let is_excess = plot.rule.as_ref().is_some_and(|(target, _)| value > *target);
     let excess_from = scale.target.filter(|_| is_excess);
@@ -258,7 +260,8 @@ fn draw_bar(
                 x,
                 y,
                 block_symbol(filled, false),
-                (tint_for_plot_kind(plot.subject), Tint::Held),
+                tint_for_plot_kind(plot.subject),
+                Tint::Held,
             );
         } else if desired_fill > filled {
             let (sign, sign_tint) = unready_pods_symbol(canvas, desired_fill);

@@ -80,7 +80,7 @@ pub(super) fn draw_components(
         for (host, (x, width)) in cluster.nodes().zip(machine_columns(canvas.width(), cluster)) {
             let rect = CellRect { x, y, width, height: rows.machines };
             draw_kubelet_connection(canvas, server, rect, host, components.startup.as_ref());
-            draw_node_status(canvas, (x + 2, server.y + 1), (width - 4, width - 4), host);
+            draw_node_status(canvas, (x + 2, server.y + 1), width - 4, width - 4, host);
             draw_countdown(canvas, (x + 2, server.y + 2), width - 4, cluster, host);
             draw_worker_node(canvas, rect, (cluster, host), components);
         }
@@ -180,7 +180,8 @@ fn draw_control_plane(
             screen.saturating_sub(display_width(&label) + 3),
             server,
             &label,
-            (Tint::OnHeld, Tint::Held),
+            Tint::OnHeld,
+            Tint::Held,
         );
     }
 }
@@ -259,7 +260,7 @@ fn draw_worker_node(
     let shows_requests = cluster.waiting.iter().any(|pod| pod.lack == PendingReason::Cpu);
     let is_down = matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen));
     if shows_requests || is_down {
-        return draw_machine(canvas, rect, (cluster, node), (shows_requests, 0));
+        return draw_machine(canvas, rect, cluster, node, shows_requests, 0);
     }
     let runtime = components
         .runtimes
@@ -269,7 +270,7 @@ fn draw_worker_node(
     let in_one_row = |runtime: &str| display_width(runtime) + 12 <= rect.width - 2;
     let runtime = if in_one_row(runtime) || !in_one_row("runtime") { runtime } else { "runtime" };
     let is_stacked = !in_one_row(runtime) && rect.height > 4;
-    draw_machine(canvas, rect, (cluster, node), (false, 1 + usize::from(is_stacked)));
+    draw_machine(canvas, rect, cluster, node, false, 1 + usize::from(is_stacked));
     let startup =
         components.startup.as_ref().filter(|startup| startup.node.as_ref() == Some(&node.name));
     let step = startup.and_then(PodStartup::current_step);
@@ -280,10 +281,10 @@ fn draw_worker_node(
         let name = truncate(name, (rect.x + rect.width).saturating_sub(x + 2));
         match (has_failed, is_busy) {
             (true, _) => {
-                canvas.draw_on_background(x - 1, y, &format!("✖{name}"), (Tint::OnHeld, Tint::Held))
+                canvas.draw_on_background(x - 1, y, &format!("✖{name}"), Tint::OnHeld, Tint::Held)
             }
             (false, true) => {
-                canvas.draw_on_background(x - 1, y, &format!("[{name}]"), (Tint::Loud, Tint::New))
+                canvas.draw_on_background(x - 1, y, &format!("[{name}]"), Tint::Loud, Tint::New)
             }
             (false, false) => canvas.draw_text(x, y, &name, Tint::Quiet),
         };

@@ -130,7 +130,7 @@ fn draw_machines(
         nodes.len().div_ceil((width / across).max(1)) * down <= height
     };
     if let Some(unit) = MACHINE_SIZES.iter().find(|unit| fits(unit)) {
-        draw_squares(canvas, at, (width, *unit), nodes);
+        draw_squares(canvas, at, width, *unit, nodes);
     } else if canvas.palette.is_some() && nodes.len() <= 2 * width * height {
         draw_half_cells(canvas, at, width, nodes);
     } else {
@@ -142,7 +142,8 @@ fn draw_machines(
 fn draw_squares(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
-    (area_width, (across, down)): (usize, (usize, usize)),
+    area_width: usize,
+    (across, down): (usize, usize),
     nodes: &[Option<&NodeView>],
 ) {
     let row = (area_width / across).max(1);
@@ -182,7 +183,7 @@ fn draw_half_cells(
         let (column, row) = (x + cell % width, y + cell / width);
         match pair {
             [upper, lower] => {
-                canvas.draw_on_background(column, row, "▀", (node_tint(upper), node_tint(lower)))
+                canvas.draw_on_background(column, row, "▀", node_tint(upper), node_tint(lower))
             }
             [upper] => canvas.draw_text(column, row, "▀", node_tint(upper)),
             _ => 0,

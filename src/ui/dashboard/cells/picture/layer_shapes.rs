@@ -183,7 +183,7 @@ pub(super) fn draw_tile(
     let (sign, tint, background) = tile_style(tile.state);
     let text = format!("{:<width$}", truncate(&format!("{sign} {text}"), width));
     match background {
-        Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
+        Some(background) => canvas.draw_on_background(x, y, &text, tint, background),
         None => canvas.draw_text(x, y, &text, tint),
     };
     canvas.add_selectable_region((x, y), (width, 1), target);
@@ -192,9 +192,11 @@ pub(super) fn draw_tile(
 /// Draws a horizontal wire with an optional arrowhead.
 pub(super) fn draw_wire(
     canvas: &mut PictureCanvas<'_>,
-    (from, to): (usize, usize),
+    from: usize,
+    to: usize,
     y: usize,
-    (link, tint): (WireState, Tint),
+    link: WireState,
+    tint: Tint,
     head: &str,
 ) {
     let line = match link {

@@ -34,8 +34,10 @@ const TILE_WIDTH: usize = 15;
 pub(super) fn draw_machine(
     canvas: &mut PictureCanvas<'_>,
     rect: CellRect,
-    (cluster, node): (&ClusterPicture, &NodeView),
-    (shows_requests, reserved): (bool, usize),
+    cluster: &ClusterPicture,
+    node: &NodeView,
+    shows_requests: bool,
+    reserved: usize,
 ) {
     let tint = match node.fault {
         Some(MachineFault::Dead) => Tint::Lost,
@@ -217,7 +219,7 @@ fn draw_pod_tile(
     let text =
         format!("{text}{}{end}", " ".repeat(available_width.saturating_sub(display_width(&text))));
     match background {
-        Some(background) => canvas.draw_on_background(x, y, &text, (tint, background)),
+        Some(background) => canvas.draw_on_background(x, y, &text, tint, background),
         None => canvas.draw_text(x, y, &text, tint),
     };
     if let PodDisplayState::Starts(part) = pod.look {
@@ -225,7 +227,7 @@ fn draw_pod_tile(
         let full =
             (columns * usize::try_from(part).unwrap_or(0) / 1_000).min(columns.saturating_sub(2));
         let done: String = text.chars().take(full).collect();
-        canvas.draw_on_background(x, y, &done, (Tint::Loud, Tint::New));
+        canvas.draw_on_background(x, y, &done, Tint::Loud, Tint::New);
     }
     canvas.add_selectable_region((x, y), (columns, 1), &pod.target);
 }

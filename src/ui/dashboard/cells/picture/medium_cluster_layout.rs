@@ -147,7 +147,7 @@ pub(super) fn draw_pending_count(
     let text = format!(" ○ {count} pod: {} ", key.text(canvas.lang));
     match reason {
         None => canvas.draw_text(x, y, &text, Tint::Text),
-        Some(_) => canvas.draw_on_background(x, y, &text, (Tint::OnHeld, Tint::Held)),
+        Some(_) => canvas.draw_on_background(x, y, &text, Tint::OnHeld, Tint::Held),
     }
 }
 

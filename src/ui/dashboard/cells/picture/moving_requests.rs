@@ -26,7 +26,8 @@ const STREAK_DOTS: usize = 3;
 pub(super) fn draw_request_streaks(
     canvas: &mut PictureCanvas<'_>,
     middle: usize,
-    (top, bottom): (usize, usize),
+    top: usize,
+    bottom: usize,
     available_width: usize,
     answers: ResponseCounts,
 ) {

@@ -37,7 +37,7 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
     let mut used = system;
     for cell in 0..system * cells / capacity {
         let (x, y) = position(cell);
-        canvas.draw_on_background(x, y, " ", (Tint::Quiet, Tint::Band));
+        canvas.draw_on_background(x, y, " ", Tint::Quiet, Tint::Band);
     }
     for pod in &node.pods {
         let (from, to) = (used, used + usize::try_from(pod.cpu).unwrap_or(0));
@@ -51,8 +51,8 @@ pub(super) fn draw_cpu_requests(canvas: &mut PictureCanvas<'_>, rect: CellRect, 
             let (x, y) = position(cell);
             let length = stop - cell;
             let text = pad_label(if cell == name_cell { &pod.name } else { "" }, length);
-            canvas.draw_on_background(x, y, &text, (Tint::Text, Tint::Pod));
-            canvas.draw_on_background(x, y, "▏", (Tint::Node, Tint::Pod));
+            canvas.draw_on_background(x, y, &text, Tint::Text, Tint::Pod);
+            canvas.draw_on_background(x, y, "▏", Tint::Node, Tint::Pod);
             canvas.add_selectable_region((x, y), (length, 1), &pod.target);
             cell = stop;
         }

@@ -205,7 +205,7 @@ fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionM
     };
     for member in election.seats.iter().filter(has_log) {
         let is_equal = |other: &ElectionMember| {
-            (&other.log, &other.log_note) == (&member.log, &member.log_note)
+            (&other.column_terms, &other.log_note) == (&member.column_terms, &member.log_note)
         };
         match rows.iter_mut().find(|(_, other)| merges && is_equal(other)) {
             Some((label, _)) => {
@@ -225,7 +225,7 @@ fn draw_logs(
     rows: &[(String, &ElectionMember)],
 ) -> usize {
     let digits = |number: Option<&u64>| number.map_or(1, |number| number.to_string().len());
-    let terms = election.seats.iter().flat_map(|member| member.log.iter().flatten());
+    let terms = election.seats.iter().flat_map(|member| member.column_terms.iter().flatten());
     let cell = digits(election.columns.iter().flatten().max()).max(digits(terms.max()) + 2) + 1;
     let left = rows.iter().map(|(label, _)| display_width(label)).max().unwrap_or(0).max(7) + 4;
     let skipped = election.columns.len().saturating_sub(canvas.width().saturating_sub(left) / cell);
@@ -245,7 +245,7 @@ fn draw_logs(
         let tint = if member.standing.is_down() { Tint::Quiet } else { Tint::Text };
         canvas.draw_text(2, y, label, tint);
         for (end, (column, index)) in columns() {
-            let (text, tint) = match (*index, member.log.get(column).copied().flatten()) {
+            let (text, tint) = match (*index, member.column_terms.get(column).copied().flatten()) {
                 (Some(index), Some(term)) if index <= member.commit => (format!("{term} "), tint),
                 (_, Some(term)) => (format!("({term})"), Tint::Wait),
                 (Some(index), None) if index > member.last => ("· ".to_owned(), Tint::Quiet),

@@ -36,7 +36,7 @@ pub(super) fn draw_status_band(
             break;
         }
         right = right.saturating_sub(display_width(&label));
-        canvas.draw_on_background(right, y, &label, (Tint::OnHeld, Tint::Held));
+        canvas.draw_on_background(right, y, &label, Tint::OnHeld, Tint::Held);
         right = right.saturating_sub(2);
     }
     if members && left + signs <= right + 1 {
@@ -122,7 +122,8 @@ fn draw_rollout_or_autoscaler(
 pub(super) fn draw_node_status(
     canvas: &mut PictureCanvas<'_>,
     (x, y): (usize, usize),
-    (available_width, below): (usize, usize),
+    available_width: usize,
+    below: usize,
     node: &NodeView,
 ) {
     // Highlight a reported status that differs from the actual state.

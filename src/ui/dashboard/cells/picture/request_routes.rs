@@ -60,7 +60,7 @@ pub(super) fn draw_clients(
     for (y, row) in (top..).zip(rows) {
         canvas.fill_background((2, y), (canvas.width().saturating_sub(4), 1), Tint::Band);
         row.into_iter().fold(4, |x, (text, tint, background)| {
-            canvas.draw_on_background(x, y, &text, (tint, background))
+            canvas.draw_on_background(x, y, &text, tint, background)
         });
     }
 }

@@ -151,13 +151,14 @@ pub(super) fn draw_small_cluster(
     // Show CPU requests if a pod is pending for lack of CPU.
     let shows_requests = cluster.waiting.iter().any(|pod| pod.lack == PendingReason::Cpu);
     for (node, rect) in cluster.nodes().zip(&rects) {
-        draw_machine(canvas, *rect, (cluster, node), (shows_requests, 0));
+        draw_machine(canvas, *rect, cluster, node, shows_requests, 0);
         if cluster.customers.is_some() {
             let width = rect.width;
             draw_request_streaks(
                 canvas,
                 rect.center_column(),
-                (rows.requests, rows.client_row),
+                rows.requests,
+                rows.client_row,
                 width,
                 node.answers,
             );
@@ -226,7 +227,8 @@ fn draw_reported_state(
         draw_node_status(
             canvas,
             (rect.x + 2, rows.band + 1),
-            (available_width, available_width),
+            available_width,
+            available_width,
             node,
         );
         draw_countdown(canvas, (rect.x + 2, rows.band + 2), available_width, cluster, node);

@@ -49,7 +49,7 @@ pub(super) fn draw_compact_cluster(
             }
             None => {
                 let below = node_width.saturating_sub(display_width(&label));
-                draw_node_status(canvas, (x, y), (node_width, below), node);
+                draw_node_status(canvas, (x, y), node_width, below, node);
                 draw_countdown(canvas, (x, y + 1), below, cluster, node);
             }
         }

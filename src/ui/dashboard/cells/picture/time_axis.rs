@@ -28,7 +28,7 @@ pub(super) fn draw_timeline(
     let track = AxisRange { from, width: canvas.width().saturating_sub(from + tail).max(8) };
     if footer != FooterLayout::Axis {
         let above = y.checked_sub(1).filter(|_| footer == FooterLayout::Full);
-        draw_request_bars(canvas, (above, y + 1), track, (strip, seconds));
+        draw_request_bars(canvas, above, y + 1, track, strip, seconds);
     }
     draw_axis(canvas, y, track, strip);
     canvas.draw_text(track.from + track.width + 2, y, &end, Tint::Quiet);
@@ -51,9 +51,11 @@ const BAR_SYMBOLS: [&str; 8] = ["▁", "▂", "▃", "▄", "▅", "▆", "▇",
 
 fn draw_request_bars(
     canvas: &mut PictureCanvas<'_>,
-    (above, below): (Option<usize>, usize),
+    above: Option<usize>,
+    below: usize,
     track: AxisRange,
-    (strip, seconds): (&TimelineStrip, &[ResponseCounts]),
+    strip: &TimelineStrip,
+    seconds: &[ResponseCounts],
 ) {
     let label = |key: PictureLabel| key.text(canvas.lang);
     let (served, lost) = (label(PictureLabel::AnsweredRate), label(PictureLabel::LostRate));

@@ -167,7 +167,7 @@ fn object_steps(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Sequen
     let mut steps: Vec<SequenceStep> = Vec::new();
     let mut was_count = false;
     for (id, fact) in facts {
-        let Some((from, to, label)) = step_from_fact(cx, (id, fact), (kind, key), &node) else {
+        let Some((from, to, label)) = step_from_fact(cx, id, fact, kind, key, &node) else {
             continue;
         };
         if steps.last().is_some_and(|last| last.label == label) {
@@ -228,8 +228,10 @@ fn infer_writer(cx: &ViewContext<'_>, id: FactId) -> Participant {
 /// Converts a recorded event to a sequence diagram arrow with a sender, a receiver and a label.
 fn step_from_fact(
     cx: &ViewContext<'_>,
-    (id, fact): (FactId, &Fact),
-    (kind, key): (Kind, &ObjectKey),
+    id: FactId,
+    fact: &Fact,
+    kind: Kind,
+    key: &ObjectKey,
     node: &Str,
 ) -> Option<(Participant, Participant, String)> {
     let kubelet = || Participant::Kubelet(node.clone());

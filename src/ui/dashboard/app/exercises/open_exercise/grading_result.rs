@@ -25,7 +25,8 @@ impl Exercises {
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
-        (text, attempt): (String, Box<ExerciseAttempt>),
+        text: String,
+        attempt: Box<ExerciseAttempt>,
         saved: bool,
     ) {
         let lang = ui.display.lang;
@@ -82,7 +83,7 @@ impl Exercises {
             let old = ui.session.take();
             close_stale_overlay(ui);
             if let Some(opened) = opened {
-                self.open_graded_runs(ui, opened, (old, cases), passed);
+                self.open_graded_runs(ui, opened, old, cases, passed);
             }
         }
         if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
@@ -105,7 +106,8 @@ impl Exercises {
         &mut self,
         ui: &mut UiState,
         opened: LoadedScenario,
-        (old, cases): (Option<Box<OpenScenario>>, Vec<GradedRun>),
+        old: Option<Box<OpenScenario>>,
+        cases: Vec<GradedRun>,
         passed: bool,
     ) {
         let Some(exercise_session) = &mut self.exercise_session else { return };
