@@ -52,12 +52,17 @@ fn mounted_configuration_is_checked_or_assumed() {
     assert_run(&redis, ("r.conf", "maxmemory 2Mi"), (1, "maxmemory 2mi in /c/r.conf"));
     assert_run(&redis, ("r.conf", "bind 127.0.0.1 -::1"), (1, "listens only on 127.0.0.1"));
     assert_run(&redis, ("r.conf", "bind 127.0.0.1 0.0.0.0\nsave \"\"\nmaxmemory 2mb"), (0, ""));
+    assert_run(&redis, ("r.conf", "maxmemory 2mb # cap"), (1, "maxmemory in /c/r.conf"));
+    assert_run(&redis, ("r.conf", "include /c/more.conf"), (0, "accepts the configuration in /c"));
+    assert_run(&redis, ("r.conf", "port 6380"), (1, "6379"));
     let postgres = [pod(
         json!({"image": "postgres:16", "args": ["-c", "config_file=/c/p.conf"], "readinessProbe": probe(5432), "env": [{"name": "POSTGRES_PASSWORD", "value": "x"}]}),
         "/c",
     )];
     assert_run(&postgres, ("p.conf", "work_mem = '8MB' # more"), (1, "listens only on 127.0.0.1"));
     assert_run(&postgres, ("p.conf", "listen_addresses = '*'\nwork_mem = '8MB' # more"), (0, ""));
+    assert_run(&postgres, ("p.conf", "listen_addresses = '*'\nport = 5433"), (1, "5432"));
+    assert_run(&postgres, ("p.conf", "listen_addresses = *"), (1, "listen_addresses in /c/p.conf"));
     assert_run(
         &[pod(json!({"image": "rabbitmq:4"}), "/etc/rabbitmq/conf.d")],
         NO_FILE,
@@ -123,6 +128,7 @@ fn a_pod_without_ports_does_not_silently_serve_a_service() {
         [service.clone(), web.clone(), pod(json!({"image": "example/app:1", "args": [arg]}), "")]
     };
     assert_run(&with_worker("work"), NO_FILE, (7, "targetPort (80)"));
+    assert_run(&with_worker("--url=http://web:80"), NO_FILE, (7, "targetPort (80)"));
     assert_run(&with_worker("--port=80"), NO_FILE, (0, ""));
 }
 
@@ -160,4 +166,47 @@ fn only_a_real_removal_of_lost_and_found_saves_postgres() {
     assert_run(&on_disk("rm -f /tmp/x"), NO_FILE, (1, "lost+found"));
     // The verdict is open only because the provisioner may not be installed.
     assert_run(&on_disk("rm -rf /var/lib/postgresql/data/*"), NO_FILE, (7, "provisioner"));
+}
+
+#[test]
+fn a_word_in_an_echo_changes_no_verdict() {
+    let scripted = |image: &str, script: &str, probe: &Value| {
+        let ports = json!([{"containerPort": 8080}]);
+        [pod(
+            json!({"image": image, "command": ["sh", "-c", script], "ports": ports, "readinessProbe": probe}),
+            "",
+        )]
+    };
+    let ping = json!({"exec": {"command": ["sh", "-c", "redis-cli ping | grep PONG"]}});
+    assert_run(
+        &scripted("redis:7", "echo --requirepass; exec redis-server", &ping),
+        NO_FILE,
+        (0, ""),
+    );
+    assert_run(
+        &scripted("redis:7", "exec redis-server --requirepass x", &ping),
+        NO_FILE,
+        (1, "readinessProbe"),
+    );
+    let probe = json!({"tcpSocket": {"port": 8081}});
+    let app = |script: &str| scripted("example/app:1", script, &probe);
+    assert_run(&app("echo metrics on 8081; exec ./app"), NO_FILE, (7, "readinessProbe (8081)"));
+    assert_run(&app("echo uvicorn --port 1; exec ./app --metrics :8081"), NO_FILE, (0, ""));
+    assert_run(
+        &app("exec uvicorn app:app --host 0.0.0.0 --port 8080"),
+        NO_FILE,
+        (1, "readinessProbe"),
+    );
+}
+
+#[test]
+fn a_probe_of_the_host_networks_loopback_asks_the_server_for_its_path() {
+    let probed = |path: &str| {
+        let probe = json!({"httpGet": {"host": "127.0.0.1", "port": 80, "path": path}});
+        let mut pod = pod(json!({"image": "nginx:1.27", "readinessProbe": probe}), "");
+        pod["spec"]["hostNetwork"] = json!(true);
+        [pod]
+    };
+    assert_run(&probed("/"), NO_FILE, (0, ""));
+    assert_run(&probed("/healthz"), NO_FILE, (1, "404"));
 }

@@ -200,7 +200,7 @@ fn first_container_arg_is_treated_as_executable_or_config_depending_on_image() {
         let pod = pod_manifest(&format!("volumes: [{{name: v, {source}}}],"), &mount);
         format!(
             "{}{}",
-            config_map("a.conf", "a b"),
+            config_map("a.conf", "appendonly no"),
             pod.replace("image: nginx", &format!("image: {image}"))
         )
     };

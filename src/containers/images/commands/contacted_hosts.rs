@@ -97,18 +97,22 @@ pub(super) enum DefaultServer {
     LocalSocket,
 }
 
-/// The output of `redis-cli ping`. `server` is the container that the client runs in.
-pub(super) fn ping_output(process: &Process<'_>, server: &crate::api::Container) -> Option<String> {
+/// The output of `redis-cli ping`. `has_password` is about the server in the client's container.
+pub(super) fn ping_output(
+    process: &Process<'_>,
+    has_password: impl Fn() -> bool,
+) -> Option<String> {
     let arguments = process.arguments;
-    let is_ping = arguments.last()?.as_ref()?.eq_ignore_ascii_case("ping");
-    let mut words = server.command.iter().chain(&server.args);
-    let is_refused = words.any(|word| word.contains("--requirepass"))
+    let is_ping = arguments.last()?.as_ref()?.eq_ignore_ascii_case("ping")
+        && process.name().ends_with("-cli");
+    let is_refused = is_ping
+        && has_password()
         && option_value(arguments, "-h")
             .is_none_or(|host| matches!(host, Some("localhost" | "127.0.0.1")))
         && option_value(arguments, "-a --pass -u").is_none()
         && !process.variables.contains_key("REDISCLI_AUTH");
     let output = if is_refused { "NOAUTH Authentication required.\n" } else { "PONG\n" };
-    (is_ping && process.name().ends_with("-cli")).then(|| output.to_owned())
+    is_ping.then(|| output.to_owned())
 }
 
 /// Returns the request that a known client must complete to succeed. Returns `None` if the process is not a

@@ -44,6 +44,8 @@ struct DryRun<'a> {
     now: SimTime,
     history: ProgramHistory,
     announced: Vec<StartedProgram>,
+    /// The started programs that may listen on a port.
+    servers: Vec<StartedProgram>,
     /// The programs whose duration is unknown, each with its start time.
     main_programs: Vec<(Pid, SimTime)>,
     behavior: CommandBehavior,
@@ -82,6 +84,14 @@ pub(super) fn run_command(
         .filter(|_| !is_always_restarted(image.fs.spec, image.fs.index));
     let term = if run.table.is_opaque(MAIN) { SigtermResponse::Unknown } else { term };
     CommandBehavior { end, term, last_words, hangs_on, ..run.behavior }
+}
+
+/// Predicts the servers that a container's script starts if every Service answers.
+pub(super) fn started_servers(image: ContainerImage<'_>) -> Vec<StartedProgram> {
+    let launch = image.launch_with_links(image.fs.container, None);
+    let mut run = DryRun::new(image, &launch, &|_| Some(true), ProcessTable::new());
+    run.finish(MAX_ROUNDS);
+    run.servers
 }
 
 /// Predicts the duration and the exit code of an exec probe or lifecycle hook.
@@ -136,6 +146,7 @@ impl<'a> DryRun<'a> {
             now: SimTime::ZERO,
             history: ProgramHistory::default(),
             announced: Vec::new(),
+            servers: Vec::new(),
             main_programs: Vec::new(),
             exit_code: None,
             is_assumed: false,
@@ -257,6 +268,7 @@ impl<'a> DryRun<'a> {
                 }
                 self.main_programs
                     .extend(started.container.is_some().then_some((program, self.now)));
+                self.servers.extend(started.ports.is_some().then_some(started));
             }
             Event::Output { .. }
             | Event::Exited { .. }

@@ -71,6 +71,9 @@ pub use listeners::localhost_bound_servers::is_bound_only_to_localhost;
 pub use listeners::localhost_bound_servers::{LoopbackBind, is_loopback};
 pub use listeners::probe_responses::known_probe_failure;
 #[doc(hidden)]
+pub use listeners::server_arguments::with_predicted_server;
+pub(crate) use listeners::server_arguments::words_outside_script;
+#[doc(hidden)]
 pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
 #[doc(hidden)]
 pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};

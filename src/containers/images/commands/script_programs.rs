@@ -56,6 +56,8 @@ pub struct ProgramHistory {
     /// Whether an earlier program may have installed software or initialized data.
     pub has_prepared: bool,
     has_daemon: bool,
+    /// Whether a Redis server that requires a password has started.
+    has_password: bool,
 }
 
 /// The information that the container runtime needs about a program when the program starts.
@@ -182,13 +184,17 @@ impl ScriptPrograms<'_> {
         } else {
             process.lifetime(effective)
         };
-        let (mut behavior, started) = self.model_lifetime(call, (effective, &process), &lifetime);
+        let (mut behavior, started) =
+            self.model_lifetime(call, files, effective, &process, &lifetime);
         behavior.certainty =
             self.certainty(call, files, &process, &lifetime).unwrap_or(behavior.certainty);
         if !(self.is_probe)(call.session) {
             self.expose_files(call, files, effective, &lifetime);
         }
         let settings = if started.ports.is_some() { settings } else { ServerSettings::default() };
+        if settings.has_password {
+            self.history.set(ProgramHistory { has_password: true, ..self.history.get() });
+        }
         self.announce(call, behavior, StartedProgram { settings, ..started })
     }
 
@@ -290,7 +296,9 @@ impl ScriptPrograms<'_> {
     fn model_lifetime(
         &self,
         call: &ProgramCall<'_>,
-        (fs, process): (ContainerFs<'_>, &Process<'_>),
+        files: &Files<'_>,
+        fs: ContainerFs<'_>,
+        process: &Process<'_>,
         lifetime: &Lifetime,
     ) -> (ProgramBehavior, StartedProgram) {
         let name = process.name();
@@ -302,8 +310,11 @@ impl ScriptPrograms<'_> {
         let ports = process.port(lifetime).map(|port| port.map(|port| vec![port]));
         let mut started = StartedProgram::default();
         if let Some(request) = required_request(process, self.default_server(call)) {
-            (behavior.duration, behavior.output) =
-                (Some(0), ping_output(process, self.image.fs.container));
+            let has_password = || {
+                self.history.get().has_password
+                    || self.image.server_settings(Some(files)).has_password
+            };
+            (behavior.duration, behavior.output) = (Some(0), ping_output(process, has_password));
             behavior.requests.extend(request);
             return (behavior, started);
         }

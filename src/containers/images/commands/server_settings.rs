@@ -1,8 +1,8 @@
 //! What a server makes of its arguments and of its mounted configuration files.
 //!
 //! The files of MySQL, MariaDB, Redis and PostgreSQL are translated to options, and checked as the arguments
-//! are. Any other mounted configuration of a known server is assumed to be accepted.
-//! Simplified: files that a configuration includes are not read.
+//! are. The check knows the settings' names, but few of their values, and reads no included file. So that a
+//! server accepts its mounted configuration is always stated as an assumption.
 
 use prova_shell::files::absolute_path;
 use prova_shell::{Files, Guess, GuessKind};
@@ -18,7 +18,9 @@ use crate::servers::document_root;
 use super::filesystem::container_filesystem::{ContainerFs, is_within_dir};
 use super::filesystem::container_image::ContainerImage;
 use super::image_defaults::{is_private_lookalike, is_server};
-use super::listeners::localhost_bound_servers::{LoopbackBind, command_line, loopback_bind};
+use super::listeners::localhost_bound_servers::{
+    LoopbackBind, command_line, loopback_bind, option_values,
+};
 
 const TIME_TO_EXIT: Span = Span::secs(1);
 
@@ -26,8 +28,12 @@ const TIME_TO_EXIT: Span = Span::secs(1);
 pub struct ServerSettings {
     pub crash: Option<Crash>,
     pub loopback: Option<LoopbackBind>,
-    /// The assumptions about the mounted configuration that was not read.
+    /// The assumptions about the mounted configuration.
     pub unread: Vec<Guess>,
+    /// The open ports, if a setting replaces the default port.
+    pub ports: Option<Vec<i32>>,
+    /// Whether Redis requires a password.
+    pub has_password: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -75,11 +81,29 @@ impl Format {
             |path| vec![path],
         );
         // The server ignores a file that everyone may write.
+        // Source: mysql/mysql-server:mysys/my_default.cc `check_file_permissions`.
         paths.retain(|path| files.stat(path).is_ok_and(|inode| inode.mode & 0o002 == 0));
         paths
     }
 
-    /// Translates a file to options. Returns the name of a setting that stands outside any group as the error.
+    /// Whether the server cannot parse the text after a setting's name. Redis has no comments after a value,
+    /// and PostgreSQL needs quotes around anything but one word or number.
+    ///
+    /// Source: redis-server 7.0.15;
+    /// postgres/postgres:src/backend/utils/misc/guc-file.l `UNQUOTED_STRING`.
+    fn is_syntax_error(self, value: &str) -> bool {
+        let is_word = |ch: char| ch.is_alphanumeric() || "+-._:/".contains(ch);
+        match self {
+            Self::Redis => !value.contains(['"', '\'']) && value.contains(" #"),
+            Self::Postgres => {
+                let bare = value.split('#').next().unwrap_or_default().trim();
+                !value.starts_with('\'') && !bare.chars().all(is_word)
+            }
+            Self::Mysql | Self::Mariadb => false,
+        }
+    }
+
+    /// Translates a file to options. The error is the name of a malformed setting, or of one outside any group.
     fn options(self, text: &str) -> Result<Vec<String>, String> {
         let lines = text
             .lines()
@@ -95,7 +119,11 @@ impl Format {
         let (mut group, mut options, mut settings) = (None, Vec::new(), OrderedMap::new());
         for line in lines {
             let (name, value) = line.split_once(is_separator).unwrap_or((line, ""));
-            let value = unquote(value.trim_start_matches(is_separator));
+            let value = value.trim_start_matches(is_separator);
+            if self.is_syntax_error(value) {
+                return Err(name.to_owned());
+            }
+            let value = unquote(value);
             match (self, group) {
                 (Self::Redis, _) => {
                     options.push(format!("--{} {value}", name.to_ascii_lowercase()))
@@ -186,6 +214,19 @@ impl ContainerFs<'_> {
         Some(reason.subject.trim_start_matches('-').to_owned())
     }
 
+    /// The open ports of a database whose options replace its default port. Other declared ports stay open.
+    fn moved_ports(&self, words: &[String]) -> Option<Vec<i32>> {
+        let (default, options) = match self.configuration_format(words.first()?)? {
+            Format::Mysql | Format::Mariadb => (3306, "--port -P"),
+            Format::Redis => (6379, "--port"),
+            Format::Postgres => (5432, "--port -p port"),
+        };
+        let port = option_values(self.container, words, options).pop()?.parse::<u16>().ok()?;
+        let declared = self.container.ports.iter().map(|declared| declared.container_port);
+        let ports = declared.filter(|declared| *declared != default).chain([port.into()]);
+        (port != 0 && i32::from(port) != default).then(|| ports.collect())
+    }
+
     /// Checks the settings of the container's program. Without `files`, no configuration file is read.
     pub(crate) fn server_settings(&self, files: Option<&Files<'_>>) -> ServerSettings {
         let (mut words, mut read, mut crash) = (command_line(self.container), Vec::new(), None);
@@ -221,12 +262,18 @@ impl ContainerFs<'_> {
                     .map(|path| CrashKind::Daemonizes.about(path).exits(0, TIME_TO_EXIT)));
             }
         }
-        let unread = self.configuration_mounts().filter(|mount| {
-            !self.is_nginx() && read.iter().all(|path| !is_within_dir(path, &mount.mount_path))
-        });
+        let mounts = self.configuration_mounts().filter(|_| !self.is_nginx() && crash.is_none());
         let unread =
-            unread.map(|mount| Guess::new(GuessKind::Configuration, &mount.mount_path)).collect();
-        ServerSettings { crash, loopback: loopback_bind(self.container, &words), unread }
+            mounts.map(|mount| Guess::new(GuessKind::Configuration, &mount.mount_path)).collect();
+        let has_password =
+            words.iter().any(|word| word.starts_with("--requirepass") && word != "--requirepass ");
+        ServerSettings {
+            crash,
+            loopback: loopback_bind(self.container, &words),
+            unread,
+            ports: self.moved_ports(&words),
+            has_password,
+        }
     }
 }
 

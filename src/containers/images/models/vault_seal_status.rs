@@ -28,8 +28,11 @@ pub fn is_sealed(
         let texts = ["data", "stringData"].map(|name| texts[name].to_string());
         texts.iter().any(|text| text.contains("seal \\\""))
     };
-    catalog.program(&container.image).is(ProgramModel::Vault)
-        && has_arg(probe, "status")
+    if !catalog.program(&container.image).is(ProgramModel::Vault) {
+        return false;
+    }
+    let container = &crate::commands::with_predicted_server(catalog, container);
+    has_arg(probe, "status")
         // Without arguments the image starts a dev server, which is not sealed.
         && has_arg(container, "server")
         && !has_arg(container, "-dev")

@@ -3,7 +3,7 @@
 use crate::Catalog;
 use crate::api::pod_probes::Probe;
 use crate::api::{Container, Str};
-use crate::commands;
+use crate::commands::{self, words_outside_script};
 
 /// The target port of a probe. `None` if the probe uses no port, 0 if the named port does not exist.
 pub fn probe_port(container: &Container, probe: &Probe) -> Option<i32> {
@@ -58,10 +58,17 @@ pub fn is_listening_on(catalog: &Catalog, container: &Container, port: i32) -> O
 /// Whether a container declares no port, and neither the catalogue nor its arguments or probes suggest `port`.
 pub fn is_portless(catalog: &Catalog, container: &Container, port: i32) -> bool {
     let image = Container { image: container.image.clone(), ..Container::default() };
-    let by_arguments = Container { env: Vec::new(), env_from: Vec::new(), ..container.clone() };
+    // A number in a URL or after a host's name is the port of another server.
+    let number = port.to_string();
+    let is_local = |word: &Str| {
+        let value = word.rsplit(['=', ' ']).next().unwrap_or(word);
+        value
+            .strip_suffix(&number)
+            .is_some_and(|host| ["", ":", "0.0.0.0:", "[::]:"].contains(&host))
+    };
     container.ports.is_empty()
         && commands::known_ports(catalog, &image).is_none_or(|ports| !ports.contains(&port))
-        && !is_port_mentioned(&by_arguments, port)
+        && !words_outside_script(container).any(is_local)
         && is_listening_on(catalog, container, port) == Some(false)
 }
 
@@ -73,8 +80,7 @@ const EXPLICIT_PORT_SERVERS: [&str; 3] = ["gunicorn", "hypercorn", "uvicorn"];
 /// Whether the image listens on a port that the manifest does not declare. `None` if unknown, for example
 /// with a mounted configuration file, which is not read here.
 fn is_image_listening_on(catalog: &Catalog, container: &Container, port: i32) -> Option<bool> {
-    let words = container.command.iter().chain(&container.args);
-    let mut names = words.flat_map(|arg| arg.split_whitespace());
+    let mut names = words_outside_script(container).flat_map(|arg| arg.split_whitespace());
     if names.any(|arg| EXPLICIT_PORT_SERVERS.contains(&arg.rsplit('/').next().unwrap_or(arg))) {
         return has_port_option(container, &["--bind", "--port", "-b"]).then_some(false);
     }
@@ -93,8 +99,8 @@ fn is_image_listening_on(catalog: &Catalog, container: &Container, port: i32) ->
 /// Whether the port number appears in the container's command, arguments or environment.
 fn is_port_mentioned(container: &Container, port: i32) -> bool {
     let number = port.to_string();
-    let Container { command, args, env, env_from, .. } = container;
-    let mut words = command.iter().chain(args).chain(env.iter().map(|var| &var.value));
+    let Container { env, env_from, .. } = container;
+    let mut words = words_outside_script(container).chain(env.iter().map(|var| &var.value));
     let contains_port =
         |text: &Str| text.split(|ch: char| !ch.is_ascii_digit()).any(|digits| digits == number);
     // The contents of `envFrom` sources are not available here.
@@ -108,8 +114,7 @@ fn is_port(text: &str) -> bool {
 
 /// Whether the container passes a port to one of `options`.
 fn has_port_option(container: &Container, options: &[&str]) -> bool {
-    let Container { command, args, .. } = container;
-    let words = command.iter().chain(args).flat_map(|arg| arg.split_whitespace());
+    let words = words_outside_script(container).flat_map(|arg| arg.split_whitespace());
     let words: Vec<&str> = words.collect();
     let sets_port = |index: usize, word: &str| {
         let mut values = options.iter().filter_map(|option| {

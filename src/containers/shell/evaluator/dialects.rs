@@ -103,7 +103,10 @@ impl Shell {
         let has_prefix =
             |word: &String| word.trim_start_matches('-').to_ascii_uppercase().starts_with("SIG");
         let illegal_option = |allowed: &str| {
-            let options = arguments.iter().filter_map(|word| word.strip_prefix('-'));
+            // The word after `read -p` is a prompt, even if it begins with a dash.
+            let is_prompt = |index: usize| index > 0 && arguments[index - 1] == "-p";
+            let words = arguments.iter().enumerate().filter(|(index, _)| !is_prompt(*index));
+            let options = words.filter_map(|(_, word)| word.strip_prefix('-'));
             let flag = options
                 .filter_map(|flags| flags.chars().find(|flag| !allowed.contains(*flag)))
                 .next();

@@ -46,6 +46,8 @@ pub(crate) struct ContainerProcess {
     /// The manifest's first port, if the program listens on it. Cached because most requests target it and
     /// the catalog rules are slow to evaluate.
     first_open_port: Option<i32>,
+    /// The container with the command of the server that its script has started.
+    pub(super) server: Option<Arc<Container>>,
     pub(super) state: RunState,
     /// Fires when the process exits.
     pub(super) exit: Timer,
@@ -122,6 +124,11 @@ struct CpuUsage {
 /// Simplified: this single limit represents both the `listen(2)` backlog and the application's own queues.
 const MAX_QUEUE_LEN: usize = 10_000;
 
+fn first_open_port(catalog: &Catalog, container: &Container) -> Option<i32> {
+    let port = container.ports.first()?.container_port;
+    rules::is_listening_on(catalog, container, port).unwrap_or(true).then_some(port)
+}
+
 impl ContainerProcess {
     /// Creates a container that has not started.
     pub(super) fn new(
@@ -133,9 +140,6 @@ impl ContainerProcess {
     ) -> Self {
         let memory = model.memory.unwrap_or_else(|| rules::estimate_memory_bytes(catalog, spec));
         let background = model.idle_cpu_milli;
-        let first_port = spec.ports.first().map(|port| port.container_port);
-        let first_open_port =
-            first_port.filter(|port| rules::is_listening_on(catalog, spec, *port).unwrap_or(true));
         ContainerProcess {
             pod,
             sandbox,
@@ -151,7 +155,8 @@ impl ContainerProcess {
             has_served_url: false,
             loopback: Vec::new(),
             informers: Vec::new(),
-            first_open_port,
+            first_open_port: first_open_port(catalog, spec),
+            server: None,
             state: RunState::Created,
             exit: Timer::default(),
             end: None,
@@ -280,8 +285,17 @@ impl ContainerProcess {
         match &self.model.ports {
             Some(ports) => ports.contains(&port),
             None if self.first_open_port == Some(port) => true,
-            None => rules::is_listening_on(catalog, container, port).unwrap_or(true),
+            None => {
+                let server = self.server.as_deref().unwrap_or(container);
+                rules::is_listening_on(catalog, server, port).unwrap_or(true)
+            }
         }
+    }
+
+    /// Lets the arguments of a script's server decide which ports are open.
+    pub(super) fn set_server(&mut self, catalog: &Catalog, server: Arc<Container>) {
+        self.first_open_port = first_open_port(catalog, &server);
+        self.server = Some(server);
     }
 
     pub(super) const fn is_out_of_memory(&self) -> bool {

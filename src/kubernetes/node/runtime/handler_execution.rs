@@ -26,6 +26,8 @@ use super::steady_probes::MAX_STEADY_LATENCY;
 const MAX_REDIRECTS: usize = 10;
 
 /// The ports of a node's own components, and those of NodePort Services.
+///
+/// Source: kubernetes/kubernetes:pkg/cluster/ports/ports.go.
 const NODE_PORTS: [std::ops::RangeInclusive<i32>; 2] = [10_248..=10_259, 30_000..=32_767];
 
 /// A probe's outcome, or the HTTP status code if no `ProbeOutcome` represents it.
@@ -83,8 +85,8 @@ impl Runtime {
             .zip(port)
             .filter(|_| outcome == ProbeOutcome::Success)
         {
-            let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
-            match get.and_then(|get| self.serve_probe(cx, id, kind, get, port)) {
+            match probe.http_get.as_ref().and_then(|get| self.serve_probe(cx, id, kind, get, port))
+            {
                 Some(Served::Response((status, ..), _)) => result = outcome_of(status),
                 Some(Served::WrongProtocol) if self.nginx_of(id).is_some() => {
                     result = Ok(ProbeOutcome::Misunderstood)

@@ -31,6 +31,8 @@ pub struct ContainerRun<'r> {
     pub crash: Option<&'r Crash>,
     /// The programs that accept connections only from their own pod.
     pub loopback: &'r [LoopbackBind],
+    /// The container with the command of the server that its script has started.
+    pub server: Option<&'r crate::api::Container>,
 }
 
 impl Runtime {
@@ -56,6 +58,7 @@ impl Runtime {
                     state: process.state,
                     model: &process.model,
                     loopback: &process.loopback,
+                    server: process.server.as_deref(),
                     crash: process
                         .crash
                         .as_deref()

@@ -106,6 +106,7 @@ fn find_closed_port(
             closed.open.extend(ports.iter());
             continue;
         }
+        let resolved = latest.server.unwrap_or(resolved);
         let is_open = |port: &i32| is_listening_on(catalog, resolved, *port).unwrap_or(true);
         if declares_no_port && is_declared_by_others && is_portless(catalog, resolved, number) {
             closed.evidence = closed.evidence.min(PortEvidence::Likely);
@@ -118,7 +119,8 @@ fn find_closed_port(
         let find = |kind: Kind, name: &Str| {
             model.get(kind, &ObjectKey::new(key.namespace.clone(), name.clone()))
         };
-        let is_likely = seems_closed(catalog, (model.get(kind, &key)?, container), number, &find);
+        let server = latest.server.unwrap_or(container);
+        let is_likely = seems_closed(catalog, (model.get(kind, &key)?, server), number, &find);
         let evidence = if is_likely { PortEvidence::Likely } else { PortEvidence::Undeclared };
         closed.evidence = closed.evidence.min(evidence);
     }

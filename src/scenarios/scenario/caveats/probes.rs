@@ -70,13 +70,12 @@ fn find_unverifiable_port(
 ) -> Option<i32> {
     let port = probe_port(container, probe)?;
     // Known programs' ports are simulated, and a pod's containers share one address.
-    let is_open = spec
-        .containers
-        .iter()
-        .any(|container| is_listening_on(catalog, container, port) == Some(true));
+    let listens = |container: &Container| {
+        is_listening_on(catalog, &commands::with_predicted_server(catalog, container), port)
+    };
+    let is_open = || spec.containers.iter().any(|container| listens(container) == Some(true));
     let is_simulated = commands::known_ports(catalog, container).is_some();
-    (is_listening_on(catalog, container, port).is_none() && !is_open && !is_simulated)
-        .then_some(port)
+    (listens(container).is_none() && !is_open() && !is_simulated).then_some(port)
 }
 
 /// Returns a copy of the container that runs the probe's command instead of its own.

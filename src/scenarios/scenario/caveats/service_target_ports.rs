@@ -195,7 +195,8 @@ pub(super) fn portless_pod_caveats(
                 && spec
                     .containers
                     .iter()
-                    .all(|container| is_portless(objects.catalog, container, number))
+                    .map(|container| commands::with_predicted_server(objects.catalog, container))
+                    .all(|container| is_portless(objects.catalog, &container, number))
         });
         if is_doubtful
             && (0..).skip(spec.init_containers.len()).take(spec.containers.len()).any(may_listen)
@@ -236,7 +237,8 @@ pub(super) fn target_port_caveats(
                 let mut all = spec.containers.iter();
                 !is_udp
                     && all.all(|container| {
-                        seems_closed(objects.catalog, (object, container), port, &find)
+                        let server = commands::with_predicted_server(objects.catalog, container);
+                        seems_closed(objects.catalog, (object, &server), port, &find)
                     })
             };
             if number.map_or_else(is_unresolved, is_shut) {

@@ -8,6 +8,7 @@ use super::service_account_jwt;
 use crate::RestContext;
 
 /// The kubelet renews a token after 80% of its lifetime of one hour.
+/// Source: kubernetes/kubernetes:pkg/kubelet/token/token_manager.go `requiresRefresh`.
 const RENEWAL_PERIOD: Span = Span::mins(48);
 /// A namespace's `default` account may be stored this much later than its first pod.
 const CREATION_MARGIN: Span = Span::secs(5);

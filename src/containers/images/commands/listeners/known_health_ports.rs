@@ -1,6 +1,7 @@
 //! The health check ports of well-known programs, which probes use and manifests seldom list. Some
 //! programs open theirs only when configured to.
 
+use super::server_arguments::words_outside_script;
 use crate::Catalog;
 use crate::ProgramModel;
 use crate::api::Container;
@@ -73,7 +74,7 @@ pub fn is_port_opened_by_options(
         }
         // Any option replaces the image's default configuration file, which opens this port.
         8222 if uses_model(ProgramModel::Nats) => {
-            let first = container.command.iter().chain(&container.args).next()?;
+            let first = words_outside_script(container).next()?;
             let is_server = first.starts_with('-') || first.ends_with("nats-server");
             let opens = ["-m", "-ms", "-c", "--http_port", "--https_port", "--config"];
             (is_server && !has_setting(&opens)).then_some(false)
@@ -88,7 +89,7 @@ pub fn is_port_opened_by_options(
 /// Source: minio/minio:cmd/globals.go `GlobalMinioDefaultPort`; min.io/docs/minio/linux/reference/
 /// minio-server/minio-server.html (`--console-address`).
 fn is_minio_server(container: &Container) -> bool {
-    let mut words = container.command.iter().chain(&container.args);
+    let mut words = words_outside_script(container);
     words.any(|arg| arg.split_whitespace().any(|arg| arg == "server"))
         && !may_have_external_config(container, "/etc")
 }
@@ -98,13 +99,15 @@ fn is_minio_server(container: &Container) -> bool {
 ///
 /// Source: traefik/traefik:pkg/config/static/static_config.go `SetEffectiveConfiguration`.
 fn traefik_opens_internal_port(container: &Container) -> Option<bool> {
-    let Container { image, command, args, env, .. } = container;
-    let has_only_args = !may_have_external_config(container, "/etc/traefik")
+    let Container { image, env, .. } = container;
+    let has_only_args = words_outside_script(container).count()
+        == container.command.len() + container.args.len()
+        && !may_have_external_config(container, "/etc/traefik")
         && !env.iter().any(|var| var.name.starts_with("TRAEFIK_"));
     if !has_only_args || parse_tag_version(tag(image)) < (2, 0) {
         return None;
     }
-    let words = command.iter().chain(args).flat_map(|arg| arg.split_whitespace());
+    let words = words_outside_script(container).flat_map(|arg| arg.split_whitespace());
     let words: Vec<String> = words.map(str::to_lowercase).collect();
     let has_prefix = |start: &str| words.iter().any(|arg| arg.starts_with(start));
     let has_variable =
@@ -131,7 +134,7 @@ fn traefik_opens_internal_port(container: &Container) -> Option<bool> {
 ///
 /// Source: doc.traefik.io/traefik/operations/ping.
 fn is_traefik_ping_disabled(container: &Container, get: &HttpGetAction) -> bool {
-    let mut words = container.command.iter().chain(&container.args);
+    let mut words = words_outside_script(container);
     get.path == "/ping"
         && container.resolve_port(&get.port) == Some(8080)
         && traefik_opens_internal_port(container) == Some(true)
@@ -184,7 +187,7 @@ pub(crate) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<
             var.value_from.is_none() && var.value != REDACTED_VALUE && !var.value.contains("$(");
         return Some(if is_known { var.value.as_str() } else { "" });
     }
-    let all = container.command.iter().chain(&container.args);
+    let all = words_outside_script(container);
     let mut words = all.flat_map(|arg| arg.split_whitespace());
     while let Some(word) = words.next() {
         match word.strip_prefix(name) {

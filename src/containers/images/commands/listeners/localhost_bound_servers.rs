@@ -38,15 +38,20 @@ const fn local_by_default(server: BindOptions, overrides: &'static str) -> BindO
 const SERVERS: &[BindOptions] = &[
     // Both may also read `bind` from a file in the working directory. Source:
     // docs.gunicorn.org/en/stable/settings.html, hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html.
-    open_by_default("gunicorn hypercorn", "--bind -b", 8000),
+    local_by_default(
+        open_by_default("gunicorn hypercorn", "--bind -b", 8000),
+        "--config -c GUNICORN_CMD_ARGS PORT",
+    ),
     // Source: docs.djangoproject.com/en/stable/ref/django-admin/#runserver. Flask-Script's version takes the
     // address as an option.
     local_by_default(open_by_default("runserver", "", 8000), "--host -h"),
     // Source: uvicorn.org/settings.
     local_by_default(open_by_default("uvicorn", "UVICORN_HOST --host", 8000), "--uds --fd"),
+    // Source: pallets/flask:src/flask/cli.py `run_command`.
     local_by_default(open_by_default("flask", "FLASK_RUN_HOST --host -h", 5000), ""),
     // Source: `python3 -m http.server --help`.
     open_by_default("http.server", "--bind -b", 8000),
+    // Source: redis/redis:redis.conf `bind`.
     open_by_default("redis-server", "--bind", 6379),
     open_by_default("postgres", "listen_addresses --listen_addresses --listen-addresses -h", 5432),
     open_by_default("mysqld mariadbd", "--bind-address --bind_address", 3306),
@@ -58,7 +63,7 @@ const SERVERS: &[BindOptions] = &[
 const USUAL_OPTIONS: &str = "--bind --bind-address --host --listen --listen-addr --listen-address --web.listen-address -listen";
 
 /// The words after which a server's name starts it.
-const COMMAND_PREFIXES: &str = "-- -m docker-entrypoint.sh manage.py run";
+const COMMAND_PREFIXES: &str = "-- -m django-admin docker-entrypoint.sh manage.py run";
 
 /// A program that accepts connections only from its own pod.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +97,11 @@ fn basename(word: &str) -> &str {
 }
 
 /// The values of the variables, then of the options, that have one of these names. An unknown value is empty.
-fn values<'w>(container: &'w Container, arguments: &'w [String], names: &str) -> Vec<&'w str> {
+pub(crate) fn option_values<'w>(
+    container: &'w Container,
+    arguments: &'w [String],
+    names: &str,
+) -> Vec<&'w str> {
     let variables = container.env.iter().filter(|var| contains_word(names, &var.name));
     let options = arguments.iter().enumerate().filter_map(|(index, word)| {
         let next = || (word.as_str(), arguments.get(index + 1).map_or("", String::as_str));
@@ -135,10 +144,11 @@ pub(crate) fn loopback_bind(container: &Container, words: &[String]) -> Option<L
             SERVERS.iter().find(|server| contains_word(server.names, basename(&words[index])))?;
         Some((server, &words[index + 1..]))
     });
-    let port_of =
-        |address: &str| address.rsplit(':').next()?.parse().ok().filter(|_| address != "::1");
+    let port_of = |address: &str| {
+        address.rsplit(':').next()?.parse().ok().filter(|_| !address.ends_with("::1"))
+    };
     let Some((server, arguments)) = found else {
-        let addresses = values(container, words, USUAL_OPTIONS);
+        let addresses = option_values(container, words, USUAL_OPTIONS);
         let address =
             *addresses.first().filter(|_| addresses.iter().all(|text| is_loopback(text)))?;
         let is_server = !container.ports.is_empty()
@@ -157,18 +167,22 @@ pub(crate) fn loopback_bind(container: &Container, words: &[String]) -> Option<L
     } else {
         addresses.iter().all(|text| is_loopback(text))
     };
-    if !is_local || !values(container, arguments, server.overrides).is_empty() {
+    if !is_local || !option_values(container, arguments, server.overrides).is_empty() {
         return None;
     }
-    let by_option = values(container, arguments, "--port -p port").pop();
+    let by_option = option_values(container, arguments, "--port -p port").pop();
     let operand = arguments
         .iter()
         .map(String::as_str)
         .filter(|_| contains_word("http.server runserver", server.names));
     let port = addresses.iter().copied().chain(by_option).chain(operand).find_map(port_of);
-    // Images of Flask applications often set the address themselves.
-    let guess = (server.names == "flask" && addresses.is_empty())
-        .then(|| Guess::new(GuessKind::Variable, "FLASK_RUN_HOST"));
+    // Images of Flask and Gunicorn applications often set the address themselves.
+    let guess = match server.names {
+        _ if !addresses.is_empty() => None,
+        "flask" => Some(Guess::new(GuessKind::Variable, "FLASK_RUN_HOST")),
+        "gunicorn hypercorn" => Some(Guess::new(GuessKind::BindAddress, "127.0.0.1:8000")),
+        _ => None,
+    };
     Some(LoopbackBind { port: port.or(Some(server.default_port)), is_only_address: true, guess })
 }
 
@@ -179,7 +193,7 @@ pub fn is_bound_only_to_localhost(container: &Container) -> bool {
 
 impl BindOptions {
     fn addresses<'w>(&self, container: &'w Container, arguments: &'w [String]) -> Vec<&'w str> {
-        let mut given = values(container, arguments, self.options);
+        let mut given = option_values(container, arguments, self.options);
         let last = &arguments
             [arguments.iter().rposition(|word| word.starts_with("--bind")).unwrap_or(0)..];
         match self.names {
@@ -231,7 +245,8 @@ mod tests {
         for (image, field, words, port) in [
             ("a", "command", "gunicorn -b 127.0.0.1:81 app:app", Some(81)),
             ("a", "command", "gunicorn -b 127.0.0.1:8000 -b 10.0.0.1:8000 app:app", None),
-            ("a", "command", "gunicorn -k uvicorn.workers.UvicornWorker app:app", None),
+            ("a", "command", "gunicorn -k uvicorn.workers.UvicornWorker app:app", Some(8000)),
+            ("a", "command", "gunicorn -c conf.py app:app", None),
             ("a", "command", "python manage.py runserver 82", Some(82)),
             ("a", "command", "python manage.py runserver --noreload 0:8000", None),
             ("a", "command", "python manage.py runserver -h 10.0.0.1 -p 5000", None),

@@ -19,7 +19,10 @@ pub fn known_probe_failure(
     probe: &Probe,
 ) -> Option<ProbeOutcome> {
     let container: &Container = index.of(spec)?;
-    let get = probe.http_get.as_ref().filter(|get| get.host.is_empty());
+    // On the host network, the node's loopback address is the pod's.
+    let reaches_pod =
+        |host: &str| host.is_empty() || spec.host_network && crate::commands::is_loopback(host);
+    let get = probe.http_get.as_ref().filter(|get| reaches_pod(&get.host));
     if get.is_some_and(|get| known_health_ports::health_check_returns_404(catalog, container, get))
     {
         return Some(ProbeOutcome::NotFound);
@@ -46,7 +49,7 @@ pub fn known_probe_failure(
         return None;
     }
     let is_wrong_protocol = match &probe.http_get {
-        Some(get) if !get.host.is_empty() => return None,
+        Some(get) if !reaches_pod(&get.host) => return None,
         Some(get) => get.scheme == "HTTPS" && program.no_tls || program.no_http,
         None => probe.grpc.is_some() && program.no_tls,
     };

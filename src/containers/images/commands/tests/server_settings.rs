@@ -24,17 +24,17 @@ fn mounted_files_are_checked_as_arguments_are() {
     let (mysql, postgres) = ("/etc/mysql/conf.d/a.cnf", "-c config_file=/c/p.conf");
     for (image, args, path, text, expected) in [
         ("mysql:8.4", "", mysql, "[mysqld]\ndefault_authentication_plugin=a", "exit 1"),
-        ("mysql:8.0", "", mysql, "[mysqld]\ndefault_authentication_plugin=a", ""),
+        ("mysql:8.0", "", mysql, "[mysqld]\ndefault_authentication_plugin=a", "assumed"),
         (
             "mysql:8.0",
             "",
             mysql,
             "[client]\r\nx=1\r\n[mysqld]\r\nskip-name-resolve # a\r\nuser = mysql\r\nsql_mode = \"A,B\"\npid-file=/a\nskip-host-cache\nlog-bin\nserver-id=1",
-            "",
+            "assumed",
         ),
         ("mysql:8.0", "", mysql, "max_connections=5", "exit 1"),
         ("mysql:8.0", "", mysql, "[mysqld]\nbind-address = 127.0.0.1", "loopback"),
-        ("mysql:8.0", "--bind-address=*", mysql, "[mysqld]\nbind-address = 127.0.0.1", ""),
+        ("mysql:8.0", "--bind-address=*", mysql, "[mysqld]\nbind-address = 127.0.0.1", "assumed"),
         ("mysql:8.0", "", "/etc/mysql/conf.d/a.txt", "x", "assumed"),
         ("mariadb:11", "", mysql, "[mariadb]\nmax_conections=5", "exit 1"),
         ("redis:7", "/c/r.conf", "/c/r.conf", "maxmemory 2Mi", "exit 1"),
@@ -46,7 +46,7 @@ fn mounted_files_are_checked_as_arguments_are() {
             "/c/r.conf",
             "/c/r.conf",
             "# a\nbind 127.0.0.1 0.0.0.0\nsave \"\"\ndir /data\nmaxmemory 2mb\nuser default on nopass\nrename-command A \"\"",
-            "",
+            "assumed",
         ),
         ("postgres:16", postgres, "/c/p.conf", "shared_buffers = 1Gi", "exit 1"),
         ("postgres:16", postgres, "/c/p.conf", "work_mem = '8MB' # a", "loopback"),
@@ -55,7 +55,7 @@ fn mounted_files_are_checked_as_arguments_are() {
             postgres,
             "/c/p.conf",
             "listen_addresses = '*'\nDateStyle = 'iso, mdy'\ntimezone UTC\nhba_file='/a'\nmax_wal_size = 1GB\t# a",
-            "",
+            "assumed",
         ),
         ("rabbitmq:4", "", "/etc/rabbitmq/a.conf", "x", "assumed"),
     ] {

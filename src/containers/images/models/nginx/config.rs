@@ -386,7 +386,7 @@ fn add_location(args: &[String], mut block: Block, parent: &mut Block) -> Result
             matches!(matcher, Matcher::Exact(_) | Matcher::Named(_)).then(|| inner.as_str())
         }
         Matcher::Exact(inner) | Matcher::Prefix(inner, _) | Matcher::Named(inner) => {
-            (!inner.starts_with(path) || !matches!(matcher, Matcher::Prefix(..)))
+            (!inner.starts_with(path) || matches!(matcher, Matcher::Exact(_) | Matcher::Named(_)))
                 .then_some(inner.as_str())
         }
     });

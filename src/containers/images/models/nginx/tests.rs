@@ -142,10 +142,11 @@ fn replay(text: &str, requests: &str, expected: &str) -> Result<bool, String> {
     let answers: Vec<_> =
         requests.split(' ').map(|request| send(&config, &root, request, &mut turns)).collect();
     let is_simulated = |answer: &String| !answer.contains(NOT_SIMULATED);
-    let agrees = answers
-        .iter()
-        .zip(expected.split(" ¦ "))
-        .all(|(answer, real)| answer == real || !is_simulated(answer));
+    let agrees = answers.len() == expected.split(" ¦ ").count()
+        && answers
+            .iter()
+            .zip(expected.split(" ¦ "))
+            .all(|(answer, real)| answer == real || !is_simulated(answer));
     if agrees { Ok(answers.iter().all(is_simulated)) } else { Err(answers.join(" ¦ ")) }
 }
 
@@ -189,8 +190,11 @@ fn every_recording_agrees_or_is_not_simulated() {
     }
     println!("[agree, not simulated]: {counts:?}");
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
-    let [agreeing, unknown] = *counts.get("ordinary").expect("ordinary recordings");
-    assert!(unknown * 10 <= agreeing + unknown && counts.values().flatten().sum::<usize>() >= 300);
+    assert!(counts.values().flatten().sum::<usize>() >= 300);
+    for (group, max_percent) in [("ordinary", 10), ("mutations", 10), ("mistakes", 15)] {
+        let [agreeing, unknown] = *counts.get(group).expect(group);
+        assert!(unknown * 100 <= (agreeing + unknown) * max_percent, "{counts:?}");
+    }
 }
 
 #[test]

@@ -61,7 +61,8 @@ fn scripts_agree_with_the_real_shells_or_are_not_simulated() {
     }
     println!("runs and not simulated: ordinary {:?}, mistakes {:?}", counts[0], counts[1]);
     assert!(differences.is_empty(), "{differences}");
-    assert!(counts[0].0 + counts[1].0 >= 3 * 300 && counts[0].1 * 10 <= counts[0].0, "{counts:?}");
+    assert!(counts[0].0 + counts[1].0 >= 3 * 300, "{counts:?}");
+    assert!(counts.iter().all(|(runs, unknown)| unknown * 10 <= *runs), "{counts:?}");
 }
 
 #[test]

@@ -149,7 +149,11 @@ impl Runtime {
             listeners.clone().any(|(_, program)| program.document_root.is_some())
                 || servers.nginx().is_some()
                 || self.has_error_statuses(pod, container);
+        let server = listeners.rev().find_map(|(_, program)| program.container.clone());
         let process = self.containers.get_mut(&id)?;
+        if let Some(server) = server {
+            process.set_server(&self.config.catalog, server);
+        }
         process.replace_model(cx.now(), model);
         (process.memory, process.has_error_statuses) =
             (memory.unwrap_or(process.memory), has_error_statuses);

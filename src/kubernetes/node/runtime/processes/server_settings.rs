@@ -1,5 +1,5 @@
-//! Applies what a server makes of its arguments and configuration files: a crash, a bind to the loopback
-//! address, and assumptions.
+//! Applies what a server makes of its arguments and configuration files: a crash, its port, a bind to the
+//! loopback address, and assumptions.
 
 use std::sync::Arc;
 
@@ -50,6 +50,15 @@ impl Runtime {
         }
         for guess in all.iter().flat_map(|settings| &settings.unread) {
             self.record_guess(id, guess.kind, &guess.subject);
+        }
+        if let [ServerSettings { ports: Some(ports), .. }] = all
+            && !is_described
+        {
+            let process = self.containers.get_mut(&id)?;
+            process.model = Arc::new(AppModel {
+                ports: Some(ports[..].into()),
+                ..AppModel::clone(&process.model)
+            });
         }
         if self.containers.get(&id)?.loopback != binds {
             self.containers.get_mut(&id)?.loopback = binds;
