@@ -309,11 +309,11 @@ pub fn assert_all_keys_translated<K: Key>() {
 pub fn assert_translation_complete(name: &str, pair: LocalizedText) {
     assert!(!pair.tr.trim().is_empty(), "{name}: Turkish is missing");
     assert!(!pair.en.trim().is_empty(), "{name}: English is missing");
-    assert_eq!(
-        extract_placeholder_names(pair.tr),
-        extract_placeholder_names(pair.en),
-        "{name}: the languages have different placeholders"
-    );
+    // In an English text that also serves as a pattern, `{_}` matches text that the translation omits.
+    let mut english = extract_placeholder_names(pair.en);
+    english.retain(|placeholder| *placeholder != "_");
+    let turkish = extract_placeholder_names(pair.tr);
+    assert_eq!(turkish, english, "{name}: the languages have different placeholders");
 }
 
 #[cfg(test)]

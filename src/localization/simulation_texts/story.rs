@@ -160,18 +160,3 @@ crate::texts! {
         Token { tr: "ServiceAccount jetonunun süresi dolmuş", en: "[invalid bearer token, service account token has expired]" },
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{Key as _, extract_placeholder_names};
-
-    #[test]
-    fn every_message_has_turkish_and_english_text() {
-        for message in ComponentMessage::ALL {
-            let mut captured = extract_placeholder_names(message.pair().en);
-            captured.retain(|name| *name != "_");
-            assert_eq!(captured, extract_placeholder_names(message.pair().tr), "{message:?}");
-        }
-    }
-}
