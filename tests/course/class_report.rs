@@ -81,7 +81,6 @@ fn the_page_shows_what_an_appeal_needs() {
             "from-heredoc",
             "limits.memory",
             "made for another code",
-            "<svg",
             "href=\"#student-2\"",
             "id=\"student-2\"",
             "break-before: page",
@@ -93,6 +92,8 @@ fn the_page_shows_what_an_appeal_needs() {
             "{page}"
         );
     }
+    // The attempt repairs nothing, so only the reference repair gives the chart something to compare.
+    assert!(full.contains("<svg") && !plain.contains("<svg"));
     let why = practice::explain_causes(&request, Lang::En).remove(0).1;
     for secret in [
         why.split('`').max_by_key(|piece| piece.len()).unwrap(),

@@ -294,6 +294,7 @@ fn a_command_that_makes_an_attempt_fail_is_never_praised() {
     for request in (0..1500).flat_map(|seed| [1, 2].map(|level| Request::new(None, level, seed))) {
         causes.entry(practice::cause_names(&request).concat()).or_insert(request);
     }
+    assert_eq!(causes.len(), std::fs::read_dir("scenarios/practice/causes").unwrap().count());
     let attempts = causes.values().flat_map(|request| {
         practice::near_misses(request).into_iter().map(move |journal| (request, journal))
     });
@@ -302,9 +303,8 @@ fn a_command_that_makes_an_attempt_fail_is_never_praised() {
         let Some(review) = review(&exercise, journal).unwrap() else { return };
         let found: Vec<Effect> = review.commands.iter().map(|command| command.effect).collect();
         let unrepaired = failed_checks(request, "");
-        let breaks = failed_checks(request, journal)
-            .iter()
-            .any(|check| check != "run" && !unrepaired.contains(check));
+        let failed = failed_checks(request, journal);
+        let breaks = failed.iter().any(|check| check != "run" && !unrepaired.contains(check));
         let is_blamed = review
             .commands
             .iter()
@@ -312,7 +312,93 @@ fn a_command_that_makes_an_attempt_fail_is_never_praised() {
         let is_praised =
             found.contains(&Effect::Needed) || found.contains(&Effect::Interchangeable);
         assert!(is_blamed || !breaks && !is_praised, "{}: {found:?}\n{journal}", exercise.id);
+        assert_culprits_are_harmful(request, journal, &failed, &found);
     });
+}
+
+/// Grades the journal without each command in turn. If a failed requirement then holds, the command is harmful.
+fn assert_culprits_are_harmful(
+    request: &Request,
+    journal: &str,
+    failed: &[String],
+    found: &[Effect],
+) {
+    let starts = journal.match_indices("kubectl ").map(|(start, _)| start);
+    let mut starts: Vec<usize> =
+        starts.filter(|start| *start == 0 || journal[..*start].ends_with('\n')).collect();
+    // The review leaves out a command that changes nothing.
+    if starts.len() != found.len() {
+        return;
+    }
+    starts.push(journal.len());
+    for (range, effect) in
+        starts.windows(2).zip(found).filter(|(_, effect)| **effect != Effect::Harmful)
+    {
+        let pauses = journal[range[0]..range[1]].lines().filter(|line| line.starts_with("sleep "));
+        let pauses: String = pauses.flat_map(|line| [line, "\n"]).collect();
+        let shorter = format!("{}sleep 2s\n{pauses}{}", &journal[..range[0]], &journal[range[1]..]);
+        let still_failed = failed_checks(request, &shorter);
+        let is_culprit = failed.iter().any(|check| check != "run" && !still_failed.contains(check));
+        assert!(!is_culprit, "{}: {effect:?} at byte {}\n{journal}", request.id(), range[0]);
+    }
+}
+
+#[test]
+fn a_command_that_stops_scaling_is_harmful_although_no_request_arrives() {
+    let request = Request::from_id("practice-scaling-1-9106").unwrap();
+    let journal = [
+        r#"patch hpa billing -p '{"spec":{"scaleTargetRef":{"name":"billing"}}}'"#,
+        "create quota pods --hard=pods=2",
+        "set selector service billing app=x",
+    ];
+    let journal = journal.map(|command| format!("kubectl -n finance {command}\n")).concat();
+    assert!(failed_checks(&request, &journal).iter().any(|check| check == "autoscaling"));
+    assert_ne!(effects(&request, &journal)[1], Effect::Harmless);
+}
+
+#[test]
+fn replicas_from_a_higher_minimum_do_not_prove_scaling() {
+    let request = Request::from_id("practice-scaling-2-9132_2").unwrap();
+    let repair = practice::repair_script(&request).unwrap();
+    let patch = r#"{"spec":{"minReplicas":6,"maxReplicas":7,"behavior":{"scaleUp":{"stabilizationWindowSeconds":3600}}}}"#;
+    let journal = format!("{repair}kubectl -n bank patch hpa transfers -p '{patch}'\n");
+    assert!(failed_checks(&request, &journal).iter().any(|check| check == "autoscaling"));
+}
+
+#[test]
+fn a_repair_is_judged_by_new_pods_and_by_every_budget() {
+    let limits = r#"{"apiVersion":"v1","kind":"LimitRange","metadata":{"name":"l","namespace":"store"},
+        "spec":{"limits":[{"type":"Container","defaultRequest":{"cpu":"100m"}}]}}"#;
+    let borrowed_request = format!(
+        "kubectl apply -f - <<EOF\n{limits}\nEOF\nkubectl -n store rollout restart deploy/web\n\
+         sleep 90s\nkubectl -n store delete limitrange l\n"
+    );
+    let other_budget = r#"kubectl -n daily patch pdb reader -p '{"spec":{"minAvailable":1}}'
+kubectl -n daily create pdb articles --selector=app=articles --min-available=3
+"#;
+    let alias = r#"kubectl -n telemetry patch deploy aggregator -p '{"spec":{"template":{"spec":{"serviceAccountName":null,"serviceAccount":"aggregator"}}}}'
+"#;
+    let sub_path = r#"kubectl -n store patch deploy catalog --type=json -p '[{"op":"remove","path":"/spec/template/spec/volumes/0/configMap/items"},{"op":"replace","path":"/spec/template/spec/containers/0/volumeMounts/0","value":{"name":"files","mountPath":"/etc/app/app.conf","subPath":"app.cfg"}}]'
+"#;
+    for (id, journal, failed) in [
+        ("practice-config-1-4202", sub_path, ""),
+        ("practice-scaling-2-3307", borrowed_request.as_str(), "autoscaling"),
+        ("practice-nodes-2-3207", other_budget, "eviction"),
+        ("practice-access-1-3101", alias, ""),
+    ] {
+        assert_eq!(failed_checks(&Request::from_id(id).unwrap(), journal).concat(), failed, "{id}");
+    }
+}
+
+#[test]
+fn a_pause_that_is_resumed_in_time_is_not_harmful() {
+    let request = Request::from_id("practice-access-1-3101").unwrap();
+    let rollout = |verb: &str| format!("kubectl -n telemetry rollout {verb} deploy/aggregator\n");
+    let journal = [rollout("pause"), practice::repair_script(&request).unwrap(), rollout("resume")];
+    assert_eq!(
+        effects(&request, &journal.concat()),
+        [Effect::Undone, Effect::Needed, Effect::Undoes]
+    );
 }
 
 #[test]
@@ -341,7 +427,7 @@ fn a_command_and_its_undo_name_each_other() {
         review.commands.iter().map(|command| (command.effect, command.counterpart)).collect();
     assert_eq!(
         found,
-        [(Effect::Harmful, Some(3)), (Effect::Needed, None), (Effect::Undoes, Some(1))]
+        [(Effect::Undone, Some(3)), (Effect::Needed, None), (Effect::Undoes, Some(1))]
     );
 }
 

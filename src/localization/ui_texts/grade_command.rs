@@ -46,7 +46,7 @@ crate::texts! {
         HarmfulCommands { tr: "En sık görülen zararlı komutlar", en: "The commonest harmful commands" },
         Cause { tr: "Arıza ya da alıştırma", en: "Cause or exercise" },
         Command { tr: "Komut", en: "Command" },
-        StudentCount { tr: "Öğrenci sayısı / deneyen sayısı", en: "Students / of those who tried" },
+        StudentCount { tr: "Hata yapan / deneyen öğrenci", en: "Students who went wrong / who tried" },
         Nobody { tr: "Yok.", en: "None." },
         TooSlow { tr: "notlandırma {seconds} saniyede bitmedi", en: "grading did not end within {seconds} seconds" },
         NoStudents {

@@ -112,8 +112,12 @@ impl GradeReport {
 
     /// Explains why the solution worked: the solution-specific passages, then the general one.
     pub fn why(&self, exercise: &Exercise, lang: Lang) -> String {
-        let passages = self.did.iter().map(String::as_str).chain([exercise.debrief.why.text(lang)]);
-        passages.collect::<Vec<_>>().join(" ")
+        let mut passages: Vec<&str> = self.did.iter().map(String::as_str).collect();
+        // The passages of a generated incident are remarks, which would read as the explanation if they led.
+        let is_generated = crate::practice::Request::from_id(&exercise.id).is_some();
+        passages
+            .insert(if is_generated { 0 } else { passages.len() }, exercise.debrief.why.text(lang));
+        passages.join(" ")
     }
 }
 

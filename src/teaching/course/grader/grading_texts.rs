@@ -6,7 +6,7 @@ crate::texts! {
         Unset { tr: "boş", en: "unset" },
         Missing { tr: "{object} yok", en: "{object} does not exist" },
         Present { tr: "{object}: {path} alanı tanımlı", en: "{object}: {path} is set" },
-        WrongValue { tr: "{object}: {path} alanı istenen değerde değil", en: "{object}: {path} does not have the required value" },
+        WrongValue { tr: "{object}: {path} alanı istenen değerde değil; şu an: {value}", en: "{object}: {path} does not have the required value; it is {value}" },
         Added { tr: "{object} eklenmiş", en: "{object} was added" },
         StillExists { tr: "{object} hâlâ duruyor", en: "{object} still exists" },
         OtherOutput { tr: "`{command}` beklenenden farklı bir çıktı verdi: {output}", en: "`{command}` printed something other than expected: {output}" },

@@ -288,7 +288,8 @@ impl<'r> Replays<'r> {
                 }
                 (finding.lost_requests, finding.counterpart) =
                     (findings[part].lost_requests, Some(undo));
-                if findings[part].effect == Effect::Harmful {
+                // A pause or a cordon that was undone in time did no harm.
+                if findings[part].effect == Effect::Harmful && finding.lost_requests > 0 {
                     finding.effect = Effect::Harmful;
                 }
                 findings[part] = finding;

@@ -65,6 +65,8 @@ pub struct ReviewedCommand {
     pub counterpart: Option<usize>,
     /// The requirements that the command breaks, or that still fail after a partial repair.
     pub requirements: Vec<String>,
+    /// Whether the whole attempt passes.
+    is_solved: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -199,6 +201,7 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
         replay(exercise, &Variation::without(omitted.flatten().copied()).apply(plan))
     };
     let mut replays = Replays::new(count, &replay_selection)?;
+    let is_solved = replays.whole.failed_checks.is_empty();
     let commands = parts.zip(replays.classify()).enumerate().map(|(part, (commands, finding))| {
         ReviewedCommand {
             number: part * size + 1,
@@ -208,6 +211,7 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
             alternative: finding.alternative.map(|part| part * size + 1),
             counterpart: finding.counterpart.map(|part| part * size + 1),
             requirements: finding.requirements,
+            is_solved,
         }
     });
     // The reference repair starts at the same time as the learner's, so that the time spent finding the cause
@@ -222,6 +226,5 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
     let futures = futures.into_iter().filter_map(|(name, title, journal)| {
         Some(Future { name, title, requests: count_requests(exercise, journal, period).ok()? })
     });
-    let is_solved = replays.whole.failed_checks.is_empty();
     Ok(Some(Review { is_solved, commands: commands.collect(), futures: futures.collect(), period }))
 }

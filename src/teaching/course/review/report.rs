@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::grader::grading::format_time;
+use crate::kernel::{SimTime, Span};
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::{Review, ReviewedCommand};
@@ -29,12 +30,15 @@ crate::texts! {
         Title { tr: "Komutlarınızın değerlendirmesi", en: "Review of your commands" },
         Method { tr: "Vaka, her seferinde bir komut çıkarılarak yeniden oynatıldı.", en: "The incident was replayed without each command in turn." },
         Coarse { tr: "Kayıt uzun olduğu için komutlar gruplar hâlinde değerlendirildi.", en: "The journal is long, so its commands were reviewed in groups." },
-        Unsolved { tr: "Vaka çözülmediği için zararsız görünen bir komut da onarımın bir adımı olabilir.", en: "The incident is not solved, so a harmless command may still be a step towards the repair." },
+        Unsolved { tr: "Vaka çözülmediği için notu değiştirmeyen bir komut da onarımın bir adımı olabilir.", en: "The incident is not solved, so a command that did not change the mark may still be a step towards the repair." },
+        SameFailures { tr: "notu değiştirmedi; bu komut olmasa da aynı koşullar eksik kalırdı", en: "did not change the mark; the same requirements fail without it" },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
-        Breaks { tr: "bozduğu koşul: {requirements}", en: "it breaks {requirements}" },
-        StillFails { tr: "hâlâ sağlanmayan koşul: {requirements}", en: "still not met: {requirements}" },
+        Breaks { tr: "bozdukları: {requirements}", en: "it breaks {requirements}" },
+        WouldBreak { tr: "geri alınmasa bozacakları: {requirements}", en: "otherwise it would break {requirements}" },
+        StillFails { tr: "hâlâ sağlanmayanlar: {requirements}", en: "still not met: {requirements}" },
         UndoneBy { tr: "{other}. komutla geri alındı", en: "undone by command {other}" },
         UndoesCommand { tr: "yalnızca {other}. komutu geri almak için gerekli", en: "needed only to undo command {other}" },
+        MoreRequirements { tr: "{count} koşul daha", en: "and {count} more" },
         More { tr: "ve {count} komut daha", en: "and {count} more" },
         Chart { tr: "{from} ile {until} arasında kaybolan istekler", en: "Lost requests from {from} to {until}" },
         Nothing { tr: "onarımsız", en: "no repair" },
@@ -82,6 +86,10 @@ impl ReviewedCommand {
         let other = [("other", self.alternative.or(self.counterpart).unwrap_or(0).to_string())];
         let mut clauses = match (self.effect, self.counterpart) {
             (Effect::Undoes, Some(_)) => vec![ReviewText::UndoesCommand.fill(lang, &other)],
+            // It may have changed how a requirement fails, for better or worse.
+            (Effect::Harmless, None) if !self.is_solved => {
+                vec![ReviewText::SameFailures.text(lang).to_owned()]
+            }
             (effect, Some(_)) => {
                 vec![effect.fill(lang, &other), ReviewText::UndoneBy.fill(lang, &other)]
             }
@@ -93,9 +101,12 @@ impl ReviewedCommand {
         if !self.requirements.is_empty() {
             let named = self.requirements.iter().take(MAX_NAMED).map(|text| format!("“{text}”"));
             let rest = self.requirements.len().saturating_sub(MAX_NAMED);
-            let list: Vec<String> = named.chain((rest > 0).then(|| format!("+{rest}"))).collect();
+            let more = ReviewText::MoreRequirements.fill(lang, &[("count", rest.to_string())]);
+            let list: Vec<String> = named.chain((rest > 0).then_some(more)).collect();
             let key = if self.effect == Effect::Partial {
                 ReviewText::StillFails
+            } else if self.counterpart.is_some() {
+                ReviewText::WouldBreak
             } else {
                 ReviewText::Breaks
             };
@@ -145,7 +156,7 @@ impl Review {
         }
         let times = [
             ("from", format_time(self.period.0, lang)),
-            ("until", format_time(self.period.1, lang)),
+            ("until", format_time(SimTime::ZERO + Span::secs(self.period.1.as_secs()), lang)),
         ];
         let rows = self.futures.iter().map(|future| {
             let (bars, lost) = (

@@ -428,7 +428,13 @@ impl FieldRequirement {
             Some(first) => (GradingMessage::WrongValue, first.name()),
             None => (GradingMessage::Missing, self.of.clone()),
         };
-        let args = [("object", object), ("path", self.path.clone())];
+        let value = selected.first().and_then(|first| {
+            let mut fields = first.values.iter().chain(first.implied.iter());
+            fields.find(|(field, _)| first.is_field_under_path(field, &self.path))
+        });
+        let unset = || GradingMessage::Unset.text(lang).to_owned();
+        let value = value.map_or_else(unset, |(_, value)| value.to_string());
+        let args = [("object", object), ("path", self.path.clone()), ("value", value)];
         (!selected.iter().any(has_value)).then(|| key.fill(lang, &args))
     }
 }

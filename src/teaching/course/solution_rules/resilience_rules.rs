@@ -5,14 +5,14 @@ use serde::Deserialize;
 use crate::api::well_known_constants::{TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{HorizontalPodAutoscaler, PodDisruptionBudget, Taint, TaintEffect, Toleration};
 use crate::kernel::Span;
-use crate::runner::{ExpectationOutcome, Run, UserAction};
+use crate::runner::{Run, UserAction};
 use crate::scenario::load::parse_action;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::node_machine_messages::AppModel;
 
 use super::object_fields::ObjectFields;
 use super::object_links::governing;
-use super::object_rules::RuleInputs;
+use super::object_rules::{RuleInputs, find_same_object};
 use crate::grader::grading_texts::GradingMessage;
 
 /// The highest CPU usage of a pod, in millicores, at which an autoscaler may begin to scale up.
@@ -21,6 +21,8 @@ const MAX_THRESHOLD_MILLI: i64 = 1_000;
 const PEAK_PERCENT: i64 = 120;
 /// The time for two scrapes, a sync of the autoscaler and the start of a pod, with a margin.
 const SCALE_UP_TIME: Span = Span::mins(2);
+/// The time for one sync of the autoscaler, with a margin.
+const SYNC_TIME: Span = Span::secs(16);
 /// The longest wait for a stabilization window or a toleration to expire, in seconds.
 const MAX_WAIT_SECS: u16 = 600;
 
@@ -37,7 +39,8 @@ pub struct Autoscaling {
     up_to: Option<i32>,
 }
 
-/// Requires that a budget lets exactly this many pods of a workload be evicted at once.
+/// Requires that a budget lets exactly this many pods of a workload be evicted at once, and that no
+/// new budget forbids every eviction.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Evictable")]
 #[non_exhaustive]
@@ -64,11 +67,12 @@ impl Autoscaling {
         let Some(threshold) = threshold.filter(|milli| *milli <= MAX_THRESHOLD_MILLI) else {
             return report(GradingMessage::NoCpuTarget);
         };
-        // If a check has failed, the requests may not reach the workload, so the load would prove nothing.
-        let is_broken = |outcome| matches!(outcome, ExpectationOutcome::Broken(_));
+        // In a scenario with its own peak, the run has tested the autoscaler, unless its minimum supplied
+        // the replicas or its `behavior` would not.
         let ready = count_replicas(&inputs.run, workload).ready;
-        let passes = self.up_to.is_some_and(|count| ready >= count)
-            || inputs.run.outcomes().into_iter().any(is_broken)
+        let is_tested =
+            |count: i32| ready >= count && hpa.spec.min_replicas < count && !delays_scale_up(hpa);
+        let passes = self.up_to.is_some_and(is_tested)
             || self.scales_up(hpa, threshold, workload, inputs.run.clone()).is_some();
         if passes { None } else { report(GradingMessage::DidNotScale) }
     }
@@ -94,8 +98,23 @@ impl Autoscaling {
         let rules = hpa.spec.behavior.as_ref().and_then(|behavior| behavior.scale_up.as_ref());
         let window = rules.and_then(|rules| rules.stabilization_window_seconds).unwrap_or(0);
         let window = Span::secs(window.unsigned_abs().min(MAX_WAIT_SECS.into()).into());
-        wait_for(&mut run, workload, SCALE_UP_TIME + window, &|now| now.ready > replicas)
+        let scaled =
+            wait_for(&mut run, workload, SCALE_UP_TIME + window, &|now| now.ready > replicas)?;
+        // The new pod may lack the CPU request that admission gave the old ones, which stops the autoscaler.
+        run.play_on(SYNC_TIME);
+        let autoscalers = run.seen()?.model.of::<HorizontalPodAutoscaler>();
+        let mut same = autoscalers.filter(|other| other.metadata.uid == hpa.metadata.uid);
+        same.any(|hpa| hpa.status.conditions.is_true("ScalingActive")).then_some(scaled)
     }
+}
+
+/// Whether the autoscaler's `behavior` disables scaling up, or delays it for longer than the grader waits.
+fn delays_scale_up(hpa: &HorizontalPodAutoscaler) -> bool {
+    let rules = hpa.spec.behavior.as_ref().and_then(|behavior| behavior.scale_up.as_ref());
+    rules.is_some_and(|rules| {
+        rules.select_policy == "Disabled"
+            || rules.stabilization_window_seconds.is_some_and(|secs| secs > MAX_WAIT_SECS.into())
+    })
 }
 
 struct Replicas {
@@ -162,8 +181,18 @@ impl Evictions {
             // The eviction API refuses a pod that several budgets select.
             _ => 0,
         };
-        let args = [("object", workload.name()), ("count", allowed.to_string())];
-        (allowed != self.pods).then(|| GradingMessage::Evictable.fill(lang, &args))
+        let is_new_obstacle = |object: &&ObjectFields| {
+            let status =
+                object.source.as_kind::<PodDisruptionBudget>().map(|budget| &budget.status);
+            status.is_some_and(|status| status.expected_pods > 0 && status.disruptions_allowed == 0)
+                && find_same_object(object, &inputs.before).is_none()
+        };
+        let (object, count) = match inputs.after.iter().find(is_new_obstacle) {
+            _ if allowed != self.pods => (workload, allowed),
+            obstacle => (obstacle?, 0),
+        };
+        let args = [("object", object.name()), ("count", count.to_string())];
+        Some(GradingMessage::Evictable.fill(lang, &args))
     }
 }
 

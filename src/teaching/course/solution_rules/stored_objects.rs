@@ -49,6 +49,11 @@ pub(crate) fn stored_objects(run: &Run, earlier: &[ObjectFields]) -> Vec<ObjectF
             implied
                 .extend(fields.map(|(path, value)| (parse_path(&(prefix.clone() + &path)), value)));
         }
+        // The deprecated `serviceAccount` applies if `serviceAccountName` is absent.
+        let pod = pointer.trim_end_matches("/containers");
+        let account = json.pointer(&format!("{pod}/serviceAccount")).cloned();
+        let path = parse_path(&format!("{}.serviceAccountName", pod.replace('/', ".")));
+        implied.extend(account.map(|account| (path, account)));
         *workload = workload.with_fields(json);
         for (path, value) in
             implied.into_iter().filter(|(path, _)| !workload.values.contains_key(path))

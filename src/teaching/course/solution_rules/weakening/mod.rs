@@ -171,6 +171,9 @@ impl Comparison<'_> {
                 && self.keeps_selection(old, new)
             || field.is_within("PodSpec.tolerations")
                 && effects::tolerates_no_more(old, new).unwrap_or(later.is_none())
+            || field.is("VolumeMount.mountPath VolumeMount.name")
+                && !mounts_claim(old, sibling(&["name"]))
+                && mounts_file_below(new, sibling(&["mountPath"]))
             || self.keeps_volume(old, new, path);
         // Compare the effective quantity, because a removed value may still apply as a default or via a
         // LimitRange.
@@ -388,6 +391,16 @@ fn mounts_claim(workload: &ObjectFields, volume: Option<&Value>) -> bool {
     let claim = format!("{volume}.persistentVolumeClaim");
     !volume.starts_with("volumes[")
         || workload.values.keys().any(|path| format_path(path).contains(&claim))
+}
+
+/// Whether a single file is now mounted, with `subPath`, in the directory that a ConfigMap or Secret filled.
+fn mounts_file_below(workload: &ObjectFields, directory: Option<&Value>) -> bool {
+    let directory = directory.and_then(Value::as_str).map(|path| format!("{path}/"));
+    let containers = workload.source.pod_spec().into_iter().flat_map(|spec| spec.containers.iter());
+    let mut mounts = containers.flat_map(|container| &container.volume_mounts);
+    directory.is_some_and(|directory| {
+        mounts.any(|mount| !mount.sub_path.is_empty() && mount.mount_path.starts_with(&directory))
+    })
 }
 
 fn secret_values(objects: &[ObjectFields]) -> impl Iterator<Item = &Value> {

@@ -212,6 +212,9 @@ impl TaskReport {
     fn chart_html(&self, shows_reference: bool, lang: Lang) -> String {
         let review = &self.grade["review"];
         let Some(caption) = review["chart"][0].as_str() else { return String::new() };
+        if !shows_reference && review["futures"][0]["lost"] == review["futures"][1]["lost"] {
+            return String::new();
+        }
         let rows = items(&review["futures"]).filter_map(|future| {
             let title = match text_of(&future["name"]) {
                 "nothing" => ReviewText::Nothing,
