@@ -233,7 +233,7 @@ fn walk_chapter(id: &str, watches: bool, problems: &mut OrderedSet<String>) {
             let (lesson, console) = (pages[0].lesson.clone(), pages[0].console.clone());
             let screen = Screen { lesson, console, ..player.screen() };
             player.display_options_mut().lang = Lang::Tr;
-            if is_scene && !shows.is_empty() {
+            if !shows.is_empty() {
                 unmet_conditions(&screen, &shows).iter().for_each(|problem| report(problem));
             }
             let card = pages[0].lesson.iter().flat_map(|card| card.paragraphs());

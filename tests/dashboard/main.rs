@@ -48,7 +48,8 @@ use prova::dashboard::theme::{THEMES, Theme};
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
 use prova::lab::{Run, RunOptions};
-use prova::texts::Lang;
+use prova::texts::dashboard::views::election::ElectionText;
+use prova::texts::{Key as _, Lang};
 use ratatui::style::Modifier;
 
 use stage::{English, keys, open, screen_text, wait_for_seek};
@@ -188,11 +189,14 @@ fn key_bar_and_help_match_the_bindings() {
 /// Every word on the screen is also in the plain transcript.
 #[test]
 fn plain_transcript_covers_the_screen_text() {
-    let mut app = open("node-failure", DisplayOptions::default());
     let mut unsaid = Vec::new();
-    for moment in ["çökme", "fark", "tahliye"] {
+    let failure = ["çökme", "fark", "tahliye"].map(|moment| ("node-failure", moment));
+    let elections =
+        [("leader-election", "62s"), ("leader-election", "113s"), ("split-vote", "63s")];
+    for (scenario, moment) in failure.into_iter().chain(elections) {
+        let mut app = open(scenario, DisplayOptions::default());
         keys(&mut app, &format!("g {moment} enter"));
-        for view in VIEWS {
+        for view in VIEWS.iter().filter(|view| scenario == "node-failure" || view.id == "raft") {
             keys(&mut app, &view.keys());
             let screen = app.screen();
             // The transcript omits a column header if all its cells are empty.
@@ -201,13 +205,15 @@ fn plain_transcript_covers_the_screen_text() {
             if let Some(prova::dashboard::picture::Picture::Ballot(election)) =
                 screen.panels[0].page.picture()
             {
-                // A step is said as a whole sentence instead of its label, and a log by its end and its
-                // commit index instead of its columns.
+                // A step is said as a whole sentence instead of its label.
                 for row in &election.rows {
                     assert!(transcript.contains(&row.sentence), "{moment}: {}", row.sentence);
+                    let count = row.label.split_once('×').map(|_| format!(" {} ", row.count));
+                    assert!(count.is_none_or(|count| row.sentence.contains(&count)), "{row:?}");
                     transcript += &row.label;
                 }
-                transcript.extend(election.columns.iter().flatten().map(ToString::to_string));
+                // Every step is said, so the hint on where to find the omitted ones is not.
+                transcript += ElectionText::MoreSteps.text(Lang::Tr);
             }
             let drawn = text(&cells(&screen, app.look().theme));
             // Exclude the clock, timeline, tabs and key bar.

@@ -147,6 +147,12 @@ fn map_and_menus_tell_what_is_true_now() {
             "n1 is down",
             "All is well",
         ),
+        (
+            "scale-up",
+            "g 50s enter : do space crash(node(\"n1\")) enter g 60s enter",
+            "n1 is dead",
+            "All is well",
+        ),
     ];
     for (scenario, line, shown, absent) in rows {
         let text = screen_after(&mut open(scenario, wide()), line);

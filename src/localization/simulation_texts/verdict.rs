@@ -267,6 +267,7 @@ crate::texts! {
         Answer { tr: "`{command}` komutunun yanıtında “{says}” geçiyor {must}", en: "`{command}` {must} be answered with “{says}”" },
         Answered { tr: "`{command}` komutu yanıtlanmış {must}", en: "`{command}` {must} be answered" },
         Refused { tr: "`{command}` komutu “{says}” hatasını vermiş {must}", en: "`{command}` {must} fail with “{says}”" },
+        CommandFails { tr: "`{command}` komutu hata vermiş {must}", en: "`{command}` {must} fail" },
         Linearizable { tr: "`{key}` için verilen yanıtlar tek bir sıraya dizilebilir {must}", en: "the answers about `{key}` {must} be linearizable" },
         Audited { tr: "denetim kaydında “{entry}” yazıyor {must}", en: "the audit trail {must} contain “{entry}”" },
         Not { tr: "olmamalı", en: "must not" },

@@ -378,7 +378,8 @@ fn describe_who_can(spec: &WhoCan, lang: Lang) -> Clause {
 fn describe_command_output(spec: &CommandOutputPredicate) -> Clause {
     let args = [("command", spec.to.clone()), ("says", spec.says.clone().unwrap_or_default())];
     let key = match (spec.failed, &spec.says) {
-        (Some(true), _) => ExpectationText::Refused,
+        (Some(true), None) => ExpectationText::CommandFails,
+        (Some(true), Some(_)) => ExpectationText::Refused,
         (_, None) => ExpectationText::Answered,
         (_, Some(_)) => ExpectationText::Answer,
     };

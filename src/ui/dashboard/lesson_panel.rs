@@ -243,8 +243,8 @@ impl<'r> LessonPanel<'r> {
         let at = bookmark.and_then(|name| self.bookmark_time(name));
         let (target, label) = passage_target_and_label(passage, bookmark, at, lang);
         // Omit the commands for opening the scenario, which is already open.
-        let is_shown =
-            |block: &&ProseBlock| !matches!(block, ProseBlock::Code(_)) || !self.covers_scenario();
+        let opens_scenario = |block: &ProseBlock| matches!(block, ProseBlock::Code(lines) if lines.iter().all(|line| line.starts_with("prova ")));
+        let is_shown = |block: &&ProseBlock| !(self.covers_scenario() && opens_scenario(block));
         let mut blocks: Vec<ProseBlock> =
             passage.blocks.iter().filter(is_shown).map(plain_block).collect();
         if let Some(question) = self.question() {

@@ -164,6 +164,8 @@ fn add_election(election: &ElectionPicture, items: &mut Vec<String>) {
             row.peers.iter().map(|(peer, _)| format!(" peer={}", name(*peer))).collect();
         format!("stage {:?} {}{peers}", row.step, name(row.lane))
     }));
+    let has_waiting = election.waiting.as_ref().is_some_and(|(is_waiting, _)| *is_waiting);
+    items.extend(has_waiting.then(|| "stage Waiting".to_owned()));
     items.extend(election.messages.iter().map(|message| {
         format!("message {:?} from={} to={}", message.word, name(message.from), name(message.to))
     }));

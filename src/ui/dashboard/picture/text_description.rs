@@ -315,6 +315,22 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
     }
 }
 
+/// Lists the drawn entries of a member's log by term.
+fn describe_entries(
+    election: &ElectionPicture,
+    member: &super::ElectionMember,
+    lang: Lang,
+) -> String {
+    let columns = election.columns.iter().zip(&member.column_terms);
+    let entries: Vec<_> = columns.filter_map(|(index, term)| index.zip(*term)).collect();
+    let terms = entries.chunk_by(|left, right| left.1 == right.1).map(|run| {
+        let indexes: Vec<String> = run.iter().map(|(index, _)| index.to_string()).collect();
+        let args = [("term", run[0].1.to_string()), ("indexes", indexes.join(" "))];
+        ElectionText::EntriesOfTerm.fill(lang, &args)
+    });
+    terms.collect::<Vec<_>>().join("; ")
+}
+
 fn describe_election<'a>(
     election: &'a ElectionPicture,
     lang: Lang,
@@ -333,6 +349,7 @@ fn describe_election<'a>(
             parts.push(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
             parts.push(ElectionText::LogEnd.fill(lang, &[("index", member.last.to_string())]));
             parts.push(member.log_note.clone());
+            parts.push(describe_entries(election, member, lang));
         }
         parts.retain(|part| !part.is_empty());
         out.push((Some(&member.target), format!("{}: {}", member.name, parts.join("; "))));

@@ -116,6 +116,7 @@ crate::texts! {
         Behind { tr: "{count} geride", en: "{count} behind" },
         Conflicts { tr: "çelişiyor", en: "conflicts" },
         LogEnd { tr: "günlük sonu: girdi {index}", en: "log end: entry {index}" },
+        EntriesOfTerm { tr: "dönem {term} girdileri: {indexes}", en: "entries of term {term}: {indexes}" },
         Legend { tr: "sayı: girdinin dönemi   ┃ kesinleşme sınırı   ( ) kesinleşmedi", en: "a number is a term   ┃ commit mark   ( ) not committed" },
         NothingWaits { tr: "bekleyen istek yok", en: "no request waits" },
         Waiting { tr: "bekleyen: {requests}", en: "waiting: {requests}" },

@@ -138,7 +138,9 @@ fn draw_member(
     let end =
         canvas.draw_text(left, y + 1, &truncate(&format!("{sign} {}", member.role), inner), tint);
     let votes = format!("{}/{}", member.votes(), member.ballots.len());
-    let ticks = member.timer.and_then(ElectionTimer::ticks);
+    // Without its bar, a count of ticks would look like a count of votes.
+    let timer = member.timer.filter(|_| member.note.is_empty() && !member.is_cut);
+    let ticks = timer.and_then(ElectionTimer::ticks);
     let ticks = ticks.map(|ticks| if has_term { ticks } else { format!("{ticks} s") });
     let count = if member.ballots.is_empty() { ticks.unwrap_or_default() } else { votes };
     if end + display_width(&count) < left + inner {
@@ -149,7 +151,7 @@ fn draw_member(
         canvas.draw_text(left, y + 2, &truncate(&text, inner), Tint::Wait);
     } else if !member.ballots.is_empty() {
         draw_ballots(canvas, (left, y + 2), inner, &member.ballots);
-    } else if let Some(timer) = member.timer.filter(|_| member.note.is_empty()) {
+    } else if let Some(timer) = timer {
         let cells = |ticks: u32| {
             ticks.min(timer.timeout) as usize * inner / inner.max(timer.longest as usize)
         };

@@ -62,6 +62,9 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         |decision| decision.headline(lang),
     );
     chart.head.more = summarize_load_and_pods(cx, &key, &chart.plots);
+    if let Some(fault) = crate::views::map::machine_fault_headline(cx) {
+        chart.head.more = format!("{fault} {}", chart.head.more);
+    }
     let choice = |hpa: &&HorizontalPodAutoscaler| AutoscalerChoice {
         target: Target::Object(Kind::HorizontalPodAutoscaler, hpa.key()),
         name: display_key(&hpa.key()),

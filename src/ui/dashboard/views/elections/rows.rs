@@ -464,7 +464,7 @@ impl RowBuilder<'_, '_> {
         if row.count > 1 && row.step != Step::Candidate {
             row.label = format!("{} ×{}", row.label, row.count);
             let times = ElectionText::Times.fill(lang, &[("count", row.count.to_string())]);
-            sentences.extend(round.map(|_| times));
+            sentences.push(times);
         }
         let lost = row.peers.iter().filter(|(_, state)| *state == ArrowState::Lost);
         let lost = self.names(lost.map(|(peer, _)| *peer));

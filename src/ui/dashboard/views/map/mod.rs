@@ -47,7 +47,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::client_names::client_name;
-use crate::narration::explanation::leading_findings;
+use crate::narration::explanation::{Condition, leading_findings};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map as words;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
@@ -116,6 +116,14 @@ pub(super) fn build_picture(
     let Some(plan) = &cx.run.plan().by_hand else { return Some(build_cluster(cx, subject)) };
     (cx.run.plan().cluster.nodes.len() <= MAX_NODE_CARDS)
         .then(|| without_kubernetes::build_picture(cx, plan))
+}
+
+/// The map's headline, if a machine has a fault. Other views would not show the fault otherwise.
+pub(super) fn machine_fault_headline(cx: &ViewContext<'_>) -> Option<String> {
+    let findings = leading_findings(cx.run, cx.lang);
+    let has_fault =
+        findings.iter().any(|finding| matches!(finding.condition, Condition::Machine(_)));
+    has_fault.then(|| build_cluster(cx, None).head.says)
 }
 
 fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPicture {
