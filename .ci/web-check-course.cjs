@@ -415,6 +415,8 @@ async function sitExam(page, program) {
     await next(page);
     await page.locator("[role=timer]").waitFor();
     assert.equal(await page.locator("#task button").count(), 0, "an exam offers no hint or solution");
+    // On a phone, the part closes the sheet to show its task once it has opened.
+    await page.locator("#panes:not([data-opening])").waitFor({ state: "attached" });
     await setSheet(page, true);
     await enter(page, "name=mine; kubectl create cm $name");
     await prints(page, "configmap/mine created");
