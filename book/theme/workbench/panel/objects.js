@@ -53,7 +53,9 @@ on("objects", (tables) => {
 });
 on("selection", (selection) => {
   const opens = card.hidden && selection;
-  if (!selection && card.contains(document.activeElement) && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
+  // An action can replace its own button before the card closes, which leaves the focus on the body.
+  const hasFocus = !card.hidden && (card.contains(document.activeElement) || document.activeElement === document.body);
+  if (!selection && hasFocus && (opener instanceof SVGElement || opener instanceof HTMLElement)) opener.focus({ preventScroll: true });
   card.hidden = !selection;
   if (!selection) return void (shownKey = "");
   const { title, explanation, facts, actions, opens: key } = selection;

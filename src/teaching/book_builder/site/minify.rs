@@ -29,7 +29,9 @@ const UNLINKED_HEADINGS: [&str; 3] = ["<h1 id=\"", "<h3 id=\"exercise-", "<h3 id
 pub fn minify_html(page: &str) -> String {
     let mut page = UNLINKED_HEADINGS
         .iter()
-        .fold(strip_self_links(page), |page, heading| strip_heading_ids(&page, heading));
+        .fold(strip_repeated_styles(&strip_self_links(page)), |page, heading| {
+            strip_heading_ids(&page, heading)
+        });
     if !page.contains("<div class=\"dosya\"") {
         page = page.replace(COPY_SCRIPT, "");
     }
@@ -64,6 +66,22 @@ fn strip_optional_quotes(tag: &str) -> String {
         rest = after;
     }
     out + rest
+}
+
+/// Each plot brings the same style sheet, which applies to the whole page, so the first one is enough.
+fn strip_repeated_styles(page: &str) -> String {
+    let mut parts = page.split("<style>");
+    let (mut out, mut seen) = (parts.next().unwrap_or_default().to_owned(), Vec::new());
+    for part in parts {
+        match part.split_once("</style>") {
+            Some((style, after)) if seen.contains(&style) => out.push_str(after),
+            found => {
+                seen.extend(found.map(|(style, _)| style));
+                out.extend(["<style>", part]);
+            }
+        }
+    }
+    out
 }
 
 fn strip_self_links(page: &str) -> String {
@@ -101,6 +119,8 @@ mod tests {
                       <pre><code>a\n\n&lt;p&gt;\n</code></pre>";
         assert_eq!(minify_html(&page), expected);
         assert!(minify_html(&format!("{page}<div class=\"dosya\">")).contains("kopyala.js"));
+        let style = "<style>a{}</style>";
+        assert_eq!(minify_html(&format!("{style}b{style}c")), format!("{style}bc"));
         let link = "<a href=\"a.html\" title=\"iki söz\" id=\"\">\"x\"</a>";
         assert_eq!(minify_html(link), link.replace("\"a.html\"", "a.html"));
     }

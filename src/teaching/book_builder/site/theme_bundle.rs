@@ -53,15 +53,32 @@ fn append_module(
             body.extend(["const ", names, "=$[\"", &key, "\"];\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
-            body.extend([item, "\n"]);
+            body.extend([&compact_line(item), "\n"]);
         } else {
-            body.extend([line, "\n"]);
+            body.extend([&compact_line(line), "\n"]);
         }
     }
     let exports = exports.join(",");
     script.extend(["$[\"", &name, "\"]??=(()=>{\n", &body]);
     script.extend(["return{", &exports, "};})();\n"]);
     Ok(name)
+}
+
+/// Removes the spaces around the operators in a line of a script. A line that may hold a regular expression,
+/// a template or an escaped quote stays as it is, so that only double quotes delimit its strings.
+fn compact_line(line: &str) -> String {
+    const OPERATORS: [char; 9] = ['=', ',', '&', '|', '?', ':', ';', '<', '>'];
+    if line.contains(['`', '/', '\'', '\\']) {
+        return line.to_owned();
+    }
+    let (mut out, mut is_in_string) = (String::new(), false);
+    for (index, ch) in line.char_indices() {
+        is_in_string ^= ch == '"';
+        let is_optional =
+            ch == ' ' && (out.ends_with(OPERATORS) || line[index + 1..].starts_with(OPERATORS));
+        out.extend((is_in_string || !is_optional).then_some(ch));
+    }
+    out
 }
 
 /// Removes a style sheet's comments, and the spaces around its punctuation. Strings stay as they are.
@@ -96,4 +113,18 @@ fn is_code(line: &str) -> bool {
 /// Splits `import { a } from "./b.js";` into `{ a }` and `./b.js`.
 fn parse_import(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("import ")?.strip_suffix("\";")?.split_once(" from \"")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::compact_line;
+
+    #[test]
+    fn compacting_a_line_keeps_strings_and_patterns() {
+        assert_eq!(
+            compact_line(r#"const a = b ? "c, d" : e - -f;"#),
+            r#"const a=b?"c, d":e - -f;"#
+        );
+        assert_eq!(compact_line("a = /b, c/;"), "a = /b, c/;");
+    }
 }
