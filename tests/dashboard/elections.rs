@@ -79,14 +79,16 @@ fn check_votes(picture: &ElectionPicture, members: &[&Member], cast: &CastVotes)
     }
 }
 
-/// Checks the reason of a refusal at the moment when it is given.
-fn check_refusal(row: &ElectionRow, members: &[&Member]) {
-    let (voter, candidate) = (members[row.peers[0].0].node(), members[row.lane].node());
+/// Checks the reason of a refusal at the moment when it is given. `offered` is the term and the index of each
+/// member's last entry during its latest campaign; its log can grow while the request is in flight.
+fn check_refusal(row: &ElectionRow, members: &[&Member], offered: &BTreeMap<usize, (u64, u64)>) {
+    let (voter, (term, index)) = (members[row.peers[0].0].node(), offered[&row.lane]);
     let names = |id: Option<NodeId>| id.is_some_and(|id| row.label.contains(&format!("-{}", id.0)));
-    let ends = format!("{} < {}", candidate.last().index, voter.last().index);
+    let is_less =
+        |own: u64, other: u64| own < other && row.label.ends_with(&format!("{own} < {other}"));
     let reasons = [
-        (ElectionStep::RefusesShortLog, row.label.ends_with(&ends)),
-        (ElectionStep::RefusesOldLog, candidate.last().term < voter.last().term),
+        (ElectionStep::RefusesShortLog, is_less(index, voter.last().index)),
+        (ElectionStep::RefusesOldLog, is_less(term, voter.last().term)),
         (ElectionStep::RefusesOwnVote, voter.vote() == Some(voter.id())),
         (ElectionStep::RefusesOtherVote, names(voter.vote())),
         (ElectionStep::RefusesHasLeader, names(voter.leader())),
@@ -120,6 +122,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
     let mut run = Run::new(plan, RunOptions::default()).expect("a valid plan");
     run.play_until(FAULT);
     let (mut cast, mut latest) = (CastVotes::new(), None);
+    let mut offered = BTreeMap::new();
     let (mut refusals, mut commits) = (0, 0);
     let mut checked: (SimTime, usize) = (SimTime::ZERO, 0);
     while run.now() < FAULT + Span::secs(3) && run.step() {
@@ -127,6 +130,9 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
         for (index, node) in members.iter().map(|member| member.node()).enumerate() {
             let vote = node.vote().map(|id| usize::try_from(id.0 - 1).expect("a small id"));
             cast.extend(vote.map(|candidate| ((index, node.term()), candidate)));
+            if matches!(node.role(), Role::PreCandidate | Role::Candidate) {
+                offered.insert(index, (node.last().term, node.last().index));
+            }
         }
         let seen = run.seen().expect("an observed run");
         let event = seen.elections.events(ElectionGroup::Etcd).back().cloned();
@@ -143,7 +149,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
         // A later event of the same instant may change the voter, so each reason is checked only once.
         let refused: Vec<&ElectionRow> = new().filter(|row| row.is_refusal()).collect();
         let done = if checked.0 == run.now() { checked.1 } else { 0 };
-        refused.iter().skip(done).for_each(|row| check_refusal(row, &members));
+        refused.iter().skip(done).for_each(|row| check_refusal(row, &members, &offered));
         refusals += refused.len().saturating_sub(done);
         checked = (run.now(), refused.len());
         commits += new().filter(|row| row.step == ElectionStep::Committed).count();
