@@ -118,9 +118,12 @@ impl GroupLog<MemberProgress> {
             Role::PreCandidate if is_new_role || has_expired => Some((VoteKind::PreVote, term + 1)),
             Role::Candidate if is_new_role => Some((VoteKind::Vote, term)),
             Role::Leader if is_new_role => {
+                // Proposals that waited for a leader follow its first entry in the same step.
+                let is_own = |index: &u64| node.term_at(*index) == Some(term);
+                let entry = (0..=last).rev().take_while(is_own).last().unwrap_or(last);
                 let known = &mut self.members[member];
-                (known.uncommitted, known.unreachable) = (Some(last), 0);
-                self.push(at, member, ElectionEventKind::Won { term, entry: last });
+                (known.uncommitted, known.unreachable) = (Some(entry), 0);
+                self.push(at, member, ElectionEventKind::Won { term, entry });
                 None
             }
             Role::Follower | Role::PreCandidate | Role::Candidate | Role::Leader => None,
