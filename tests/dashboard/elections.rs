@@ -85,7 +85,7 @@ fn check_refusal(row: &ElectionRow, members: &[&Member], offered: &BTreeMap<usiz
     let (voter, (term, index)) = (members[row.peers[0].0].node(), offered[&row.lane]);
     let names = |id: Option<NodeId>| id.is_some_and(|id| row.label.contains(&format!("-{}", id.0)));
     let is_less =
-        |own: u64, other: u64| own < other && row.label.ends_with(&format!("{own} < {other}"));
+        |low: u64, high: u64| low < high && row.label.ends_with(&format!("{low} < {high}"));
     let reasons = [
         (ElectionStep::RefusesShortLog, is_less(index, voter.last().index)),
         (ElectionStep::RefusesOldLog, is_less(term, voter.last().term)),
