@@ -1,7 +1,7 @@
 //! The fields of the hidden structs of release 0.1.0, and the number of parameters of its hidden functions.
 //! Hidden types may grow, but never remove an entry from these lists.
 
-/// Reads each field.
+/// Fails to compile if a struct no longer has one of the listed public fields.
 macro_rules! fields {
     ($($($name:ident)::+ { $($field:ident)+ })+) => {
         $(const _: fn(&$($name)::+) = |value| { $(let _ = &value.$field;)+ };)+

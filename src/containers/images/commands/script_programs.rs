@@ -141,7 +141,8 @@ impl ScriptPrograms<'_> {
         call.assumes.then(|| self.model_program(call, files, effective, argv))
     }
 
-    /// Models a program from the catalogue and the tables of commands. `effective` has it as its command.
+    /// Models a program from the catalogue and the tables of commands. `effective` is a copy of the
+    /// container with this program as its command.
     fn model_program(
         &self,
         call: &ProgramCall<'_>,

@@ -203,7 +203,7 @@ impl ContainerFs<'_> {
     fn rejected_option(&self, options: &[String]) -> Option<String> {
         let (image, words) =
             (&self.container.image, options.iter().map(String::as_str).collect::<Vec<_>>());
-        // A module brings its own settings.
+        // A Redis module defines further settings, so an unknown name may be valid.
         if words.iter().any(|word| word.starts_with("--loadmodule")) {
             return None;
         }

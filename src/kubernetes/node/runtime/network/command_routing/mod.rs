@@ -46,7 +46,7 @@ pub trait ClusterNetwork {
     fn find(&self, kind: Kind, key: &ObjectKey) -> Option<Object>;
 }
 
-/// What routing a request leaves to the caller.
+/// The results of `route_request` that the cluster must record.
 #[non_exhaustive]
 pub struct RoutedRequest {
     /// The request, if it goes to the API server. It has not been sent.
