@@ -147,6 +147,23 @@ fn release_profile_optimizes_every_package() {
 }
 
 #[test]
+fn dev_profile_checks_overflows_and_every_debug_assertion() {
+    let dev = resolve_profile(&read_manifest(&root())["profile"], "dev");
+    assert_eq!(dev["overflow-checks"], Value::from(true));
+    for (folder, package) in publishable_packages().iter().filter(|(folder, _)| *folder != root()) {
+        let name = package["name"].as_str().unwrap();
+        let asserts =
+            |text: String| text.contains("debug_assert!") || text.contains("debug_assert_");
+        let setting = dev["package"].get(name).and_then(|table| table.get("debug-assertions"));
+        assert_eq!(
+            setting.and_then(Value::as_bool).unwrap_or(false),
+            rust_files(folder).iter().map(|file| read(file)).any(asserts),
+            "`{name}.debug-assertions` in [profile.dev.package] must say whether the package has any"
+        );
+    }
+}
+
+#[test]
 fn archives_and_benchmarks_fully_optimize_every_package() {
     let expected: Table = "opt-level = 3\ncodegen-units = 1\nlto = 'fat'\ndebug = false\n\
         debug-assertions = false\noverflow-checks = false\nincremental = false"

@@ -64,7 +64,7 @@ impl Variation {
     /// Schedules the added steps in a copy of a run that has not reached them yet. This avoids a second start
     /// of the cluster, but cannot leave out a step or change a setting.
     pub fn schedule_in(self, run: &mut Run) {
-        debug_assert!(self.omitted.is_empty() && self.setting.is_none(), "these need a new run");
+        assert!(self.omitted.is_empty() && self.setting.is_none(), "these need a new run");
         self.added.into_iter().for_each(|(at, step)| run.act_at(at, step));
     }
 
