@@ -26,6 +26,7 @@ use std::sync::LazyLock;
 use crate::cluster::{self, Configs, settings};
 use crate::diagnostic::Diagnostics;
 use crate::did_you_mean::find_similar_words;
+use crate::kernel::OrderedMap;
 use crate::simulation_texts::diagnostics::component_flags::{
     FlagFormat, SettingTypeName as Expected,
 };
@@ -91,6 +92,10 @@ static ALL: LazyLock<Vec<SettingInfo>> = LazyLock::new(|| {
         .map(|(component, flag, source, default)| SettingInfo { component, flag, source, default })
         .collect()
 });
+
+/// An index of [`ALL`]. A diagnosis looks up hundreds of full names for each frame of the dashboard.
+static BY_FULL_NAME: LazyLock<OrderedMap<String, &SettingInfo>> =
+    LazyLock::new(|| ALL.iter().map(|setting| (setting.full_name(), setting)).collect());
 
 /// An error from looking up a setting by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -225,6 +230,9 @@ pub fn find(name: &str) -> Result<SettingInfo, SettingLookupError> {
 
 /// Returns the settings with this name or, if there are none, the settings with this alias.
 fn settings_named(name: &str) -> Vec<&'static SettingInfo> {
+    if let Some(setting) = BY_FULL_NAME.get(name) {
+        return vec![setting];
+    }
     let (component, flag) = split_component(name);
     let candidates =
         || ALL.iter().filter(move |setting| component.is_none_or(|name| name == setting.component));
@@ -273,7 +281,12 @@ fn split_component(name: &str) -> (Option<&'static str>, &str) {
 
 /// Compares names, ignoring hyphens, underscores and case.
 fn names_match(name: &str, other: &str) -> bool {
-    normalized_chars(name).eq(normalized_chars(other))
+    // Most names differ in their first letter.
+    let differs = matches!(
+        (name.as_bytes(), other.as_bytes()),
+        ([left @ b'a'..=b'z', ..], [right @ b'a'..=b'z', ..]) if left != right
+    );
+    !differs && normalized_chars(name).eq(normalized_chars(other))
 }
 
 fn normalized_chars(name: &str) -> impl Iterator<Item = char> {

@@ -82,6 +82,7 @@ pub(crate) fn chapter_of_scenario(scenario: &str) -> Option<(String, usize)> {
     ];
     let relevance = |id: String| {
         let (_, text, _) = crate::course::chapter::chapter_source(&id, crate::ui_texts::Lang::Tr)?;
+        let text = Some(text).filter(|text| text.contains(scenario))?;
         let mentioned: usize = mentions.iter().map(|mention| text.matches(mention).count()).sum();
         (mentioned > 0).then(|| ((text.matches(&passage).count(), mentioned), id))
     };

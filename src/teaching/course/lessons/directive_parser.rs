@@ -56,7 +56,7 @@ pub fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
         let ChapterPart::Text(prose) = part else { continue };
         for (at, _) in prose.match_indices("{{#").chain(prose.match_indices("{{/")) {
             let tag = prose[at..].lines().next().unwrap_or_default();
-            if !is_inside_code_block(&text[..subslice_offset(text, tag)]) {
+            if !is_inside_code_block(&fence_offsets(text), subslice_offset(text, tag)) {
                 found.push((subslice_line_number(text, tag), tag));
             }
         }
@@ -69,11 +69,11 @@ pub fn unmatched_tags(text: &str) -> Vec<(usize, &str)> {
 /// Code blocks are skipped, so that the book can show directives.
 pub fn split_chapter(text: &str) -> Vec<ChapterPart<'_>> {
     let mut parts = Vec::new();
-    let (mut consumed, mut at) = (0, 0);
+    let (mut consumed, mut at, fences) = (0, 0, fence_offsets(text));
     while let Some(offset) = text[at..].find("{{#") {
         let start = at + offset;
         let Some((directive, end)) =
-            parse_directive(text, start).filter(|_| !is_inside_code_block(&text[..start]))
+            parse_directive(text, start).filter(|_| !is_inside_code_block(&fences, start))
         else {
             at = start + 3;
             continue;
@@ -127,10 +127,14 @@ fn parse_directive(text: &str, start: usize) -> Option<(Directive<'_>, usize)> {
     Some((Directive { word, args: args.trim(), body, line }, end))
 }
 
-/// Whether a fenced block is open at the end of `before`.
-fn is_inside_code_block(before: &str) -> bool {
-    before.contains("```")
-        && before.lines().filter(|line| line.trim_start().starts_with("```")).count() % 2 == 1
+/// The offsets of the lines that open or close a fenced block.
+fn fence_offsets(text: &str) -> Vec<usize> {
+    let fences = text.lines().filter(|line| line.trim_start().starts_with("```"));
+    fences.map(|line| subslice_offset(text, line)).collect()
+}
+
+fn is_inside_code_block(fences: &[usize], offset: usize) -> bool {
+    fences.partition_point(|fence| *fence < offset) % 2 == 1
 }
 
 /// Splits arguments at whitespace outside quotes: `a yer="b c"` becomes `a` and `yer=b c`.

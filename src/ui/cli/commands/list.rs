@@ -3,7 +3,7 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::course::chapter::localized_chapter;
+use crate::course::chapter::localized_front_matter;
 use crate::course::embedded_assets;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::kernel::{OrderedMap, StableSort as _};
@@ -44,12 +44,9 @@ impl Group {
             Group::Main => MinorCommandText::ListMain.text(lang).to_owned(),
             Group::Other => MinorCommandText::ListOther.text(lang).to_owned(),
             Group::Chapter(id) => {
-                let chapter = localized_chapter(id, lang).and_then(|loaded| loaded.value);
+                let head = localized_front_matter(id, lang);
                 let number = id.split('-').next().unwrap_or_default().trim_start_matches('0');
-                format!(
-                    "{number}. {}",
-                    chapter.as_ref().map_or(id.as_str(), |chapter| chapter.head.name(lang))
-                )
+                format!("{number}. {}", head.as_ref().map_or(id.as_str(), |head| head.name(lang)))
             }
         }
     }

@@ -67,9 +67,8 @@ pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
         };
         if exercise.chapter != chapter {
             chapter.clone_from(&exercise.chapter);
-            let head = course::chapter(&chapter).and_then(|loaded| loaded.value);
-            let name =
-                head.filter(|_| lang == Lang::En).map(|chapter| chapter.head.name(lang).to_owned());
+            let head = course::chapter::localized_front_matter(&chapter, Lang::Tr);
+            let name = head.filter(|_| lang == Lang::En).map(|head| head.name(lang).to_owned());
             screen.write_line(&format!("  {}", name.as_ref().unwrap_or(&chapter)));
         }
         let state = state_label(progress.state(id)).text(lang);

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::course::chapter::{FrontMatter, localized_chapter};
+use crate::course::chapter::{FrontMatter, localized_front_matter};
 use crate::course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{
@@ -219,9 +219,8 @@ fn format_progress(ui: &UiState, (done, total): (usize, usize)) -> Text {
 pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
     fn load_outline(id: &str) -> Option<ChapterOutline> {
         let head = chapter(id)?.value?.head;
-        let translated = localized_chapter(id, Lang::En).and_then(|loaded| loaded.value);
-        let english_title =
-            translated.as_ref().map_or(&head, |chapter| &chapter.head).name(Lang::En).to_owned();
+        let translated = localized_front_matter(id, Lang::En);
+        let english_title = translated.as_ref().unwrap_or(&head).name(Lang::En).to_owned();
         let questions = quiz::chapter_quiz(id).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
         let incidents = head.exercises.iter().filter(|id| is_incident(id)).cloned().collect();
