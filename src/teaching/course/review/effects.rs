@@ -78,6 +78,8 @@ pub(super) struct Finding {
     pub(super) lost_requests: u64,
     /// The requirements that the part breaks, or that still fail after a partial repair.
     pub(super) requirements: Vec<String>,
+    /// Whether one of the requirements would fail without the part too, but could then be repaired.
+    pub(super) blocks_repair: bool,
     /// Another part that has the same effect as this part.
     pub(super) alternative: Option<usize>,
     /// The part that undoes this part, or that this part undoes.
@@ -90,6 +92,7 @@ impl Finding {
             effect,
             lost_requests: 0,
             requirements: Vec::new(),
+            blocks_repair: false,
             alternative: None,
             counterpart: None,
         }
@@ -165,20 +168,38 @@ impl<'r> Replays<'r> {
         self.get(selection).map(|replay| replay.failed_checks.contains_key(check))
     }
 
-    /// The parts that make a check fail in the whole journal with `context`.
-    fn find_culprits(&mut self, check: &str, context: Selection) -> Vec<usize> {
-        let mut culprits: Vec<usize> = (0..self.count).collect();
-        culprits.retain(|part| {
-            let without = self.all & !(1 << part) | context;
+    /// Each of `parts` without which a check holds in `parts` with `context`.
+    fn find_decisive(&mut self, check: &str, parts: Selection, context: Selection) -> Selection {
+        let members = (0..self.count).filter(|part| parts & 1 << part != 0);
+        let decisive = members.filter(|part| {
+            let without = parts & !(1 << part) | context;
             self.get(without).is_some_and(|replay| replay.holds(check))
                 && (self.faithful(without).is_some() || self.breaks_alone(*part, check, context))
         });
-        // If several parts break the check, it fails without any one of them.
-        if culprits.is_empty() {
-            culprits
-                .extend((0..self.count).filter(|part| self.breaks_alone(*part, check, context)));
+        decisive.map(|part| 1 << part).sum()
+    }
+
+    /// The parts that make a check fail in the whole journal with `context`.
+    fn find_culprits(&mut self, check: &str, context: Selection) -> Selection {
+        let mut culprits = self.find_decisive(check, self.all, context);
+        if culprits != 0 {
+            return culprits;
         }
-        culprits
+        // If several parts break the check, it fails without any one of them.
+        let candidates = (0..self.count).filter(|part| self.breaks_alone(*part, check, context));
+        let candidates: Vec<Selection> = candidates.map(|part| 1 << part).collect();
+        let rest = self.all & !candidates.iter().sum::<Selection>();
+        // Others may break it only together, such as a Role and its binding.
+        if self.fails(rest | context, check) == Some(true) {
+            culprits = self.find_decisive(check, rest, context);
+        }
+        // A candidate is not to blame if one of the remaining parts undoes it.
+        let rest = rest & !culprits | context;
+        let lasting = candidates.iter().filter(|bit| self.fails(rest | *bit, check) != Some(false));
+        match culprits | lasting.sum::<Selection>() {
+            0 => candidates.iter().sum(),
+            culprits => culprits,
+        }
     }
 
     /// The smallest subset of `parts` in which no further check fails.
@@ -203,15 +224,18 @@ impl<'r> Replays<'r> {
     }
 
     pub(super) fn classify(&mut self) -> Vec<Finding> {
-        let mut broken = vec![Vec::new(); self.count];
+        let (mut broken, mut blocking) = (vec![Vec::new(); self.count], 0);
         for (check, requirement) in self.whole.failed_checks.clone() {
             let (mut culprits, reference) = (self.find_culprits(&check, 0), 1 << self.count);
             // A check that the fault breaks anyway is blamed on a part after which even the reference repair
             // fails it, such as deleting the policy that had to be corrected.
-            if culprits.is_empty() && self.fails(self.all | reference, &check) == Some(true) {
+            if culprits == 0 && self.fails(self.all | reference, &check) == Some(true) {
                 culprits = self.find_culprits(&check, reference);
+                blocking |= culprits;
             }
-            culprits.into_iter().for_each(|part| broken[part].push(requirement.clone()));
+            (0..self.count)
+                .filter(|part| culprits & 1 << part != 0)
+                .for_each(|part| broken[part].push(requirement.clone()));
         }
         let innocent =
             (0..self.count).filter(|part| broken[*part].is_empty()).map(|part| 1 << part).sum();
@@ -225,6 +249,7 @@ impl<'r> Replays<'r> {
             };
             Finding {
                 lost_requests: if cost > 0 { cost } else { finding.lost_requests },
+                blocks_repair: blocking & 1 << part != 0,
                 ..finding
             }
         };
@@ -250,6 +275,11 @@ impl<'r> Replays<'r> {
             );
         }
         match (without, pair) {
+            // In a failed attempt, the part may have undone only some of the damage. If it undoes all of it,
+            // `pair_undone` says so.
+            (Some(without), _) if without.is_worse_than(&whole) && !whole.is_solved() => {
+                Finding::helping(&whole)
+            }
             (Some(without), _) if without.is_worse_than(&whole) => Finding::new(Effect::Undoes),
             // Replayed alone, a command that is never undone loses requests until the end of the run. That
             // overstates its cost in the actual journal, so the number is ignored.

@@ -65,6 +65,8 @@ pub struct ReviewedCommand {
     pub counterpart: Option<usize>,
     /// The requirements that the command breaks, or that still fail after a partial repair.
     pub requirements: Vec<String>,
+    /// Whether the command prevents the repair of a requirement that the fault broke.
+    blocks_repair: bool,
     /// Whether the whole attempt passes.
     is_solved: bool,
 }
@@ -211,6 +213,7 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
             alternative: finding.alternative.map(|part| part * size + 1),
             counterpart: finding.counterpart.map(|part| part * size + 1),
             requirements: finding.requirements,
+            blocks_repair: finding.blocks_repair,
             is_solved,
         }
     });

@@ -34,6 +34,7 @@ crate::texts! {
         SameFailures { tr: "notu değiştirmedi; bu komut olmasa da aynı koşullar eksik kalırdı", en: "did not change the mark; the same requirements fail without it" },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
         Breaks { tr: "bozdukları: {requirements}", en: "it breaks {requirements}" },
+        Blocks { tr: "şunların sağlanmasını engelliyor: {requirements}", en: "it prevents meeting {requirements}" },
         WouldBreak { tr: "geri alınmasa bozacakları: {requirements}", en: "otherwise it would break {requirements}" },
         StillFails { tr: "hâlâ sağlanmayanlar: {requirements}", en: "still not met: {requirements}" },
         UndoneBy { tr: "{other}. komutla geri alındı", en: "undone by command {other}" },
@@ -107,6 +108,8 @@ impl ReviewedCommand {
                 ReviewText::StillFails
             } else if self.counterpart.is_some() {
                 ReviewText::WouldBreak
+            } else if self.blocks_repair {
+                ReviewText::Blocks
             } else {
                 ReviewText::Breaks
             };
