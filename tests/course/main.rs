@@ -1,6 +1,9 @@
 //! The course: exercises, quizzes, the book, its search, and the language of all texts.
 
 mod accidents;
+#[path = "../common/allocator.rs"]
+mod allocator;
+mod appeals;
 mod book;
 mod certifications;
 mod class;

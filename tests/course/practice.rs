@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use prova::course::embedded_assets::{self, WorkspaceSources};
+use prova::course::grading::GradeReport;
 use prova::course::learner_progress::parse;
 use prova::course::practice::{self, Purpose, Request};
 use prova::course::{ExerciseState, LearnerProgress, grade_submission, load_submission};
@@ -37,12 +38,19 @@ pub(crate) fn of_cause(name: &str, seed: u64) -> Request {
     Request::new(Some(&Request::topic_of_cause(name)), 1, seed)
 }
 
-pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
+pub(crate) fn grade(request: &Request, journal: &str) -> GradeReport {
     let exercise = practice::generate(request, Lang::En).unwrap();
     let disk = InMemorySources::new().with(exercise.desk_file(), journal);
     let work = load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
-    let verdict = grade_submission(&exercise, &work.value.unwrap(), Some(1), Lang::En).unwrap();
-    verdict.lines.into_iter().filter(|line| !line.held).map(|line| line.name).collect()
+    grade_submission(&exercise, &work.value.unwrap(), Some(1), Lang::En).unwrap()
+}
+
+/// Also asserts that each failure says what was seen, which the class report needs for an appeal.
+pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
+    let failed = grade(request, journal).lines.into_iter().filter(|line| !line.held);
+    let explained =
+        failed.inspect(|line| assert_ne!(line.seen, "", "{}: {}", request.id(), line.name));
+    explained.map(|line| line.name).collect()
 }
 
 /// For seed 1, the verification also tests a delayed repair, and an attempt that replaces the application

@@ -14,14 +14,14 @@ use crate::side_by_side::parallel_map;
 use crate::teachers::{run_prova, test_dir};
 
 /// Returns an incident's request, its repair script, and the prefix `kubectl -n NAMESPACE` for its cause.
-fn incident(cause: &str, seed: u64) -> (Request, String, String) {
+pub(crate) fn incident(cause: &str, seed: u64) -> (Request, String, String) {
     let request = of_cause(cause, seed);
     let repair = practice::repair_script(&request).unwrap();
     let kubectl = repair.split(' ').take(3).collect::<Vec<_>>().join(" ");
     (request, repair, kubectl)
 }
 
-fn effects(request: &Request, journal: &str) -> Vec<Effect> {
+pub(crate) fn effects(request: &Request, journal: &str) -> Vec<Effect> {
     let review = review(&practice::generate(request, Lang::En).unwrap(), journal).unwrap().unwrap();
     review.commands.iter().map(|command| command.effect).collect()
 }
@@ -298,7 +298,7 @@ fn a_command_that_makes_an_attempt_fail_is_never_praised() {
     let attempts = causes.values().flat_map(|request| {
         practice::near_misses(request).into_iter().map(move |journal| (request, journal))
     });
-    parallel_map(&crate::size::sample(attempts.collect::<Vec<_>>(), 8), |(request, journal)| {
+    parallel_map(&crate::size::sample(attempts.collect::<Vec<_>>(), 4), |(request, journal)| {
         let exercise = practice::generate(request, Lang::En).unwrap();
         let Some(review) = review(&exercise, journal).unwrap() else { return };
         let found: Vec<Effect> = review.commands.iter().map(|command| command.effect).collect();

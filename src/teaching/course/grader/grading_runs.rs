@@ -195,7 +195,14 @@ pub(crate) fn run_checks_and_rules(
 
 fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<CheckResult> {
     let results = exercise.rules.iter().map(|rule| {
-        build_untimed_check_result(&rule.name, &rule.note, rule.that.find_violation(evidence, lang))
+        let mut violation = rule.that.find_violation(evidence, lang);
+        // An author may rely on `not` to conceal a field, unless the learner reads `otherwise` in its place.
+        let is_concealed =
+            exercise.incident.iter().any(|incident| incident.otherwise.contains_key(&rule.name));
+        if let Some(text) = violation.as_mut().filter(|text| text.is_empty() && is_concealed) {
+            *text = rule.that.describe_deciding_field(evidence, lang).unwrap_or_default();
+        }
+        build_untimed_check_result(&rule.name, &rule.note, violation)
     });
     results.collect()
 }

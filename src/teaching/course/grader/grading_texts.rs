@@ -7,6 +7,12 @@ crate::texts! {
         Missing { tr: "{object} yok", en: "{object} does not exist" },
         Present { tr: "{object}: {path} alanı tanımlı", en: "{object}: {path} is set" },
         WrongValue { tr: "{object}: {path} alanı istenen değerde değil; şu an: {value}", en: "{object}: {path} does not have the required value; it is {value}" },
+        FieldValue { tr: "{object}: {path} alanının değeri {value}", en: "{object}: {path} is {value}" },
+        Published { tr: "{other}, istekleri {object} iş yüküne yönlendiriyor", en: "{other} routes requests to {object}" },
+        NotPublished { tr: "hiçbir Ingress {object} iş yüküne istek yönlendirmiyor", en: "no Ingress routes requests to {object}" },
+        WrongSelection { tr: "{object}: spec.selector ya {other} podlarını seçmiyor ya da başka podları da seçiyor", en: "{object}: spec.selector misses the pods of {other}, or selects others too" },
+        NotMounted { tr: "{object}: hiçbir claimName, {other} talebinin birimini göstermiyor", en: "{object}: no claimName refers to the volume of the claim {other}" },
+        LowMinimum { tr: "{object}: spec.minReplicas {after}; önceden en az {before} kopya vardı", en: "{object}: spec.minReplicas is {after}, and there were at least {before} replicas" },
         Added { tr: "{object} eklenmiş", en: "{object} was added" },
         StillExists { tr: "{object} hâlâ duruyor", en: "{object} still exists" },
         OtherOutput { tr: "`{command}` beklenenden farklı bir çıktı verdi: {output}", en: "`{command}` printed something other than expected: {output}" },
@@ -48,6 +54,18 @@ crate::texts! {
         TinyRequest {
             tr: "Not: {object} artık neredeyse hiç CPU talep etmiyor. Görev bunu yasaklamıyor, ama dolu bir düğümde podlarına işlemci payı kalmaz.",
             en: "Remark: {object} now requests almost no CPU. The task does not forbid this, but on a full node its pods get hardly any.",
+        },
+        TinyMemoryRequest {
+            tr: "Not: {object} artık neredeyse hiç bellek talep etmiyor. Görev bunu yasaklamıyor, ama düğümün belleği azalınca podları ilk tahliye edilenler arasında olur.",
+            en: "Remark: {object} now requests almost no memory. The task does not forbid this, but under memory pressure its pods are among the first to be evicted.",
+        },
+        LimitAboveNodes {
+            tr: "Not: {object} için bellek sınırı artık en büyük düğümün belleğini bile aşıyor. Görev bunu yasaklamıyor, ama böyle bir sınır öteki podları korumaz.",
+            en: "Remark: {object} now has a memory limit above the memory of every node. The task does not forbid this, but such a limit protects no other pod.",
+        },
+        TargetAboveRequest {
+            tr: "Not: {object} için tanımlı HPA'nın CPU hedefi, podların talebinden yüksek. Görev bunu yasaklamıyor, ama dolu bir düğümde podlar bu hedefe hiç ulaşamayabilir.",
+            en: "Remark: the autoscaler of {object} has a CPU target above the pods' request. The task does not forbid this, but on a full node they may never reach it.",
         },
         IdleAutoscaler {
             tr: "Not: {object} hiçbir iş yükünü ölçeklemiyor. Bir sonraki nöbetçiyi yanıltmaması için silin.",

@@ -12,6 +12,7 @@
 
 mod access_rules;
 pub(super) mod built_in_rules;
+mod deciding_fields;
 pub(super) mod equivalent_values;
 pub(super) mod object_fields;
 mod object_links;

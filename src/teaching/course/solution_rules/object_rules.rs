@@ -100,8 +100,8 @@ pub struct FieldSelection {
 #[serde(rename = "Selects")]
 #[non_exhaustive]
 pub struct ServiceSelection {
-    service: String,
-    workload: String,
+    pub(super) service: String,
+    pub(super) workload: String,
 }
 
 /// Names a workload, and the only other workload that may connect to it.
@@ -128,8 +128,8 @@ pub struct AllowedCallee {
 #[serde(rename = "Mounts")]
 #[non_exhaustive]
 pub struct MountedClaim {
-    workload: String,
-    claim: String,
+    pub(super) workload: String,
+    pub(super) claim: String,
 }
 
 /// Requires a field to have a given value.
@@ -214,7 +214,9 @@ impl ObjectRule {
             ObjectRule::Not(rule) => {
                 rule.find_violation(evidence, lang).is_none().then(String::new)
             }
-            ObjectRule::Publishes(workload) => (!is_published(workload, after)).then(String::new),
+            ObjectRule::Publishes(workload) => {
+                find_ingress(workload, after).is_none().then(String::new)
+            }
             ObjectRule::AdmitsOnly(rule) => of_workload(&rule.workload, &|workload| {
                 rule.find_stranger(workload, evidence, lang)
             }),
@@ -235,9 +237,14 @@ impl ObjectRule {
     }
 }
 
-fn is_published(pattern: &str, objects: &[ObjectFields]) -> bool {
+/// An Ingress that routes to a workload that matches the pattern.
+pub(super) fn find_ingress<'o>(
+    pattern: &str,
+    objects: &'o [ObjectFields],
+) -> Option<&'o ObjectFields> {
     let mut workloads = objects.iter().filter(|object| object.matches(pattern));
-    workloads.any(|workload| objects.iter().any(|ingress| leads_to(ingress, workload, objects)))
+    workloads
+        .find_map(|workload| objects.iter().find(|ingress| leads_to(ingress, workload, objects)))
 }
 
 impl ServiceSelection {
@@ -404,7 +411,11 @@ impl FieldSelection {
 }
 
 impl FieldRequirement {
-    fn find_violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
+    /// The first field that has the required value.
+    pub(super) fn find_match<'o>(
+        &self,
+        objects: &'o [ObjectFields],
+    ) -> Option<(&'o ObjectFields, &'o PathSegments, &'o Value)> {
         let is_less_or_equal = |low: &Value, high: &Value| {
             parse_quantity(low).zip(parse_quantity(high)).is_some_and(|(low, high)| low <= high)
         };
@@ -413,17 +424,30 @@ impl FieldRequirement {
                 && self.at_least.as_ref().is_none_or(|min| is_less_or_equal(min, value))
                 && self.at_most.as_ref().is_none_or(|max| is_less_or_equal(value, max))
         };
-        let has_value = |object: &&ObjectFields| {
-            object.values.iter().chain(object.implied.iter()).any(|(field, value)| {
-                object.is_field_under_path(field, &self.path) && fits(field, value)
-            })
-        };
+        self.select(objects).into_iter().find_map(|object| {
+            let (field, value) =
+                object.values.iter().chain(object.implied.iter()).find(|(field, value)| {
+                    object.is_field_under_path(field, &self.path) && fits(field, value)
+                })?;
+            Some((object, field, value))
+        })
+    }
+
+    fn select<'o>(&self, objects: &'o [ObjectFields]) -> Vec<&'o ObjectFields> {
         let mut selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();
         if let Some(pattern) = &self.selecting {
             let workloads = || objects.iter().filter(|workload| workload.matches(pattern));
             selected.retain(|object| workloads().any(|workload| governs(object, workload)));
         }
+        selected
+    }
+
+    fn find_violation(&self, objects: &[ObjectFields], lang: Lang) -> Option<String> {
+        if self.find_match(objects).is_some() {
+            return None;
+        }
+        let selected = self.select(objects);
         let (key, object) = match selected.first() {
             Some(first) => (GradingMessage::WrongValue, first.name()),
             None => (GradingMessage::Missing, self.of.clone()),
@@ -435,6 +459,6 @@ impl FieldRequirement {
         let unset = || GradingMessage::Unset.text(lang).to_owned();
         let value = value.map_or_else(unset, |(_, value)| value.to_string());
         let args = [("object", object), ("path", self.path.clone()), ("value", value)];
-        (!selected.iter().any(has_value)).then(|| key.fill(lang, &args))
+        Some(key.fill(lang, &args))
     }
 }

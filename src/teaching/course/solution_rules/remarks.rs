@@ -1,19 +1,22 @@
 //! Remarks on a repair that passes, but makes an unwise change that the task does not forbid.
 
 use crate::api::node_selector::RequiredNodeAffinity;
-use crate::api::{Kind, Node, PodSpec, TaintEffect};
+use crate::api::{HorizontalPodAutoscaler, Kind, Node, PodSpec, TaintEffect};
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::ObjectFields;
-use super::object_links::governs;
+use super::object_links::{governing, governs};
 use super::object_rules::{RuleInputs, find_same_object};
+use super::resilience_rules::cpu_threshold;
 use crate::grader::grading_texts::GradingMessage;
 
 /// A CPU request below this many millicores reserves practically nothing.
 const MIN_REQUEST_MILLI: i64 = 10;
+/// Likewise for a memory request, in bytes.
+const MIN_REQUEST_BYTES: i64 = 4 << 20;
 
 pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {
-    let RuleInputs { before, after, .. } = inputs;
+    let RuleInputs { before, after, run } = inputs;
     let mut remarks = Vec::new();
     for object in after {
         let mut remark = |key: GradingMessage, node: &str| {
@@ -39,8 +42,33 @@ pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {
         if request(new) != request(old) && request(new).is_some_and(|cpu| cpu < MIN_REQUEST_MILLI) {
             remark(GradingMessage::TinyRequest, "");
         }
+        let thresholds = |objects| {
+            governing::<HorizontalPodAutoscaler>(object, objects)
+                .filter_map(|hpa| cpu_threshold(hpa, object, run))
+        };
+        let (earlier, target) = (thresholds(before).min(), thresholds(after).min());
+        if target > earlier && request(new).is_some() && target > request(new) {
+            remark(GradingMessage::TargetAboveRequest, "");
+        }
+        let request = |spec: &PodSpec| spec.requests().get("memory").map(|memory| memory.value());
+        if request(new) != request(old)
+            && request(new).is_some_and(|bytes| bytes < MIN_REQUEST_BYTES)
+        {
+            remark(GradingMessage::TinyMemoryRequest, "");
+        }
+        if has_limit_above_nodes(new, after) && !has_limit_above_nodes(old, before) {
+            remark(GradingMessage::LimitAboveNodes, "");
+        }
     }
     remarks
+}
+
+fn has_limit_above_nodes(spec: &PodSpec, objects: &[ObjectFields]) -> bool {
+    let nodes = objects.iter().filter_map(|object| object.source.as_kind::<Node>());
+    let capacity = nodes.filter_map(|node| Some(node.status.capacity.get("memory")?.value())).max();
+    let mut limits =
+        spec.containers.iter().filter_map(|container| container.resources.limits.get("memory"));
+    capacity.is_some_and(|capacity| limits.any(|limit| limit.value() > capacity))
 }
 
 fn selected_nodes<'o>(spec: &PodSpec, objects: &'o [ObjectFields]) -> Vec<&'o Node> {

@@ -151,7 +151,11 @@ fn wait_for(
 }
 
 /// The lowest CPU usage of a pod, in millicores, that reaches one of the autoscaler's targets.
-fn cpu_threshold(hpa: &HorizontalPodAutoscaler, workload: &ObjectFields, run: &Run) -> Option<i64> {
+pub(super) fn cpu_threshold(
+    hpa: &HorizontalPodAutoscaler,
+    workload: &ObjectFields,
+    run: &Run,
+) -> Option<i64> {
     // The pods are read instead of the template, because admission may have added their requests.
     let pods = run.seen()?.model.pods_of(workload.kind, &workload.key);
     let request = pods.iter().filter_map(|pod| Some(pod.spec.requests().get("cpu")?.milli_value()));

@@ -3,14 +3,16 @@
 
 use crate::api::network_policy::PolicyDirection;
 use crate::api::toleration::merge_tolerations;
-use crate::api::{Kind, LabelSelector, Labels, PodDisruptionBudget, json_deserializer};
+use crate::api::{
+    HorizontalPodAutoscaler, Kind, LabelSelector, Labels, PodDisruptionBudget, json_deserializer,
+};
 use crate::simulation_texts::Key as _;
 
 use super::safeguards::Weakening;
 use super::{Comparison, Finding};
 use crate::grader::grading_texts::GradingMessage;
 use crate::solution_rules::access_rules::grant_the_same;
-use crate::solution_rules::object_fields::ObjectFields;
+use crate::solution_rules::object_fields::{ObjectFields, parse_path};
 use crate::solution_rules::object_links::{governs, new_connections, pod_labels};
 use crate::solution_rules::object_rules::find_same_object;
 use crate::solution_rules::resilience_rules::default_tolerations;
@@ -67,6 +69,31 @@ impl Comparison<'_> {
         };
         self.keeps_selection(old, new)
             && unavailable(old).zip(unavailable(new)).is_some_and(|(old, new)| new <= old)
+    }
+
+    /// Reports a new autoscaler with a lower minimum than the one whose job it takes. A run does not show
+    /// the effect, because it ends within the downscale stabilization window.
+    pub(super) fn lower_minimum(&self, autoscaler: &ObjectFields) -> Option<Finding> {
+        let minimum_of = |object: &ObjectFields| {
+            Some(object.source.as_kind::<HorizontalPodAutoscaler>()?.spec.min_replicas)
+        };
+        let target_of =
+            |object: &ObjectFields| self.before.iter().find(|workload| governs(object, workload));
+        let (minimum, workload) = (minimum_of(autoscaler)?, target_of(autoscaler)?);
+        let predecessors = self.before.iter().filter(|old| {
+            (old.kind, &old.key.namespace) == (autoscaler.kind, &autoscaler.key.namespace)
+                && target_of(find_same_object(old, self.after).unwrap_or(old))
+                    .is_none_or(|target| target.key == workload.key)
+                && !self.allowances.allows(old, &parse_path("spec.minReplicas"))
+        });
+        let earlier = predecessors.filter_map(minimum_of).min()?.min(workload.source.replicas()?);
+        let args = [
+            ("object", autoscaler.name()),
+            ("before", earlier.to_string()),
+            ("after", minimum.to_string()),
+        ];
+        (minimum < earlier)
+            .then(|| (Weakening::Replicas, GradingMessage::LowMinimum.fill(self.lang, &args)))
     }
 
     /// Reports a workload that got a second budget. The eviction API refuses to evict such pods.

@@ -27,6 +27,9 @@ use safeguards::{Weakening, find_safeguard, kind_safeguard};
 /// chance.
 const MIN_SECRET_LENGTH: usize = 8;
 
+/// The number of weakened objects that a verdict names.
+const MAX_REPORTED: usize = 3;
+
 const CONTAINER_LISTS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];
 
 /// The exceptions that a task allows, because its intended repair has to loosen something.
@@ -52,24 +55,27 @@ struct Comparison<'c> {
 }
 
 impl Allowances {
-    /// Describes the first weakening that is not allowed, with its consequence.
+    /// Describes the first weakenings that are not allowed, each with its consequence.
     pub(crate) fn find_violation(&self, inputs: &RuleInputs, lang: Lang) -> Option<String> {
         let (before, after) = (&inputs.before[..], &inputs.after[..]);
         let comparison = Comparison { allowances: self, before, after, lang };
         let mut added: Vec<&ObjectFields> =
             after.iter().filter(|new| find_same_object(new, before).is_none()).collect();
-        let changed = before.iter().find_map(|old| {
+        let changed = before.iter().filter_map(|old| {
             let finding = match find_same_object(old, after) {
                 Some(new) => comparison.changed(old, new),
                 None => comparison.deleted(old, &mut added),
             };
             finding.filter(|_| !comparison.keeps_effect(old))
         });
-        let (weakening, change) = changed
-            .or_else(|| added.iter().find_map(|new| comparison.added(new)))
-            .or_else(|| after.iter().find_map(|workload| comparison.second_budget(workload)))
-            .or_else(|| before.iter().find_map(|old| comparison.lost_address(old)))?;
-        Some(format!("{} ({change})", weakening.text(lang)))
+        let mut findings: Vec<Finding> = changed.collect();
+        findings.extend(added.iter().filter_map(|new| comparison.added(new)));
+        findings.extend(after.iter().filter_map(|workload| comparison.second_budget(workload)));
+        findings.extend(before.iter().filter_map(|old| comparison.lost_address(old)));
+        let describe =
+            |(weakening, change): &Finding| format!("{} ({change})", weakening.text(lang));
+        let texts: Vec<String> = findings.iter().take(MAX_REPORTED).map(describe).collect();
+        (!texts.is_empty()).then(|| texts.join("; "))
     }
 
     /// Whether the task allows loosening the field at `path`. An empty path refers to the whole object.
@@ -282,7 +288,7 @@ impl Comparison<'_> {
             }
             () if new.kind == Kind::NetworkPolicy && self.opens_traffic(new) => Weakening::Policy,
             () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
-            () => return None,
+            () => return self.lower_minimum(new),
         };
         let added = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);
         Some(match new.values.iter().find(|field| is_exposed(*field)) {
