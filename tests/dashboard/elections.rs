@@ -117,6 +117,18 @@ fn check_logs(picture: &ElectionPicture, members: &[&Member]) {
     }
 }
 
+/// In the latest round, no member saves its vote below the row in which it sends that vote.
+fn check_saved_before_sent(picture: &ElectionPicture) {
+    let mut saved_later = Vec::new();
+    let starts = [ElectionStep::Candidate, ElectionStep::AsksVote];
+    for row in picture.rows.iter().rev().take_while(|row| !starts.contains(&row.step)) {
+        saved_later.extend((row.step == ElectionStep::VoteSaved).then_some(row.lane));
+        let is_vote = [ElectionStep::GrantsVote, ElectionStep::LateVote].contains(&row.step);
+        let is_early = is_vote && row.peers.iter().any(|(voter, _)| saved_later.contains(voter));
+        assert!(!is_early, "{:#?}", picture.rows);
+    }
+}
+
 /// Checks the picture after every step of an election. Returns the numbers of refusals and first commits.
 fn check_run(plan: Arc<Plan>) -> (usize, usize) {
     let mut run = Run::new(plan, RunOptions::default()).expect("a valid plan");
@@ -145,6 +157,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
         }
         check_votes(&picture, &members, &cast);
         check_logs(&picture, &members);
+        check_saved_before_sent(&picture);
         let new = || picture.rows.iter().filter(|row| row.at == run.now());
         // A later event of the same instant may change the voter, so each reason is checked only once.
         let refused: Vec<&ElectionRow> = new().filter(|row| row.is_refusal()).collect();
@@ -166,6 +179,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
 fn picture_agrees_with_the_members_in_every_step_of_an_election() {
     let scenarios = [
         ("leader-election", 3),
+        ("leader-election", 5),
         ("split-vote", 3),
         ("split-vote", 5),
         ("stale-candidate", 3),
@@ -297,4 +311,33 @@ fn playback_holds_each_step_through_to_the_first_commit() {
         }
     }
     assert!(frames.iter().all(|count| *count >= 5), "{frames:?}");
+}
+
+#[test]
+fn playback_keeps_the_election_on_the_screen_up_to_the_scene_about_its_winner() {
+    for name in ["leader-election", "split-vote"] {
+        let mut app = open(name, DisplayOptions { size: (120, 36), ..English::options() });
+        keys(&mut app, "g 59s enter space");
+        let mut has_opened = false;
+        let has_paused_at_the_winner = (0..200).any(|_| {
+            app.tick(Span::millis(400));
+            let text = screen_text(&mut app);
+            assert!(!(has_opened && text.contains("what Kubernetes believes")), "{name}\n{text}");
+            has_opened |= text.contains("vote? log ends");
+            let is_paused = !app.is_playing();
+            keys(&mut app, if is_paused { "space" } else { "" });
+            is_paused && has_opened && text.contains("wins, 2 of 3")
+        });
+        assert!(has_paused_at_the_winner, "{name}");
+    }
+}
+
+#[test]
+fn notes_say_when_they_describe_another_seed() {
+    for seed in [None, Some(2)] {
+        let mut app = open_english("leader-election", 3, seed);
+        keys(&mut app, "g 65s enter");
+        let text = screen_text(&mut app);
+        assert_eq!(text.contains("Written for another seed"), seed.is_some(), "{text}");
+    }
 }

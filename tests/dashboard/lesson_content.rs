@@ -34,7 +34,13 @@ fn screens(id: &str, part: &str, count: usize) -> Vec<String> {
 
 #[test]
 fn split_vote_is_shown_in_the_raft_view() {
-    let text = &screens(RAFT, "scenario: \"split-vote\"", 2)[1];
+    let pages = screens(RAFT, "scenario: \"split-vote\"", 2);
+    assert!(
+        pages[1].contains("terms are wasted") && pages[1].contains("in term 6"),
+        "{}",
+        pages[1]
+    );
+    let text = &screens(RAFT, "It takes two votes", 2)[1];
     assert!(text.contains("─ etcd-3 ─") && text.matches("◆ candidate").count() == 2, "{text}");
 }
 

@@ -3,6 +3,8 @@
 //! Covers insta snapshots of every view at three sizes and in two languages, a walkthrough of the node
 //! failure, the plain transcript, and that navigation does not change a run.
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod answers;
 mod chart;
 #[path = "../common/mod.rs"]

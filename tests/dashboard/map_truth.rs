@@ -189,3 +189,28 @@ fn settings_are_found_by_the_terms_of_the_course() {
         assert!(text.contains(flag) && text.contains("değer"), "{text}");
     }
 }
+
+#[test]
+fn screens_state_only_what_holds_in_the_run() {
+    let fork = ": set space default-unreachable-toleration-seconds=30 enter end";
+    let rows: [(&str, &str, &str, &[&str]); 7] = [
+        // These kubelets cannot reach the load balancer, but their connections are still open.
+        ("isolated-leader", "g 59s enter", "n1 Ready", &["cut off from the API server"]),
+        // The last ten requests were answered by chance.
+        ("node-failure", "g 105s enter", "some pages fail", &["✔ pages load"]),
+        ("node-failure", fork, "Not met — While", &["(seen.", "300 seconds"]),
+        ("cluster-autoscaler", "g 1790s enter 1", "yedek1 was shut down", &["dead"]),
+        ("leader-election", "g 110s enter", "No scheduler leads", &["There is no"]),
+        ("leader-election", "g 70s enter down m", "start again", &["heal all"]),
+        ("isolated-leader", "g 65s enter down m end", "heal all", &[]),
+    ];
+    for (name, line, shown, absent) in rows {
+        let text = screen_after(&mut open(name, English::options()), line);
+        assert!(
+            text.contains(shown) && !absent.iter().any(|part| text.contains(part)),
+            "{name}: {line}\n{text}"
+        );
+    }
+    let text = screen_after(&mut open("leader-election", wide()), "g 70s enter down enter");
+    assert!(text.contains("etcd-3") && !text.contains("Latest Events"), "{text}");
+}

@@ -92,6 +92,14 @@ fn enter_opens_a_heading_and_its_replay_and_escape_returns() {
 }
 
 #[test]
+fn the_first_entry_is_selected_when_the_appendix_opens() {
+    let mut app = open(NOTES_APPENDIX, Lang::En);
+    keys(&mut app, "down enter");
+    let text = screen_text(&mut app);
+    assert!(text.contains("is a process that runs on every node"), "{text}");
+}
+
+#[test]
 fn every_chapter_ends_with_its_recap() {
     for id in chapter_ids() {
         assert_eq!([Lang::Tr, Lang::En].map(|lang| recap(&id, lang).len()), [3, 3], "{id}");

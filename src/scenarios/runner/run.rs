@@ -205,6 +205,11 @@ impl Run {
         &self.sim
     }
 
+    #[doc(hidden)]
+    pub fn active_faults(&self) -> &ActiveFaults {
+        &self.active
+    }
+
     /// Whether the cluster is so large that only the data needed for the verdict is recorded.
     pub fn is_large(&self) -> bool {
         self.plan.cluster.nodes.len() > LARGE_CLUSTER

@@ -163,8 +163,11 @@ impl<'r> LessonPanel<'r> {
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
         let passage = self.lesson.passages.get(self.current_passage().unwrap_or(0))?;
-        let first = passage
-            .blocks
+        // The times and counts of the original run need not hold in a fork.
+        let blocks = passage.blocks.clone();
+        let is_forked = self.original.is_some() && self.passage_bookmark(passage).is_some();
+        let blocks = if is_forked { without_timed_paragraphs(blocks) } else { blocks };
+        let first = blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
         let mut text = ProseBlock::Text(first.replace('`', ""));

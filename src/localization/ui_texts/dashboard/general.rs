@@ -184,6 +184,7 @@ crate::texts! {
         QuizHere { tr: "Sınama: {id}", en: "Quiz: {id}" },
         LessonBegins { tr: "{key_play} başlatır.", en: "{key_play} begins." },
         LessonAfter { tr: "Dersin devamı, alıştırma çözülünce açılır.", en: "The rest of the lesson opens when the exercise is solved." },
+        NotesOfOtherRun { tr: "(Başka tohum ya da ayar için yazıldı)", en: "(Written for another seed or setting)" },
         LessonGoesOn { tr: "{key_play} sürdürür; dersin devamı koşu ilerledikçe açılır.", en: "{key_play} goes on; the rest of the lesson opens when the run is there." },
         NotesGoOn { tr: "Notların devamı koşu ilerledikçe açılır ({key_play} oynatır).", en: "The rest of the notes opens when the run is there ({key_play} plays)." },
         BetHead { tr: "Önce tahmin edin", en: "Predict first" },

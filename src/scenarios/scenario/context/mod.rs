@@ -63,6 +63,14 @@ pub struct ActiveFaults {
     backups: OrderedMap<String, Backup>,
 }
 
+impl ActiveFaults {
+    /// Whether a `heal` step would end a fault.
+    #[doc(hidden)]
+    pub fn can_be_healed(&self) -> bool {
+        !self.cuts.is_empty() || !self.members.is_empty()
+    }
+}
+
 /// The operations available to a step while it executes.
 #[derive(Debug)]
 pub struct StepContext<'r> {

@@ -20,8 +20,9 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::App;
+use super::lesson_lookup::find_lesson;
 use super::menus::prompt_overlay::PromptKind;
-use super::open_scenario_state::{OpenScenario, find_lesson, short_name};
+use super::open_scenario_state::{OpenScenario, short_name};
 use super::ui_state::UiState;
 
 /// How long before the first timeline marker a lesson starts.
@@ -161,7 +162,8 @@ impl UiState {
         else {
             return;
         };
-        let (id, plan) = (session.lesson_source.0.as_deref(), session.timeline().run().plan());
+        let (id, plan) =
+            (session.lesson_source.0.as_deref(), session.branches[0].timeline.run().plan());
         session.lesson = find_lesson(id, lang, short_name(&session.name), plan);
         session.lesson_source.1 = lang;
     }

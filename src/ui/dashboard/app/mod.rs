@@ -29,6 +29,7 @@ mod exercises;
 mod host;
 mod input;
 mod kubectl_prompt;
+mod lesson_lookup;
 mod lesson_reader;
 mod lessons;
 mod menus;

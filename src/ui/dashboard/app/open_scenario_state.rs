@@ -4,18 +4,16 @@ use std::sync::Arc;
 
 use crate::api::Kind;
 use crate::cluster::BuildError;
-use crate::course::chapter::localized_chapter;
 use crate::course::embedded_assets::EmbeddedSources;
 use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::practice::Request;
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::{Chapter, embedded_assets};
-use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::views::VIEWS;
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{RunOptions, Timeline};
 use crate::scenario::check::LiveClusterState;
@@ -26,6 +24,7 @@ use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::ui_texts::Lang;
 
 use super::input::selection::PaneNavigation;
+use super::lesson_lookup::find_lesson;
 use super::lesson_reader::PauseAction;
 use super::playback::election_playback::ElectionPlayback;
 use super::playback::incremental_seek::PendingSeek;
@@ -153,42 +152,6 @@ pub(super) struct OpenScenario {
 pub(super) fn short_name(name: &str) -> &str {
     let file = name.rsplit('/').next().unwrap_or(name);
     file.strip_suffix(".ron").unwrap_or(file)
-}
-
-/// Returns the lesson with the given `id`, falling back to the lesson with the most passages about this
-/// scenario. If that lesson starts with a different scenario, its introduction is replaced.
-pub(super) fn find_lesson(
-    id: Option<&str>,
-    lang: Lang,
-    scenario: &str,
-    plan: &Plan,
-) -> Option<Chapter> {
-    let chapter = |id: &str| localized_chapter(id, lang);
-    if let Some(id) = id {
-        return chapter(id)?.value;
-    }
-    let relevance = |candidate: &Chapter| {
-        let is_relevant = |passage: &&crate::course::chapter::ChapterPassage| {
-            passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
-        };
-        candidate.passages.iter().filter(is_relevant).count()
-    };
-    let ids = embedded_assets::chapter_paths();
-    let ids = ids.iter().filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"));
-    let chapters = ids.filter_map(|id| chapter(id)?.value);
-    let mut candidates: Vec<Chapter> =
-        chapters.filter(|candidate| !candidate.head.draft && relevance(candidate) > 0).collect();
-    candidates.stable_sort_by_key(|candidate| std::cmp::Reverse(relevance(candidate)));
-    let mut found = candidates.into_iter().next()?;
-    // A passage about another seed would describe what this run does not show.
-    found.passages.retain(|passage| passage.marks.seed.is_none_or(|seed| seed == plan.seed));
-    let first = found.passages.iter().find_map(|passage| passage.moment.as_ref());
-    let begins = first.is_some_and(|moment| moment.scenario == scenario);
-    Some(if begins {
-        found
-    } else {
-        adapt_chapter_to_scenario(found, scenario, (&plan.title, &plan.notes))
-    })
 }
 
 impl OpenScenario {

@@ -119,7 +119,15 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         let is_diagnosed = report.verdict.status == VerdictStatus::Failed
             && (cx.hides_answers || !(0..run.plan().expect.len()).any(is_unmet));
         if is_healthy || head.more.is_empty() || !is_diagnosed {
-            head.more = reason;
+            // Without a label, the note of an unmet expectation would read as a fact.
+            let first =
+                report.verdict.reasons.iter().find(|reason| reason.status == VerdictStatus::Failed);
+            head.more =
+                if first.is_some_and(|first| matches!(first.cause, VerdictCause::Expectation(_))) {
+                    VerdictViewText::Unmet.fill(lang, &[("reason", reason)])
+                } else {
+                    reason
+                };
         }
         return;
     }

@@ -51,7 +51,7 @@ crate::texts! {
 
 crate::texts! {
     pub enum SchedulerHeadline {
-        NoScheduler { tr: "Çalışan zamanlayıcı yok; yeni podlar düğüm bekler.", en: "No scheduler is running, so new pods wait for a node." },
+        NoScheduler { tr: "Lider zamanlayıcı yok; yeni podlar düğüm bekler.", en: "No scheduler leads, so new pods wait for a node." },
         Waits { tr: "{pod} düğüm bekliyor.", en: "{pod} is waiting for a node." },
         WaitMany { tr: "{count} pod düğüm bekliyor.", en: "{count} pods are waiting for a node." },
         Unschedulable { tr: "Hiçbir düğüm uygun değil: {why}.", en: "No node is suitable: {why}." },

@@ -15,6 +15,7 @@ crate::texts! {
     pub enum VerdictViewText {
         NotYet { tr: "Sonuç, koşunun sonunda verilir. Sona gitmek için End tuşuna basın.", en: "The verdict is given at the end of the run. The End key goes there." },
         Short { tr: "Sonuç: {status}.", en: "Verdict: {status}." },
+        Unmet { tr: "Tutmayan beklenti — {reason}", en: "Not met — {reason}" },
         NoFaultSeen { tr: "Görünen bir sorun yok, ama sonuç belirsiz.", en: "No fault is seen, but the result is inconclusive." },
         ImagesAssumed { tr: "İmajların çekilebildiği varsayıldı.", en: "Images are assumed to be pullable." },
     }

@@ -1,7 +1,9 @@
 //! Diagnoses a node: the actual state of its machine, its status in Kubernetes, and its drain.
 
 use crate::api::well_known_constants::{self as names, NS_KUBE_NODE_LEASE};
-use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Pod, Str, Taint, TaintEffect};
+use crate::api::{
+    ConditionStatus, Kind, Lease, Node, ObjectKey, Pod, Resource as _, Str, Taint, TaintEffect,
+};
 use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, Slot};
 use crate::observe::{FactId, PodStateGroup};
@@ -52,7 +54,9 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
     let servers = (0..directory.counts().control_planes).map(ActorRole::ApiServer);
     let mut servers =
         servers.filter(|role| sim.state(directory.slot(*role)) == ActorState::Running).peekable();
-    if servers.peek().is_some() && (servers.all(is_severed) || is_severed(ActorRole::Balancer)) {
+    // The load balancer only picks the server of a new connection, so an open connection works without it.
+    let cannot_connect = || is_severed(ActorRole::Balancer) && !has_recent_heartbeat(run, name);
+    if servers.peek().is_some() && (servers.all(is_severed) || cannot_connect()) {
         return Some(MachineFault::Cut);
     }
     // In a large cluster, only the runtimes of nodes that have had a fault are inspected.
@@ -69,6 +73,15 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
         }
         ActorState::Running => Some(MachineFault::RuntimeDead),
     }
+}
+
+/// Whether a node's Lease was renewed within a third of its duration. The kubelet renews it after a quarter.
+fn has_recent_heartbeat(run: &Run, node: &str) -> bool {
+    let stored = run.sim().world().find(Kind::Lease, &ObjectKey::new(NS_KUBE_NODE_LEASE, node));
+    stored.as_ref().and_then(Lease::of).is_some_and(|lease| {
+        let duration = u64::from(lease.spec.lease_duration_seconds.unsigned_abs());
+        lease.spec.renew_time.is_some_and(|at| run.now().since(at.0).as_secs() * 3 < duration)
+    })
 }
 
 pub(super) fn format_taint(taint: &Taint) -> String {

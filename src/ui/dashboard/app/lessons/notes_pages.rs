@@ -12,7 +12,6 @@ use crate::dashboard::app::open_scenario_state::load_builtin_scenario;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::lesson_prose::{blocks_to_paragraphs, highlight_inline_code};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
-use crate::dashboard::selectable_lines::LineSelection;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -110,8 +109,7 @@ impl App {
         let Some(path) = parse_path(target) else { return };
         let [section, replay] = path[..] else {
             self.ui.home.open_detail_page(target.clone());
-            // The list begins at its introduction, and a heading's page at its first replay.
-            self.ui.home.selected = path.is_empty().then_some(LineSelection::Line(0, 0));
+            self.ui.home.selected = None;
             return;
         };
         let section = notes_sections(self.ui.display.lang).get(section);

@@ -117,7 +117,7 @@ fn is_possible(
     step: &str,
 ) -> bool {
     if !is_fault(step) && keyword(step) != "write" {
-        return true;
+        return keyword(step) != "heal" || session.timeline().run().active_faults().can_be_healed();
     }
     let (observation, sim) = (session.observation(), session.timeline().run().sim());
     let runs = |process: &str, node: &str| {

@@ -14,6 +14,9 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 /// and a Lease takes fifteen to expire.
 const RAFT_SPEED: u64 = 60;
 const LEASE_SPEED: u64 = 400;
+/// A decided election stays on the screen if playback pauses within this time, so that the map does not
+/// appear for a moment before a scene about the election.
+const NEAR_PAUSE: Span = Span::secs(1);
 /// The real time after which playback leaves an election that finds no winner.
 const PLAYBACK_TIMEOUT: Span = Span::secs(30);
 
@@ -114,9 +117,10 @@ impl OpenScenario {
             (election.phase.opened, election.can_be_won(self.timeline().run()));
         let speed = if election.group == ElectionGroup::Etcd { RAFT_SPEED } else { LEASE_SPEED };
         let span = std::mem::replace(&mut self.pending_time, Span::ZERO).scaled(speed, 100);
+        let is_over = !can_be_won && self.next_pause_time(self.now() + NEAR_PAUSE).is_none();
         if playback.elapsed >= PLAYBACK_TIMEOUT {
             (self.election, self.last_election) = (None, Some(opened));
-        } else if !can_be_won || self.now() >= self.timeline().end() || !self.is_picture_visible() {
+        } else if is_over || self.now() >= self.timeline().end() || !self.is_picture_visible() {
             self.election = None;
         } else {
             let to = (self.now() + span).min(self.timeline().end());

@@ -134,8 +134,13 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
     // The dots in a field path are not clause boundaries.
     let ends = text.match_indices(['.', ':', ';']);
     let ends = ends.filter(|(offset, _)| text[offset + 1..].starts_with(' '));
+    let is_balanced = |text: &str| text.matches('(').count() <= text.matches(')').count();
     let mut fits = ends
         .map(|(offset, _)| &text[..offset])
+        // A parenthesis is dropped whole.
+        .filter_map(
+            |start| if is_balanced(start) { Some(start) } else { Some(start.rsplit_once(" (")?.0) },
+        )
         .filter(|text| display_width(text) < available_width);
     // Do not cut the text after a label such as "Lost requests", which is meaningless without its value.
     let is_label = |start: &&str| {

@@ -307,12 +307,19 @@ impl RowBuilder<'_, '_> {
 
     /// Adds an answer to the row of the equal answers that the round has had.
     fn add_answer(&mut self, at: SimTime, step: Step, round: Round, peer: (usize, ArrowState)) {
-        let mut since_request = (self.drafts.iter_mut().rev())
-            .filter(|draft| draft.round == Some(round))
-            .take_while(|draft| draft.row.step != Step::AsksPreVote);
-        if let Some(Draft { row, .. }) = since_request.find(|draft| draft.row.step == step) {
+        let mut since_request = (self.drafts.iter().enumerate().rev())
+            .filter(|(_, draft)| draft.round == Some(round))
+            .take_while(|(_, draft)| draft.row.step != Step::AsksPreVote);
+        if let Some((index, _)) = since_request.find(|(_, draft)| draft.row.step == step) {
+            let row = &mut self.drafts[index].row;
+            let is_new = row.peers.iter().all(|(other, _)| *other != peer.0);
             row.peers.retain(|(other, _)| *other != peer.0);
             row.peers.push(peer);
+            // A vote must not stand above the row in which its voter saves it.
+            if is_new && matches!(step, Step::GrantsVote | Step::LateVote) {
+                row.at = at;
+                self.drafts[index..].rotate_left(1);
+            }
         } else {
             let row = &mut self.push((at, round.candidate), step, Some(round)).row;
             (row.peers, row.is_answer) = (vec![peer], true);

@@ -125,9 +125,22 @@ pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> 
         ElementState::Idle
     } else if lost == total || is_silent && lost > 1 {
         ElementState::Lost
-    } else if is_silent || is_recent && lost > 0 {
+    } else if is_silent || is_recent && (lost > 0 || has_dead_endpoint(cx, traffic)) {
         ElementState::Degraded
     } else {
         ElementState::Well
     }
+}
+
+/// Whether the client's requests can still be routed to a node that is down. If so, a series of answered
+/// requests is chance, and not the end of the outage.
+fn has_dead_endpoint(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> bool {
+    let (client, world) = (traffic.client(), cx.run.sim().world());
+    let is_down =
+        |node: &str| world.runtime_of(node).is_some_and(|slot| !is_process_running(cx, slot));
+    std::iter::once(&client.service).chain(client.through.iter()).any(|key| {
+        let slices = cx.seen.model.slices_of(key);
+        let mut endpoints = slices.iter().flat_map(|slice| &slice.endpoints);
+        endpoints.any(|endpoint| endpoint.conditions.ready && is_down(&endpoint.node_name))
+    })
 }

@@ -1,0 +1,74 @@
+//! Finds the chapter to show beside a scenario.
+
+use crate::course::chapter::{ChapterPassage, ProseBlock, chapter_source, localized_chapter};
+use crate::course::{Chapter, embedded_assets};
+use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
+use crate::scenario::Plan;
+use crate::ui_texts::dashboard::general::DashboardText;
+use crate::ui_texts::{Key as _, Lang};
+
+use super::open_scenario_state::load_builtin_scenario;
+
+/// Returns the lesson with the given `id`, falling back to the lesson with the most passages about this
+/// scenario. If that lesson starts with a different scenario, its introduction is replaced.
+pub(super) fn find_lesson(
+    id: Option<&str>,
+    lang: Lang,
+    scenario: &str,
+    plan: &Plan,
+) -> Option<Chapter> {
+    let mut found = match id {
+        Some(id) => localized_chapter(id, lang)?.value?,
+        None => most_relevant_chapter(lang, scenario)?,
+    };
+    warn_of_changed_run(&mut found, lang, scenario, plan);
+    if id.is_some() {
+        return Some(found);
+    }
+    // A passage about another seed would describe what this run does not show.
+    found.passages.retain(|passage| passage.marks.seed.is_none_or(|seed| seed == plan.seed));
+    let first = found.passages.iter().find(|passage| passage.moment.is_some());
+    Some(if first.is_some_and(|passage| is_about(passage, scenario)) {
+        found
+    } else {
+        adapt_chapter_to_scenario(found, scenario, (&plan.title, &plan.notes))
+    })
+}
+
+fn is_about(passage: &ChapterPassage, scenario: &str) -> bool {
+    passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
+}
+
+fn most_relevant_chapter(lang: Lang, scenario: &str) -> Option<Chapter> {
+    let relevance = |chapter: &Chapter| {
+        chapter.passages.iter().filter(|passage| is_about(passage, scenario)).count()
+    };
+    let paths = embedded_assets::chapter_paths();
+    paths
+        .iter()
+        .filter_map(|path| path.rsplit('/').next()?.strip_suffix(".md"))
+        // Searching the text first avoids parsing every chapter whenever a scenario is opened.
+        .filter(|id| chapter_source(id, lang).is_some_and(|(_, text, _)| text.contains(scenario)))
+        .filter_map(|id| localized_chapter(id, lang)?.value)
+        .filter(|chapter| !chapter.head.draft && relevance(chapter) > 0)
+        .min_by_key(|chapter| std::cmp::Reverse(relevance(chapter)))
+}
+
+/// Adds a warning to each passage that was written for another seed or other settings than the plan's.
+fn warn_of_changed_run(chapter: &mut Chapter, lang: Lang, scenario: &str, plan: &Plan) {
+    let Ok(original) = load_builtin_scenario(scenario, lang) else { return };
+    let is_changed = |passage: &ChapterPassage| {
+        passage.marks.seed.unwrap_or(original.plan.seed) != plan.seed
+            || original.plan.cluster.settings != plan.cluster.settings
+    };
+    for passage in chapter
+        .passages
+        .iter_mut()
+        .filter(|passage| is_about(passage, scenario) && is_changed(passage))
+    {
+        let first = passage.blocks.iter_mut().find(|block| matches!(block, ProseBlock::Text(_)));
+        if let Some(ProseBlock::Text(text)) = first {
+            *text = format!("{} {text}", DashboardText::NotesOfOtherRun.text(lang));
+        }
+    }
+}
