@@ -10,6 +10,8 @@ use std::process::{Output, Stdio};
 
 use serde_json::Value;
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod ask;
 mod catalog;
 mod control_plane;

@@ -1,5 +1,7 @@
 //! Tests of Raft, the etcd store and etcd clusters.
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod checked_properties;
 #[path = "../dialogue/mod.rs"]
 mod dialogue;

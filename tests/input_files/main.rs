@@ -1,5 +1,7 @@
 //! Tests with invalid and mutated input files.
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod dump_reader;
 mod fuzz;
 mod invalid;

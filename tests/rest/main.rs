@@ -1,5 +1,7 @@
 //! Tests of the REST API against simulated clusters.
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod client_writes;
 mod container_changes;
 mod defaults;

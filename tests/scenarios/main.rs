@@ -1,6 +1,8 @@
 //! Tests that every scenario loads without errors, meets its expectations and violates no invariant.
 
 mod additions;
+#[path = "../common/allocator.rs"]
+mod allocator;
 mod causes;
 #[path = "../common/mod.rs"]
 mod common;

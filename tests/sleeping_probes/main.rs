@@ -1,6 +1,8 @@
 //! Tests that skipping ("sleeping") probes is transparent: a run writes the same objects at the same times as
 //! one that executes every probe.
 
+#[path = "../common/allocator.rs"]
+mod allocator;
 #[path = "../common/mod.rs"]
 mod common;
 mod random_scenario;

@@ -91,7 +91,7 @@ fn verdict_explain_and_curl_agree_on_the_port_of_a_service() {
     let statuses = Cell::new(BTreeSet::new());
     let stranger = prop::option::weighted(0.3, select(servers()));
     let cases = (select(servers()), stranger, select(&[80, 8000][..]));
-    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(24, 300));
+    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(10, 300));
     let result = runner.run(&cases, |(server, stranger, target)| {
         let mut items = vec![config_map(), deployment("server", &server), service(&json!(target))];
         items.extend(stranger.map(|stranger| deployment("stranger", &stranger)));

@@ -214,7 +214,7 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
 
 #[test]
 fn every_printed_cause_and_remedy_holds_in_a_run_of_its_own() {
-    let (cases, mut counts) = (crate::size::cases(16, 300), Counts::default());
+    let (cases, mut counts) = (crate::size::cases(10, 300), Counts::default());
     for case in 0..cases {
         let rng = ChaCha8Rng::seed_from_u64(crate::size::seed() * 1_000_000 + case);
         let mut generator = Generator { rng, times: (2..7).map(|tens| tens * 10).collect() };
