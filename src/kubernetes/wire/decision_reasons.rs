@@ -32,7 +32,7 @@ pub enum DecisionReason {
     /// A ReplicaSet or ReplicationController chose pods to delete. They are compared with the pod that was
     /// ranked last, where that adds a criterion, and with the pod that would have been deleted next.
     PodDeletion(Vec<DeletionRanking>),
-    /// What holds a workload's rollout. `None` if it takes a step or has none left.
+    /// What blocks a workload's rollout. `None` if the rollout is progressing or complete.
     Rollout(Option<RolloutHold>),
     /// The API server rejected a pod of this controller.
     PodRejection(Option<Arc<AdmissionDenial>>),

@@ -49,7 +49,7 @@ impl Verdict {
         }
     }
 
-    /// Makes a verdict that has not failed inconclusive for each workload whose pods have not shown their result.
+    /// Unless the verdict has failed, marks it inconclusive for each workload whose outcome is not yet known.
     pub(super) fn add_unfinished_workloads(&mut self, run: &Run) {
         let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
             return;

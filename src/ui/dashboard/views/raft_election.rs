@@ -198,7 +198,7 @@ fn candidate_mark(candidate: &Member, voter: usize) -> VoteMark {
     }
 }
 
-/// A leader forgets its votes, so they are read from the row of its win.
+/// A leader discards its vote tally, so the votes are read from the `Won` row.
 fn winner_mark(rows: &[ElectionRow], voter: usize) -> VoteMark {
     let win = rows.iter().rfind(|row| row.step == ElectionStep::Won);
     let ballot = win.and_then(|row| row.ballots.iter().find(|(other, _)| *other == voter));

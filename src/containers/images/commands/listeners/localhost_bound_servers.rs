@@ -71,7 +71,7 @@ pub struct LoopbackBind {
     pub port: Option<i32>,
     /// Whether the container has no other address, so that all of its ports are affected.
     pub is_only_address: bool,
-    /// What the conclusion rests on, if it is not certain.
+    /// The assumption behind this result, if the result is uncertain.
     pub guess: Option<Guess>,
 }
 

@@ -211,7 +211,7 @@ fn check_sections(config: &NginxConfig) -> Result<(), String> {
             return Err(directive.error(&format!("upstream \"{name}\" may not have port {port}")));
         }
     }
-    // A directive that is not simulated may provide what the following checks miss.
+    // Skip these checks if a directive is not simulated, because it may supply the missing setting.
     for server in config.servers.iter().filter(|_| config.unknown.is_none()) {
         let blocks = [&config.http, &server.block];
         let keys = inherited(&blocks, "ssl_certificate_key").len();

@@ -179,7 +179,7 @@ impl Runtime {
             csi.and_then(|csi| csi["fsType"].as_str()).is_some_and(|kind| kind.starts_with("ext"));
         let mut volume = stored.unwrap_or_else(|| {
             let mut volume = Volume::new(Inode { mtime, ..root });
-            // Simplified: only a pod whose database minds `lost+found` gets it.
+            // Simplified: `lost+found` is created only if the pod's database requires an empty directory.
             let mut images = (0..u16::MAX).map_while(|index| {
                 ContainerImage::new(&self.config.catalog, pod, ContainerIndex(index))
             });

@@ -31,7 +31,7 @@ enum Attribution {
     HidingStep(usize),
     /// The problem also occurs without all steps.
     NoStep,
-    /// The problem remains without any one step, but not without all of them.
+    /// The problem remains if any single step is omitted, and disappears if all steps are omitted.
     NoSingleStep,
     /// The replays would exceed the limit of events.
     OverLimit,

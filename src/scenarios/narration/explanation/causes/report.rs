@@ -228,7 +228,8 @@ impl Causes {
             // Each of several steps may suffice, so the links between the step and the effect are kept.
             Attribution::NoSingleStep => false,
         };
-        // The chain of a component tells its latest election, which is true whatever caused its problem.
+        // A component's causal chain describes its latest election, which is accurate whatever caused the
+        // problem.
         let is_misleading = is_misleading && (problem.object().is_some() || problem.is_loss(run));
         let causes = self.steps_of(problem, run, lang);
         if is_misleading {

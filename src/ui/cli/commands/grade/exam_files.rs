@@ -20,8 +20,8 @@ use crate::cli::windows_support::display_path;
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
 const MAX_DEPTH: usize = 8;
 const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "rar", "7z", "gz", "tar", "tgz", "xz", "bz2"];
-/// The results of a student without a usable file. Of several the later counts, so that a student gets no
-/// 0 while one of their files is unread.
+/// The results for a student without a usable file, in ascending priority. `not-graded` is last, so that a
+/// student does not get 0 while one of their files could not be read.
 const PROBLEMS: [&str; 4] = ["missing", "invalid", "other-code", "not-graded"];
 
 /// Why a file cannot be used: one of [`PROBLEMS`], and the reason.

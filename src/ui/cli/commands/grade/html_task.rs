@@ -64,7 +64,8 @@ fn block(heading: GradeCommandText, tag: &str, content: &str, lang: Lang) -> Str
     format!("<h4>{}</h4>\n<{tag}>{content}</{tag}>\n", escape(heading.text(lang)))
 }
 
-/// A command as it was typed, and its requests. They are folded if the command's line says everything.
+/// Renders a typed command and its API requests. The requests are collapsed if the command line contains the
+/// whole input.
 fn command_html(command: &Value, lang: Lang) -> String {
     let text = text_of(&command["text"]);
     let requests = escape(&items(&command["requests"]).map(text_of).collect::<Vec<_>>().join("\n"));

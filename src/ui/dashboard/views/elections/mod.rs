@@ -83,7 +83,7 @@ impl<'a> Election<'a> {
     /// The election that the Raft view shows: etcd's, unless a Lease lost its holder after etcd settled.
     pub(crate) fn shown(seen: &'a Observation) -> Self {
         let raft = Election::latest(seen, ElectionGroup::Etcd);
-        // A machine's crash takes an etcd follower and a Lease holder at the same instant.
+        // A machine crash can stop an etcd follower and a Lease holder at the same instant.
         let is_later = |opened: SimTime| {
             raft.events.last().is_none_or(|last| {
                 last.at < opened

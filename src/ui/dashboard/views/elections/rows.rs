@@ -375,7 +375,7 @@ impl RowBuilder<'_, '_> {
         self.add_request(event.at, Step::FirstEntry, leadership);
     }
 
-    /// Only a standby's latest fruitless read has a row.
+    /// Adds a row for a standby's read of the Lease, replacing its earlier row with the same result.
     fn add_read(&mut self, event: &ElectionEvent, waited: Span, duration: Span) {
         let step = match waited {
             Span::ZERO => Step::SeesRenewal,
