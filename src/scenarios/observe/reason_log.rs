@@ -1,6 +1,6 @@
 //! The history of the reasons that components recorded for their decisions, by object.
 //!
-//! A reason is not a fact: it neither appears in the story of a run nor causes anything.
+//! Unlike a fact (a recorded simulation event), a reason is not narrated and is never a cause.
 
 use std::sync::Arc;
 

@@ -276,7 +276,7 @@ fn has_restarted_recently(container: &ContainerStatus, now: SimTime) -> bool {
     now.since(runs.started_at.0) <= add_run_time_margin(before)
 }
 
-/// Whether a pod has failed, and its replacement has not yet run for longer than it did.
+/// Whether a pod has failed, and the time since then is at most its run time plus a margin.
 #[doc(hidden)]
 pub fn has_failed_recently(pod: &Pod, now: SimTime) -> bool {
     if pod.status.phase != PodPhase::Failed {

@@ -1,8 +1,8 @@
-//! Replays variations of one run within a limit of events, and remembers what each replay showed.
+//! Replays variations of one run within an event limit, and caches the results.
 //!
-//! A search over replays is an ordinary function that calls [`Replays::result`] and passes an [`Interruption`]
-//! on. A front end that must stay responsive allows it a few events at a time and calls it again. The finished
-//! replays are then answered from memory, so the result does not depend on how the work was divided.
+//! A search over replays is an ordinary function that calls [`Replays::result`] and propagates any
+//! [`Interruption`]. To stay responsive, a front end calls it repeatedly with a small event budget. Finished
+//! replays are read from the cache, so the result does not depend on how the work was divided.
 
 use crate::kernel::SimTime;
 
@@ -17,7 +17,7 @@ pub const MAX_REPLAYED_EVENTS: u64 = 4_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Interruption {
-    /// The events of the last [`Replays::allow`] are used up. The next call continues the replay.
+    /// The event budget set by [`Replays::allow`] is exhausted. The next call resumes the replay.
     Paused,
     /// The search would exceed [`MAX_REPLAYED_EVENTS`].
     OverLimit,
@@ -45,7 +45,7 @@ pub struct Replays<R> {
 }
 
 impl<R: Clone + Default> Replays<R> {
-    /// Prepares replays of `original`. A large cluster gets none, because one would double the time of a run.
+    /// Prepares replays of `original`. Large clusters are not replayed, as that would double the run time.
     pub fn new(original: &Run) -> Self {
         Replays {
             original: original.clone(),
@@ -103,7 +103,7 @@ impl<R: Clone + Default> Replays<R> {
 
     fn start(&mut self, key: ReplayKey) -> Result<Box<ActiveReplay<R>>, Interruption> {
         self.check_limits()?;
-        // The cluster was built once already, and neither a step nor a checked setting can prevent that.
+        // This cannot fail: the cluster was built before, and steps and validated settings cannot break that.
         let mut run = key.0.start(&self.original).ok_or(Interruption::OverLimit)?;
         run.skip_inspection();
         Ok(Box::new(ActiveReplay { key, run, next_stop: 0, result: R::default() }))

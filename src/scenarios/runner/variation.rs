@@ -1,7 +1,7 @@
 //! Runs a scenario again with a change. Causes, remedies, `ask`, the review of incidents and the dashboard's
 //! forks all describe their change as a [`Variation`].
 //!
-//! Invariant: a variation gives the run that the scenario file gives after the same edit.
+//! Invariant: a variation produces the same run as making the same edit in the scenario file.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;

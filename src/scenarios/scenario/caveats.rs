@@ -110,7 +110,7 @@ pub struct Caveat {
 
 const EXTERNAL_NAME: &str = "spec.externalName";
 
-/// The start of the field of a caveat about a Service that selects a pod without ports.
+/// The `field` prefix of caveats about a Service that selects a pod without ports.
 const PORTLESS_POD: &str = "spec.selector (";
 
 pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
@@ -339,7 +339,7 @@ impl Caveat {
         &self.subject
     }
 
-    /// Whether the caveat predicts a closed port or an endless Job, which a run shows once it has the pods.
+    /// Whether the caveat predicts a closed port or an endless Job. A run can verify both once pods exist.
     #[doc(hidden)]
     pub fn is_prediction(&self) -> bool {
         self.turn == CaveatKind::Closed || self.field.ends_with("(∞)")

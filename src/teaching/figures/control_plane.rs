@@ -14,7 +14,7 @@ use super::{fault_controls, parts};
 
 pub(super) const ROW_HEIGHT: i32 = parts::PROCESS_HEIGHT + 4;
 
-/// What a running process is to the other replicas of its component.
+/// The leader election status of a running process.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mark {
     Leader,
@@ -27,7 +27,7 @@ impl Mark {
     fn of(process: &ProcessView, all: &[&ProcessView], cluster: &ClusterPicture) -> Option<Mark> {
         let replicas = || all.iter().filter(|other| is_same_component(process, other));
         let has_lease = matches!(process.role, ActorRole::Scheduler(_) | ActorRole::Controllers(_));
-        // The first election, while the cluster starts, is no outage.
+        // The initial election at cluster startup does not count as an outage.
         let is_outage = cluster.shut.is_some() || !cluster.idle.is_empty();
         match replicas().any(|replica| replica.is_leader) {
             _ if !process.is_running => None,

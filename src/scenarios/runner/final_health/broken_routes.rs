@@ -31,8 +31,8 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
     })
 }
 
-/// The Ingresses whose `ingressClassName` names no IngressClass. This is no failure, because the class usually
-/// comes with the controller, which is deployed separately.
+/// The Ingresses whose `ingressClassName` matches no IngressClass. This is not a failure, because the class
+/// is usually installed with the controller, which is deployed separately.
 pub(crate) fn missing_ingress_classes(run: &Run) -> Vec<(ObjectId, UnhealthyReason)> {
     let Some(observation) = run.seen() else { return Vec::new() };
     let missing = observation.model.all(Kind::Ingress).filter_map(|ingress| {

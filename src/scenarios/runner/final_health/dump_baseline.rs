@@ -43,8 +43,8 @@ fn had_endpoints(object: &Object, snapshot: &InitialSnapshot) -> bool {
 }
 
 /// Removes and returns the objects that were already unhealthy in the cluster dump and were not reapplied,
-/// except for workloads and Services that have since lost working pods. `unresponsive` lists the pods that are reported as
-/// ready but do not work.
+/// except for workloads and Services that have since lost working pods. `unresponsive` lists the pods that
+/// are reported as ready but do not work.
 pub(super) fn remove_preexisting_failures(
     down: &mut OrderedMap<ObjectId, UnhealthyReason>,
     plan: &Plan,

@@ -1,4 +1,4 @@
-//! Finds what is wrong with a pod although its status is healthy.
+//! Detects problems in pods that report a healthy status.
 
 use crate::Run;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
@@ -15,7 +15,7 @@ pub const OVERLOAD_LATENCY: Span = Span::millis(250);
 
 const RESIZE_PENDING: &str = "PodResizePending";
 
-/// Why a ready pod does not work as its manifest asks.
+/// Why a ready pod is degraded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PodDegradation {
     Slow,
@@ -32,7 +32,7 @@ pub enum JobObstacle {
     MissingService(ObjectKey),
 }
 
-/// `activity` is the state of the pod's processes. A resize that was pending in the cluster dump does not count.
+/// `activity` is the state of the pod's processes. A resize already pending in the cluster dump is ignored.
 pub fn degradation(run: &Run, pod: &Pod, activity: PodActivity) -> Option<PodDegradation> {
     let is_pending = |pod: &Pod| pod.status.conditions.get(RESIZE_PENDING).is_some();
     let was_pending = || {

@@ -49,7 +49,7 @@ impl BrokenTargetPort<'_> {
         target_of(self.port)
     }
 
-    /// A port without endpoints is only likely to matter, because charts leave such ports for optional features.
+    /// A port without endpoints is only `Likely`, because charts often declare ports for optional features.
     pub fn evidence(&self) -> PortEvidence {
         self.closed.as_ref().map_or(PortEvidence::Likely, |closed| closed.evidence)
     }
@@ -148,7 +148,7 @@ fn may_have_skipped_a_server(run: &Run, pod: &Pod, has_no_port: bool) -> bool {
     })
 }
 
-/// Finds the most certain port of a Service at which one of its `ready` pods refuses connections.
+/// Finds the Service port with the strongest evidence that one of the `ready` pods refuses connections.
 pub fn broken_target_port<'m>(
     run: &Run,
     service: &'m Service,
@@ -165,7 +165,7 @@ pub fn broken_target_port<'m>(
     let first = *pods.first().filter(|_| service.spec.kind != ServiceType::ExternalName)?;
     let mut broken = Vec::new();
     for port in &service.spec.ports {
-        // A pod that does not declare a named port is no endpoint for it.
+        // A pod that does not declare a named port is not an endpoint for that port.
         let numbers = pods.iter().filter_map(|pod| {
             Some((*pod, pod.spec.resolve_port(&target_of(port), &port.protocol)?))
         });

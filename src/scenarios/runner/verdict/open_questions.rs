@@ -1,5 +1,5 @@
-//! Finds what the end of a run without expectations leaves undecided: ports of unknown programs, pod templates
-//! that are held back, and Jobs that still wait for a condition.
+//! Finds inconclusive results at the end of a run without expectations: ports of unknown programs, blocked
+//! rollouts, and Jobs that are still waiting for a condition.
 
 use prova_shell::{Guess, GuessKind};
 

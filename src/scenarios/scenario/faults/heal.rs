@@ -37,7 +37,7 @@ impl StepAction for Heal {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let name = self.name.as_ref().map(|name| name.value.as_str());
-        // A name is in the language of the scenario's author, and does not say what is healed.
+        // Describe the fault, because its name is not translated and does not identify what is healed.
         let target = name.map_or("*".to_owned(), |name| cx.describe_named_fault(name));
         cx.tell(&HEALED, target, &[]);
         cx.heal(name);

@@ -26,7 +26,7 @@ impl RestContext<'_> {
         let age = now.since(created).as_nanos();
         let renewed =
             created + Span::nanos(age - age % RENEWAL_PERIOD.as_nanos()) + CREATION_MARGIN;
-        // The UID of a deleted account is lost, so the pod's UID stands for it: it matches no account either.
+        // A deleted account's UID is not stored, so use the pod's UID, which also matches no account.
         let uid = match world.find(Kind::ServiceAccount, &account) {
             Some(found) if found.meta().creation_timestamp.is_none_or(|time| time.0 <= renewed) => {
                 found.meta().uid

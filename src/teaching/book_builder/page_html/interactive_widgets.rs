@@ -247,8 +247,8 @@ pub fn render_slider(slider: &SliderSpec, rows: &[Vec<Option<u64>>]) -> String {
     render_localized_slider(Lang::Tr, slider, rows)
 }
 
-/// The attributes with which the workbench replays the measured period. A table of the worst of several
-/// seeds has none, because one run would contradict it.
+/// The HTML attributes that let the workbench replay the measured period. `None` if the table shows the worst
+/// result of several seeds, because a single run would not match it.
 fn slider_scene(slider: &SliderSpec) -> Option<String> {
     const LEAD_IN_MILLIS: u64 = 10_000;
     let numbers = || slider.shows.iter().filter(|_| slider.seeds <= 1);

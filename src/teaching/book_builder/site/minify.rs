@@ -68,7 +68,7 @@ fn strip_optional_quotes(tag: &str) -> String {
     out + rest
 }
 
-/// Each plot brings the same style sheet, which applies to the whole page, so the first one is enough.
+/// Keeps only the first copy of the style sheet that each plot embeds, since it applies to the whole page.
 fn strip_repeated_styles(page: &str) -> String {
     let mut parts = page.split("<style>");
     let (mut out, mut seen) = (parts.next().unwrap_or_default().to_owned(), Vec::new());

@@ -15,7 +15,7 @@ use crate::lessons::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backtic
 /// The appendix's file name, which `--lesson` takes.
 pub const NOTES_APPENDIX: &str = "ek-notlar";
 
-/// A heading of the appendix and what stands under it.
+/// A heading of the appendix and its content.
 #[derive(Clone, Debug)]
 pub struct NotesSection {
     /// The heading's level. Level 3 is a heading of the notes.
@@ -81,7 +81,7 @@ fn parse_section(text: &str, corrections: &[Correction]) -> NotesSection {
     }
 }
 
-/// The replay behind a link to a passage (`#an-…`), a scene, a drawing or a figure of the book.
+/// Resolves a link to a passage (`#an-…`), scene, drawing or figure of the book to its replay.
 pub fn resolve_link(link: &str) -> Option<Replay> {
     static SPECS: LazyLock<Vec<(String, SyntaxNode)>> = LazyLock::new(|| parse_ron_files(&STAGES));
     let (page, anchor) = link.split_once('#')?;
@@ -130,7 +130,7 @@ pub fn resolve_link(link: &str) -> Option<Replay> {
     })
 }
 
-/// The corrections, with the English that the chapters' overlays give them.
+/// The corrections in `lang`. English translations come from the chapters' overlays.
 fn localized_corrections(lang: Lang) -> Vec<Correction> {
     let loaded = course_note_corrections::parse("corrections.ron", CORRECTIONS);
     let mut corrections = loaded.value.unwrap_or_default();

@@ -53,7 +53,7 @@ fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
     }
 }
 
-/// States the first count of ready replicas in an observation that is too low. It reveals no cause, and it
+/// Describes the first ready replica count in `seen` that is too low. Without revealing a cause, this
 /// explains why a workload that was scaled down fails although all of its pods are ready.
 fn replica_shortfall(seen: &str, lang: Lang) -> Option<String> {
     seen.split("; ").find_map(|part| {
@@ -178,7 +178,7 @@ impl GradeReport {
         });
     }
 
-    /// The merged result of the two-choice questions. A count of passed results would be wrong beside it.
+    /// The merged result of the two-choice questions. If present, a count of passed results would be wrong.
     #[doc(hidden)]
     pub fn joined_answers(&self) -> Option<&CheckResult> {
         self.lines.iter().find(|line| line.name.is_empty() && line.sides.is_some())

@@ -18,7 +18,7 @@ use crate::assets::ron_loader::RonLoader;
 const FRONT_MATTER_START: &str = "<!-- ders";
 const FRONT_MATTER_END: &str = "-->";
 
-/// The wording of a bad moment whose fault is one of its marks.
+/// The diagnostic text for a scene directive with an invalid mark.
 static BAD_MARK: CodeText = CodeText {
     message: LocalizedText {
         tr: "`{found}` geçerli bir sahne işareti değil",

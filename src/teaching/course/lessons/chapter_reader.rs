@@ -102,7 +102,7 @@ impl<'t> ChapterReader<'t> {
         }
     }
 
-    /// Errors: the wrong mark, or `None` if the directive names no moment.
+    /// Errors: the invalid mark, or `None` if the directive is unclosed or lacks a name or bookmark.
     fn add_scene(&mut self, directive: &Directive<'t>) -> Result<(), Option<String>> {
         // Without its closing braces, a directive extends to those of the next one.
         if directive.args.contains("{{") {
@@ -146,7 +146,7 @@ impl<'t> ChapterReader<'t> {
         passage.blocks.pop_if(|block| is_paragraph(block))
     }
 
-    /// Gives the start of the pending text to the open scene or commands, and makes the rest plain text.
+    /// Appends the first pending blocks to the open scene or command passage, and the rest as plain text.
     fn add_markdown(&mut self, precedes_listing: bool) {
         let blocks = parse_blocks_keeping_backticks(&std::mem::take(&mut self.markdown));
         let mut rest = blocks.as_slice();

@@ -85,7 +85,8 @@ pub struct WatchStep {
     pub scenario: String,
     /// The start time of the book's animated scene, if this segment belongs to one.
     pub from: Option<SimTime>,
-    /// The bookmark or time from which the picture of `marks` is sought. `None` means the end of the run.
+    /// The bookmark or time at which the search for a frame matching `marks` starts. `None` means the end of
+    /// the run.
     pub to: Option<String>,
     /// The text shown at the end of the segment.
     pub passage: Vec<TextBlock>,

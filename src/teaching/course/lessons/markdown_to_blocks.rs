@@ -67,7 +67,7 @@ fn convert_to_blocks(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
 pub(super) fn push_plain_text(out: &mut String, part: &ChapterPart<'_>) {
     match part {
         ChapterPart::Text(text) => {
-            // Drop tags that have no partner, except in a code block.
+            // Drop unmatched tags, except in a code block.
             let mut rest = *text;
             while let Some((before, tag)) = rest.split_once("{{").filter(|_| !text.contains("```"))
             {

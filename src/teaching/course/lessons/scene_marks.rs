@@ -1,4 +1,4 @@
-//! The marks of a scene directive: its view, what the picture must show, and whether the clock goes back.
+//! The marks of a scene directive: its view, the conditions on the picture, and whether playback rewinds.
 
 use std::ops::RangeInclusive;
 

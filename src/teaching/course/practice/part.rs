@@ -24,7 +24,7 @@ pub(super) const BODY_FIELDS: &str = "title story objects before later stage pro
     symptom hints repair may_change may_add checks rules cases waives almost also_right why real";
 /// The default time that replacement pods get to start. A cause can override it.
 const RESTART_TIME: Span = Span::secs(25);
-/// The least time when every role is replaced. A database needs 20 s if its volume moves to another node.
+/// The minimum time to restart all roles. A database needs 20 s if its volume moves to another node.
 const FULL_RESTART_TIME: Span = Span::secs(35);
 /// How long the replacement pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);

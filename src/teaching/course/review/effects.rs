@@ -16,10 +16,10 @@ pub(super) type Selection = u32;
 
 /// The maximum number of passes in the search for a smallest journal.
 const MAX_PASSES: usize = 3;
-/// Any command shifts the random latencies, and with them the moment of recovery. So the requests of this
-/// many seconds, and at least this many requests, are lost or saved by chance.
+/// The noise threshold for lost requests: this many seconds of traffic, and at least this many requests. Any
+/// command changes the random latencies, and therefore the recovery time.
 const CHANCE: u64 = 2;
-/// Two outages are similar if they differ by at most this many times what chance explains.
+/// Two outages are similar if they differ by at most this multiple of the noise threshold.
 const SIMILAR_OUTAGE: u64 = 10;
 
 /// The result of one replay.
@@ -64,7 +64,7 @@ impl Replay {
         CHANCE * self.requests_per_second.max(1)
     }
 
-    /// How many more requests are lost here than in `other`, or 0 if chance explains the difference.
+    /// How many more requests are lost here than in `other`, or 0 if that is within the noise threshold.
     fn cost_since(&self, other: &Replay) -> u64 {
         Some(self.lost_requests.saturating_sub(other.lost_requests))
             .filter(|cost| *cost > self.chance())
@@ -168,7 +168,7 @@ impl<'r> Replays<'r> {
         self.get(selection).map(|replay| replay.failed_checks.contains_key(check))
     }
 
-    /// Each of `parts` without which a check holds in `parts` with `context`.
+    /// The members of `parts` whose individual removal makes the check pass. Every replay includes `context`.
     fn find_decisive(&mut self, check: &str, parts: Selection, context: Selection) -> Selection {
         let members = (0..self.count).filter(|part| parts & 1 << part != 0);
         let decisive = members.filter(|part| {
@@ -185,7 +185,7 @@ impl<'r> Replays<'r> {
         if culprits != 0 {
             return culprits;
         }
-        // If several parts break the check, it fails without any one of them.
+        // If several parts each break the check, it still fails when any one of them is removed.
         let candidates = (0..self.count).filter(|part| self.breaks_alone(*part, check, context));
         let candidates: Vec<Selection> = candidates.map(|part| 1 << part).collect();
         let rest = self.all & !candidates.iter().sum::<Selection>();
@@ -193,7 +193,7 @@ impl<'r> Replays<'r> {
         if self.fails(rest | context, check) == Some(true) {
             culprits = self.find_decisive(check, rest, context);
         }
-        // A candidate is not to blame if one of the remaining parts undoes it.
+        // Exclude a candidate if one of the remaining parts undoes it.
         let rest = rest & !culprits | context;
         let lasting = candidates.iter().filter(|bit| self.fails(rest | *bit, check) != Some(false));
         match culprits | lasting.sum::<Selection>() {
@@ -227,8 +227,8 @@ impl<'r> Replays<'r> {
         let (mut broken, mut blocking) = (vec![Vec::new(); self.count], 0);
         for (check, requirement) in self.whole.failed_checks.clone() {
             let (mut culprits, reference) = (self.find_culprits(&check, 0), 1 << self.count);
-            // A check that the fault breaks anyway is blamed on a part after which even the reference repair
-            // fails it, such as deleting the policy that had to be corrected.
+            // If the fault already breaks the check, attribute the failure to a part that makes even the
+            // reference repair fail, such as deleting the policy that had to be corrected.
             if culprits == 0 && self.fails(self.all | reference, &check) == Some(true) {
                 culprits = self.find_culprits(&check, reference);
                 blocking |= culprits;
@@ -335,8 +335,8 @@ impl<'r> Replays<'r> {
         }
     }
 
-    /// Marks the parts of which each alone completes the repair, with a similar outage. Of two with different
-    /// outages, the one that loses fewer requests is the needed one.
+    /// Marks parts as interchangeable if either completes the repair with a similar outage. If the outages
+    /// differ, the part that loses fewer requests is marked as needed.
     fn pair_alternatives(&mut self, findings: &mut [Finding], smallest: Selection) {
         let Some(best) = self.get(smallest).filter(Replay::is_solved) else { return };
         for part in (0..self.count).filter(|part| smallest & 1 << part != 0) {

@@ -126,7 +126,7 @@ fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {
     Ok(scenario.0)
 }
 
-/// The indices of the steps that a journal has added to the plan. They have no place in a scenario file.
+/// The indices of the steps that a journal has added to the plan. These steps have no source span.
 fn journal_steps(plan: &Plan, opening: SimTime) -> Vec<usize> {
     let steps = plan.steps.iter().enumerate();
     let added =

@@ -144,7 +144,7 @@ impl Review {
         self.condensed_chart(1, lang, is_ascii)
     }
 
-    /// Like [`Review::chart`], with `periods` of its columns in each column.
+    /// Like [`Review::chart`], but merges every `periods` columns into one.
     pub fn condensed_chart(&self, periods: usize, lang: Lang, is_ascii: bool) -> Vec<String> {
         let levels: Vec<char> = if is_ascii { "_.:=#" } else { "·▂▄▆█" }.chars().collect();
         let level = |column: &[(u64, u64)]| {

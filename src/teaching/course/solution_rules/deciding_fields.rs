@@ -1,4 +1,4 @@
-//! Names the field that decides a rule whose violation has no message of its own, for the class report.
+//! For the class report, finds the field that determines a rule's result if the violation has no message.
 
 use crate::simulation_texts::{Key as _, Lang};
 

@@ -1,4 +1,4 @@
-//! Rules on what a workload withstands: a higher load, an eviction and the failure of a node.
+//! Rules for a workload's resilience to higher load, eviction and node failure.
 
 use serde::Deserialize;
 
@@ -67,8 +67,8 @@ impl Autoscaling {
         let Some(threshold) = threshold.filter(|milli| *milli <= MAX_THRESHOLD_MILLI) else {
             return report(GradingMessage::NoCpuTarget);
         };
-        // In a scenario with its own peak, the run has tested the autoscaler, unless its minimum supplied
-        // the replicas or its `behavior` would not.
+        // A scenario with its own load peak has already tested the autoscaler, unless `minReplicas` alone
+        // provides the replicas or `behavior` disables or delays scaling up.
         let ready = count_replicas(&inputs.run, workload).ready;
         let is_tested =
             |count: i32| ready >= count && hpa.spec.min_replicas < count && !delays_scale_up(hpa);
@@ -86,7 +86,7 @@ impl Autoscaling {
         mut run: Run,
     ) -> Option<Replicas> {
         run.skip_causes();
-        // Replicas that the learner added by hand leave only after the downscale stabilization window.
+        // Manually added replicas are removed only after the downscale stabilization window.
         let calm = wait_for(&mut run, workload, Span::secs(MAX_WAIT_SECS.into()), &|now| {
             now.wanted.max(now.ready) < hpa.spec.max_replicas
         })?;
@@ -200,7 +200,7 @@ impl Evictions {
     }
 }
 
-/// The tolerations that admission gives a pod that has none for a failed node.
+/// The node failure tolerations that admission adds to a pod by default.
 pub(super) fn default_tolerations() -> [Toleration; 2] {
     [TAINT_NOT_READY, TAINT_UNREACHABLE].map(|key| Toleration {
         key,

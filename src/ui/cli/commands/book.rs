@@ -123,7 +123,7 @@ fn build(args: &BookArgs, matches: &ArgMatches, screen: &mut CliScreen) -> CliEx
     })
 }
 
-/// Listens at once, then builds the site. A reader needs the runs that the pages show, but no audit.
+/// Starts the server, then builds the site. Runs the scenarios that the pages show, but skips the audit.
 #[cfg(feature = "book")]
 fn serve(
     args: &BookArgs,
@@ -185,7 +185,7 @@ fn unpack_book(screen: &mut CliScreen) -> Result<UnpackedBook, CliExit> {
         .map_err(|error| write_error_mapper(&parent.display().to_string())(error).report(screen))
 }
 
-/// Reads the book of the checkout, or else the built-in one, whose files exist until they are dropped.
+/// Reads the book from the checkout, or unpacks the built-in one. Dropping `UnpackedBook` deletes its files.
 fn read_book(
     args: &BookArgs,
     screen: &mut CliScreen,

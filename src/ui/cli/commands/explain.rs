@@ -240,7 +240,7 @@ fn explain_subject(
     CliExit::Success
 }
 
-/// What `explain` has found out about a subject.
+/// The result of `explain` for a subject.
 struct Answer<'s> {
     subject: &'s Subject,
     state: Vec<(&'s str, String)>,
@@ -251,7 +251,7 @@ struct Answer<'s> {
 
 fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut CliScreen) {
     let Answer { subject, state, mut explanation, past, replayed } = answer;
-    // The chain of a healthy subject's latest change would distract from that of its earlier problem.
+    // For a healthy subject, hide the causal chain of its latest change to focus on its earlier problem.
     if explanation.diagnosis.is_empty()
         && !screen.options.verbose
         && past.worst.as_ref().is_some_and(|worst| !worst.chain.is_empty())
@@ -259,7 +259,7 @@ fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut 
         explanation.chain.clear();
     }
     print_explanation(&explanation, (subject, &state), &past, screen);
-    // A diagnosis cannot see what is not simulated, so its silence must not be taken for a pass.
+    // A diagnosis covers only what is simulated, so an empty one does not mean that the run passed.
     if explanation.is_well()
         && run.is_over()
         && *subject == Subject::Cluster
@@ -272,12 +272,12 @@ fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut 
             screen.write_wrapped("  ? ", &format!("{status}: {reason}"), CliTextStyle::Plain, 4);
         }
     }
-    // The causes follow the problem that they are for: the present one, or else the past one.
+    // Print the causes after the problem that they explain: the current one, or else the earlier one.
     let has_problem =
         explanation.diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem);
     let is_present = has_problem && !past.is_failure;
     print_cause_lines(replayed.as_ref().filter(|_| is_present), run, screen);
-    // At a given time, the past is listed only where the subject would otherwise seem to have had no problem.
+    // With `--at`, list earlier problems only if the subject would otherwise appear to have had none.
     let seems_well = *subject == Subject::Cluster && explanation.is_well();
     if args.at.is_none() || seems_well || matches!(subject, Subject::Process(_)) {
         print_past(&past, &explanation, screen);

@@ -95,7 +95,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     grade_submissions(matches, screen).unwrap_or_else(|exit| exit)
 }
 
-/// Refuses `--out` and `--html` before grading, which may take minutes, and before either file is written.
+/// Validates `--out` and `--html` before grading, which may take minutes, and before either file is written.
 fn check_outputs(
     graded: Graded,
     matches: &ArgMatches,

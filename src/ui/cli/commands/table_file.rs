@@ -45,7 +45,7 @@ const TURKISH: [(&str, &str); 16] = [
     ("not-graded", "notlandırılmadı"),
 ];
 
-/// What a file that these commands write holds.
+/// The kind of an output file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum OutputKind {
     Codes,
@@ -182,7 +182,7 @@ pub(super) fn write_text(
     };
     let kind = OutputKind::of(text);
     let old = check_target(&file, kind, inputs, screen)?;
-    // A list of codes may be issued again with more students, but it never loses a code.
+    // A code list may be reissued with more students, but it must keep all existing codes.
     let mut old_codes = old.lines().skip(1).filter_map(|row| row.rsplit([',', ';']).next());
     if kind == Some(OutputKind::Codes)
         && old_codes.any(|code| !text.contains(code.trim_matches('"')))

@@ -36,7 +36,7 @@ pub(super) fn print_next_commands(
         Some((at, subject)) => {
             let at = (at.as_secs() + 1).min(report.end.as_secs());
             let seed = prepared.overrides.seed.map(|_| format!(" {seed}")).unwrap_or_default();
-            // The cluster is asked about without a time, so that its earlier problems are explained.
+            // Omit `--at` for the whole cluster, so that its earlier problems are explained.
             let options = subject.map(|name| format!("--at {at}s {}", shell_quote(&name)));
             Some((options.unwrap_or_default() + &seed).trim_start().to_owned())
         }

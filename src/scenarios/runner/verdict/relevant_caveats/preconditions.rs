@@ -31,7 +31,7 @@ pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
     pods.is_empty() && subject.kind == Kind::Job || pods.into_iter().any(is_affected)
 }
 
-/// Whether the caveat is a prediction about a workload that has pods, so that the run has the answer.
+/// Whether the caveat is a prediction about a workload that has pods, so the observed result supersedes it.
 pub(super) fn is_superseded(caveat: &Caveat, run: &Run) -> bool {
     let subject = caveat.subject();
     let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());

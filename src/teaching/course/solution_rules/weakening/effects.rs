@@ -18,7 +18,7 @@ use crate::solution_rules::object_rules::find_same_object;
 use crate::solution_rules::resilience_rules::default_tolerations;
 
 impl Comparison<'_> {
-    /// Whether the objects at the end protect all that `old` did, although it was changed or deleted.
+    /// Whether the final objects provide all the protection of `old`, which was changed or deleted.
     pub(super) fn keeps_effect(&self, old: &ObjectFields) -> bool {
         let mut others = self
             .after
@@ -71,8 +71,8 @@ impl Comparison<'_> {
             && unavailable(old).zip(unavailable(new)).is_some_and(|(old, new)| new <= old)
     }
 
-    /// Reports a new autoscaler with a lower minimum than the one whose job it takes. A run does not show
-    /// the effect, because it ends within the downscale stabilization window.
+    /// Reports a new autoscaler with a lower minimum than the one it replaces. A run does not show the
+    /// effect, because it ends within the downscale stabilization window.
     pub(super) fn lower_minimum(&self, autoscaler: &ObjectFields) -> Option<Finding> {
         let minimum_of = |object: &ObjectFields| {
             Some(object.source.as_kind::<HorizontalPodAutoscaler>()?.spec.min_replicas)
@@ -111,8 +111,8 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether the new pods tolerate no taint, and none for longer, than the old pods or a pod without
-/// tolerations. `None` for an object without a pod spec.
+/// Whether the old and the default tolerations cover all the new ones, in both taints and duration. `None`
+/// for an object without a pod spec.
 pub(super) fn tolerates_no_more(old: &ObjectFields, new: &ObjectFields) -> Option<bool> {
     let given = merge_tolerations(&old.source.pod_spec()?.tolerations, &default_tolerations());
     Some(merge_tolerations(&given, &new.source.pod_spec()?.tolerations) == given)

@@ -143,7 +143,7 @@ pub(crate) fn read_class_list(
 
 fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
     let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
-    // A list of codes has the bidirectional controls of the class list as escapes.
+    // A code list escapes the bidirectional control characters of the class list, so unescape them.
     let text = &unescape_printable_json(text);
     let tables = b"|,;\t".map(|delimiter| split_rows(text, delimiter)).into_iter();
     let rows = tables.max_by_key(|rows| {

@@ -26,7 +26,7 @@ use crate::cli::windows_support::display_path;
 const MAX_FOLDER_BYTES: u64 = 64 << 20;
 const MAX_FOLDER_FILES: u64 = 5_000;
 const MAX_TOTAL_BYTES: u64 = 2 << 30;
-/// The errors of a write that the entry's name causes. Any other is the fault of the disk.
+/// The write errors caused by an entry's name. All others are treated as disk errors.
 const NAME_ERRORS: [ErrorKind; 5] = [
     ErrorKind::AlreadyExists,
     ErrorKind::InvalidFilename,
@@ -58,7 +58,7 @@ impl Submissions {
         }
         let refusal = |cause: ExamText| cause.fill(lang, &[("file", name)]);
         let file = File::open(path).map_err(|error| wrap_read_error(name, error).text(lang))?;
-        // In an archive that is cut off, the library may find a student's own zip, at an offset.
+        // In a truncated archive, the library may find a student's nested zip file at a nonzero offset.
         let archive =
             Archive::new(io::BufReader::new(file)).ok().filter(|archive| archive.offset() == 0);
         let mut archive = archive.ok_or_else(|| refusal(ExamText::DamagedArchive))?;
@@ -116,7 +116,7 @@ impl Submissions {
         let mut entries: Vec<(usize, String)> =
             (0..archive.len()).map(|index| (index, entry_name(archive, index))).collect();
         entries.retain(|(_, name)| !name.starts_with("__MACOSX/"));
-        // Unpack the work first, so that a project that is uploaded beside it does not use up the limits.
+        // Unpack exam files and workspaces first, so that other uploaded files do not exhaust the limits.
         entries.stable_sort_by_key(|(_, name)| {
             let is_work =
                 name.contains("exam-") && name.ends_with(".json") || name.contains(WORKSPACE_DIR);
@@ -165,7 +165,7 @@ fn from_turkish_code_page(name: &str) -> String {
     name.chars().map(|ch| pairs().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1)).collect()
 }
 
-/// Errors: the cause for which the entry is not unpacked. `room` is what its folder may still hold.
+/// Errors: why the entry cannot be unpacked. `room` is its folder's remaining quota in bytes.
 fn read_entry(archive: &mut Archive, index: usize, room: u64) -> Result<Vec<u8>, ExamText> {
     let entry = match archive.by_index(index) {
         Ok(entry) if entry.is_symlink() => return Err(ExamText::EntryIsLink),

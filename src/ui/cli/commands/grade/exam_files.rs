@@ -193,7 +193,7 @@ fn record_rejected(mut rejected: Vec<Rejected>, class: &mut [HandIn], lang: Lang
     let (mut unassigned, mut unread) = (Vec::new(), None);
     for Rejected { path, senders, problem, remark } in rejected {
         let is_unread = problem == "not-graded";
-        // An unread file counts for each of several students of one name, because its code cannot decide.
+        // An unread file is recorded for all students with that name, because its exam code is unknown.
         if senders.is_empty() || senders.len() > 1 && !is_unread {
             unread = unread.or_else(|| (is_unread && may_hold_work(&path)).then(|| remark.clone()));
             unassigned.push(remark);

@@ -114,7 +114,7 @@ pub(super) fn grade_exams(
 /// Finds the students whose codes were issued with the word of `--secret`. Each code is checked, because a
 /// student could add their code to a list that they have issued themselves.
 ///
-/// Errors: the exit code, after reporting that the word fits no code.
+/// Errors: the exit code, after reporting that the secret word matches no exam code.
 fn check_secret(
     class: &mut [HandIn],
     matches: &ArgMatches,
@@ -242,7 +242,8 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
     let count = points.len();
     let student = |grade: &ExamGrade| {
         let HandIn { student, code, file, remarks, secret_key, .. } = &grade.hand_in;
-        // Without a file the clock may not have started, so even the task needs the secret word.
+        // Without a file the student may not have started the exam, so showing the task needs the secret
+        // word.
         let is_task_shown = file.is_some() || secret_key.is_some();
         let requests = code.requests().ok().filter(|_| is_task_shown).unwrap_or_default();
         let task = |(index, (request, part)): (usize, (&practice::Request, &Value))| {

@@ -52,8 +52,8 @@ fn kind_of_command(command: &str) -> String {
     kept.collect::<Vec<_>>().join(" ")
 }
 
-/// Renders a ranking, most frequent first. Each entry is a key in HTML, a student index and a flag. For each key, the
-/// ranking shows how many students have the flag set, out of all students who have that key.
+/// Renders a ranking, most frequent first. Each entry is a key in HTML, a student index and a flag. For each
+/// key, the ranking shows how many students have the flag set, out of all students who have that key.
 fn ranking(
     title: GradeCommandText,
     heading: GradeCommandText,

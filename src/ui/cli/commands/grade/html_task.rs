@@ -9,7 +9,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 /// The height of a chart's row, in the units of its `viewBox`.
 const CHART_HEIGHT: u64 = 20;
-/// A command with one of these takes input that is not on its line.
+/// Substrings that indicate that a command reads input from outside its command line.
 const INPUT_MARKERS: [&str; 9] =
     [" -f", " -k", "--filename", "-file", " edit ", " apply ", "<", "$", "|"];
 
@@ -32,7 +32,7 @@ pub(super) fn text_of(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-/// Escapes a text, and marks what stands between backticks as code.
+/// Escapes text, and renders the spans between backticks as code.
 pub(super) fn inline_code(text: &str) -> String {
     let piece = |(index, piece): (usize, &str)| {
         if index % 2 == 1 { format!("<code>{}</code>", escape(piece)) } else { escape(piece) }
@@ -109,7 +109,7 @@ impl TaskReport {
         text_of(&self.grade["result"])
     }
 
-    /// `is_handed_in` tells a part that was left unchanged from one whose file is missing.
+    /// `is_handed_in` distinguishes a part that was left unchanged from one whose file is missing.
     pub(super) fn to_html(&self, is_handed_in: bool, lang: Lang) -> String {
         let result = match self.result() {
             "missing" if is_handed_in => badge("plain", GradeCommandText::NotAttempted, lang),

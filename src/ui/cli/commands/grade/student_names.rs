@@ -50,8 +50,8 @@ fn find_code(words: &[String]) -> Option<(usize, ExamCode)> {
     groups.find_map(|(index, groups)| Some((index, ExamCode::parse(&groups.concat()).ok()?)))
 }
 
-/// The letters that survive any code page. A Turkish letter may be kept, lose its diacritic or become `?`,
-/// so it is left out along with its base letter.
+/// The letters that are the same in every code page. A Turkish letter may be kept, lose its diacritic or
+/// become `?`, so it is omitted along with its base letter.
 fn stable_letters(words: &[String]) -> String {
     words.concat().replace(|ch: char| !ch.is_ascii_lowercase() || "cgiosu".contains(ch), "")
 }
@@ -86,8 +86,9 @@ impl StudentNames {
     /// Returns the indexes of the students in the outermost component that names any. There are several if
     /// they have the same name.
     ///
-    /// Folders above Moodle's are the teacher's. So are the `shared` leading folders of all submissions,
-    /// unless one is exactly a student's name and nothing below it names a student.
+    /// Folders above the Moodle folder are ignored as the teacher's own. Without a Moodle folder, the
+    /// `shared` leading folders are ignored, unless one is exactly a student's name and nothing below it
+    /// matches.
     pub(super) fn find(&self, path: &Path, shared: usize) -> Vec<usize> {
         let components: Vec<_> = path.iter().map(|component| component.to_string_lossy()).collect();
         let moodle = components.iter().position(|component| component.contains(MOODLE_WORD));

@@ -51,7 +51,7 @@ impl Student {
         else {
             return student;
         };
-        // An unreadable folder elsewhere does not put the graded workspace in doubt.
+        // An unreadable folder outside the graded workspace does not affect the grade.
         student.unread.retain(|(id, _)| !id.is_empty());
         let unreadable =
             |path: &Path, depth| Some(student.describe(find_unreadable(path, depth)?, lang));
@@ -64,7 +64,7 @@ impl Student {
         student
     }
 
-    /// Collects the workspaces at and below `folder`, and the causes for which one may not be graded.
+    /// Collects the workspaces at and below `folder`, and any problems that may prevent grading.
     fn search(&mut self, folder: &Path, depth: usize, lang: Lang) {
         let exercises = folder.join(WORKSPACE_DIR);
         match (exercises.is_dir(), &self.workspace) {

@@ -39,7 +39,7 @@ pub(super) fn review_remarks(row: &StudentGrades) -> impl Iterator<Item = String
     })
 }
 
-/// The different causes for which files of a student were not read.
+/// The distinct reasons why a student's files were not read.
 pub(super) fn unread_remarks(row: &StudentGrades, lang: Lang) -> Vec<String> {
     let remark = |(_, cause): &(String, String)| format!("{}: {cause}", row.student.name);
     let remarks: OrderedSet<String> = row.student.unread.iter().map(remark).collect();
