@@ -19,7 +19,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// What holds a rollout.
+    /// What blocks a rollout.
     pub enum RolloutText {
         HeldSince { tr: "güncelleme {since} anından beri bekliyor: {reason}", en: "it has been held since {since}: {reason}" },
         WasHeld { tr: "güncellemesi {since} ile {until} arasında ilerlemedi", en: "its rollout made no progress from {since} to {until}" },

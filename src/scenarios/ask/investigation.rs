@@ -1,4 +1,4 @@
-//! The replays behind one explanation: first those for its cause, and then those for its remedies.
+//! Runs the replays for one explanation: first the search for causes, then the search for remedies.
 
 use crate::narration::explanation::{CauseSearch, Causes, Explanation, Problem, Subject};
 use crate::runner::Run;
@@ -6,7 +6,7 @@ use crate::ui_texts::Lang;
 
 use super::run_remedies::{Remedies, RemedySearch};
 
-/// A search for the causes and the remedies of a subject's problems. It can be advanced in small parts.
+/// An incremental search for the causes of a subject's problems and for their remedies.
 #[derive(Clone, Debug)]
 pub struct Investigation {
     subject: Subject,
@@ -30,8 +30,8 @@ pub struct InvestigationResult {
 }
 
 impl Investigation {
-    /// Prepares the replays for the explanations of a subject, the most relevant first. Returns `None` if they
-    /// have no problem to replay for.
+    /// Prepares the replays for a subject's explanations, which are ordered most relevant first. Returns
+    /// `None` if there is no problem to investigate.
     pub fn new(run: &Run, subject: &Subject, explanations: &[&Explanation]) -> Option<Self> {
         let mut problems = Vec::new();
         if *subject == Subject::Cluster && run.is_over() {

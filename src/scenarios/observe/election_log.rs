@@ -30,7 +30,7 @@ pub struct ElectionEvent {
     pub at: SimTime,
     /// The zero-based index of the member within its group.
     pub member: usize,
-    /// What the member did or underwent.
+    /// The kind of event, with its details.
     pub kind: ElectionEventKind,
 }
 
@@ -38,15 +38,15 @@ pub struct ElectionEvent {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "each variant's comment describes its fields")]
 pub enum ElectionEventKind {
-    /// The process crashed, froze or runs again. For a Raft leader, has the arrival of its last heartbeat.
+    /// The process crashed, froze or resumed. For a Raft leader, includes when its last heartbeat arrived.
     StateChanged { state: ActorState, last_heartbeat: Option<SimTime> },
     /// The member lost or regained its connection to a majority of etcd's members.
     ConnectionChanged { is_isolated: bool, last_heartbeat: Option<SimTime> },
-    /// The member's election timer expired. Has each running follower's elapsed and total ticks.
+    /// The member's election timer expired. Includes each running follower's elapsed and total ticks.
     TimedOut { timers: Arc<[Option<(u32, u32)>]> },
     /// The member began to ask for pre-votes or votes for `term`, with a log that ends at `last`.
     Campaigned { kind: VoteKind, term: Term, last: Index },
-    /// The member's vote in `term` reached its disk.
+    /// The member's vote in `term` was persisted to disk.
     VoteSaved { term: Term },
     /// The member received a request for its vote.
     Decided(VoteDecision),
@@ -60,7 +60,7 @@ pub enum ElectionEventKind {
     Acknowledged { follower: usize },
     /// The new leader committed its first entry.
     Committed { entry: Index },
-    /// The leader gave up. `has_newer_term` is false if it did so because nobody answered.
+    /// The leader stepped down. `has_newer_term` is false if it did so because it received too few responses.
     SteppedDown { has_newer_term: bool },
     /// The holder renewed the Lease.
     LeaseRenewed,

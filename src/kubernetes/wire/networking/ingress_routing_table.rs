@@ -74,7 +74,7 @@ pub struct MatchedRoute {
     pub service: ObjectKey,
 }
 
-/// A request of a command such as `curl`, which sees a redirect. A scenario's client follows it instead.
+/// A request from a command such as `curl`, which receives redirects. A scenario's client follows them.
 #[derive(Clone, Copy, Debug)]
 pub struct CommandRequest<'a> {
     /// The path with its query.

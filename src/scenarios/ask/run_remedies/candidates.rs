@@ -1,4 +1,4 @@
-//! Chooses the changes that are worth a replay, from the diagnosis of a run at a moment when it has a problem.
+//! Selects candidate changes to replay, based on the diagnosis of a run at a time when it has a problem.
 //!
 //! Invariant: no candidate removes a probe, a limit, a budget or a policy, and none undoes a step.
 
@@ -23,9 +23,9 @@ use crate::ui_texts::Lang;
 
 use super::corrections::{Corrector, open_ports};
 
-/// A command follows the step that wrote its object by about this long, so that the object exists.
+/// The approximate delay between the step that wrote an object and a command, so that the object exists.
 const COMMAND_DELAY: Span = Span::secs(2);
-/// Shortening a wait that is shorter than this mostly shifts what follows it.
+/// Shorter waits are ignored, because reducing them mostly just shifts the timing of later events.
 const MIN_WAIT: Span = Span::secs(10);
 /// The maximum number of objects for which candidates are collected at one moment.
 const MAX_OBJECTS: usize = 8;
@@ -43,13 +43,13 @@ pub(super) enum Change {
 pub(super) enum Priority {
     /// A value that does not match what it refers to.
     Correction,
-    /// A timeout during which the problem lasts.
+    /// A timeout that prolongs the problem.
     Timeout,
     Workload,
     OtherSetting,
 }
 
-/// Changes of one field or setting, the mildest first.
+/// Alternative changes to one field or setting, smallest change first.
 #[derive(Clone, Debug)]
 pub(super) struct Candidate {
     pub(super) priority: Priority,
@@ -366,7 +366,8 @@ impl Collector<'_> {
         }
         let mut changes = Vec::new();
         if is_draining {
-            // The drain has taken some pods already, but a budget must be there before it begins.
+            // The drain has already evicted some pods. Count all pods, because a PodDisruptionBudget must
+            // exist before the drain begins.
             let before = SurveyedWorkload { serving: workload.pods.clone(), ..workload.clone() };
             changes.extend(propose_redundancy(&before, None, self.model));
         } else if workload.desired == 1 || hosts.len() == 1 {

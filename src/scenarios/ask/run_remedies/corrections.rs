@@ -14,9 +14,9 @@ use crate::scenario::did_you_mean::find_similar_words;
 const POD_SPEC: &str = "/spec/template/spec";
 const PROBES: [&str; 3] = ["readinessProbe", "livenessProbe", "startupProbe"];
 const WORKLOAD_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
-/// The objects that Kubernetes creates itself. A misspelt name does not mean one of them.
+/// The objects that Kubernetes creates itself. They are never suggested for a misspelt name.
 const BUILT_IN_NAMES: [&str; 3] = ["default", "kube-root-ca.crt", "kubernetes"];
-/// The ends of the pointers that hold the name of another object, with its kind.
+/// The JSON pointer suffixes of fields that refer to another object by name, with that object's kind.
 const REFERENCES: [(&str, Kind); 12] = [
     ("/configMapRef/name", Kind::ConfigMap),
     ("/configMapKeyRef/name", Kind::ConfigMap),
@@ -69,7 +69,8 @@ fn scalars<'v>(value: &'v Value, pointer: &str, found: &mut Vec<(String, &'v Val
     }
 }
 
-/// The word of `valid` that was probably meant: the most similar one, or else the only one if `may_differ`.
+/// Returns the word in `valid` that is most similar to `word`. If none is similar and `may_differ` is set,
+/// falls back to the only valid word, if there is exactly one.
 fn intended_word(word: &str, mut valid: Vec<String>, may_differ: bool) -> Option<Value> {
     if valid.iter().any(|other| other == word) {
         return None;
@@ -113,7 +114,8 @@ impl Corrector<'_> {
         for (pointer, value) in values {
             let parent = pointer.rsplit_once('/').and_then(|(parent, _)| json.pointer(parent));
             let valid = parent.and_then(|parent| self.valid_words(&pointer, parent));
-            // An object with another name may hold the credentials or the data of another workload.
+            // Suggest only similar object names: an unrelated object may hold another workload's credentials
+            // or data.
             let may_differ = !pointer.ends_with("/name") && !pointer.ends_with("Name")
                 || pointer.ends_with("ClassName");
             let word = valid.and_then(|valid| intended_word(value.as_str()?, valid, may_differ));
@@ -287,8 +289,8 @@ impl Corrector<'_> {
         valid.into_iter().filter(|_| !is_valid).take(2).map(|port| json!(port)).collect()
     }
 
-    /// The selector of the workload that a Service probably means, with that workload's pods, if the Service
-    /// selects no workload or several.
+    /// If a Service selects no workload or several, returns the selector and the pods of the workload that it
+    /// was probably intended to select.
     fn other_selector(&self, service: &Service) -> Option<(Value, Vec<&Pod>)> {
         let (meta, selector) = (&service.metadata, &service.spec.selector);
         let workloads =
@@ -319,7 +321,7 @@ impl Corrector<'_> {
         };
         let best = all.iter().copied().max_by_key(|object| resemblance(object))?;
         let labels = labels_of(best);
-        // The only workload that is left after a deletion is not the one that the Service means.
+        // If a workload was deleted, do not assume that the only remaining one is the intended target.
         let deleted = &self.run.seen()?.metrics.deleted;
         let is_only =
             all.len() == 1 && WORKLOAD_KINDS.iter().all(|kind| !deleted.contains_key(kind));

@@ -1,4 +1,4 @@
-//! The figures by which a replay is compared with the original run.
+//! The metrics used to compare a replay with the original run.
 
 use crate::api::Str;
 use crate::ask::survey::WorkloadId;
@@ -6,7 +6,7 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
-/// A change shifts the random latencies, so a difference of fewer lost requests than this may be chance.
+/// A change shifts the random latencies, so a smaller difference in lost requests may be noise.
 const MIN_SAVED_REQUESTS: u64 = 3;
 
 #[derive(Clone, Debug, Default)]
@@ -63,7 +63,7 @@ impl Measurement {
         self.has_failed() || self.lost > 0
     }
 
-    /// Whether this run passes where the other does not, or loses at least a tenth fewer requests.
+    /// Whether this run passes while the other fails, or loses over 10% fewer requests.
     pub(super) fn is_better_than(&self, other: &Measurement) -> bool {
         let saved = other.lost.saturating_sub(self.lost);
         let is_clear = saved >= MIN_SAVED_REQUESTS || self.lost == 0;

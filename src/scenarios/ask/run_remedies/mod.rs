@@ -34,7 +34,7 @@ struct Reading {
     candidates: Vec<Candidate>,
 }
 
-/// A search for remedies. It can be advanced in small parts.
+/// An incremental search for remedies.
 #[derive(Clone, Debug)]
 pub(super) struct RemedySearch {
     subject: Subject,
@@ -46,10 +46,10 @@ pub(super) struct RemedySearch {
 }
 
 impl RemedySearch {
-    /// Prepares the search for changes that help `subject`. They are judged by the whole run, also if `run` has
-    /// not reached its end.
+    /// Prepares the search for changes that help `subject`. They are evaluated over the whole run, even if
+    /// `run` has not finished.
     pub(super) fn new(run: &Run, subject: Subject) -> RemedySearch {
-        // A replay has other pods, and this pod may not exist when the problem begins.
+        // Use the owner: pods differ in a replay, and this pod may not exist when the problem begins.
         let subject = if let Subject::Object(kind, key) = subject {
             let (kind, key) = top_level_owner(run, (kind, key));
             Subject::Object(kind, key)
@@ -140,14 +140,15 @@ impl RemedySearch {
                 {
                     best = Some((remedy, change));
                 }
-                // A stronger value is tried only while it could make a failed run pass.
+                // Try a larger change only if the original run failed and no alternative has made it pass
+                // yet.
                 if !baseline.has_failed() || best.as_ref().is_some_and(|(best, _)| best.passes) {
                     break;
                 }
             }
             is_corrected |= candidate.is_correction()
                 && best.as_ref().is_some_and(|(best, _)| best.passes && best.lost == 0);
-            // A correction that does not help alone may be hidden by a second fault.
+            // Keep a correction that does not help alone, because a second fault may mask its effect.
             let correction = candidate.alternatives.first().filter(|_| candidate.is_correction());
             let change = best.as_ref().map(|(_, change)| *change).or(correction);
             combined.extend(change.filter(|change| change.is_command()).cloned());

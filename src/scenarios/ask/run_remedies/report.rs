@@ -36,7 +36,7 @@ pub struct Remedies {
     pub remedies: Vec<Remedy>,
     /// The number of changes that were replayed.
     pub tried: usize,
-    /// Whether the limit of events ended the search.
+    /// Whether the search stopped at the event limit.
     pub is_limited: bool,
     /// Whether a step is known to cause the problem.
     pub(crate) has_faulty_step: bool,

@@ -1,7 +1,7 @@
 //! Finds the problems that a subject had before the end of a run, by diagnosing it while the run advances.
 //!
-//! A diagnosis is taken at a whole second, after new facts. The events of the run pay for it, so that all
-//! diagnoses together cost a fraction of the run, and the result stays deterministic.
+//! A diagnosis runs at a whole second, after new facts. Diagnoses are rate-limited by the number of simulated
+//! events, so that their total cost is a fraction of the run's and the result stays deterministic.
 
 use std::cmp::Reverse;
 
@@ -21,12 +21,12 @@ use super::{Condition, Explanation, Link, Subject, SubjectName};
 const TICK: Span = Span::secs(1);
 /// While a problem is open, the subject is diagnosed this often even without new facts.
 pub(super) const RECHECK: Span = Span::secs(10);
-/// Losses that merely go on are diagnosed this often. A client counts as losing requests for a little longer.
+/// The diagnosis interval for ongoing request losses. A client counts as losing requests slightly longer.
 const LOSS_INTERVAL: Span = Span::secs(4);
-/// The price of one diagnosis in steps of the run: a fixed part, and a part for each pod and node.
+/// The cost of one diagnosis in simulation steps: a fixed part, and a part for each pod and node.
 const PRICE: u64 = 400;
 const PRICE_PER_OBJECT: u64 = 30;
-/// The number of diagnoses that can be saved up. As many can be borrowed after a fault or a command.
+/// The rate limit's burst size, in diagnoses. It doubles after a fault, a command or a client's first loss.
 const BURST: u64 = 12;
 
 /// A problem that has ended.
@@ -51,7 +51,7 @@ impl EarlierProblem {
 pub struct Past {
     /// The most serious problem first.
     pub problems: Vec<EarlierProblem>,
-    /// The failed expectation or command, or else the most serious problem, at its time.
+    /// Explains the failed expectation or command, or else the most serious problem, as of when it occurred.
     pub worst: Option<Explanation>,
     /// Whether `worst` is the reason why the run failed.
     pub is_failure: bool,
@@ -76,10 +76,10 @@ pub struct ProblemRecorder<'a> {
     /// The first fact that has not been read.
     next_fact: FactId,
     has_news: bool,
-    /// Whether a container has failed to reach a Service. Only then is it worth searching for one.
+    /// Whether any container has failed to reach a Service. If not, the search for blocked pods is skipped.
     has_waiting_pod: bool,
     last_diagnosis: SimTime,
-    /// The step of the run at which the diagnoses so far are paid for.
+    /// The rate limiter's state: the simulation step count at which the full burst is available again.
     paid_at: u64,
     /// Each client's losses since the last diagnosis.
     clients: OrderedMap<Str, NewLosses>,
@@ -240,7 +240,7 @@ impl<'a> ProblemRecorder<'a> {
         let mut new = Episode::new(explainer, subject, finding);
         (new.since, new.until) = (since, Some(last));
         (new.losses, new.impact) = (Some((client.clone(), count)), Impact::LostRequests);
-        // A request that times out is often reported when its reason is gone.
+        // A request timeout is often reported after its cause has been resolved.
         let is_unexplained = new.finding.reasons.is_empty();
         let old = self.recent_losses(client, since).map(|index| &mut self.episodes[index]);
         match old.filter(|old| {
@@ -259,8 +259,8 @@ impl<'a> ProblemRecorder<'a> {
         Some(())
     }
 
-    /// Marks the earlier periods of a problem that still lasts as not ended. A crash loop returns after ever longer
-    /// pauses, and a Job that retries and then fails only changes its form.
+    /// Marks the earlier episodes of an ongoing problem as not ended. A crash loop recurs with increasing
+    /// back-off, and a Job's retries and its final failure are the same problem.
     fn reopen_recurring(&mut self) {
         let mut open: Vec<([ProblemId; 2], SimTime)> = Vec::new();
         let mut states: Vec<&mut Episode> =
@@ -277,11 +277,11 @@ impl<'a> ProblemRecorder<'a> {
         }
     }
 
-    /// Lists what has ended. `subject` is what the name stands for now. Only with `explains` is the worst
-    /// problem explained.
+    /// Lists the problems that have ended. `subject` is what the name resolves to now. The worst problem is
+    /// explained only if `explains` is set.
     pub fn finish(mut self, run: &Run, subject: &Subject, explains: bool) -> Past {
         let Some(explainer) = Explainer::new(run, self.lang) else { return Past::default() };
-        // Before an object existed, its name may have been the prefix of another one's.
+        // Before an object existed, its name may have matched another object by prefix.
         let is_prefix = |kind: &Kind, key: &ObjectKey, other: &Subject| {
             let target = self.name.and_then(|name| name.object(run));
             matches!(other, Subject::Object(other, _) if other == kind)

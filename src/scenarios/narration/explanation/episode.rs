@@ -1,4 +1,4 @@
-//! A problem that lasted for a time, and the one that failed a run.
+//! Episodes (periods in which a problem persisted), and the explanation of the problem that failed a run.
 
 use crate::api::Str;
 use crate::client_names::client_name;
@@ -18,11 +18,11 @@ use super::{
     Condition, EarlierProblem, Explanation, Finding, Link, Subject, explain_failure, flatten,
 };
 
-/// A problem that returns within this time, as a crash loop does, is the same problem.
+/// A problem that recurs within this time, such as a crash loop, counts as the same problem.
 const RECURRENCE: Span = Span::secs(30);
 /// A pod may wait this long for a node or a volume, as it does while a cluster starts.
 const ROUTINE_WAIT: Span = Span::secs(10);
-/// Two periods that overlap by less than this follow each other.
+/// Two periods that overlap by less than this count as consecutive.
 const PRECISION: Span = Span::millis(500);
 /// A step is mentioned with the end of a problem if it came at most this long before.
 const RECOVERY: Span = Span::secs(60);
@@ -36,7 +36,7 @@ pub(super) enum Impact {
     LostRequests,
 }
 
-/// One symptom with one root, and its latest diagnosis.
+/// One symptom with one root cause, and its latest diagnosis.
 #[derive(Debug)]
 pub(super) struct Episode {
     pub(super) subject: Subject,
@@ -110,8 +110,8 @@ impl Episode {
         self.ids == other.ids || left == right
     }
 
-    /// Whether both findings state the same, apart from numbers and names of objects. A node that is still
-    /// reported Ready and one that is not Ready have one root, but are different periods.
+    /// Whether both findings have the same text, ignoring numbers and object names. A failed node's periods
+    /// before and after it becomes NotReady have the same root cause, but are separate episodes.
     pub(super) fn has_wording_of(&self, other: &Episode) -> bool {
         let [left, right] = [self, other].map(|episode| {
             let words = episode.finding.text.split(' ');
@@ -120,7 +120,7 @@ impl Episode {
         left.eq(right)
     }
 
-    /// When a state ended, if a diagnosis no longer finds it. A deleted object has had no problem since then.
+    /// The end time of a problem that is no longer diagnosed: when its object was deleted, or else now.
     pub(super) fn end(&self, explainer: &Explainer<'_>) -> SimTime {
         let object = self.finding.object.as_ref();
         let deleted = object.filter(|(kind, key)| explainer.model.get(*kind, key).is_none());
@@ -147,7 +147,7 @@ impl Episode {
         self.impact.is_state() && is_unscheduled && self.length() <= ROUTINE_WAIT
     }
 
-    /// Whether `other` is another symptom of the same root at the same time.
+    /// Whether `other` is another symptom of the same root cause at the same time.
     pub(super) fn covers(&self, other: &Episode) -> bool {
         other.impact.is_state()
             && self.ids[1] == other.ids[1]
@@ -220,7 +220,7 @@ impl Explainer<'_> {
         let (plan, report) = (self.run.plan(), self.run.is_over().then(|| self.run.report())?);
         let mut reasons =
             report.verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
-        // The implicit expectations of plain manifests concern the end, which is described anyway.
+        // The implicit expectations of plain manifests apply to the final state, which is described anyway.
         let reason = reasons.find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
                 || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
@@ -243,7 +243,7 @@ impl Explainer<'_> {
             });
             counted.max_by_key(|episode| episode.lost())
         } else {
-            // A large cluster is not replayed, so use what was seen of it at that time.
+            // A large cluster is not replayed, so use the episodes recorded at that time.
             let open = episodes.iter().filter(|episode| {
                 self.run.is_large() && episode.overlaps(failure.at, failure.at + RECHECK)
             });

@@ -140,7 +140,7 @@ impl Finding {
     }
 }
 
-/// What stays the same while a problem lasts, although its numbers and its pods change.
+/// Identifies a problem across diagnoses, even if its numbers and its pods change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ProblemId {
     /// The object or, for a pod, its workload.

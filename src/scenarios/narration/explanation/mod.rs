@@ -8,13 +8,13 @@
 //! |---|---|
 //! | `explainer` | the lookups and formatting that all rules share |
 //! | `finding` | one statement of a diagnosis |
-//! | `condition` | the classes of findings that a headline tells apart |
+//! | `condition` | the classes of findings that a headline distinguishes |
 //! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
 //! | `causes` | the steps that cause a problem, found by replays |
-//! | `subjects` | the subjects that a name stands for |
-//! | `earlier` `episode` | the problems before the end of a run; one of them |
+//! | `subjects` | resolves a name to subjects |
+//! | `earlier` `episode` | the problems before the end of a run; the period of one problem |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
 
 mod causes;

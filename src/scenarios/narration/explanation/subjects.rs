@@ -18,7 +18,7 @@ const MAX_RANKED_OBJECTS: usize = 500;
 pub struct SubjectName<'a>(pub &'a str);
 
 impl SubjectName<'_> {
-    /// The kind, namespace and name or prefix. A name without a kind is taken for a pod's.
+    /// The kind, namespace and name or prefix. The kind defaults to Pod.
     pub fn object(self, run: &Run) -> Option<ObjectRef> {
         let text = self.0.trim_end_matches(['*', '…', '.']);
         let (kind, rest) = text.split_once('/').unwrap_or(("pod", text));

@@ -22,12 +22,12 @@ const MAX_WAITS: usize = 2;
 /// The question to suggest for `prova explain`: a time, and a subject unless it is the whole cluster.
 pub type Highlight = (SimTime, Option<String>);
 
-/// How well a line stands for the point of a run.
+/// The priority of a line when choosing the run's highlight, in ascending order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Interest {
     Outcome,
     Trouble,
-    /// Something had to wait, and an explanation says what for.
+    /// The line reports a delay and its reason.
     Delay,
 }
 
@@ -42,7 +42,7 @@ pub struct StoryEntry {
     pub details: Vec<String>,
 }
 
-/// What the story remembers of the lines that it has returned.
+/// State about the lines that have already been returned.
 #[derive(Debug, Default)]
 pub(super) struct ShownLines {
     /// The delays, each with the second in which it began.
@@ -115,7 +115,7 @@ impl Story {
     }
 }
 
-/// The subject under which `prova explain` tells more about a line. The inner `None` is the cluster.
+/// The subject to pass to `prova explain` for details about a line. The inner `None` is the cluster.
 fn subject_of(run: &Run, line: &StoryLine) -> Option<Option<String>> {
     let fact = line.outcome.and_then(|id| run.seen()?.facts.get(id));
     if fact.is_some_and(|fact| matches!(fact.what, FactKind::Noted(Note::Raft(_)))) {

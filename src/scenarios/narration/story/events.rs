@@ -118,7 +118,7 @@ impl Story {
         if let Some(earlier) =
             self.timeline.latest(since, |earlier| earlier.pattern == line.pattern)
         {
-            // A workload whose new pods are evicted in turn extends the line.
+            // If the workload's replacement pods are also evicted, extend the line's time range.
             if earlier.members.contains_key(&workload) {
                 earlier.to = fact.at;
             }

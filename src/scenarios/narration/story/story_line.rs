@@ -128,7 +128,7 @@ impl StoryLine {
         self
     }
 
-    /// What two lines have in common if they differ only in their times and durations.
+    /// A key that is equal for lines that differ only in their times and durations.
     pub(super) fn identity(&self) -> String {
         let values = self.args.iter().filter(|(name, _)| *name != "span").map(|(_, value)| value);
         values

@@ -23,7 +23,7 @@ const REPEAT_WINDOW: Span = Span::mins(20);
 const SUBJECT_WINDOW: Span = Span::secs(15);
 /// The maximum number of subjects that get separate lines when their messages differ only in numbers.
 const MAX_SIMILAR_LINES: usize = 3;
-/// An outcome that recurs without a step in between gets this many lines before its repeats share one.
+/// The maximum number of lines for an outcome that recurs with no step in between. Later repeats are merged.
 const MAX_SAME_OUTCOMES: usize = 2;
 
 /// The lines that have not been printed yet.

@@ -1,7 +1,7 @@
 //! Derives the steps of a Raft election by comparing a member's state before and after each of its events.
 //!
-//! A member's own notes would not do: it reports a new role only when its disk is idle, and a repeated
-//! pre-vote not at all.
+//! A member's own notes are insufficient: it reports a new role only when its disk is idle, and never reports
+//! a repeated pre-vote.
 
 use crate::cluster::Cluster;
 use crate::kernel::{ActorState, Event, EventId, Sim, SimTime, Slot};
@@ -69,8 +69,8 @@ impl GroupLog<MemberProgress> {
         MemberDelivery { event: event.id, member, slot: event.to.slot, message }
     }
 
-    /// A partition drops a message while its sender is still handling the event that may start a round, so
-    /// that loss is left to [`Self::record_progress`].
+    /// Records a lost message. A partition drops a message while its sender is still handling the event that
+    /// may start a round, so reporting that loss is deferred to [`Self::record_progress`].
     pub(super) fn record_loss(&mut self, at: SimTime, from: Slot, to: Slot, is_sending: bool) {
         let Some((member, peer)) = self.index_of(from).zip(self.index_of(to)) else { return };
         self.members[member].lost |= 1 << (peer % 64);
@@ -112,7 +112,7 @@ impl GroupLog<MemberProgress> {
             let has_newer_term = term > before.vote.0;
             self.push(at, member, ElectionEventKind::SteppedDown { has_newer_term });
         }
-        // Another pre-vote changes nothing but the timer, which a granted vote also resets.
+        // A repeated pre-vote only resets the timer. Granting a vote resets it too, so exclude that case.
         let has_expired = after.elapsed < before.elapsed && after.vote == before.vote;
         let campaign = match node.role() {
             Role::PreCandidate if is_new_role || has_expired => Some((VoteKind::PreVote, term + 1)),

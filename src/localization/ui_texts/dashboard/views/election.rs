@@ -1,4 +1,4 @@
-//! Texts of the election picture, for Raft and for a Lease.
+//! Texts of the election diagram, for Raft and for a Lease.
 
 crate::texts! {
     /// The steps of an election, with their labels in the sequence diagram. A label has at most 26 columns,
@@ -95,7 +95,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The other texts of the election picture.
+    /// The other texts of the election diagram.
     pub enum ElectionText {
         Rivals { tr: "{names} aynı anda oy istiyor.", en: "{names} ask for votes at the same time." },
         WonVotes { tr: "{votes}/{all} oy aldı.", en: "It won {votes} of {all} votes." },

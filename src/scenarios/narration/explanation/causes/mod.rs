@@ -19,28 +19,28 @@ use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 pub use report::{BlamedStep, Causes};
 
-/// With fewer lost requests than this, chance could explain the share of a step.
+/// The minimum number of lost requests for computing a step's share. With fewer, the share may be noise.
 const MIN_SHARED_LOSSES: u64 = 10;
 
 /// What the replays show about the cause of one problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Attribution {
-    /// The problem does not occur without any one of the steps with these numbers.
+    /// The problem disappears if any one of the steps with these numbers is omitted.
     Steps(Vec<usize>),
-    /// Without this step the problem does not occur, but another one of the same object does.
+    /// If this step is omitted, the problem disappears, but the same object has a different problem.
     HidingStep(usize),
-    /// The problem also occurs without all steps.
+    /// The problem occurs even if all steps are omitted.
     NoStep,
     /// The problem remains if any single step is omitted, and disappears if all steps are omitted.
     NoSingleStep,
-    /// The replays would exceed the limit of events.
+    /// The replays would exceed the event limit.
     OverLimit,
-    /// Not even an unchanged replay has the problem, as when a pod has one that its workload does not report.
-    /// Every step would then seem to be a cause.
+    /// An unchanged replay does not reproduce the problem, for example a pod's problem that its workload does
+    /// not report. Every step would then appear to be a cause.
     NotReproduced,
 }
 
-/// A step without which far fewer requests are lost, but still some.
+/// A step whose omission greatly reduces the number of lost requests, but not to zero.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Contribution {
     step: usize,
@@ -57,7 +57,7 @@ struct Conclusion {
     contributions: Vec<Contribution>,
 }
 
-/// A search for the causes of some problems of a run. It can be advanced in small parts.
+/// An incremental search for the causes of some problems of a run.
 #[derive(Clone, Debug)]
 pub struct CauseSearch {
     problems: Vec<Problem>,
@@ -120,7 +120,7 @@ impl CauseSearch {
         Some(Causes::new(self.replays.original(), &self.steps, conclusions))
     }
 
-    /// What the replay without these steps shows of the problem at `index`.
+    /// Returns the observations about the problem at `index` in a replay that omits these steps.
     fn without(&mut self, index: usize, omitted: &[usize]) -> Result<Sighting, Interruption> {
         let (problems, original) = (&self.problems, self.replays.original().clone());
         let examine = |replay: &Run, stop: SimTime, sightings: &mut Vec<Sighting>| {
@@ -178,8 +178,8 @@ impl CauseSearch {
         let positions = 0..steps.len();
         let is_needed = |sighting: &Sighting| !sighting.is_present && !sighting.lacks_object;
         let mut needed: Vec<usize> = positions.filter(|at| is_needed(&sightings[*at])).collect();
-        // The step that creates an object is trivially needed for each of its problems. It introduces one only
-        // if everything else that the problem needs is already there.
+        // The step that creates an object is trivially required for each of its problems. It counts as a
+        // cause only if the problem's other preconditions already hold.
         let creation = sightings.iter().rposition(|sighting| sighting.lacks_object);
         let is_last = creation.is_some() && needed.last() < creation.as_ref();
         if !needed.is_empty() && !is_last {
@@ -194,7 +194,7 @@ impl CauseSearch {
         if !needed.is_empty() {
             return Ok(Attribution::Steps(needed.iter().map(|at| steps[*at]).collect()));
         }
-        // If two steps break one object in different ways, the object is broken without either of them.
+        // If two steps break one object in different ways, omitting either one still leaves it broken.
         for (position, sighting) in sightings.iter().enumerate() {
             if !sighting.lacks_object
                 && !is_same_class(sighting, &original)
@@ -208,8 +208,8 @@ impl CauseSearch {
         Ok(if needs_no_step { Attribution::NoStep } else { Attribution::NoSingleStep })
     }
 
-    /// Whether the step at `position` alone brings the problem about, after the longest sequence of earlier
-    /// steps that leaves the object healthy. A repair that only uncovers an older problem does not.
+    /// Whether the step at `position` alone causes the problem, when run after the longest sequence of
+    /// earlier steps that leaves the object healthy. False for a repair that only reveals an older problem.
     fn introduces(
         &mut self,
         index: usize,
@@ -232,7 +232,7 @@ fn has_problem(sighting: &Sighting) -> bool {
     sighting.is_present && !sighting.lacks_object
 }
 
-/// Whether two problems cannot be told apart. A problem that the diagnosis does not classify may be any.
+/// Whether two problems have the same class. An unclassified problem matches every class.
 fn is_same_class(left: &Sighting, right: &Sighting) -> bool {
     left.class.zip(right.class).is_none_or(|(left, right)| left == right)
 }

@@ -43,10 +43,10 @@ pub struct Problem {
     pub at: SimTime,
 }
 
-/// The class of a finding, and the field that it ends at.
+/// The class of a finding, and the field that its deepest reason names.
 type ProblemClass = (Discriminant<Condition>, &'static str);
 
-/// What a replay shows of one problem.
+/// The observations about one problem in a replay.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sighting {
     pub(super) is_present: bool,
@@ -97,7 +97,7 @@ fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
     counted.map(|(_, counts)| counts.lost()).sum()
 }
 
-/// Whether two reasons of verdicts are about the same thing. Their details may name different pods.
+/// Whether two verdict reasons describe the same failure. Their details may name different pods.
 fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
     use HostFailure::{Client, Containers};
     use VerdictCause::{Drain, Host, Object, Property};
@@ -201,7 +201,7 @@ impl Problem {
         self.object.as_ref()
     }
 
-    /// A short name that tells this problem from the others of its run.
+    /// A short name that distinguishes this problem from the others in its run.
     pub(super) fn label(&self, run: &Run, lang: Lang) -> Option<String> {
         if let Symptom::LostRequests(..) = &self.symptom {
             return Some(CauseText::Losses.text(lang).to_owned());
@@ -221,7 +221,7 @@ impl Problem {
         }
     }
 
-    /// Adds what a replay shows at one of this problem's stops.
+    /// Records observations from a replay in `seen`, if `stop` is one of this problem's examination times.
     pub(super) fn examine(&self, original: &Run, replay: &Run, stop: SimTime, seen: &mut Sighting) {
         let stops = self.stops(original);
         if !stops.contains(&stop) {

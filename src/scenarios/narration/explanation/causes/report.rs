@@ -109,7 +109,7 @@ impl Causes {
         self.conclusions.iter().any(|conclusion| !conclusion.attribution.steps().is_empty())
     }
 
-    /// The result for a problem as a word of the JSON output.
+    /// The status string of a problem in the JSON output.
     pub fn status_of(&self, problem: &Problem) -> &'static str {
         match self.attribution(problem) {
             Some(Attribution::Steps(_) | Attribution::HidingStep(_)) => "replayed",

@@ -129,7 +129,7 @@ impl<'r> Explainer<'r> {
         Some(Step { reasons, ..self.graph_step(id) })
     }
 
-    /// Explains the step with which a rollout went on after it had been held for long.
+    /// Explains the step that resumed a rollout after a long stall.
     pub(super) fn rollout_step(&self, id: FactId) -> Option<Step> {
         let (change, at) = (self.change(id)?, self.time_of(id));
         let object = change.new.as_ref()?;

@@ -92,7 +92,7 @@ impl Explainer<'_> {
             &[("value", &self.setting(name))],
         );
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
-        // The rate delays only a `NoExecute` taint, and only if another node has just had its turn.
+        // The rate limit delays only a `NoExecute` taint, and only if another node was just tainted.
         let rate = self.setting(name).parse::<f64>().unwrap_or_default();
         let is_recent = |other: &FactId| {
             let gap = at.since(self.time_of(*other)).saturating_sub(MAX_UNEXPLAINED_DELAY);

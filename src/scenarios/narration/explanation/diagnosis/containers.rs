@@ -80,7 +80,7 @@ impl<'r> Explainer<'r> {
         self.last_log_lines(id, started)?.into_iter().next()
     }
 
-    /// The container instance that started at `started`, compared to the second.
+    /// The container instance that started at `started`. Times are compared in whole seconds.
     pub(super) fn run_since(
         &self,
         id: PodContainer<'_>,

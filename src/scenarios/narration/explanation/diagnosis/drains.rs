@@ -18,7 +18,7 @@ impl Explainer<'_> {
             })
         };
         let (start, end) = (command(false)?, command(true)?);
-        // A drain that failed or timed out never got the eviction through.
+        // If the drain failed or timed out, the eviction never succeeded.
         let Note::Kubectl { outcome: Some(Ok(_)), .. } = self.note(end)? else { return None };
         let mut notes = self.notes(end).take_while(|(id, _)| *id > start);
         let (refusal, pod, why) = notes.find_map(|(id, note)| {

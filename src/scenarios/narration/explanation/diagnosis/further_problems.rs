@@ -12,7 +12,7 @@ const MAX_PODS: usize = 8;
 const MAX_FURTHER_PROBLEMS: usize = 3;
 
 impl Explainer<'_> {
-    /// Lists the problems of the findings' objects whose root none of the findings has.
+    /// Lists other problems of the findings' objects, skipping root causes that are already reported.
     pub(crate) fn further_problems(&self, findings: &[Finding]) -> Vec<Finding> {
         let problems = findings.iter().filter(|finding| finding.level == FindingLevel::Problem);
         // A client's finding has no object, so continue with its reason.
@@ -27,7 +27,8 @@ impl Explainer<'_> {
             objects.take(MAX_FURTHER_PROBLEMS).flat_map(|object| self.problems_of(object));
         let further = candidates.filter(|finding| {
             let Some(root) = finding.root() else { return false };
-            // The field tells two problems of one workload apart, and the root often has none.
+            // Identify a problem by the deepest finding with a field. The field distinguishes two problems of
+            // one workload, and the root cause often has no field.
             let fields = finding
                 .path()
                 .filter(|part| part.level == FindingLevel::Problem && !part.field.is_empty());
@@ -75,8 +76,8 @@ impl Explainer<'_> {
             .collect()
     }
 
-    /// The pod that a Service without pods most likely means: one that is named after it, or that shares a
-    /// label with its selector.
+    /// The pod that a Service without pods was most likely intended to select: one that is named after it, or
+    /// that shares a label with its selector.
     fn intended_pod(&self, service: &Service) -> Option<&Pod> {
         let (meta, selector) = (&service.metadata, &service.spec.selector);
         let score = |pod: &&Pod| {
@@ -85,7 +86,7 @@ impl Explainer<'_> {
         };
         let is_mismatch = self.service_finding(service)?.root()?.field == "spec.selector";
         let pods = self.all::<Pod>(&meta.namespace).filter(|pod| is_mismatch && !pod.is_terminal());
-        // A pod that merely has the selector's keys is not a likely one.
+        // Matching only the selector's keys is not enough.
         pods.max_by_key(score).filter(|pod| score(pod) > selector.len())
     }
 

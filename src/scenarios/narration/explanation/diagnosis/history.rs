@@ -111,7 +111,7 @@ impl Explainer<'_> {
         Some(self.observation.metrics.clients.get(client)?.lost_between?.1)
     }
 
-    /// The latest losses of a client, if the subject is the client or has a part in them.
+    /// A client's latest lost requests, if the subject is that client or is involved in the losses.
     pub(crate) fn losses_concerning(&self, subject: &Subject, client: &Str) -> Option<Finding> {
         let may_be_concerned = matches!(subject, Subject::Cluster | Subject::Object(..))
             || matches!(subject, Subject::Client(name) if name == client);

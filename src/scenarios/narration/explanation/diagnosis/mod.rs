@@ -12,10 +12,10 @@
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
 //! | `custom_resources` | a custom resource and its operator |
-//! | `further_problems` | the problems behind the first one |
+//! | `further_problems` | the problems that the first one masks |
 //! | `drains` | drains and PodDisruptionBudgets |
 //! | `stored_data` | files and orders that were lost |
-//! | `history` | what a healthy object went through |
+//! | `history` | past problems of an object that is now healthy |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
 //! | `nodes` `control_plane` | machines, etcd and the components |
 

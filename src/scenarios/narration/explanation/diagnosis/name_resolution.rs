@@ -100,8 +100,8 @@ impl Explainer<'_> {
         ports.filter_map(|port| runtime?.service_denial(pod, (key, port.port))).collect()
     }
 
-    /// Reports a Service that a running container has failed to reach, for as long as the obstacle stays.
-    /// Only a container's first failure is recorded.
+    /// Reports a Service that a running container has failed to reach, as long as the cause persists. Only a
+    /// container's first failure is recorded.
     pub(super) fn lasting_dependency(&self, pod: &Pod) -> Option<Finding> {
         let starts = containers_of(pod).filter_map(|(_, status)| status.state.running.as_ref());
         let (since, key) = (starts.map(|running| running.started_at.0).min()?, pod.metadata.key());
@@ -110,7 +110,7 @@ impl Explainer<'_> {
             let Note::Waits { pod: waiting, container, service, barred } = note else {
                 return None;
             };
-            // An init container that has finished did reach what it waited for.
+            // Only running containers count: a finished init container has reached its dependency.
             containers_of(pod).find(|(_, status)| {
                 *waiting == key && status.name == *container && status.state.running.is_some()
             })?;
@@ -118,7 +118,7 @@ impl Explainer<'_> {
                 let denial = self.denials(pod, service).into_iter().next()?;
                 self.policy_denial(&denial, Some(pod), service)
             } else {
-                // If the Service had endpoints in between, the recorded failure says nothing about the present.
+                // If the Service has had endpoints since then, the recorded failure is stale.
                 self.service_problem(service)
                     .filter(|_| self.last_endpoint_loss(service) < Some(id))?
             };

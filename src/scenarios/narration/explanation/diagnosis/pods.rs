@@ -208,7 +208,8 @@ impl Explainer<'_> {
         Some(self.in_progress(text, args).because(reason).classified(condition))
     }
 
-    /// A restart or a replaced pod that fails a run without expectations, because the failure may yet recur.
+    /// Reports a recent restart or pod replacement. In a run without expectations, this fails the verdict
+    /// because the failure may recur.
     fn recent_failure(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
         let reason = if !self.run.plan().is_bare {
             return None;

@@ -143,7 +143,7 @@ impl Explainer<'_> {
         let marked =
             marked.filter(|id| self.time_of(loss).since(self.time_of(*id)) <= RECENT_LOSS)?;
         let (_, pod) = self.updated::<Pod>(marked)?;
-        // No hook would help if the rules of the node that got the request are not updated at all.
+        // A preStop hook would not help if the node that received the request no longer updates its rules.
         let entry =
             if let Some(Note::Request(request)) = self.note(loss) { request.asked } else { None };
         let machine = entry.and_then(|slot| self.observation.directory.machine_of(slot));

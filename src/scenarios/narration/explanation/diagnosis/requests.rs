@@ -101,8 +101,8 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
-    /// Explains a client's latest losses. The recorded reasons come first, unless the Service still has a
-    /// problem, which names the field to change.
+    /// Explains a client's latest lost requests. Prefers the recorded reasons, unless the Service still has a
+    /// problem, because that finding names the field to change.
     fn loss_reasons(&self, id: FactId, request: &RequestNote) -> Vec<Finding> {
         let current = self.loss_reason(request);
         let is_lasting =

@@ -1,4 +1,4 @@
-//! Reports the limit that holds or held a rollout, and a ReplicaSet's choice of pods to delete, as their
+//! Reports the limit that blocks or blocked a rollout, and a ReplicaSet's choice of pods to delete, as their
 //! controllers recorded them.
 
 use crate::api::deployment::StrategyType;
@@ -18,17 +18,17 @@ use super::explainer::grouped;
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, list, name, worst};
 
-/// Every rollout waits for its pods to start, so a finished hold is reported only if it lasted this long.
+/// Every rollout waits for its pods to start, so a past stall is reported only if it lasted this long.
 const LONG_HOLD: Span = Span::secs(30);
 /// A scale-down is reported with at most this many of its criteria.
 const MAX_CRITERIA: usize = 3;
 
-/// A period in which a rollout took no step.
+/// A period in which a rollout made no progress.
 pub(crate) struct Stall<'r> {
     since: SimTime,
-    /// `None` while the rollout is still held.
+    /// `None` while the rollout is still blocked.
     pub(crate) until: Option<SimTime>,
-    /// The current hold or, for a finished period, the one that lasted longest.
+    /// What blocks the rollout now or, for a past stall, what blocked it longest.
     hold: &'r RolloutHold,
 }
 
@@ -43,7 +43,7 @@ impl Stall<'_> {
 }
 
 impl<'r> Explainer<'r> {
-    /// The periods in which a workload's rollouts were held, latest first.
+    /// The periods in which a workload's rollouts were blocked, latest first.
     pub(crate) fn stalls(&self, workload: &Object) -> impl Iterator<Item = Stall<'r>> + use<'r> {
         let records = self.reasons(workload.kind(), workload.meta()).filter_map(|(at, reason)| {
             let DecisionReason::Rollout(hold) = reason else { return None };
@@ -120,7 +120,7 @@ impl<'r> Explainer<'r> {
         })
     }
 
-    /// Reports the limit that holds a rollout now. `reported` is the finding about the workload's worst pod.
+    /// Reports the limit that blocks a rollout now. `reported` is the finding about the workload's worst pod.
     pub(super) fn current_hold(
         &self,
         workload: &Object,
@@ -183,13 +183,13 @@ impl<'r> Explainer<'r> {
         Some(self.problem(key, &[("partition", &partition)]).field("spec.updateStrategy"))
     }
 
-    /// The wait of a finished stall.
+    /// Converts a stall that has ended into a `Wait`.
     pub(crate) fn stall_wait(&self, workload: &Object, stall: &Stall<'_>) -> Option<Wait> {
         let args: Args<'_> = &[("reason", &self.describe_hold(workload, stall.hold))];
         Some(self.wait(WaitKind::Blocked, stall.since, WaitText::Rollout, args).ended(stall.until?))
     }
 
-    /// The failure of a node whose pod held a rollout, if the node was not Ready during the stall.
+    /// The failure of a node whose pod blocked a rollout, if the node was not Ready during the stall.
     pub(crate) fn failure_behind(&self, stall: &Stall<'_>) -> Option<FactId> {
         let until = stall.until?;
         let (last, _) = self.facts(self.end()).find(|(_, fact)| fact.at <= until)?;
@@ -217,7 +217,7 @@ impl<'r> Explainer<'r> {
                 &[("node", &self.change(id)?.key.name), ("at", &self.time(self.time_of(id)))];
             Some(self.remark(RolloutText::NodeFailed, args).caused_by(Some(id)))
         });
-        // Without a failed node, the start-up of the pod that was waited for explains the time.
+        // If no node failed, the startup time of the blocking pod explains the stall.
         let readiness = || {
             let pods = stall.hold.blockers.iter().filter_map(|blocker| blocker.pod.as_ref());
             let ready = pods.filter_map(|pod| self.transition(self.end(), pod, Pod::is_ready));

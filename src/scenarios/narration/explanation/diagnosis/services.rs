@@ -268,7 +268,7 @@ impl Explainer<'_> {
         ];
         let remark = (endpoints > 0 && !pods.is_empty())
             .then(|| self.remark(ServiceDiagnosis::Endpoints, args));
-        // The diagnosis of a crowded cluster skips the ports of Services, unless the user asks about one.
+        // The diagnosis of a large cluster skips Service ports, unless the user asks about a Service.
         let ready: Vec<&Pod>;
         (ready, pods) = pods.into_iter().partition(|pod| pod.is_ready());
         let port =
