@@ -131,12 +131,12 @@ program! {
     pub(crate) setup: Option<SetupRule>,
     pub(crate) requires: Vec<RequirementRule>,
     pub(crate) passwords: Vec<Password>,
-    /// The variables on which the entrypoint exits if their value ends in a newline.
+    /// The variables that make the entrypoint exit if their value ends in a newline.
     pub(crate) single_line_variables: Vec<String>,
     pub(crate) service_conflicts: Vec<ServiceConflict>,
     pub(crate) contents: Option<ImageContents>,
     pub(crate) removed_executables: Vec<RemovedNames>,
-    /// Programs that the image has or lacks. The first rule that applies and names a program decides.
+    /// Programs that the image has or lacks. The first applicable rule that lists a program is used.
     pub(crate) tools: Vec<Tools>,
     /// Whether the image contains only its program, unless the tag contains `alpine`.
     pub(crate) no_shell: bool,

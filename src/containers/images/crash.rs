@@ -10,14 +10,14 @@ use crate::kernel::Span;
 
 macro_rules! crash_kinds {
     ($($kind:ident $field:literal { tr: $tr:literal, en: $en:literal })+) => {
-        /// The rule by which a program exits.
+        /// The kind of rule that makes a program exit.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum CrashKind {
             $(#[doc = $en] $kind,)+
         }
 
         impl CrashKind {
-            /// The field of the container or pod that decides, or an empty string.
+            /// The container or pod field that causes the crash, or an empty string.
             pub const fn field(self) -> &'static str {
                 match self { $(Self::$kind => $field,)+ }
             }
@@ -66,7 +66,7 @@ crash_kinds! {
 }
 
 impl CrashKind {
-    /// The reason of this kind that is about `subject`, such as a path or a variable.
+    /// Creates a reason of this kind for `subject`, such as a path or a variable.
     pub fn about(self, subject: impl Display) -> CrashReason {
         CrashReason { kind: self, subject: subject.to_string(), value: String::new() }
     }
@@ -86,7 +86,7 @@ impl CrashReason {
         CrashReason { value: value.to_string(), ..self }
     }
 
-    /// The crash in which the program exits with `code`, `after` its start.
+    /// Creates a crash with exit code `code`. `after` is the time from the program's start to its exit.
     pub const fn exits(self, code: i32, after: Span) -> Crash {
         Crash {
             reason: self,
@@ -112,11 +112,11 @@ pub(crate) enum CrashCertainty {
     Certain,
     /// The program exits in the simulation, although an unknown setting could prevent it.
     Likely,
-    /// An unknown setting decides, so the program is simulated as an unknown one.
+    /// The outcome depends on an unknown setting, so the program is simulated as an unknown program.
     Possible,
 }
 
-/// An exit that a catalogue entry or a model decides.
+/// A program exit predicted by a catalogue entry or a model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Crash {
     pub reason: CrashReason,

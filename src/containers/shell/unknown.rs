@@ -60,7 +60,7 @@ pub enum GuessKind {
 }
 
 impl GuessKind {
-    /// Whether the guess only says what the image contains, and leaves every result simulated.
+    /// Whether the guess concerns only the image's contents, so that all results are still simulated.
     pub const fn is_about_image(self) -> bool {
         matches!(self, Self::ShellOption | Self::Program)
     }
@@ -122,7 +122,8 @@ impl Context<'_> {
         }
     }
 
-    /// Makes a limit of the simulator stop a container's script as not simulated, so that it cannot fail a run.
+    /// Reports a container's script that hits a simulator limit as not simulated, so that it cannot fail a
+    /// run.
     /// A user's session gets an ordinary error.
     pub(crate) fn resolve_limit(&self, stop: Stop) -> Stop {
         match stop {

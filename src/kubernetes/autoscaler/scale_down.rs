@@ -146,7 +146,7 @@ impl Autoscaler {
         (self.unneeded.len() + 2 * parallelism).min(max.saturating_add(parallelism))
     }
 
-    /// The flag, the start and the length of each pause of scale-down.
+    /// The flag, start time and duration of each scale-down cooldown.
     ///
     /// Source: core/static_autoscaler.go `isScaleDownInCooldown`.
     fn cooldowns(&self) -> impl Iterator<Item = (&'static str, SimTime, Span)> {

@@ -56,7 +56,7 @@ fn is_unschedulable(pod: &Pod) -> bool {
         && scheduled.is_some_and(is_rejected)
 }
 
-/// Why an unschedulable pod never triggers a scale-up, if that is so.
+/// Why an unschedulable pod never triggers a scale-up, or `None` if it can trigger one.
 fn ignore_reason(pod: &Pod) -> Option<ScaleUpOutcome> {
     if pod.spec.priority < EXPENDABLE_PRIORITY_CUTOFF {
         return Some(ScaleUpOutcome::Expendable { cutoff: EXPENDABLE_PRIORITY_CUTOFF });

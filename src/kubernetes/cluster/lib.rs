@@ -16,7 +16,7 @@
 //! | `container_processes` | network storage; programs in containers that run outside the simulation |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking sleeping probes before a pause |
-//! | `added_events` | the moment at which an added Event disturbs nothing |
+//! | `added_events` | detects when an added Event can be written without delaying other writes |
 //! | `note_detail` | the level of detail in observer notes |
 //! | `cloud_provider_wiring` | cloud-provisioned machines |
 //! | `kubeadm` | the workloads in `kube-system` |

@@ -9,13 +9,13 @@ use crate::message::VoteKind;
 pub struct VoteDecision {
     /// The member that decided.
     pub voter: NodeId,
-    /// The member that asked.
+    /// The member that requested the vote.
     pub candidate: NodeId,
     /// Whether the request was for a vote or a pre-vote.
     pub kind: VoteKind,
-    /// The term in which the candidate wants to lead.
+    /// The term for which the vote is requested.
     pub term: Term,
-    /// Whether the leader asked the candidate to take over.
+    /// Whether the election is part of a leadership transfer.
     pub is_transfer: bool,
     /// Whether the voter sent a response. Some requests are dropped without one.
     pub is_answered: bool,

@@ -1,6 +1,6 @@
-//! The reasons for the components' decisions, which explanations read.
+//! The reasons for the components' decisions, recorded for use in explanations.
 //!
-//! Invariant: no component acts on a recorded reason, and none enters the digest.
+//! Invariant: no component acts on a recorded reason, and no reason is included in the digest.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use prova_api::{Kind, ObjectKey, Pod, Str};
 use super::Note;
 use super::cri::{ProbeKind, ProbeOutcome};
 
-/// A rollout's hold names at most this many pods.
+/// The maximum number of blocking pods listed in a `RolloutHold`.
 pub const MAX_BLOCKERS: usize = 8;
 
 /// The reason for a decision about one object.
@@ -78,7 +78,7 @@ pub enum DeletionCriterion {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RolloutHold {
     pub limit: RolloutLimit,
-    /// What uses up the limit. Empty if the pods have not been created.
+    /// The pods or nodes that count against the limit. Empty if the pods have not been created.
     pub blockers: Vec<RolloutBlocker>,
 }
 
@@ -100,7 +100,7 @@ pub struct RolloutBlocker {
 }
 
 impl RolloutHold {
-    /// A hold by pods that are unavailable or, for `Recreate`, still exist.
+    /// Builds a `RolloutHold` whose blockers are pods that are unavailable or, for `Recreate`, still exist.
     pub fn by_pods<'p>(limit: RolloutLimit, pods: impl Iterator<Item = &'p Arc<Pod>>) -> Self {
         let blockers = pods.take(MAX_BLOCKERS).map(|pod| RolloutBlocker {
             pod: Some(pod.metadata.key()),
@@ -136,9 +136,9 @@ pub enum ScaleUpOutcome {
     },
     DaemonSetPod,
     ClusterUnhealthy,
-    /// The pod fits an existing node, or one that has been ordered.
+    /// The pod fits an existing node, or one that is being provisioned.
     Fits,
-    /// No node group can help, each for its own reason.
+    /// No node group can be scaled up for the pod. Lists the reason for each group.
     NoGroup(Vec<(Str, GroupRejection)>),
 }
 

@@ -11,7 +11,7 @@
 //! |---|---|
 //! | `api` `api_reply` `status_errors` | the API server's protocol: requests · responses and events · errors |
 //! | `etcd` | the requests, responses and inbox of etcd |
-//! | `additions` | the new objects and Events, which must not rename pods |
+//! | `additions` | objects and Events added after release 0.3.0, which must not change generated pod names |
 //! | `audit_event` | audit events |
 //! | `inboxes/` | the messages that each actor receives |
 //! | `cri` | messages between kubelet and runtime |

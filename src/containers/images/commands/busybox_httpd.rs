@@ -1,6 +1,6 @@
 //! Simulates BusyBox's `httpd` as a process in the simulated shell.
 //!
-//! Source: the answers of `httpd` in BusyBox 1.35.
+//! Source: the responses of `httpd` in BusyBox 1.35.
 
 use prova_shell::files::{FileError, absolute_path};
 use prova_shell::{Files, ProgramBehavior, ProgramCall, is_unknown};

@@ -97,7 +97,8 @@ pub(super) enum DefaultServer {
     LocalSocket,
 }
 
-/// The output of `redis-cli ping`. `has_password` is about the server in the client's container.
+/// The output of `redis-cli ping`. `has_password` returns whether the server in the client's container
+/// requires a password.
 pub(super) fn ping_output(
     process: &Process<'_>,
     has_password: impl Fn() -> bool,

@@ -10,7 +10,7 @@ use super::filesystem::container_image::ContainerImage;
 use super::image_defaults::is_server;
 
 impl ContainerImage<'_> {
-    /// Whether the container runs a server for which the catalogue says where it writes.
+    /// Whether the container runs a server whose write paths are listed in the catalogue.
     pub fn has_known_writes(&self) -> bool {
         // A web server, such as PHP's, runs code that may write anywhere.
         let program = self.fs.program();

@@ -235,7 +235,7 @@ impl ScriptPrograms<'_> {
         environment: &Environment,
         files: &Files<'_>,
     ) -> Option<Crash> {
-        // The catalogue's rules know the files at the container's start, which the script may have changed.
+        // The catalogue's rules use the container's initial files, which the script may have changed.
         catalog_failure(fs, environment, self.history.get().has_prepared).filter(|crash| {
             let (kind, path) = (crash.reason.kind, &crash.reason.subject);
             let is_emptied = kind == CrashKind::DirectoryNotEmpty
@@ -334,7 +334,7 @@ impl ScriptPrograms<'_> {
             Lifetime::Fails(crash) => behavior = self.fail(call, crash.clone(), None),
             Lifetime::Forever(load) => {
                 (started.load, started.ports) = (*load, ports);
-                // Inline code is not run. That it never ends is read from its text.
+                // Inline code is not run, so its non-termination is inferred from the source text.
                 behavior.certainty = if is_interpreter(name) {
                     Certainty::Assumed(Guess::new(GuessKind::Server, name))
                 } else {

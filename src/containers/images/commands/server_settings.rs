@@ -1,8 +1,8 @@
-//! What a server makes of its arguments and of its mounted configuration files.
+//! Interprets a server's arguments and mounted configuration files.
 //!
 //! The files of MySQL, MariaDB, Redis and PostgreSQL are translated to options, and checked as the arguments
-//! are. The check knows the settings' names, but few of their values, and reads no included file. So that a
-//! server accepts its mounted configuration is always stated as an assumption.
+//! are. The check covers setting names but few values, and skips included files. A server's acceptance of its
+//! mounted configuration is therefore always reported as an assumption.
 
 use prova_shell::files::absolute_path;
 use prova_shell::{Files, Guess, GuessKind};
@@ -80,7 +80,7 @@ impl Format {
             || usual.chain(option("--defaults-extra-file")).collect(),
             |path| vec![path],
         );
-        // The server ignores a file that everyone may write.
+        // The server ignores world-writable files.
         // Source: mysql/mysql-server:mysys/my_default.cc `check_file_permissions`.
         paths.retain(|path| files.stat(path).is_ok_and(|inode| inode.mode & 0o002 == 0));
         paths
@@ -199,7 +199,7 @@ impl ContainerFs<'_> {
         })
     }
 
-    /// The setting on which the server exits.
+    /// The rejected setting that makes the server exit, if any.
     fn rejected_option(&self, options: &[String]) -> Option<String> {
         let (image, words) =
             (&self.container.image, options.iter().map(String::as_str).collect::<Vec<_>>());
@@ -291,7 +291,7 @@ impl ContainerImage<'_> {
                 .is_some_and(|name| self.fs.configuration_format(name).is_some())
     }
 
-    /// Checks the settings of a container whose command is no script.
+    /// Checks the settings of a container whose command is not a script.
     pub fn server_settings(&self, files: Option<&Files<'_>>) -> ServerSettings {
         let Self { fs, .. } = self;
         let has_settings = !fs.container.command.is_empty()

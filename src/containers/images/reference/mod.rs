@@ -40,7 +40,7 @@ pub struct PullError {
 }
 
 impl PullError {
-    /// The error of a pull that a fault makes fail: for one tag, or else for a whole repository or registry.
+    /// The pull error for an injected fault, which affects either one tag or a whole repository or registry.
     pub fn injected(is_one_tag: bool) -> PullError {
         if is_one_tag {
             PullErrorKind::NotServed.with_message("the registry does not serve this image")

@@ -8,7 +8,7 @@ use crate::reference::{parse_tag_version, tag};
 use crate::word_list::ContainsName as _;
 
 impl Program {
-    /// The unsupported variable or option because of which the program exits at startup.
+    /// The unsupported variable or option that makes the program exit at startup.
     pub(crate) fn rejected_setting<'a>(
         &self,
         image: &str,

@@ -204,7 +204,7 @@ impl Shell {
             scope: self.scope.clone(),
             env: cx.current().env.clone(),
         };
-        // From here on the step budget slows down a computation that a real shell finishes in moments.
+        // From here on, the step budget throttles a computation that a real shell finishes almost instantly.
         let is_counting = previous
             .as_ref()
             .is_some_and(|(before, at)| *at == cx.now() && before.env != state.env);

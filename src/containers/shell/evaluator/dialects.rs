@@ -1,6 +1,6 @@
 //! The differences between the builtins of dash, which is `sh` in Debian and Ubuntu, BusyBox's shell and bash.
 //!
-//! Source: the answers that `.ci/record-shells` records.
+//! Source: the shell output recorded by `.ci/record-shells`.
 //! Simplified: most error messages are worded as in BusyBox.
 
 use super::builtins::{is_listed, trap};
@@ -57,7 +57,7 @@ impl Shell {
             || self.scope.is_dash() && is_listed(ASH_BUILTINS, name)
     }
 
-    /// Reports that a script needs more than POSIX from a shell that is unknown.
+    /// If the shell is unknown, reports the assumption that it supports this non-POSIX extension.
     pub(super) fn assume_extension(&self, cx: &mut Context, extension: &str) {
         if self.scope.syntax == Syntax::Any && cx.assumes() {
             cx.report_guess(GuessKind::ShellOption, extension);

@@ -106,7 +106,7 @@ impl Shell {
 
     pub(super) fn start_substitution(&mut self, cx: &mut Context, body: Node) -> Outcome {
         let (pipe, mut shell) = (cx.pipe(), self.subshell(cx, body));
-        // Only dash keeps `set -e` in a substitution, and there even inside a condition.
+        // Only dash inherits `set -e` in a command substitution, and it does so even inside a condition.
         shell.set_option('e', self.scope.is_dash() && self.has_option('e'));
         shell.stack.iter_mut().for_each(|(_, is_tested)| *is_tested &= !self.scope.is_dash());
         let child = cx.fork(Body::Shell(shell))?;

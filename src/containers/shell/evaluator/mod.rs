@@ -9,7 +9,7 @@
 //! | `expansion` `fields` | parameters and substitutions; field splitting, globs and braces |
 //! | `builtins` `variables` `read` | the commands that change the shell |
 //! | `dialects` | the differences between dash, BusyBox's shell and bash |
-//! | `assumptions` `lookahead` | going on without a result; what a script has still to run |
+//! | `assumptions` `lookahead` | continuing after an unknown result; a script's remaining commands |
 //!
 //! Source: pubs.opengroup.org/onlinepubs/9799919799/utilities/V3_chap02.html
 

@@ -19,7 +19,7 @@ pub(crate) use parser::{Repetition, check_line, parse_line};
 
 /// The shell whose grammar the parser follows.
 ///
-/// Source: the answers that `.ci/record-shells` records.
+/// Source: the shell output recorded by `.ci/record-shells`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Syntax {
     /// The shell is unknown, so the syntax of BusyBox and the common syntax of bash are accepted.

@@ -23,7 +23,7 @@ pub fn parse_script(script: &str) -> Result<Node, SyntaxError> {
 pub(crate) struct Line<'a> {
     pub(crate) node: Node,
     pub(crate) rest: &'a str,
-    /// The first syntax in the line that POSIX lacks.
+    /// The first non-POSIX construct in the line.
     pub(crate) extension: Option<&'static str>,
 }
 
@@ -73,7 +73,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Whether the shell has this syntax, which POSIX lacks. Records that the text uses it.
+    /// Whether the shell supports this non-POSIX extension. Records that the script uses it.
     pub(super) fn allows(&mut self, extension: &'static str) -> bool {
         self.extension.get_or_insert(extension);
         !self.syntax.is_strict()

@@ -26,8 +26,8 @@ impl ProcessTable {
         })
     }
 
-    /// Whether a session cannot succeed by itself: it is in a loop without an exit, or it is in no loop and none
-    /// of its processes waits for a time, a reply or an external program.
+    /// Whether a session cannot succeed by itself: it is in an infinite loop, or it is not in a loop and none
+    /// of its processes waits for a timer, a reply or an external program.
     pub fn never_completes(&self, session: Pid) -> bool {
         let processes = || self.live().filter(|process| process.session == session);
         let is_looping = |process: &Process| {

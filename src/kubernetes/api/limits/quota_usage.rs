@@ -234,7 +234,7 @@ impl ResourceQuota {
             .map_err(|violation| violation.message(&self.metadata.name))
     }
 
-    /// Like [`ResourceQuota::charge`], with the values that were compared as the error.
+    /// Like [`ResourceQuota::charge`], but the error contains the compared values.
     #[doc(hidden)]
     pub fn try_charge(
         &self,

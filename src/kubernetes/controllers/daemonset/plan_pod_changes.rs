@@ -258,7 +258,7 @@ impl<'a> DaemonSetSnapshot<'a> {
         DaemonPodChanges { delete: down, hold, ..DaemonPodChanges::default() }
     }
 
-    /// A hold by the newest pod of each of these nodes.
+    /// Builds a `RolloutHold` whose blockers are the newest pod on each of these nodes.
     fn hold(&self, limit: RolloutLimit, nodes: &[Str]) -> RolloutHold {
         let blocker = |node: &Str| RolloutBlocker {
             pod: self.pods_on_node(node).last().map(|(_, pod)| pod.metadata.key()),

@@ -38,7 +38,7 @@ pub fn next_rollout_step(
     reconcile_old_replica_sets(deployment, &sets, &active_replica_sets(old), new_rs)
 }
 
-/// What holds a rollout for which [`next_rollout_step`] found no step. `None` if no old pod is left.
+/// What blocks a rollout for which [`next_rollout_step`] found no step. `None` if no old pod is left.
 pub(super) fn hold(
     view: &ControllerView<'_>,
     deployment: &Deployment,

@@ -46,7 +46,7 @@ pub struct DeploymentSync {
     pub(super) current_step: DeploymentStep,
     /// The Kubernetes Events to record for the API calls that have completed so far.
     pub(super) events: Vec<PendingEvent>,
-    /// What holds the rollout, until it is passed on to the observers.
+    /// What blocks the rollout. Stored until it is sent to the observers.
     reason: Option<ReasonNote>,
     /// Whether to requeue in order to check the progress deadline.
     is_rolling_out: bool,

@@ -160,7 +160,7 @@ pub fn pods_to_delete<'a>(
     rank_pods_to_delete(pods, related, count, ranking).0
 }
 
-/// Like [`pods_to_delete`], with the criteria that decided, unless no pod is kept.
+/// Like [`pods_to_delete`], but also returns the deciding criteria (`None` if all pods are deleted).
 pub(super) fn rank_pods_to_delete<'a>(
     pods: &[Arc<Pod>],
     related: impl Iterator<Item = &'a Arc<Pod>>,

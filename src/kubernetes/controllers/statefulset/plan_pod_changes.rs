@@ -278,7 +278,7 @@ impl StatefulSetSnapshot<'_> {
         )
     }
 
-    /// Reports what holds the rolling update, given the operations that were planned from this snapshot.
+    /// Reports what blocks the rolling update, given the operations that were planned from this snapshot.
     pub(super) fn rollout_reason(&self, plan: &OperationPhases) -> ReasonNote {
         DecisionReason::Rollout(self.rollout_hold(plan))
             .about(Kind::StatefulSet, self.set.metadata.key())

@@ -28,7 +28,7 @@ pub(crate) struct ContainerProcess {
     pub(super) model: Arc<AppModel>,
     /// The behavior derived from the container's command.
     pub(super) behavior: Option<Box<CommandBehavior>>,
-    /// The crash that awaits the program. After the exit, it is kept only if it was the reason.
+    /// The program's pending crash. After the exit, it is kept only if it caused the exit.
     pub(super) crash: Option<Arc<Crash>>,
     pub(super) mode: CommandMode,
     /// Whether the container's script is in a busy loop.
@@ -46,7 +46,7 @@ pub(crate) struct ContainerProcess {
     /// The manifest's first port, if the program listens on it. Cached because most requests target it and
     /// the catalog rules are slow to evaluate.
     first_open_port: Option<i32>,
-    /// The container with the command of the server that its script has started.
+    /// A copy of the container, with the command replaced by that of the server that its script started.
     pub(super) server: Option<Arc<Container>>,
     pub(super) state: RunState,
     /// Fires when the process exits.
@@ -292,7 +292,7 @@ impl ContainerProcess {
         }
     }
 
-    /// Lets the arguments of a script's server decide which ports are open.
+    /// Records the server that a script started, whose arguments determine the open ports.
     pub(super) fn set_server(&mut self, catalog: &Catalog, server: Arc<Container>) {
         self.first_open_port = first_open_port(catalog, &server);
         self.server = Some(server);

@@ -83,7 +83,8 @@ impl DumpedImages {
             return Some(PullErrorKind::WrongPlatform.with_message(WRONG_PLATFORM));
         }
         if let Some(error) = nonexistent_image_error(image).filter(|_| !self.has_private_mirror) {
-            // The page of this code says, in the reader's language, what to do if the image does exist.
+            // The help page for this code explains, in the user's language, what to do if the image does
+            // exist.
             let message = format!("{} [prova] prova explain P0223", error.message);
             return Some(error.kind.with_message(message));
         }

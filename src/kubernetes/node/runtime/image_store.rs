@@ -93,7 +93,7 @@ impl ImageStore {
         }
     }
 
-    /// The error with which a fault or the dump makes a pull fail.
+    /// The pull error caused by an injected fault or recorded in the cluster dump.
     fn injected_error(&self, image: &str) -> Option<PullError> {
         let names = [image, crate::images::reference::familiar_name(image)];
         let matches = |pattern: &&Str| names.iter().any(|name| matches_image(pattern, name));

@@ -31,7 +31,7 @@ pub struct ContainerRun<'r> {
     pub crash: Option<&'r Crash>,
     /// The programs that accept connections only from their own pod.
     pub loopback: &'r [LoopbackBind],
-    /// The container with the command of the server that its script has started.
+    /// A copy of the container, with the command replaced by that of the server that its script started.
     pub server: Option<&'r crate::api::Container>,
 }
 

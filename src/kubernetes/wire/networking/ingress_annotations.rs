@@ -106,14 +106,14 @@ pub(crate) struct PathOptions {
     rewrite_target: Option<Str>,
     /// The compiled regular expression of each path, or `None` if the path has no special characters.
     patterns: Vec<Option<Regex>>,
-    /// Whether the Ingress has `spec.tls`. Its hosts then have a certificate, if only the default one.
+    /// Whether the Ingress has `spec.tls`. Its hosts then have a certificate, possibly the default one.
     pub(crate) has_tls: bool,
     pub(crate) ssl_redirect: bool,
     pub(crate) force_ssl_redirect: bool,
     pub(crate) preserve_trailing_slash: bool,
     /// An annotation or path that is not simulated.
     pub(crate) unsimulated: Option<String>,
-    /// One that also affects the other Ingresses of the same hosts.
+    /// An annotation or path that is not simulated and also affects other Ingresses with the same hosts.
     pub(crate) unsimulated_for_hosts: Option<String>,
 }
 

@@ -47,7 +47,7 @@ pub(crate) fn conflict_failure(
     let found = service_conflicts(fs.program())
         .find(|conflict| conflict.applies_to(&fs.container.image, invocation))?;
     let value = invocation.variables.get(&found.variable)?.as_deref()?;
-    // Any other value is the manifest's own, and may be a secret.
+    // Any other value comes from the manifest and may be a secret, so it is omitted.
     let reason = if value.starts_with("tcp://") || value.starts_with("udp://") {
         CrashKind::ServiceVariable.about(&found.variable).with_value(value)
     } else {

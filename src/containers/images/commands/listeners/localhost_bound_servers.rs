@@ -1,7 +1,7 @@
 //! Servers that only their own pod can reach because they bind to `127.0.0.1`, by configuration or
 //! by default. This works on a developer's machine, but connections in a cluster are refused.
 //!
-//! The rules read the arguments of one process. The shell reports those of a script's programs.
+//! The rules read the arguments of one process. For a script, the shell reports each program's arguments.
 
 use prova_shell::{Guess, GuessKind};
 
@@ -62,7 +62,7 @@ const SERVERS: &[BindOptions] = &[
 /// The options that probably take the bind address in any other program.
 const USUAL_OPTIONS: &str = "--bind --bind-address --host --listen --listen-addr --listen-address --web.listen-address -listen";
 
-/// The words after which a server's name starts it.
+/// The words that can precede a server's name in a command that starts the server.
 const COMMAND_PREFIXES: &str = "-- -m django-admin docker-entrypoint.sh manage.py run";
 
 /// A program that accepts connections only from its own pod.
@@ -111,7 +111,7 @@ pub(crate) fn option_values<'w>(
     variables.map(|var| var.value.as_str()).chain(options).collect()
 }
 
-/// The container's command line, with the server that the entrypoint of an official image puts first.
+/// The container's command line, including the server name that an official image's entrypoint prepends.
 pub(crate) fn command_line(container: &Container) -> Vec<String> {
     let given: Vec<_> = container.command.iter().chain(&container.args).cloned().collect();
     let owner = (&ObjectMeta::default(), &PodSpec::default());

@@ -1,5 +1,5 @@
-//! The arguments that decide a server's ports. The text of a script is never among them: its programs and
-//! their arguments come from running it.
+//! The arguments that determine a server's ports. Script text is excluded: a script's programs and their
+//! arguments are found by running it.
 
 use std::borrow::Cow;
 
@@ -22,7 +22,7 @@ pub(crate) fn words_outside_script(container: &Container) -> impl Iterator<Item 
     words.take(shell.map_or(usize::MAX, |index| index + 1))
 }
 
-/// A container whose command is that of the server that its script starts in a dry run. This is for
+/// Replaces the container's command with that of the server that its script starts in a dry run. This is for
 /// manifests that have not run; the container runtime knows the server of a running container.
 pub fn with_predicted_server<'c>(
     catalog: &Catalog,

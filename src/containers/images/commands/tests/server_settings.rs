@@ -1,4 +1,4 @@
-//! Tests of what servers make of their configuration files, variables and directories.
+//! Tests of how servers handle their configuration files, variables and directories.
 
 use prova_shell::files::{Content, Inode};
 use prova_shell::{Files, Mount, User, Volume};

@@ -23,7 +23,7 @@ pub struct NginxConfig {
     pub(super) servers: Vec<VirtualServer>,
     /// The `upstream` blocks, by their lowercase names.
     pub(super) upstreams: OrderedMap<String, Block>,
-    /// The first directive of which it is unknown whether nginx accepts it, or the first file that is unknown.
+    /// The first directive whose validity is unknown, or the first file whose content is unknown.
     pub(super) unknown: Option<NotSimulated>,
     /// The `proxy_pass` directives and the servers of `upstream` blocks, each with its address.
     pub(super) resolved: Vec<(String, Directive)>,
@@ -59,7 +59,7 @@ pub(super) struct Block {
     /// The name and the arguments of each directive.
     settings: Vec<(String, Vec<String>)>,
     pub(super) locations: Vec<(Matcher, Block)>,
-    /// The paths for which the block's effect is not simulated, each with the construct that is the reason.
+    /// The paths for which the block's effect is not simulated, each with the unsupported construct.
     pub(super) unknown_paths: Vec<(Regex, String)>,
 }
 
@@ -103,8 +103,8 @@ pub(super) fn split_url(url: &str) -> Option<(bool, &str, &str)> {
     (is_tls || scheme.eq_ignore_ascii_case("http")).then_some((is_tls, address, path))
 }
 
-/// Compiles a regular expression. With a lookahead, the result matches every path that the expression may
-/// match, and the flag is false.
+/// Compiles a regular expression, and returns whether the result is exact. For a pattern with a lookahead,
+/// it is not: it matches a superset of the paths that the pattern matches.
 fn compile(pattern: &str, ignores_case: bool) -> Option<(Regex, bool)> {
     let build = |text: &str| RegexBuilder::new(text).case_insensitive(ignores_case).build().ok();
     let Some(end) = ["(?!", "(?="].iter().filter_map(|start| pattern.find(start)).min() else {

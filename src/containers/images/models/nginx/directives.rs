@@ -204,7 +204,8 @@ pub(super) fn check(
         None if name.chars().all(|ch| matches!(ch, 'a'..='z' | '0'..='9' | '_')) => {
             return Err(Rejection::NotSimulated(name.clone()));
         }
-        // No module has such a name. It may contain a no-break space or a byte order mark.
+        // No module defines a directive like this. The name may contain a no-break space or a byte order
+        // mark.
         None => format!("unknown directive \"{name}\""),
         Some(row) if block.is_some() && !row.arguments.ends_with('{') => {
             format!("directive \"{name}\" is not terminated by \";\"")

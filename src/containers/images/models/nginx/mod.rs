@@ -1,6 +1,6 @@
 //! The official nginx image: its configuration, its start and its responses.
 //!
-//! Source: nginx 1.22.1 of Debian 12, whose answers are in `recordings.txt`.
+//! Source: nginx 1.22.1 of Debian 12, whose responses are in `recordings.txt`.
 //!
 //! | File | Contents |
 //! |---|---|

@@ -1,7 +1,7 @@
 //! `proxy_pass`: the request to an upstream server, the choice of that server, and the response.
 //!
-//! Simplified: nginx has one worker, remembers no failures (`max_fails`), and resolves the names of upstream
-//! servers for each request. `least_conn` and `random` take turns like the default method.
+//! Simplified: nginx has one worker, does not track failures (`max_fails`), and resolves the names of
+//! upstream servers for each request. `least_conn` and `random` use round-robin, like the default method.
 
 use prova_shell::NetworkRequest;
 
@@ -31,7 +31,7 @@ pub struct Upstream {
     pub read_timeout: Span,
     /// The servers that have not been tried yet.
     servers: Vec<Server>,
-    /// The first three octets of the client's address, if they choose the server (`ip_hash`).
+    /// The first three octets of the client's address, if `ip_hash` selects the server.
     hashed_client: Option<Vec<usize>>,
     /// The conditions of `proxy_next_upstream`, and the maximum number of attempts.
     retries: (Vec<String>, usize),
@@ -61,7 +61,7 @@ fn rotate(mut servers: Vec<Server>, turn: usize) -> Vec<Server> {
         credits[chosen] -= total;
     }
     servers.swap(0, chosen);
-    // Spread the turns of a server that fails over all the others.
+    // Rotate the fallback order, so that a failed server's requests are spread over all other servers.
     let others = servers.len() - 1;
     servers[1..].rotate_left(turn / total % others.max(1));
     servers

@@ -33,7 +33,7 @@ pub enum UnknownAction {
 
 pub type NginxOutcome = Result<NginxAction, UnknownAction>;
 
-/// What decided an error status that nginx did not get from an upstream server.
+/// The cause of an error status that did not come from an upstream server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StatusSource {
     /// A directive of the configuration, such as `return`.
@@ -211,14 +211,14 @@ impl<'a> Routing<'a> {
         Ok(result)
     }
 
-    /// Expands a text on which the status does not depend. If that fails, the result is a notice.
+    /// Expands variables in text that does not affect the status. The error is a "not simulated" notice.
     pub(super) fn expand_or_notice(&self, text: &str) -> Result<String, String> {
         self.expand(text).map_err(|_| format!("[prova] the value of {text:?} is not simulated"))
     }
 
     fn file_path(&self, path: &str) -> Result<String, UnknownAction> {
         let root = self.expand(self.setting("root").unwrap_or("html"))?;
-        // nginx adds no slash between the two, so `index.html` is not a file in the root.
+        // nginx joins the root and the path without a slash, so a bare `index.html` is outside the root.
         Ok(absolute_path(
             CONFIG_DIRECTORY,
             &format!("{}{path}", root.strip_suffix('/').unwrap_or(&root)),

@@ -96,7 +96,7 @@ impl NginxConfig {
         request: &HttpRequest<'_>,
         port: i32,
     ) -> Option<&VirtualServer> {
-        // A client at the loopback address has also connected to that address.
+        // If the client's address is a loopback address, it is also the destination address.
         let (addresses, host) =
             ([request.client, ANY_ADDRESS, "127.0.0.1", "[::1]", "[::]"], host(request));
         addresses.into_iter().find_map(|address| self.server_at(address, port, Some(&host)))

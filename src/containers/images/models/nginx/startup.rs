@@ -262,7 +262,7 @@ fn check_proxy_buffers(blocks: &[&Block]) -> Result<(), &'static str> {
     }
 }
 
-/// Whether a long name fits into a bucket of nginx's hash table depends on the processor.
+/// Marks a long server name as not simulated, because nginx's hash bucket size depends on the CPU.
 fn check_server_names(config: &mut NginxConfig) {
     let bucket = setting(&[&config.http], "server_names_hash_bucket_size").and_then(parse_size);
     let max = bucket.unwrap_or(64).max(64) - 18;

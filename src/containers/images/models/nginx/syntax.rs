@@ -32,7 +32,7 @@ struct Parser<'t> {
     is_too_deep: bool,
 }
 
-/// A no-break space is not white space to nginx.
+/// nginx does not treat a no-break space as whitespace.
 const fn is_space(ch: char) -> bool {
     matches!(ch, ' ' | '\t' | '\r' | '\n')
 }

@@ -1,4 +1,4 @@
-//! Replays the answers of the real nginx in `recordings.txt`, and tests Prova's own limits.
+//! Replays the responses of the real nginx in `recordings.txt`, and tests Prova's own limits.
 
 use prova_shell::files::{Content, FileError, Inode};
 use prova_shell::{
@@ -18,7 +18,8 @@ fn lines() -> impl Iterator<Item = Vec<&'static str>> {
     RECORDINGS.lines().map(|line| line.split('\t').collect())
 }
 
-/// Starts nginx with this `nginx.conf`, or `default.conf` after that name, and with the files of the recordings.
+/// Starts nginx with the recorded files. `text` is the content of `nginx.conf`, or of `default.conf` if it is
+/// prefixed with that name.
 fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
     let mut root = Volume::new(Inode::new(Content::Directory, 0o755));
     image_files::add_to(&mut root, "nginx", 0);
@@ -129,7 +130,7 @@ fn send(
     answer.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Returns whether everything was simulated, or else what Prova answered instead of `expected`.
+/// Returns whether everything was simulated. On a mismatch with `expected`, the error is the actual result.
 fn replay(text: &str, requests: &str, expected: &str) -> Result<bool, String> {
     let (startup, root) = start(&text.replace('¶', "\n"), 0);
     let config = match startup {

@@ -1,4 +1,4 @@
-//! Compares the shell with dash, BusyBox's shell and bash, whose answers `.ci/record-shells` has recorded.
+//! Compares the shell with the output of dash, BusyBox's shell and bash, recorded by `.ci/record-shells`.
 
 use prova_shell::{Dialect, Event, Flavour, GuessKind, Stdin, signals};
 
@@ -11,7 +11,7 @@ const SHELLS: [(&str, Dialect, Flavour); 3] = [
     ("bash", DASH, Flavour::Gnu),
 ];
 
-/// Starts a script as a container's command, probe or hook, which go on with assumptions.
+/// Starts a script like a container's command, probe or hook: unknown results are replaced by assumptions.
 fn start(container: &mut Container, shell: &str, script: &str) -> u32 {
     let session = container.spawn(&[shell, "-c", script], Stdin::Closed);
     container.table.assume_unknown_results(session);
@@ -26,7 +26,7 @@ fn is_not_simulated(container: &Container) -> bool {
         .any(|event| matches!(event, Event::NotSimulated { .. } | Event::Skipped { .. }))
 }
 
-/// The exit code and the output, or `None` if the shell has said that it does not know them.
+/// The exit code and the output, or `None` if the shell reported them as unknown.
 fn answer((shell, dialect, flavour): (&str, Dialect, Flavour), script: &str) -> Option<String> {
     let mut container = Container { dialect, flavour, is_minimal: true, ..Container::serving() };
     let session = start(&mut container, shell, &script.replace('⏎', "\n").replace('␍', "\r"));
@@ -38,7 +38,7 @@ fn answer((shell, dialect, flavour): (&str, Dialect, Flavour), script: &str) -> 
 
 #[test]
 fn scripts_agree_with_the_real_shells_or_are_not_simulated() {
-    // The runs, and those that are not simulated, of the ordinary scripts and of the mistakes.
+    // Counts of (all runs, runs not simulated), first for ordinary scripts, then for erroneous ones.
     let (mut counts, mut differences) = ([(0, 0); 2], String::new());
     for line in include_str!("dialects.txt").lines().skip(1) {
         let [kind, script, answers @ ..] = &line.split('\t').collect::<Vec<_>>()[..] else {

@@ -292,7 +292,7 @@ const fn probe_name(kind: ProbeKind) -> &'static str {
     }
 }
 
-/// The error of a failed probe, after the context that Go's clients put before it, such as the URL.
+/// Returns the prefix that Go's clients add to a failed probe's error, such as the URL, and the error itself.
 /// Simplified: a probe without a handler is treated as HTTP.
 fn probe_error(
     worker: &PodWorker,

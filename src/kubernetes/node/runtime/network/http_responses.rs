@@ -20,7 +20,7 @@ use crate::wire::request_failure::FailureReason;
 use super::pod_requests::{http_reply, http_request};
 use crate::runtime::{ProgramFinding, Runtime};
 
-/// A scenario's client is assumed to have given up on a proxy after this time.
+/// The assumed timeout of a scenario's client for a request to a proxy.
 pub(crate) const TRAFFIC_TIMEOUT: Span = Span::secs(60);
 /// Simplified: a request in a proxy loop fails after this many hops, rather than when connections are
 /// exhausted.
@@ -51,7 +51,7 @@ struct UpstreamCall {
     upstream: Box<Upstream>,
     /// The host and port of the upstream server that the proxy tried last.
     tried: String,
-    /// The time at which the client gives up.
+    /// The time at which the client times out.
     deadline: SimTime,
     /// The start and the end of the current attempt.
     attempt: Range<SimTime>,
@@ -119,7 +119,7 @@ impl Runtime {
         served
     }
 
-    /// Records a directive that is not simulated only now, when a request depends on it.
+    /// Converts nginx's outcome. An unsimulated directive is recorded only when a request depends on it.
     fn apply_outcome(&mut self, id: ContainerId, outcome: NginxOutcome) -> Served {
         match outcome {
             Ok(NginxAction::Respond(response, source)) => Served::Response(response, source),
@@ -198,7 +198,7 @@ impl Runtime {
         self.wait_for_upstream(cx, id, call.upstream.read_timeout, call)
     }
 
-    /// Ends the current attempt when it has lasted for `timeout`, or when the client gives up.
+    /// Ends the current attempt after `timeout`, or at the client's deadline.
     fn wait_for_upstream(
         &mut self,
         cx: &mut Cx<'_>,

@@ -25,10 +25,10 @@ pub enum ProgramFinding {
 /// Identifies a pod's controller, or the pod itself if it has no controller.
 pub type WorkloadId = (Kind, ObjectKey);
 
-/// What the current state of a container's command says about its exit.
+/// Whether a container's command can exit, inferred from its current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommandProgress {
-    /// It is a known server, sleeps forever or is in a loop without an exit.
+    /// It is a known server, sleeps forever or is in an infinite loop.
     Endless,
     /// It is in a loop that ends on a condition.
     InLoop,

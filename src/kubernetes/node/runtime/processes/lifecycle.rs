@@ -70,8 +70,8 @@ impl Runtime {
         self.containers.get(&id).is_some_and(|process| process.mode == CommandMode::Evaluated)
     }
 
-    /// The crash of a program with which a container's script ends at `at`. A crash that the script has
-    /// outlived is not the reason for its exit.
+    /// The program crash that ended a container's script at `at`. An earlier crash is ignored, because the
+    /// script continued after it.
     pub(in crate::runtime) fn script_crash(
         &self,
         id: ContainerId,

@@ -1,4 +1,4 @@
-//! Applies what a server makes of its arguments and configuration files: a crash, its port, a bind to the
+//! Applies the effects of a server's arguments and configuration files: a crash, its port, a bind to the
 //! loopback address, and assumptions.
 
 use std::sync::Arc;
@@ -66,7 +66,7 @@ impl Runtime {
         Some(())
     }
 
-    /// Whether a container's server, which no script starts, has configuration files that can be checked.
+    /// Whether a container's server, started without a script, has configuration files that can be checked.
     pub(super) fn reads_configuration(&self, id: ContainerId) -> bool {
         self.process_and_sandbox(id).zip(self.image_of(id)).is_some_and(
             |((process, sandbox), image)| {
@@ -78,7 +78,7 @@ impl Runtime {
         )
     }
 
-    /// Checks those files, once the container's file system exists.
+    /// Checks the server's configuration files, once the container's file system exists.
     pub(super) fn read_configuration(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
         (!self.shell_decides(id) && self.reads_configuration(id)).then_some(())?;
         let (volumes, mounts) =
