@@ -392,7 +392,7 @@ fn core_layers_do_not_use_io_threads_or_system_clock() {
     assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
-/// The verdict reads what ran. A prediction cannot see mounted files or other pods, so it could contradict the run.
+/// The verdict uses the actual run. A dry run has no mounted files or other pods, so its result could differ.
 #[test]
 fn runner_makes_no_dry_run() {
     let sources = read_source_files();
@@ -400,7 +400,7 @@ fn runner_makes_no_dry_run() {
         |name: &'static str| sources.iter().filter(move |source| source.package == name);
     let mut predictions =
         vec!["dry_run", "known_ports", "known_probe_failure", "find_object_caveats"];
-    // Every function with which `images` starts a dry run counts, so that a new one needs no entry here.
+    // Include every function in `images` that starts a dry run, so that new ones need not be listed here.
     for source in in_package("images").filter(|source| source.path == "images/commands/mod.rs") {
         let functions = source.text.split("\npub fn ").skip(1);
         let predicting =

@@ -1,4 +1,4 @@
-//! Tests what the verdict makes of an image's programs, and of a server's addresses and configuration files.
+//! Tests the verdicts for an image's programs, and for a server's addresses and configuration files.
 
 use serde_json::{Value, json};
 
@@ -164,7 +164,7 @@ fn only_a_real_removal_of_lost_and_found_saves_postgres() {
         ]
     };
     assert_run(&on_disk("rm -f /tmp/x"), NO_FILE, (1, "lost+found"));
-    // The verdict is open only because the provisioner may not be installed.
+    // The verdict is inconclusive only because the provisioner may not be installed.
     assert_run(&on_disk("rm -rf /var/lib/postgresql/data/*"), NO_FILE, (7, "provisioner"));
 }
 

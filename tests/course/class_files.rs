@@ -196,7 +196,7 @@ fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
         let set_mode =
             |mode| std::fs::set_permissions(&path, std::fs::Permissions::from_mode(mode)).unwrap();
         set_mode(0);
-        // Permissions do not bind root.
+        // Root bypasses file permissions.
         let is_locked = std::fs::File::open(&path).is_err();
         let (_, printed) = run_prova("grade in --csv --lang en", &[], &dir);
         set_mode(0o755);

@@ -105,7 +105,7 @@ fn the_page_shows_what_an_appeal_needs() {
             "{secret}"
         );
     }
-    // What the fault itself breaks is listed without the observed values, which would be hints.
+    // Checks that fail because of the fault itself are listed without observed values, which would be hints.
     let bare = |page: &str| page.matches("</b></li>").count();
     assert!(bare(&plain) > 0 && bare(&full) == 0, "{plain}");
 }

@@ -45,7 +45,7 @@ pub(crate) fn grade(request: &Request, journal: &str) -> GradeReport {
     grade_submission(&exercise, &work.value.unwrap(), Some(1), Lang::En).unwrap()
 }
 
-/// Also asserts that each failure says what was seen, which the class report needs for an appeal.
+/// Also asserts that each failure includes the observed value, which the class report needs for an appeal.
 pub(crate) fn failed_checks(request: &Request, journal: &str) -> Vec<String> {
     let failed = grade(request, journal).lines.into_iter().filter(|line| !line.held);
     let explained =

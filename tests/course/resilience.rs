@@ -1,4 +1,4 @@
-//! Tests that a repair is judged by what it withstands and allows, not by its names or spelling.
+//! Tests that a repair is graded by its resilience and the operations it allows, not by names or spelling.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

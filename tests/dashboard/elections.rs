@@ -1,5 +1,5 @@
-//! The election picture: its votes, refusals and commit marks against the members' own state, what a paused
-//! frame tells, and the pace of playback.
+//! Tests the election picture: that its votes, refusals and commit marks match the members' state, the
+//! content of a paused frame, and the playback speed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -166,7 +166,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
         refusals += refused.len().saturating_sub(done);
         checked = (run.now(), refused.len());
         commits += new().filter(|row| row.step == ElectionStep::Committed).count();
-        // Folding loses no refusal.
+        // Merging repeated rounds preserves the number of refusals.
         let since = picture.rows.first().map_or(run.now(), |row| row.at);
         let given = seen.votes().filter(|vote| vote.at >= since && vote.note.refusal.is_some());
         let drawn = picture.rows.iter().filter(|row| row.is_refusal()).map(|row| row.count);

@@ -139,8 +139,8 @@ impl Edition {
         panic!("{} does not reach step {next}", self.lesson.front_matter.id);
     }
 
-    /// The headings, the first words of each section and the commands of the source that the pages lack, or
-    /// have in another order.
+    /// The source's headings, section openings and commands that are missing from the pages or appear out of
+    /// order.
     fn missing_landmarks(&self) -> Vec<String> {
         let source =
             chapter_source(&self.lesson.front_matter.id, self.lesson.lang).expect("a chapter").1;
@@ -175,7 +175,7 @@ impl Edition {
         missing
     }
 
-    /// Checks that the next step is the one that this step promises.
+    /// Checks that a prediction is followed by its result, and a final colon by the command it introduces.
     fn broken_promise(&self, index: usize) -> Option<&'static str> {
         let blocks = match (&self.lesson.steps[index], self.lesson.steps.get(index + 1)?) {
             (LessonStep::Predict(_), LessonStep::Watch(next)) if next.answers.is_some() => {
@@ -195,8 +195,8 @@ impl Edition {
     }
 }
 
-/// Only the Turkish edition plays the runs. The English one turns its pages, and borrows each picture.
-/// Unless `watches`, it skips to the end of each scene.
+/// Only the Turkish edition plays the runs. The English one steps through its pages and reuses each picture.
+/// If `watches` is false, playback skips to the end of each scene.
 fn walk_chapter(id: &str, watches: bool, problems: &mut OrderedSet<String>) {
     let mut editions = [Lang::Tr, Lang::En].map(|lang| Edition::open(id, lang));
     let steps = editions[0].lesson.steps.clone();

@@ -207,14 +207,14 @@ fn plain_transcript_covers_the_screen_text() {
             if let Some(prova::dashboard::picture::Picture::Ballot(election)) =
                 screen.panels[0].page.picture()
             {
-                // A step is said as a whole sentence instead of its label.
+                // The transcript has a full sentence for each step instead of its label.
                 for row in &election.rows {
                     assert!(transcript.contains(&row.sentence), "{moment}: {}", row.sentence);
                     let count = row.label.split_once('×').map(|_| format!(" {} ", row.count));
                     assert!(count.is_none_or(|count| row.sentence.contains(&count)), "{row:?}");
                     transcript += &row.label;
                 }
-                // Every step is said, so the hint on where to find the omitted ones is not.
+                // The transcript includes every step, so it has no hint about omitted steps.
                 transcript += ElectionText::MoreSteps.text(Lang::Tr);
             }
             let drawn = text(&cells(&screen, app.look().theme));

@@ -1,4 +1,4 @@
-//! Tests that the map hides nothing that matters, and that its menus offer what is possible.
+//! Tests that the map shows all relevant problems, and that its menus offer the applicable actions.
 
 use prova::api::Kind;
 use prova::dashboard::app::{App, DisplayOptions};

@@ -102,7 +102,7 @@ impl<'r> LessonPanel<'r> {
         mark_time(self.marks, bookmark).or_else(|| Some(SimTime::ZERO + time()?.0))
     }
 
-    /// The passages that name a bookmark instead of a time. Only these are predicted.
+    /// The bookmark names that passages refer to, excluding fixed times. Only these have predictions.
     fn named_bookmarks(&self) -> impl Iterator<Item = &'r str> {
         let names =
             self.lesson.passages.iter().filter_map(|passage| self.passage_bookmark(passage));

@@ -1,4 +1,4 @@
-//! Finds the frame at which a scene stops: the first one that shows what its `shows` mark states.
+//! Finds the frame at which a scene stops: the first one that meets the conditions of its `shows` mark.
 //!
 //! The guided lesson, the notes beside a run, the browser and the book's transcripts all stop at this frame.
 
@@ -15,7 +15,7 @@ use super::scene_items::page_items;
 use super::view_context::{TextFilter, ViewContext};
 use super::views::VIEWS;
 
-/// How far after its bookmark a frame is sought.
+/// How far past the bookmark to search for a frame.
 const SEARCH_SPAN: Span = Span::mins(10);
 /// The longest time between two frames. There is also a frame after each recorded fact.
 const FRAME_INTERVAL: Span = Span::millis(500);
@@ -91,7 +91,7 @@ fn items_at_cursor(run: &Run, view: Option<&str>, lang: Lang) -> Vec<String> {
     page_items(&VIEWS[index].page(&cx), run.now())
 }
 
-/// The browser's clock counts whole milliseconds.
+/// Rounds up to a whole millisecond, which is the resolution of the browser's clock.
 fn round_up(at: SimTime) -> SimTime {
     SimTime::from_nanos(at.as_nanos().next_multiple_of(Span::millis(1).as_nanos()))
 }

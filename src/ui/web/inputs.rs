@@ -130,7 +130,7 @@ impl BrowserHost {
     /// Reports diagnostics for unsaved text.
     pub(crate) fn validate_text(&mut self, name: &str, text: &str) {
         let shell_file = name.strip_prefix(SHELL_FILE_PREFIX);
-        // An empty file is no mistake yet.
+        // Do not report errors for an empty file.
         let is_checked =
             |file| classify_manifest_name(file) == Some(true) && !text.trim().is_empty();
         if !shell_file.is_none_or(is_checked) {

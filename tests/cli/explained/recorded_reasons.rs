@@ -1,5 +1,5 @@
-//! The reasons for exits, refused connections, error statuses, failed pulls and refused votes reach the
-//! diagnosis.
+//! Tests that the diagnosis includes the reasons for exits, refused connections, error statuses, failed pulls
+//! and refused votes.
 
 use super::{assert_contains_all, dir_with_file, folder, prova, run_ok, stdout_text};
 

@@ -1,4 +1,4 @@
-//! Holds the verdict of a run without expectations against the diagnosis and against `curl`.
+//! Compares the verdict of a run without expectations with the diagnosis and with the result of `curl`.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ struct Answers {
     diagnosis: String,
 }
 
-/// Runs and explains a file, and asserts that the run passes only without a problem and fails only with one.
+/// Runs and explains a file. Asserts that a conclusive run fails if and only if the diagnosis has a problem.
 #[track_caller]
 fn agreeing_answers(dir: &PathBuf, file: &str, until: &str) -> Answers {
     let call = |verb: &str, option: &str| -> Value {

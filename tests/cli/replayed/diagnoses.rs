@@ -1,4 +1,4 @@
-//! Diagnoses in which a second fact, or the wording of a message, could be taken for the reason.
+//! Tests diagnoses in which another fact, or the wording of a message, could be mistaken for the cause.
 
 use serde_json::{Value, json};
 

@@ -28,7 +28,7 @@ fn kubectl(arguments: &str) -> String {
     format!("kubectl(r##\"{}\"##)", arguments.trim_start_matches("kubectl "))
 }
 
-/// A Deployment with two replicas of one container, which has the further fields of `container`.
+/// A Deployment with two replicas and one container. `container` adds or overrides container fields.
 fn deployment(name: &str, container: &Value) -> Value {
     let mut fields =
         json!({"name": "app", "image": "nginx:1.27", "ports": [{"containerPort": 80}]});

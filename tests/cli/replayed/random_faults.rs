@@ -20,7 +20,7 @@ const FAULTY_COMMANDS: [&str; 7] = [
     r#"patch service NAME -p '{"spec":{"selector":{"app":"none"}}}'"#,
     r#"patch service NAME -p '{"spec":{"ports":[{"port":80,"targetPort":81}]}}'"#,
 ];
-/// The last two are harmless only to the final state, and not to requests.
+/// The last two do not break the final state, but can make requests fail.
 const HARMLESS_STEPS: [&str; 7] = [
     r#"cordon("n1")"#,
     r#"kubectl("label deployment NAME team=shop")"#,
@@ -119,7 +119,7 @@ impl Generator {
     }
 }
 
-/// The fields that the problems of `object` end at, or `None` if its diagnosis has no problem.
+/// The fields that the diagnosis of `object` refers to, or `None` if it reports no problem.
 fn problem_fields(scenario: &Scenario, object: &str) -> Option<Vec<Value>> {
     let explanation = scenario.json(&["explain", object, "--at", "200s"]);
     let diagnosis = items(&explanation["diagnosis"]);

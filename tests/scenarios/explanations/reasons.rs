@@ -35,8 +35,8 @@ fn text(explanation: &Explanation) -> String {
     findings.chain(links).chain(waits).collect::<Vec<_>>().join("\n")
 }
 
-/// Checks the English explanation for phrases, of which one with a leading `!` must be absent, and both
-/// languages for placeholders without a value.
+/// Checks that the English explanation contains each phrase, or lacks it if the phrase starts with `!`. Also
+/// checks that neither language has unfilled placeholders.
 #[track_caller]
 fn check(scenario: &str, secs: u64, subject: &str, phrases: &[&str]) -> Explanation {
     let run = run_until(scenario, &[], secs);

@@ -145,7 +145,7 @@ impl UiState {
         self.set_prompt_help(DashboardText::ForkHow);
     }
 
-    /// Lists all configurable flags, first those that the course has a term for, and highlights the overridden ones.
+    /// Lists all configurable flags, those with a course term first, and highlights the overridden ones.
     pub(super) fn open_settings_menu(&mut self) {
         let Some(session) = &self.session else { return };
         let overrides = &session.timeline().run().plan().cluster.settings;
@@ -214,7 +214,7 @@ impl UiState {
         Ok(Some(original))
     }
 
-    /// `restarts` says that the timeline is at time zero, and must catch up with the cursor.
+    /// If `restarts` is true, the timeline is at time zero and must be advanced to the cursor.
     fn add_branch(
         &mut self,
         name: String,

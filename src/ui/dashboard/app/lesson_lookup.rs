@@ -25,7 +25,7 @@ pub(super) fn find_lesson(
     if id.is_some() {
         return Some(found);
     }
-    // A passage about another seed would describe what this run does not show.
+    // Drop passages written for another seed, because they do not match this run.
     found.passages.retain(|passage| passage.marks.seed.is_none_or(|seed| seed == plan.seed));
     let first = found.passages.iter().find(|passage| passage.moment.is_some());
     Some(if first.is_some_and(|passage| is_about(passage, scenario)) {

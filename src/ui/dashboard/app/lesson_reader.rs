@@ -316,7 +316,7 @@ impl App {
         }
         session.mark_time_reached();
         session.on_pause = PauseAction::Nothing;
-        // The search for a scene's frame would not return to a position between two events of one instant.
+        // Searching for a scene's frame cannot restore a cursor between two events with the same time.
         if !session.animation.stepped {
             session.open_view_of_notes();
         }

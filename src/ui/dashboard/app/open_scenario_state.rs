@@ -127,7 +127,7 @@ pub(super) struct OpenScenario {
     pub(super) prompted: OrderedSet<String>,
     pub(super) on_pause: PauseAction,
     pub(super) election: Option<ElectionPlayback>,
-    /// The start of an election that playback has given up on, because it found no winner.
+    /// The start time of an election whose playback timed out without a winner.
     pub(super) last_election: Option<SimTime>,
     /// The last branch switch as `(from, to)`, if the new branch continues from the old one's current state.
     pub(super) continues: Option<(usize, usize)>,

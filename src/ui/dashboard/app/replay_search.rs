@@ -17,7 +17,7 @@ use crate::ui_texts::Lang;
 use super::App;
 use super::open_scenario_state::OpenScenario;
 
-/// Identifies the state at the cursor, and the future that its branch has.
+/// Identifies the state at the cursor, and the branch's actions and end time.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Position {
     branch: usize,
@@ -30,7 +30,7 @@ struct Position {
 #[derive(Debug)]
 enum Stage {
     Requested,
-    /// A copy of the run with an earlier end is on its way to the cursor.
+    /// A copy of the run with an earlier end time is being simulated up to the cursor.
     Shortening(Box<Run>),
     Searching(Box<Investigation>),
     /// `None` if the subject has no problem.
@@ -41,12 +41,12 @@ enum Stage {
 pub(super) struct ReplaySearch {
     subject: Subject,
     position: Position,
-    /// The end of the period by which remedies are judged.
+    /// The end of the period over which remedies are evaluated.
     until: SimTime,
     stage: Stage,
 }
 
-/// Starts the same run again, with another end.
+/// Restarts the same run with a different end time.
 fn restart_until(run: &Run, until: SimTime) -> Option<Run> {
     let plan = Arc::new(Plan { until, ..Plan::clone(run.plan()) });
     let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
@@ -80,7 +80,7 @@ impl ReplaySearch {
                     return false;
                 }
                 copy.play_until(run.now());
-                // The results name facts by their IDs, so they must come from the very same past.
+                // The results refer to facts by ID, so the copy's history must be identical to the run's.
                 let is_same = copy.sim().digest() == run.sim().digest();
                 self.stage = investigate(if is_same { copy } else { run }, &self.subject);
                 true
@@ -124,7 +124,7 @@ impl OpenScenario {
         self.search.as_ref().filter(|search| Some(search.position) == self.replayable_position())
     }
 
-    /// Drops the search unless it is for `subject` at the cursor, and requests one that is.
+    /// Requests a search for `subject` at the cursor, replacing the current search unless it matches.
     pub(super) fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
         if self.current_search().is_none_or(|search| Some(&search.subject) != subject.as_ref()) {
             let stage = Stage::Requested;
@@ -144,7 +144,7 @@ impl OpenScenario {
         self.current_search()?.replayed().result
     }
 
-    /// The subject about which the search shows something, and whether that is its result.
+    /// The subject of the search, and whether it has finished. `None` unless it is running or has a result.
     pub(super) fn replay_progress(&self) -> Option<(Subject, bool)> {
         let search = self.current_search()?;
         let Replayed { is_searching, result, .. } = search.replayed();
@@ -175,7 +175,7 @@ impl App {
         self.request_replays(subject, session.timeline().end());
     }
 
-    /// Requests the replays for `subject`, or drops the search. Remedies are judged by the run up to `until`.
+    /// Requests the replays for `subject`, or cancels the search. Remedies are evaluated up to `until`.
     #[doc(hidden)]
     pub fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
         if let Some(session) = &mut self.ui.session {

@@ -48,7 +48,7 @@ pub(crate) fn resolve_view(plan: &Plan, name: Option<&str>) -> (usize, Option<Ta
     found.map_or_else(|| (default_view(plan), None), |(_, view, page)| (view, page))
 }
 
-/// Plays the scenes of a chapter that have a `shows` mark, and reports those that never show it.
+/// Plays the scenes of a chapter that have a `shows` mark, and reports those whose conditions are never met.
 pub fn verify_scenes(chapter: &str, lang: Lang) -> Vec<String> {
     let (Some(Ok(lesson)), Some((path, ..))) =
         (load_lesson(chapter, lang), chapter_source(chapter, lang))
@@ -86,10 +86,10 @@ impl LoadedScenario {
     }
 }
 
-/// What the notes beside a run know about their scenes.
+/// The state of the scenes in the notes shown beside a run.
 #[derive(Debug, Default)]
 pub(super) struct SceneState {
-    /// The frame of each scene that was sought, by its bookmark, view and conditions.
+    /// The cached result of each frame search, keyed by bookmark, view and conditions.
     frames: OrderedMap<(SimTime, Option<String>, String), Result<SimTime, String>>,
     /// The view and page that the notes opened for the scene at which playback has paused.
     opened: Option<(usize, Option<Target>)>,
@@ -117,7 +117,7 @@ impl OpenScenario {
 
     /// The time at which a scene stops in the original run.
     ///
-    /// Errors: the run never shows what the marks state.
+    /// Errors: no frame meets the conditions of the marks.
     pub(super) fn find_frame(
         &mut self,
         bookmark: SimTime,
@@ -157,7 +157,7 @@ impl OpenScenario {
         let (scenes, marks) = (self.scenes_of_notes(to), self.marks());
         let bookmarks =
             marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark).map(|mark| mark.at);
-        // A bookmark does not interrupt a scene that is on its way to its frame.
+        // Do not pause at bookmarks between a scene's bookmark and its frame.
         let bookmarks =
             bookmarks.filter(|at| !scenes.iter().any(|(from, frame, _)| from <= at && at <= frame));
         let pauses = scenes.iter().map(|(_, frame, _)| *frame).chain(bookmarks);
@@ -171,8 +171,8 @@ impl OpenScenario {
         scenes.find(|(_, frame, _)| *frame == now).map(|(.., marks)| marks)
     }
 
-    /// Opens the view of the scene at whose frame playback has paused, if the default view is open and does
-    /// not show it.
+    /// If playback has paused at a scene's frame, opens that scene's view. Applies only if the default view
+    /// is open and does not meet the scene's conditions.
     pub(super) fn open_view_of_notes(&mut self) {
         let plan = self.timeline().run().plan();
         let is_default =

@@ -105,8 +105,8 @@ impl ScreenRenderer<'_> {
         self.hits.push(ClickableRegion { area, what: HitTarget::Strip });
     }
 
-    /// Draws the bar of key hints. Hints that do not fit are replaced by the help key, but from 80 columns on
-    /// the key that quits always stays.
+    /// Draws the bar of key hints. Hints that do not fit are replaced by the help key, but the quit key is
+    /// always shown at 80 columns or more.
     pub(super) fn draw_key_bar(&mut self, area: Rect) {
         let width = |hint: &&KeyHint| display_width(&hint.key) + display_width(&hint.word) + 3;
         // The last hint needs no gap after it.

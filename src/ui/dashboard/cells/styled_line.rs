@@ -133,7 +133,7 @@ pub(super) fn wrap_styled_text(text: &Text, max_width: usize) -> Vec<Text> {
             let is_icon = wrapper.used_width() == 1;
             let parts = break_word(word, if is_icon { max_width - 2 } else { max_width });
             let mut is_break = parts.len() > 1 && !is_icon && wrapper.make_room(&gap, word);
-            // Brackets stay with the inline code between them.
+            // Keep parentheses on the same line as the inline code that they enclose.
             if span.text.ends_with(word) && !gap.is_empty() && parts.len() == 1 {
                 let next = text.0[index + 1..].iter().flat_map(|span| span.text.chars());
                 let joined =

@@ -255,7 +255,7 @@ impl NodeView {
             || self.beat.is_some_and(|beat| beat > HEARTBEAT_OVERDUE_AFTER)
     }
 
-    /// The rest of the grace period, or `None` if it is over or nothing would happen at its end.
+    /// The remaining grace period, or `None` if it has expired or its expiry would have no effect.
     #[doc(hidden)]
     pub fn time_until_unknown(&self) -> Option<Span> {
         let rest = self.grace.saturating_sub(self.beat?);

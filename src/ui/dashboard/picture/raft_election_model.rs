@@ -28,7 +28,7 @@ pub struct ElectionPicture {
     pub rows: Vec<ElectionRow>,
     /// Whether the election is in progress or has just ended.
     pub is_recent: bool,
-    /// Whether a leader was lost, which is not so in a cluster's first election.
+    /// Whether a previous leader was lost. False in a cluster's first election.
     pub is_takeover: bool,
     /// The replication messages that are in flight or were just dropped, between elections.
     pub messages: Vec<ElectionMessage>,
@@ -36,9 +36,9 @@ pub struct ElectionPicture {
     pub lease: Option<String>,
     /// Whether any request or pod waits, and a description of them.
     pub waiting: Option<(bool, String)>,
-    /// The index at which each member's `log` begins. It is not drawn, but kept for programs.
+    /// The index at which each member's `log` begins. It is not drawn, but kept for library users.
     pub first: Index,
-    /// The latest events, oldest first. They are not drawn, but kept for programs.
+    /// The latest events, oldest first. They are not drawn, but kept for library users.
     pub events: Vec<RecentEvent>,
 }
 
@@ -84,7 +84,7 @@ pub struct ElectionMember {
     pub asks_first: bool,
     /// The member's current term.
     pub term: Term,
-    /// A follower's election timer, or a standby's count of seconds.
+    /// A follower's election timer, or a standby's Lease expiry timer in seconds.
     pub timer: Option<ElectionTimer>,
     /// Each member's answer to this candidate, or to this winner of a recent election. Otherwise empty.
     pub ballots: Vec<VoteMark>,
@@ -142,14 +142,14 @@ impl ElectionMember {
     }
 }
 
-/// A timer that fills, in ticks or seconds.
+/// A timer that counts up to a timeout, in ticks or seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ElectionTimer {
-    /// How far it has filled.
+    /// The elapsed time.
     pub elapsed: u32,
-    /// When it is full.
+    /// The value at which the timer expires.
     pub timeout: u32,
-    /// The longest timeout that a member can draw, which sets the scale of all bars.
+    /// The maximum randomized timeout, which sets the scale of all bars.
     pub longest: u32,
 }
 
@@ -159,13 +159,13 @@ impl ElectionTimer {
         (self.timeout <= MAX_SHOWN_TICKS).then(|| format!("{}/{}", self.elapsed, self.timeout))
     }
 
-    /// The filled part, in thousandths.
+    /// The elapsed fraction of the timeout, in thousandths.
     pub fn permille(self) -> u64 {
         u64::from(self.elapsed.min(self.timeout)) * 1_000 / u64::from(self.timeout.max(1))
     }
 }
 
-/// A member's answer, as its candidate knows it.
+/// A member's response to a vote request, as seen by the candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VoteMark {
     /// The vote has been counted.
@@ -185,7 +185,7 @@ pub struct ElectionRow {
     pub at: SimTime,
     /// The kind of the step.
     pub step: ElectionStep,
-    /// The index of the member that acts, asks or is answered.
+    /// The index of the member that performs the step, sends the requests or receives the responses.
     pub lane: usize,
     /// The members at the other end of the messages.
     pub peers: Vec<(usize, ArrowState)>,
@@ -195,7 +195,7 @@ pub struct ElectionRow {
     pub ballots: Vec<(usize, VoteMark)>,
     /// The number of rounds that the row stands for.
     pub count: usize,
-    /// The other members' timers at the moment when this one's was full.
+    /// The other members' timers at the moment when this member's timer expired.
     pub timers: Vec<(usize, String)>,
     /// The symbol of a step that is not a message.
     pub sign: &'static str,
@@ -205,7 +205,7 @@ pub struct ElectionRow {
     pub priority: u8,
     /// The text in the diagram.
     pub label: String,
-    /// The same in whole sentences.
+    /// The description of the step in full sentences.
     pub sentence: String,
 }
 

@@ -40,7 +40,7 @@ pub(super) fn page_of<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Page
     Page { title, blocks: vec![Block::Picture(Picture::Ballot(Box::new(picture)))] }
 }
 
-/// The headline of etcd's tables, which stays etcd's while the picture shows a Lease.
+/// The headline of etcd's tables. It describes etcd even while the picture shows a Lease election.
 pub(super) fn etcd_headline(cx: &ViewContext<'_>) -> Headline {
     build_picture(cx, &Election::latest(cx.seen, ElectionGroup::Etcd)).head
 }
@@ -153,7 +153,7 @@ fn build_member(
         let longest = timeout.max(node.config().election_tick.saturating_mul(2) - 1);
         ElectionTimer { elapsed: node.election_elapsed(), timeout, longest }
     });
-    // A vote for an earlier leader would only hide the timer.
+    // Omit a vote for an earlier leader, because it would be drawn in place of the timer.
     let vote = node.vote().map(index_of).filter(|candidate| {
         let is_candidate =
             |row: &ElectionRow| (row.step, row.lane) == (ElectionStep::Candidate, *candidate);

@@ -32,7 +32,7 @@ fn line(depth: u32, role: Role, text: impl Into<String>) -> ChainLink {
 }
 
 impl Replayed<'_> {
-    /// Puts the replayed cause in place of the diagnosis' first reason, which may be a step that was cleared.
+    /// Replaces the diagnosis' first reason, which replays may have ruled out, with the confirmed cause.
     pub(crate) fn correct_headline(self, headline: Headline, cx: &ViewContext<'_>) -> Headline {
         let is_decided = |result: &&InvestigationResult| {
             result.problems.iter().all(|problem| result.causes.status_of(problem) != "over-limit")

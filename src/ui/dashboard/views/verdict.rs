@@ -119,7 +119,7 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
         let is_diagnosed = report.verdict.status == VerdictStatus::Failed
             && (cx.hides_answers || !(0..run.plan().expect.len()).any(is_unmet));
         if is_healthy || head.more.is_empty() || !is_diagnosed {
-            // Without a label, the note of an unmet expectation would read as a fact.
+            // Without a label, the note of an unmet expectation could be mistaken for what happened.
             let first =
                 report.verdict.reasons.iter().find(|reason| reason.status == VerdictStatus::Failed);
             head.more =

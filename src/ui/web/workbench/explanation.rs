@@ -11,8 +11,8 @@ use super::objects::{find_target, tone_of};
 use super::{Source, Workbench};
 use crate::texts::WebMessage;
 
-/// How long remedies are judged after the last step of a scene or a student. A failed node's pods are replaced
-/// within this time.
+/// How long remedies are evaluated after the scene's or the student's last step. A failed node's pods are
+/// replaced within this time.
 const AFTERMATH: Span = Span::mins(10);
 
 pub(super) fn remedy_key(index: usize) -> String {

@@ -53,7 +53,7 @@ impl Workbench {
             (self.resolve(requested.at.as_ref())?, self.resolve(requested.until.as_ref())?);
         let mut lead_in =
             until.or(at).map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
-        // A stage pauses at its frame, commands run there, and a moment ends there.
+        // With `at` and `until`, pause at the frame. With only `at`, run commands there. Otherwise end there.
         match (requested.shows.as_ref().map(|goal| self.find_frame(goal)).transpose()?, at, until) {
             (None, ..) => {}
             (Some(frame), Some(_), Some(_)) => self.open.result_at = Some(frame),
@@ -72,7 +72,7 @@ impl Workbench {
             id, scenario, kind, layer, pace, keys, buttons, switches, actions, script, ..
         } = requested;
         let default_pace = (until - from) / PLAYBACK_SECS;
-        // The way to a frame may be long, and must not take longer than any other scene.
+        // The frame may be far ahead, so set a minimum speed that keeps playback to the usual duration.
         let min_pace = if at.is_none() && requested.shows.is_some() { default_pace } else { 0 };
         let pace = pace.unwrap_or(default_pace).max(min_pace).max(1);
         self.open.id = format!("{id}-{scenario}");
@@ -100,7 +100,7 @@ impl Workbench {
         Ok(())
     }
 
-    /// The chart of the longer scene with this period, if the open scene is a chart within it.
+    /// The chart for the enclosing scene's period, if the open scene is a chart that overlaps it.
     fn whole_chart(&mut self, (start, end): (u64, u64)) -> Option<WholeChart> {
         let spec = &self.open.spec;
         if spec.kind != "chart" || spec.until < start || end <= spec.from {

@@ -117,7 +117,7 @@ impl Workbench {
         Some(picture)
     }
 
-    /// Puts the repair of a solved incident in the headline. The cluster may have other oddities, which the
+    /// Reports in the headline that the incident is repaired. The cluster may have other problems, which the
     /// student did not have to repair.
     fn announce_repair(&self, frame: &mut FigureFrame) {
         let lang = self.host.lang();

@@ -69,7 +69,7 @@ impl App {
         Some(session.explore_to_time(Some(name))).filter(|at| *at < session.timeline().end())
     }
 
-    /// The first frame from `bookmark` on that shows what the marks of a scene state.
+    /// The time of the first frame at or after `bookmark` that meets the conditions in a scene's marks.
     ///
     /// Errors: there is no such frame.
     pub fn find_frame(&mut self, bookmark: SimTime, marks: &SceneMarks) -> Result<SimTime, String> {

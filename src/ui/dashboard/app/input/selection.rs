@@ -285,7 +285,7 @@ impl App {
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
         let target = target.filter(|target| remedy_index(target).is_none());
-        // The row of a kind has no causes of its own, so the answer is about the problems in the headline.
+        // A row for a resource kind has no causes, so explain the problems in the headline instead.
         let is_kind = matches!(&target, Some(Target::Named(name)) if name.starts_with("kind/"));
         let target = self.unselected_subject().or(is_kind.then(whole_cluster)).or(target);
         let lang = self.ui.display.lang;
@@ -304,8 +304,8 @@ impl App {
         }
     }
 
-    /// The etcd member in the headline of a Raft election, or the whole cluster if the map has nothing to
-    /// point at. `None` if the user has selected something.
+    /// The etcd member in the headline of a Raft election, or the whole cluster if the map has no focused
+    /// object. `None` if the user has selected something.
     fn unselected_subject(&mut self) -> Option<Target> {
         let session = self.ui.session.as_deref()?;
         if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {

@@ -18,7 +18,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::LessonNavigator;
 use super::guided_path::{EntryDirection, GuidedPath};
 
-/// How long before its bookmark a scene starts if it stops there, and if it plays on to a later frame.
+/// How long before its bookmark a scene starts. The short lead-in is for a scene that stops at a later frame.
 const LEAD_IN: Span = Span::secs(10);
 const SHORT_LEAD_IN: Span = Span::secs(1);
 /// The maximum real time for playing a whole interval.
@@ -236,7 +236,7 @@ impl GuidedPath {
         } else {
             (None, false)
         };
-        // The search for a frame takes one tick, so the run reaches the bookmark in earlier ticks.
+        // The frame search runs within a single tick, so simulate up to the bookmark in earlier ticks.
         let timeline = session.timeline();
         let is_known = |at: &SimTime| marks.shows.is_empty() || timeline.frontier().at >= *at;
         let Some(bookmark) = session.resolve_time(name).filter(is_known) else {

@@ -15,7 +15,7 @@ use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
-/// A selectable line that opens `path`: nothing for the list, `/SECTION`, or `/SECTION/REPLAY`.
+/// A selectable line that opens `path`, which is empty (the list), `/SECTION` or `/SECTION/REPLAY`.
 pub(super) fn notes_link(path: &str, text: Text) -> ChainLink {
     let target = Some(Target::Named(format!("{NOTES_APPENDIX}{path}")));
     ChainLink { target, depth: 0, at: String::new(), text }

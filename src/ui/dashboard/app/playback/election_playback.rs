@@ -1,5 +1,5 @@
-//! Plays back an election step by step: opens its picture when the leader is lost, holds each new step, and
-//! ends after the first commit.
+//! Plays back an election step by step: opens its picture when the leader is lost, pauses at each new step,
+//! and ends after the first commit.
 
 use crate::cluster::ElectionGroup;
 use crate::dashboard::views::VIEWS;
@@ -10,21 +10,21 @@ use crate::runner::SeekTarget;
 use super::incremental_seek::PlaybackUpdate;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 
-/// The playback speeds between steps, in hundredths of real time. Raft's timers take a second or two to fill,
-/// and a Lease takes fifteen to expire.
+/// The playback speeds between steps, as a percentage of real time. Raft's election timers expire after one
+/// or two seconds, and a Lease after fifteen.
 const RAFT_SPEED: u64 = 60;
 const LEASE_SPEED: u64 = 400;
 /// A decided election stays on the screen if playback pauses within this time, so that the map does not
 /// appear for a moment before a scene about the election.
 const NEAR_PAUSE: Span = Span::secs(1);
-/// The real time after which playback leaves an election that finds no winner.
+/// The real time after which playback of an undecided election times out.
 const PLAYBACK_TIMEOUT: Span = Span::secs(30);
 
 #[derive(Clone, Copy, Debug)]
 pub(in crate::app) struct ElectionPlayback {
     /// The real time since playback of the election began.
     elapsed: Span,
-    /// The real time for which the current step is still held.
+    /// The remaining real time of the pause at the current step.
     hold: Span,
 }
 

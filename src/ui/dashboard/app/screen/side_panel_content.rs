@@ -43,7 +43,7 @@ impl UiState {
         };
         let has_causes = panels.iter().any(|panel| panel.focus == Focus::Why);
         let (events, facts) = (latest_events_page(&cx), recent_activity_page(&cx));
-        // A process has no Events, and those of other objects would read as its causes.
+        // A process has no Events, and those of other objects could be mistaken for its causes.
         let events = events.filter(|_| !matches!(cx.inside, Some(Target::Process(_))));
         // A run without Kubernetes has no Events, so the causes panel shows recent facts instead.
         let (beside, below) = match (has_causes, events) {

@@ -12,7 +12,7 @@ use crate::ui_texts::dashboard::views::election::ElectionStep;
 use super::canvas::PictureCanvas;
 use super::view_frame::PictureBounds;
 
-/// The column after the times.
+/// The first column after the timestamps.
 const TIME_END: usize = 8;
 /// The rows that are kept for replication messages between elections.
 const MESSAGE_ROWS: usize = 2;

@@ -202,7 +202,7 @@ fn draw_pod_tile(
     };
     let mut name = pod.name.clone();
     if let Some(version) = &pod.version {
-        // In a narrow tile, the version alone says more than the first letter of the name.
+        // In a narrow tile, the version alone is more useful than the first letter of the name.
         name = match columns.checked_sub(2 + display_width(version)) {
             None => name,
             Some(0..=2) => version.clone(),

@@ -173,7 +173,7 @@ pub(super) fn draw_small_cluster(
     draw_clients(canvas, frame.bottom, cluster);
 }
 
-/// Takes a row below the machines for the names of the zones, from the requests or else from the machines.
+/// Reserves a row for zone names below the machines, by shrinking the request area or else the machines.
 fn reserve_zone_row(rows: &mut LayerRows, cluster: &ClusterPicture, lang: Lang) -> Option<usize> {
     cluster.zones.iter().find_map(|zone| cluster.zone_label(zone, lang))?;
     if rows.client_row > rows.requests + 1 {

@@ -137,7 +137,7 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
     let is_balanced = |text: &str| text.matches('(').count() <= text.matches(')').count();
     let mut fits = ends
         .map(|(offset, _)| &text[..offset])
-        // A parenthesis is dropped whole.
+        // Never cut inside parentheses: drop the whole parenthesized text.
         .filter_map(
             |start| if is_balanced(start) { Some(start) } else { Some(start.rsplit_once(" (")?.0) },
         )
@@ -180,7 +180,7 @@ pub(in crate::dashboard::cells) fn draw_frame(
     canvas.hits.push(ClickableRegion { area, what: HitTarget::Strip });
 }
 
-/// Returns the rows available to a picture that tells its own history, and so needs no log.
+/// Returns the rows available to a picture that includes past events, and so needs no log.
 pub(super) fn bounds_without_log(canvas: &mut PictureCanvas<'_>, screen: &Screen) -> PictureBounds {
     let bottom = canvas.height().saturating_sub(usize::from(FooterLayout::Full.row_count()));
     match guiding_sentences(screen) {

@@ -109,8 +109,8 @@ pub(crate) fn build_page(cx: &ViewContext<'_>, slot: Slot) -> Page {
     if let Some(host) = directory.machine_of(slot) {
         pairs.push((label(ClusterMapText::Machine), Text::plain(host.name.as_str())));
     }
-    // A change of an object is recorded for the etcd member that committed it, but it is not that member's
-    // event. A fault is recorded for whoever injected it.
+    // Exclude object changes from the events of the etcd member that committed them. Match faults by their
+    // targets, because a fault's actor is the one that injected it.
     let is_member = matches!(directory.role(slot), Some(ActorRole::Etcd(_)));
     let is_own = |fact: &Fact| match &fact.what {
         FactKind::Noted(Note::Fault { actors, .. }) => actors.contains(&slot),

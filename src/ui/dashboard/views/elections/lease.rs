@@ -1,4 +1,4 @@
-//! The picture of an election by Lease: the holder, each standby's count, and the update that wins.
+//! The picture of an election by Lease: the holder, each standby's expiry timer, and the winning update.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{KeyRef, Kind, Lease, Resource as _};

@@ -15,7 +15,7 @@ const COLUMNS: usize = 9;
 pub(in crate::dashboard::views) fn log_columns(cx: &ViewContext<'_>) -> Vec<Option<Index>> {
     let nodes = || cx.run.sim().world().etcd().map(Member::node);
     let end = nodes().map(|node| node.last().index).max().unwrap_or(0);
-    // The entry of a violated property comes first, then the ends, then the commit marks.
+    // In priority order: the entry that violates a property, the last indexes, then the commit indexes.
     let anchors = visible_log_index_range(cx, 2).rev();
     let anchors = anchors.chain(nodes().map(|node| node.last().index));
     let anchors: Vec<Index> = anchors.chain(nodes().map(|node| node.commit())).collect();

@@ -29,7 +29,7 @@ const STEP_HOLD: Span = Span::millis(700);
 const REPEAT_HOLD: Span = Span::millis(80);
 /// The same for the first commit, or for the update that wins a Lease.
 const RESULT_HOLD: Span = Span::millis(2_500);
-/// How long after its end an election remains the subject of the picture.
+/// How long the picture continues to focus on an election after it ends.
 const RECENT: Span = Span::secs(10);
 
 /// Each group, and the name of the page that shows its latest election.
@@ -99,7 +99,7 @@ impl<'a> Election<'a> {
             .unwrap_or(raft)
     }
 
-    /// Whether several members compete for the place of a lost leader.
+    /// Whether the election replaces a lost leader in a group with several members.
     pub(crate) fn is_takeover(&self) -> bool {
         self.phase.old_leader.is_some() && self.slots.len() > 1
     }
@@ -152,8 +152,8 @@ impl<'a> Election<'a> {
     }
 }
 
-/// Finds the last election in a log. A campaign beside a working leader, such as that of an isolated member,
-/// starts no election: its events follow the previous one.
+/// Finds the last election in a log. A campaign while the leader is healthy, such as that of an isolated
+/// member, does not start a new election: its events are appended to the previous one.
 fn latest_phase(log: &[&ElectionEvent], group: ElectionGroup) -> ElectionPhase {
     let (mut phase, mut previous) = (ElectionPhase::default(), ElectionPhase::default());
     let (mut leader, mut round_start) = (None, None);
@@ -195,7 +195,7 @@ fn latest_phase(log: &[&ElectionEvent], group: ElectionGroup) -> ElectionPhase {
         } else if is_leader && has_quit {
             (leader, phase.winner) = (None, None);
         } else if is_leader && is_back && phase.winner.is_none() {
-            // The leader has returned before anybody replaced it.
+            // The leader recovered before a new one was elected.
             phase = previous;
         }
         let is_committed = is_leader && matches!(event.kind, Kind::Committed { .. });

@@ -1,4 +1,4 @@
-//! Turns the events of an election into the rows of a sequence diagram, and folds repeated rounds.
+//! Turns the events of an election into the rows of a sequence diagram, and merges repeated rounds.
 
 use crate::cluster::ElectionGroup;
 use crate::dashboard::picture::{ArrowState, ElectionRow, ElectionTimer, VoteMark};
@@ -18,7 +18,7 @@ use super::row_texts::style_of;
 const MAX_TRANSIT: Span = Span::secs(2);
 /// The number of latest vote refusals that are preferred when not all rows of the diagram fit.
 const MAIN_REFUSALS: usize = 3;
-/// Raises a row above all rows of the default priorities but the winner's.
+/// A priority increment that exceeds every default priority except that of the winner's row.
 const PROMOTION: u8 = 9;
 
 /// The zero-based index of an etcd member.
@@ -26,7 +26,7 @@ pub(in crate::dashboard::views) fn index_of(id: NodeId) -> usize {
     usize::try_from(member_number(id.0).saturating_sub(1)).unwrap_or(usize::MAX)
 }
 
-/// A candidate's request for pre-votes or votes in one term. Without a kind, its first entry as the leader.
+/// A candidate's pre-vote or vote request in one term or, if `kind` is `None`, its first entry as leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Round {
     candidate: usize,
@@ -56,7 +56,7 @@ struct RowBuilder<'a, 'c> {
     drafts: Vec<Draft>,
     /// Each round, with the last index of its candidate's log.
     rounds: Vec<(Round, Index)>,
-    /// The known fate of each round's message to each member. It may be known before the row exists.
+    /// The delivery state of each round's message to each member. It may be known before the row exists.
     deliveries: Vec<(Round, usize, ArrowState)>,
 }
 
@@ -70,11 +70,11 @@ pub(in crate::dashboard::views) fn build_rows<'c>(
     election.events.iter().for_each(|event| builder.add_event(event));
     let mut rows: Vec<ElectionRow> =
         builder.fold_rounds().into_iter().map(|draft| builder.finish(draft)).collect();
-    // A long split vote has more refusals than any screen has rows.
+    // Repeated split votes produce more refusals than fit on the screen.
     let refusals = rows.iter_mut().rev().filter(|row| row.is_refusal());
     refusals.skip(MAIN_REFUSALS).for_each(|row| row.priority = row.priority.min(4));
     let (ended, is_recent) = (election.phase.ended, election.is_recent(cx.run.now()));
-    // The newest steps are the subject, unless an election has just ended.
+    // Prioritize the newest steps, unless an election has just ended.
     if ended.is_none() || !is_recent {
         let newest = rows.iter_mut().rev().take(if ended.is_none() { 2 } else { 4 });
         newest.filter(|row| Some(row.at) > ended).for_each(|row| row.priority += PROMOTION);
@@ -171,7 +171,7 @@ impl RowBuilder<'_, '_> {
             Kind::SteppedDown { .. } if !is_raft => Step::LosesLease,
             Kind::SteppedDown { has_newer_term: true } => Step::SeesNewerTerm,
             Kind::SteppedDown { has_newer_term: false } => Step::LosesQuorum,
-            // The routine after the election is no part of it.
+            // Ignore routine Lease renewals and reads after the election has ended.
             Kind::LeaseRenewed | Kind::LeaseRead { .. }
                 if self.election.phase.ended.is_some_and(|ended| at > ended) =>
             {
@@ -230,7 +230,7 @@ impl RowBuilder<'_, '_> {
         let last =
             self.rounds.iter().rfind(|(other, _)| *other == round).map_or(0, |(_, last)| *last);
         if step == Step::AsksPreVote {
-            // A pre-vote is repeated with the same term, so settle the previous one first.
+            // A pre-vote retry has the same term, so first finalize the previous attempt's delivery states.
             let is_previous =
                 |draft: &&mut Draft| (draft.row.step, draft.round) == (step, Some(round));
             let previous = self.drafts.iter_mut().rfind(is_previous);
@@ -245,7 +245,7 @@ impl RowBuilder<'_, '_> {
         self.push((at, round.candidate), step, Some(round)).with("index", last).row.peers = peers;
     }
 
-    /// A request for votes, and a vote, are sent only when the sender's vote is on its disk.
+    /// Vote requests and votes are sent only after the sender has persisted its vote.
     fn add_saved_vote(&mut self, event: &ElectionEvent, term: Term) {
         let is_saving = |draft: &Draft| {
             (draft.row.step, draft.row.lane) == (Step::SavingVote, event.member)
@@ -305,7 +305,7 @@ impl RowBuilder<'_, '_> {
         self.add_answer(at, step, round, voter);
     }
 
-    /// Adds an answer to the row of the equal answers that the round has had.
+    /// Adds a response to the round's row for responses of the same kind, creating the row if needed.
     fn add_answer(&mut self, at: SimTime, step: Step, round: Round, peer: (usize, ArrowState)) {
         let mut since_request = (self.drafts.iter().enumerate().rev())
             .filter(|(_, draft)| draft.round == Some(round))
@@ -315,7 +315,7 @@ impl RowBuilder<'_, '_> {
             let is_new = row.peers.iter().all(|(other, _)| *other != peer.0);
             row.peers.retain(|(other, _)| *other != peer.0);
             row.peers.push(peer);
-            // A vote must not stand above the row in which its voter saves it.
+            // A vote must not appear above the row in which the voter persists it.
             if is_new && matches!(step, Step::GrantsVote | Step::LateVote) {
                 row.at = at;
                 self.drafts[index..].rotate_left(1);
@@ -339,7 +339,7 @@ impl RowBuilder<'_, '_> {
         if let Some(peer) = peers.find(|peer| **peer == (voter, ArrowState::InFlight)) {
             peer.1 = ArrowState::Arrived;
         } else if granted && round.kind == Some(VoteKind::Vote) {
-            // The voter had nothing new to save, or has the bug of not saving it.
+            // The voter had no new state to persist, or a simulated bug skipped the write.
             self.drafts
                 .retain(|draft| (draft.row.step, draft.row.lane) != (Step::SavingVote, voter));
             self.add_grant(at, round, (voter, ArrowState::Arrived));

@@ -36,7 +36,7 @@ pub(super) fn describe_finding(
     cluster: &ClusterPicture,
     (finding, findings): (&Finding, &[Finding]),
 ) -> HeadlineText {
-    // The name of an object keeps its spelling at the start of a sentence.
+    // Do not capitalize an object's name at the start of a sentence.
     let sentence = |clause: &str| {
         let mut objects =
             std::iter::once(finding).chain(&finding.reasons).flat_map(|part| &part.object);

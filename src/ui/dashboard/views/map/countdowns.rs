@@ -16,8 +16,8 @@ use super::layers::target_pod;
 /// In a large cluster, only this many unreachable nodes are checked.
 const MAX_UNREACHABLE_NODES: usize = 3;
 
-/// Adds the countdowns that can run. Those of the controllers need a controller manager that leads and can
-/// write. An election of etcd is too short to matter.
+/// Adds the active countdowns. Controller countdowns require a controller manager that is the leader and can
+/// write. etcd elections are ignored because they are short.
 pub(super) fn add_countdowns(
     cx: &ViewContext<'_>,
     findings: &[Finding],

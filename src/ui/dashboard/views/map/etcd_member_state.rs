@@ -15,7 +15,7 @@ pub(super) fn collect_member_states(cx: &ViewContext<'_>) -> Vec<EtcdMemberView>
     let member = |(number, index): (u32, usize)| {
         let member = world.etcd_member(index)?;
         let slot = directory.slot(ActorRole::Etcd(number));
-        // The map shows each member's own view, so a leader that has not heard of its successor still leads.
+        // The map shows each member's local state, so a stale leader is still shown as a leader.
         let standing = member_role(cx, (slot, member), Some(slot));
         Some(EtcdMemberView {
             target: Target::Process(slot),

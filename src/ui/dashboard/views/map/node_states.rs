@@ -239,7 +239,7 @@ fn build_registered_node_view(
 fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
     let last = cx.seen.facts.fault_on(name).and_then(|id| cx.seen.facts.get(id));
     let world = cx.run.sim().world();
-    // The cluster autoscaler returns a machine before its Node is deleted.
+    // The cluster autoscaler deprovisions a machine before its Node is deleted.
     world.runtime_of(name).is_some_and(|slot| world.has_no_machine(slot))
         || last.is_some_and(|fact| {
             matches!(fact.what, FactKind::Noted(Note::Fault { name: "off", .. }))

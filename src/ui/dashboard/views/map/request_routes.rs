@@ -39,7 +39,7 @@ pub(super) fn build_routes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Ve
     }
 }
 
-/// Names the node that a client runs on, if the client has stopped with it.
+/// If the client has stopped because its node is down, returns a message that names the node.
 fn stop_reason(cx: &ViewContext<'_>, client: u32) -> Option<String> {
     let slot = cx.seen.directory.slot(ActorRole::Traffic(client));
     let machine = cx.seen.directory.machine_of(slot).filter(|_| !is_process_running(cx, slot))?;
@@ -132,8 +132,8 @@ pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> 
     }
 }
 
-/// Whether the client's requests can still be routed to a node that is down. If so, a series of answered
-/// requests is chance, and not the end of the outage.
+/// Whether the client's requests can still be routed to a node that is down. If so, consecutive requests may
+/// succeed by chance, which does not mean that the outage has ended.
 fn has_dead_endpoint(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> bool {
     let (client, world) = (traffic.client(), cx.run.sim().world());
     let is_down =

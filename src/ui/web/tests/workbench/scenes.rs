@@ -92,7 +92,7 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     let (player, link) = (bench.state["player"].clone(), bench.share());
     bench.send(json!({"do": "act", "key": fork["key"]}));
     let picture = bench.state["picture"].clone();
-    // The figure is that of the scenario, and not of the extended run.
+    // The count covers the scenario's original duration, not the extended run.
     assert_has(&picture["fork"]["results"][0], "1,161 lost");
     assert_ne!(picture["fork"]["results"][0], picture["fork"]["results"][1]);
     assert_has(&picture["fork"]["picture"]["svg"], "Terminating");
