@@ -8,7 +8,7 @@ macro_rules! terms {
     };
 }
 
-/// Each flag with its term. Those that are changed most often come first.
+/// Each flag with the course's term for it. The flags that are changed most often come first.
 pub const TERMS: &[(&str, LocalizedText)] = terms! {
     "default-unreachable-toleration-seconds" { tr: "tolerans süresi: ulaşılamayan düğüm", en: "toleration of an unreachable node" },
     "node-monitor-grace-period" { tr: "fark etme payı", en: "grace period of a silent node" },

@@ -40,7 +40,7 @@ impl Investigation {
         let explained =
             explanations.iter().filter_map(|one| Problem::of_explanation(run, subject, one));
         let explained: Vec<Problem> = explained.collect();
-        // The cluster can have several problems, so a cause must say which one it is for.
+        // The cluster can have several problems, so each `cause:` line must name the problem it explains.
         let is_cluster = *subject == Subject::Cluster;
         let shown: usize = explanations.iter().map(|one| one.diagnosis.len()).sum();
         let is_labeled = is_cluster && (problems.is_empty() || shown > 1);

@@ -94,7 +94,7 @@ impl AskTrial {
         Ok(())
     }
 
-    /// Schedules the steps of a remedy for the next tick. Each comes with its note.
+    /// Schedules the steps of a remedy for the next tick, and records each step in the script with its note.
     pub(super) fn schedule_changes(&mut self, steps: Vec<(UserAction, String)>) {
         let (at, mut added) = (self.now() + TICK, Vec::new());
         for (step, note) in steps {

@@ -20,7 +20,7 @@ use crate::wire::{Msg, Note};
 
 /// The number of events that are kept for each group.
 const MAX_EVENTS: usize = 1_024;
-/// An API server ends every request within its default `--request-timeout`.
+/// How long an unanswered request is tracked: the API server's default `--request-timeout`, which ends it.
 const MAX_REQUEST_AGE: Span = Span::secs(60);
 
 /// One step of an election.
@@ -50,7 +50,8 @@ pub enum ElectionEventKind {
     VoteSaved { term: Term },
     /// The member received a request for its vote.
     Decided(VoteDecision),
-    /// The member received the answer of `voter`. A grant has the request's term, a refusal the voter's.
+    /// The member received the answer of `voter`. `term` is the request's term if the vote was granted, and
+    /// the voter's term otherwise.
     AnswerArrived { voter: usize, kind: VoteKind, term: Term, granted: bool },
     /// A message to `peer` was lost during the member's campaign, or before its first commit.
     Unreachable { peer: usize },
@@ -64,11 +65,11 @@ pub enum ElectionEventKind {
     SteppedDown { has_newer_term: bool },
     /// The holder renewed the Lease.
     LeaseRenewed,
-    /// A standby read the Lease, which it has seen unchanged for `waited` of its `duration`.
+    /// A standby read the Lease. It has seen no change for `waited`, and the Lease expires after `duration`.
     LeaseRead { waited: Span, duration: Span },
     /// A standby's update of the Lease reached an API server.
     LeaseClaimed,
-    /// That update failed. `is_conflict` is true if another standby was first.
+    /// A standby's update of the Lease failed. `is_conflict` is true if another standby updated it first.
     ClaimFailed { is_conflict: bool },
 }
 
@@ -249,7 +250,8 @@ impl ElectionLog {
             self.finish_request(call.request);
         } else if let Note::Kernel(KernelNote::Lost { event, from, to, .. }) = record.note {
             self.finish_request(event);
-            // A message to an earlier incarnation of a member is not handled.
+            // Forget the delivery of a lost message: a member does not handle messages sent to an earlier
+            // incarnation of itself.
             self.delivery.take_if(|delivery| delivery.event == event);
             let is_sending = self.delivery.is_some_and(|delivery| delivery.slot == from);
             self.raft.record_loss(record.at, from, to, is_sending);

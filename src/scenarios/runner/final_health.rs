@@ -306,8 +306,8 @@ fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason
         .then(|| UnhealthyReason::Stuck(meta.finalizers.to_vec()))
 }
 
-/// Whether an object is checked by itself, and not with its controller. The health of a custom resource is
-/// unknown, so the objects that its operator created are checked.
+/// Whether an object gets its own health check, rather than being covered by its controller's. Objects that a
+/// custom resource controls get their own, because the health of the custom resource is unknown.
 fn is_top_level(meta: &ObjectMeta) -> bool {
     !meta.is_terminating()
         && meta.controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))

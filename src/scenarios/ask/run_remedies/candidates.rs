@@ -23,9 +23,10 @@ use crate::ui_texts::Lang;
 
 use super::corrections::{Corrector, open_ports};
 
-/// The approximate delay between the step that wrote an object and a command, so that the object exists.
+/// The approximate delay from the step that wrote an object to a remedy's command on that object. It ensures
+/// that the object exists when the command runs.
 const COMMAND_DELAY: Span = Span::secs(2);
-/// Shorter waits are ignored, because reducing them mostly just shifts the timing of later events.
+/// The shortest wait that a remedy tries to reduce. Reducing a shorter one mostly just shifts later events.
 const MIN_WAIT: Span = Span::secs(10);
 /// The maximum number of objects for which candidates are collected at one moment.
 const MAX_OBJECTS: usize = 8;
@@ -41,7 +42,7 @@ pub(super) enum Change {
 /// The order in which candidates are tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Priority {
-    /// A value that does not match what it refers to.
+    /// A fix for a value, such as a port or a name, that does not match what it refers to.
     Correction,
     /// A timeout that prolongs the problem.
     Timeout,
@@ -95,7 +96,7 @@ impl Change {
     }
 }
 
-/// The time at which the objects of all commands exist.
+/// The latest of the commands' times, by which all their target objects exist.
 pub(super) fn start_time(changes: &[Change]) -> Option<SimTime> {
     changes.iter().filter_map(Change::command).map(|(at, _)| at).max()
 }
@@ -106,7 +107,7 @@ fn timed_commands(changes: &[Change], commands: impl Iterator<Item = String>) ->
     Variation::with_steps(times.zip(commands.filter_map(|line| kubectl_step(&line))).collect())
 }
 
-/// The variation for one setting, or for any number of commands.
+/// Converts either one setting change or any number of commands into a variation to replay.
 pub(super) fn to_variation(changes: &[Change]) -> Variation {
     if let [Change::Setting(name, assignment)] = changes
         && let Some((_, value)) = assignment.split_once('=')
@@ -116,8 +117,8 @@ pub(super) fn to_variation(changes: &[Change]) -> Variation {
     timed_commands(changes, changes.iter().filter_map(Change::kubectl_arguments))
 }
 
-/// The variation that replaces the same pods as `changes` without changing them. Returns `None` if no pod is
-/// replaced, or if choosing the node is the purpose of the change.
+/// Returns a variation that only restarts the pods that `changes` would replace. Returns `None` if no pod is
+/// replaced, or if the purpose of the changes is to choose the pods' nodes.
 pub(super) fn equivalent_restart(changes: &[Change]) -> Option<Variation> {
     let remedies = changes.iter().filter_map(Change::command).map(|(_, remedy)| remedy);
     let replaces_pods = |remedy: &&ProposedRemedy| {
@@ -138,7 +139,8 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
     let survey = WorkloadSurvey::from_model(&observation.model, empty, None);
     let model = &observation.model;
     let collector = Collector { run, observation, model, survey, explanation };
-    // A shorter back-off only repeats a failure sooner, unless the workload recovers and serves requests.
+    // Try a shorter back-off only if requests were lost, because the workload may then serve them sooner.
+    // Otherwise it only repeats the failure sooner.
     let back_offs = [WaitKind::RestartBackOff, WaitKind::ImageBackOff];
     let has_losses = observation.metrics.all_requests().1 > 0;
     let mut waits = collector.explanation.waits();
@@ -386,14 +388,15 @@ impl Collector<'_> {
         {
             changes.push(set(unavailable.to_owned(), json!(0)));
         }
-        // Recreate protects data that two pods must not open at once.
+        // Keep the Recreate strategy where it protects data that two pods must not open at once.
         if json["spec"]["strategy"]["type"] == "Recreate"
             && !has_volume_claim(workload)
             && !is_database(workload)
         {
             changes.push(set("/spec/strategy/type".to_owned(), json!("RollingUpdate")));
         }
-        // A pod that is not listening yet, or no longer, refuses connections. An Ingress reports a bad backend.
+        // A pod refuses connections before it starts listening and after it stops. Behind an Ingress, the
+        // client sees this as a bad backend.
         let is_refusing = reasons.iter().any(|reason| ["refused", "bad-backend"].contains(reason));
         let Some(template) = object.template().filter(|_| is_refusing) else { return changes };
         let containers = &template.spec.containers;

@@ -1,5 +1,5 @@
-//! Proposes other values for the fields of an object that do not match what they refer to: a port, a label, a
-//! name, a key or a limit. A proposal may be wrong, because only those that help in a replay are shown.
+//! Proposes new values for fields that do not match what they refer to: a port, a label, a name, a key or a
+//! limit. A wrong proposal is harmless, because only proposals that help in a replay are shown.
 
 use serde_json::{Value, json};
 
@@ -82,7 +82,7 @@ fn intended_word(word: &str, mut valid: Vec<String>, may_differ: bool) -> Option
     similar.or_else(|| valid.pop().filter(|_| may_differ && valid.is_empty())).map(Value::String)
 }
 
-/// The ports to try, unless `port` is the number or the name of an open one.
+/// Returns the ports to try instead of `port`, or none if `port` is the number or name of an open port.
 fn other_ports(port: &Value, pod: &Pod, open: &[i32]) -> Vec<Value> {
     let mut declared = pod.spec.containers.iter().flat_map(|container| &container.ports);
     let named = declared.find(|declared| port == declared.name.as_str());
@@ -107,7 +107,7 @@ impl Corrector<'_> {
         let selector = Service::of(self.object).and_then(|service| self.other_selector(service));
         let pods = self.model.pods_of(self.object.kind(), &self.object.key());
         let pods = selector.as_ref().map_or(pods, |(_, pods)| pods.clone());
-        // During a rollout, the newest pod has the template that is examined.
+        // Use the newest pod, because during a rollout the older pods have an outdated template.
         let pod = pods.into_iter().max_by_key(|pod| pod.metadata.creation_timestamp);
         let mut proposals: Vec<Proposal> = Vec::new();
         proposals.extend(selector.map(|(labels, _)| ("/spec/selector".to_owned(), vec![labels])));
@@ -243,7 +243,8 @@ impl Corrector<'_> {
         smaller_unit.into_iter().chain(fitting).collect()
     }
 
-    /// A request at which all replicas fit, if no node can satisfy `request` even when it is otherwise empty.
+    /// Returns a smaller resource request with which all replicas fit, if `request` is too large even for an
+    /// otherwise empty node.
     fn fitting_request(&self, resource: &str, request: Quantity) -> Option<Value> {
         let workers = nodes(self.model).filter(|node| !is_control_plane(node));
         let free: Vec<i128> = workers

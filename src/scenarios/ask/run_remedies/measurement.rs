@@ -6,7 +6,8 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
-/// A change shifts the random latencies, so a smaller difference in lost requests may be noise.
+/// The smallest drop in lost requests that counts as an improvement, unless no loss remains. A change shifts
+/// the random latencies, so a smaller drop may be noise.
 const MIN_SAVED_REQUESTS: u64 = 3;
 
 #[derive(Clone, Debug, Default)]
@@ -63,15 +64,15 @@ impl Measurement {
         self.has_failed() || self.lost > 0
     }
 
-    /// Whether this run passes while the other fails, or loses over 10% fewer requests.
+    /// Whether this run passes while `other` fails, or this run loses over 10% fewer requests than `other`.
     pub(super) fn is_better_than(&self, other: &Measurement) -> bool {
         let saved = other.lost.saturating_sub(self.lost);
         let is_clear = saved >= MIN_SAVED_REQUESTS || self.lost == 0;
         self.has_passed() && other.has_failed() || is_clear && saved * 10 > other.lost
     }
 
-    /// Whether this run is better without a new problem. A change that blocks a drain or a rollout loses no
-    /// request, but only because it cancels that step.
+    /// Whether this run is better than `original` and has no new problem. A change that blocks a drain or a
+    /// rollout does not qualify: it avoids lost requests only by canceling that step.
     pub(super) fn improves_on(&self, original: &Measurement) -> bool {
         self.is_better_than(original)
             && self.unhealthy.is_subset(&original.unhealthy)

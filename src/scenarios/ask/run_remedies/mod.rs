@@ -66,7 +66,7 @@ impl RemedySearch {
         match self.search(&mut found) {
             Ok(()) => {}
             Err(Interruption::Paused) => return None,
-            // Without a baseline it is not known that the run needs a remedy.
+            // Report the event limit only if the baseline was measured. Otherwise the run may need no remedy.
             Err(_) => found.is_limited = self.baseline.is_some(),
         }
         found.remedies.stable_sort_by_key(Remedy::rank);

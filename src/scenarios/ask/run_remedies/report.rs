@@ -17,10 +17,11 @@ pub struct Remedy {
     changes: Vec<Change>,
     /// Whether the original run fails and the changed one passes.
     pub passes: bool,
-    /// Whether the original run passes and the changed one does not. Its expectations may describe the outage.
+    /// Whether the original run passes and the changed one does not. This can happen if the scenario expects
+    /// the outage that the change prevents.
     stops_passing: bool,
     still_fails: bool,
-    /// Whether the figures are sums over several clients, and so differ from those of the diagnosis.
+    /// Whether several clients lost requests. The counts below are then sums, unlike those of the diagnosis.
     has_several_clients: bool,
     /// The number of requests that are lost with the change.
     pub lost: u64,
@@ -60,7 +61,7 @@ impl Remedy {
         (!self.passes, self.lost, self.changes.len())
     }
 
-    /// The change that was replayed, for a fork.
+    /// Returns the replayed change as a variation, with which the run can be forked.
     pub fn variation(&self) -> Variation {
         to_variation(&self.changes)
     }
@@ -77,7 +78,7 @@ impl Remedy {
         Some((start_time(&self.changes)?, commands.collect()))
     }
 
-    /// The commands with their time, one for each line.
+    /// Formats each command as one line that includes the time to run it.
     pub fn command_lines(&self, lang: Lang) -> Vec<String> {
         let (at, commands) = self.commands().unwrap_or_default();
         let at = compact_timestamp(lang, at);

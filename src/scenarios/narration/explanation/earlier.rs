@@ -21,7 +21,8 @@ use super::{Condition, Explanation, Link, Subject, SubjectName};
 const TICK: Span = Span::secs(1);
 /// While a problem is open, the subject is diagnosed this often even without new facts.
 pub(super) const RECHECK: Span = Span::secs(10);
-/// The diagnosis interval for ongoing request losses. A client counts as losing requests slightly longer.
+/// The interval between diagnoses while requests are being lost. It is slightly shorter than `RECENT_LOSS`,
+/// the time for which a diagnosis still reports a client's last loss.
 const LOSS_INTERVAL: Span = Span::secs(4);
 /// The cost of one diagnosis in simulation steps: a fixed part, and a part for each pod and node.
 const PRICE: u64 = 400;
@@ -55,7 +56,7 @@ pub struct Past {
     pub worst: Option<Explanation>,
     /// Whether `worst` is the reason why the run failed.
     pub is_failure: bool,
-    /// The last step between the time of `worst` and its end.
+    /// The last step between the time that `worst` describes and the end of that problem.
     pub last_step: Option<Link>,
 }
 
@@ -153,8 +154,8 @@ impl<'a> ProblemRecorder<'a> {
         is_urgent
     }
 
-    /// Adds the losses before a step to the episodes that they continue, because the next diagnosis sees
-    /// the state after the step.
+    /// Adds the requests lost since the last diagnosis to their clients' ongoing episodes. Called at each
+    /// step, because the next diagnosis sees only the state after that step.
     fn continue_episodes(&mut self) {
         let (episodes, diagnosed) = (&mut self.episodes, self.last_diagnosis);
         self.clients.retain(|client, new| {
@@ -192,7 +193,8 @@ impl<'a> ProblemRecorder<'a> {
         if let Some(subject) = subject {
             let blocked = (self.has_waiting_pod && subject == Subject::Cluster)
                 .then(|| explainer.blocked_pod());
-            // Lost requests are counted for each client, and for exactly the period of the losses.
+            // Skip findings about lost requests: `add_losses` records them per client, with their exact
+            // period.
             let findings =
                 explainer.direct_findings(&subject).into_iter().chain(blocked.flatten()).filter(
                     |finding| {

@@ -20,11 +20,12 @@ use super::{
 
 /// A problem that recurs within this time, such as a crash loop, counts as the same problem.
 const RECURRENCE: Span = Span::secs(30);
-/// A pod may wait this long for a node or a volume, as it does while a cluster starts.
+/// The longest wait of a pod for a node or a volume that counts as normal, for example during cluster
+/// startup.
 const ROUTINE_WAIT: Span = Span::secs(10);
 /// Two periods that overlap by less than this count as consecutive.
 const PRECISION: Span = Span::millis(500);
-/// A step is mentioned with the end of a problem if it came at most this long before.
+/// The maximum time from a step to the end of a problem for the step to be mentioned as a possible fix.
 const RECOVERY: Span = Span::secs(60);
 
 /// How much a problem matters to the users of a cluster.
@@ -40,7 +41,7 @@ pub(super) enum Impact {
 #[derive(Debug)]
 pub(super) struct Episode {
     pub(super) subject: Subject,
-    /// The client that lost requests, and their number.
+    /// The client that lost requests, and how many it lost.
     pub(super) losses: Option<(Str, u64)>,
     pub(super) ids: [ProblemId; 2],
     pub(super) impact: Impact,
@@ -181,8 +182,8 @@ impl Episode {
         (Explanation { at: self.at, diagnosis, remarks: Vec::new(), chain }, last_step)
     }
 
-    /// The last step shortly before the end that may have ended the problem: a recovery if `chain` leads to a
-    /// fault, and otherwise a command that names an object of the finding.
+    /// The last step that may have ended the problem, shortly before it ended. This is a recovery if `chain`
+    /// leads to a fault, and otherwise a command that names an object of the finding.
     fn last_step(&self, explainer: &Explainer<'_>, chain: &[Link]) -> Option<Link> {
         let is_fault =
             chain.iter().any(|link| matches!(explainer.note(link.fact), Some(Note::Fault { .. })));

@@ -129,7 +129,7 @@ impl Finding {
         std::iter::successors(Some(self), |finding| finding.reasons.first())
     }
 
-    /// The last problem on the path.
+    /// The root cause: the last finding in `path()` that is a problem.
     pub(super) fn root(&self) -> Option<&Finding> {
         self.path().filter(|finding| finding.level == FindingLevel::Problem).last()
     }
@@ -151,7 +151,7 @@ pub(super) struct ProblemId {
 }
 
 impl ProblemId {
-    /// Keeps only the object, if there is one.
+    /// Reduces the ID to its object, or to its condition if it has no object.
     pub(super) fn of_object(self) -> ProblemId {
         let condition = self.condition.filter(|_| self.object.is_none());
         ProblemId { object: self.object, field: "", condition, fault: None }

@@ -45,7 +45,7 @@ pub struct StoryEntry {
 /// State about the lines that have already been returned.
 #[derive(Debug, Default)]
 pub(super) struct ShownLines {
-    /// The delays, each with the second in which it began.
+    /// The delays already shown, each identified by its kind and the second in which it began.
     waits: OrderedSet<(WaitKind, u64)>,
     highlight: Option<(Interest, Highlight)>,
 }
@@ -61,7 +61,8 @@ impl Story {
         self.take_finished(run, is_end).into_iter().map(|line| self.entry(run, line)).collect()
     }
 
-    /// The last line that showed a delay, or else the last one about trouble, or else about an object.
+    /// The question to suggest for `prova explain`. It refers to the last line that showed a delay, or else
+    /// to the last line about trouble, or else to the last line about an object.
     pub fn highlight(&self) -> Option<Highlight> {
         self.shown.highlight.as_ref().map(|(_, highlight)| highlight.clone())
     }

@@ -72,7 +72,8 @@ pub(super) struct StoryLine {
     pub(super) outcome: Option<FactId>,
     /// The line shows only the delays that ended at or after this time. Earlier lines show the other delays.
     pub(super) waits_from: SimTime,
-    /// Whether the line reports a finished rollout with its duration, which its longest delay must explain.
+    /// Whether the line reports a finished rollout and its duration. The delays shown below it must then
+    /// include the longest one, if needed to explain that duration.
     pub(super) is_rollout: bool,
     /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,

@@ -41,7 +41,7 @@ pub(crate) fn describe_job_obstacle(obstacle: &JobObstacle, lang: Lang) -> Strin
     }
 }
 
-/// Describes an unhealthy object whose reason is in the processes of a pod, and not in a status.
+/// Describes an object that is unhealthy because of a pod's processes, for a reason that no status shows.
 pub(super) fn describe_processes(
     (kind, key): (Kind, &ObjectKey),
     reason: &UnhealthyReason,

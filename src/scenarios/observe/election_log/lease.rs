@@ -75,7 +75,8 @@ impl GroupLog<Elector> {
         }
     }
 
-    /// Replaces the previous renewal and the reads that followed it, which no election will refer to.
+    /// Records a renewal. Discards the previous renewal and the reads after it, because no election needs
+    /// them.
     fn record_renewal(&mut self, at: SimTime, member: usize) {
         let events = Arc::make_mut(&mut self.events);
         while events.back().is_some_and(|last| {

@@ -25,7 +25,7 @@ pub(super) struct MemberProgress {
     unreachable: u64,
     /// One bit for each peer to which a message was lost while the member handled its current event.
     lost: u64,
-    /// When a heartbeat or an entry of this member last arrived.
+    /// When a heartbeat or a log entry sent by this member last reached a peer.
     pub(super) last_heartbeat: Option<SimTime>,
 }
 
@@ -118,7 +118,8 @@ impl GroupLog<MemberProgress> {
             Role::PreCandidate if is_new_role || has_expired => Some((VoteKind::PreVote, term + 1)),
             Role::Candidate if is_new_role => Some((VoteKind::Vote, term)),
             Role::Leader if is_new_role => {
-                // Proposals that waited for a leader follow its first entry in the same step.
+                // Search back for the term's first entry, because proposals that waited for a leader are
+                // appended after it in the same step.
                 let is_own = |index: &u64| node.term_at(*index) == Some(term);
                 let entry = (0..=last).rev().take_while(is_own).last().unwrap_or(last);
                 let known = &mut self.members[member];

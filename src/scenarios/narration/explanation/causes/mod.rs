@@ -19,7 +19,8 @@ use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 pub use report::{BlamedStep, Causes};
 
-/// The minimum number of lost requests for computing a step's share. With fewer, the share may be noise.
+/// The minimum number of lost requests for attributing some of them to a step. With fewer, the difference
+/// between replays may be noise.
 const MIN_SHARED_LOSSES: u64 = 10;
 
 /// What the replays show about the cause of one problem.
@@ -53,7 +54,7 @@ struct Contribution {
 struct Conclusion {
     problem: Problem,
     attribution: Attribution,
-    /// The largest contribution first.
+    /// The steps that account for some of the lost requests, the largest contribution first.
     contributions: Vec<Contribution>,
 }
 
@@ -67,8 +68,8 @@ pub struct CauseSearch {
     replays: Replays<Vec<Sighting>>,
 }
 
-/// Whether Prova added the step to plain manifests, such as the first run of a CronJob. The user has no such
-/// step to correct.
+/// Whether Prova generated the step for a run of plain manifests, for example to trigger a CronJob's first
+/// run. The user did not write such a step, and so cannot correct it.
 fn is_generated(run: &Run, step: &NumberedStep) -> bool {
     let planned = run.plan().steps.get(step.number);
     run.plan().is_bare

@@ -17,7 +17,8 @@ use crate::simulation_texts::{Key as _, Lang};
 
 use super::report::CauseText;
 
-/// A replay shifts events slightly, so a problem at one moment is also looked for this long before and after.
+/// How long before and after its original time a problem is looked for in a replay, whose events shift
+/// slightly.
 const TIME_MARGIN: Span = Span::secs(5);
 /// The maximum number of owner references between a pod and its workload.
 const MAX_OWNER_DEPTH: usize = 3;
@@ -50,7 +51,7 @@ type ProblemClass = (Discriminant<Condition>, &'static str);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sighting {
     pub(super) is_present: bool,
-    /// Whether the object, which the original run has, was never created.
+    /// Whether the replay never created the object that has the problem in the original run.
     pub(super) lacks_object: bool,
     pub(super) class: Option<ProblemClass>,
     /// The number of lost requests, if they are the problem.
@@ -114,7 +115,8 @@ fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
 }
 
 impl Problem {
-    /// The first reasons for which a run fails. A run that does not fail has none.
+    /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
+    /// fail.
     pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
         let failed = report.verdict.reasons.iter().filter(|reason| {
             reason.status == VerdictStatus::Failed
@@ -149,7 +151,8 @@ impl Problem {
             return Problem::of_losses(run, Some(client?));
         };
         if client.is_some() || finding.condition == Condition::RequestsLost {
-            // A client counts as losing requests for a while after its last loss.
+            // Include earlier losses, because a diagnosis reports a client for up to 30 s after its last
+            // loss.
             let period = TIME_MARGIN.saturating_mul(7);
             let symptom = Symptom::LostRequests(client, at.saturating_sub(period));
             return Some(Problem { symptom, object: None, at: at + TIME_MARGIN });
@@ -269,7 +272,8 @@ impl Problem {
             return report.outcomes.get(*number).is_some_and(ExpectationOutcome::is_broken);
         }
         report.verdict.reasons.iter().any(|reason| {
-            // An unhealthy object is reported only once, so a failed expectation about it may take its place.
+            // A verdict reports an unhealthy object only once, possibly as a failed expectation. So accept
+            // any reason that is about the same object.
             let is_about_object = || {
                 let subject = failed_subject(replay, &report, &reason.cause);
                 self.object.is_some()

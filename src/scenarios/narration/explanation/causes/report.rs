@@ -1,4 +1,4 @@
-//! The result of a search for causes: its sentences, and the correction of a causal chain that it contradicts.
+//! Formats the result of a search for causes, and corrects a causal chain that contradicts that result.
 
 use crate::LineSeverity;
 use crate::explanation::{Explanation, Link, Relation};
@@ -225,7 +225,8 @@ impl Causes {
             Attribution::OverLimit | Attribution::NotReproduced => return,
             Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
             Attribution::NoStep => chain.iter().any(is_cleared),
-            // Each of several steps may suffice, so the links between the step and the effect are kept.
+            // Any of several steps may cause the problem alone, so keep the chain from its step to the
+            // effect.
             Attribution::NoSingleStep => false,
         };
         // A component's causal chain describes its latest election, which is accurate whatever caused the

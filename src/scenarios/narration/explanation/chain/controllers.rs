@@ -100,7 +100,7 @@ impl<'r> Explainer<'r> {
             .then(|| Step::to(created).reason(self.time_of(id), text, None))
     }
 
-    /// Explains the deletion of a pod with the criterion that ranked it before the pods that were kept.
+    /// Explains a pod's deletion by naming the criterion by which it was chosen over the pods that were kept.
     pub(super) fn ranked_deletion(&self, id: FactId) -> Option<Step> {
         let (old, new) = versions::<Pod>(self.change(id)?);
         let pod = old.filter(|old| {
@@ -141,7 +141,8 @@ impl<'r> Explainer<'r> {
         let stall =
             self.stalls(workload).find(|stall| stall.until.is_some_and(|until| until <= at))?;
         let step = self.graph_step(id);
-        // Only the first step follows the stall. The later ones are caused by facts after its end.
+        // Only the first rollout step after the stall was delayed by it. Later steps are caused by facts
+        // recorded after the stall ended.
         let until = stall
             .until
             .filter(|until| stall.was_long() && at.since(*until) <= MAX_UNEXPLAINED_DELAY)?;

@@ -59,7 +59,7 @@ impl Explainer<'_> {
             let cause = campaign.max(recovery).max(fault)?;
             return Some(Step::to(cause));
         }
-        // The election did not wait for a recovery that came at the same time as the fault.
+        // Ignore a recovery at the same time as the fault, because the election did not have to wait for it.
         let is_later = |id: FactId| fault.is_none_or(|at| self.time_of(id) > self.time_of(at));
         let cause = recovery.filter(|id| *id > previous && is_later(*id)).max(fault);
         let wait = cause.map(|cause| self.election_wait(self.time_of(cause)).ended(fact.at));

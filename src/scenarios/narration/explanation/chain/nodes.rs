@@ -20,7 +20,8 @@ fn is_unknown(node: &Node) -> bool {
     node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown)
 }
 
-/// The taint for the `Ready` condition that an update added. Rewriting a taint's `timeAdded` adds none.
+/// The `unreachable` or `not-ready` taint that a node update added. A change of only `timeAdded` does not
+/// count.
 fn condition_taint_added<'n>(old: &Node, new: &'n Node) -> Option<&'n Taint> {
     let added = new.spec.taints.iter().filter(|taint| {
         ["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]

@@ -195,7 +195,7 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// Names, for each of these nodes, the first volume whose node affinity excludes it.
+    /// Names, for each of these nodes, the pod's first volume whose node affinity excludes that node.
     pub(super) fn unreachable_volumes(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
         let volumes = self.bound_volumes(pod);
         let excluding = |node: &&&Node| {

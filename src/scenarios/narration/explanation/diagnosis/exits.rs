@@ -201,7 +201,7 @@ impl Explainer<'_> {
         self.event(&pod.metadata, |event| {
             event.reason == "Killing" && event.last_timestamp >= Some(exit.started_at)
         })?;
-        // A resize is not recorded as a fact, so compare with the pod as it was when the run started.
+        // A resize is not recorded as a fact, so compare with the pod as it was when the container started.
         let (key, index) = (pod.metadata.key(), index_of((pod, container))?);
         let (_, change) = self.changes(self.end()).find(|(id, change)| {
             (change.kind, &change.key) == (Kind::Pod, &key)

@@ -8,14 +8,14 @@ use super::{Explainer, Finding, FindingLevel, flatten, name};
 
 /// The number of pods of one object that are examined.
 const MAX_PODS: usize = 8;
-/// The number of findings whose objects are examined, and the number of findings that are added.
+/// The maximum number of objects examined for further problems, and also of further problems reported.
 const MAX_FURTHER_PROBLEMS: usize = 3;
 
 impl Explainer<'_> {
     /// Lists other problems of the findings' objects, skipping root causes that are already reported.
     pub(crate) fn further_problems(&self, findings: &[Finding]) -> Vec<Finding> {
         let problems = findings.iter().filter(|finding| finding.level == FindingLevel::Problem);
-        // A client's finding has no object, so continue with its reason.
+        // A client's finding names no object, so take the object from the finding's reasons.
         let objects =
             problems.filter_map(|finding| finding.path().find_map(|part| part.object.as_ref()));
         let objects = objects.filter_map(|(kind, key)| self.model.get(*kind, key));

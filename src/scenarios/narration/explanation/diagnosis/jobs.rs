@@ -145,8 +145,8 @@ impl Explainer<'_> {
         let latest = jobs.first().map_or("", |job| &job.metadata.name);
         let args: Args<'_> =
             &[("job", &name(Kind::CronJob, &key)), ("schedule", &spec.schedule), ("name", &latest)];
-        // Check back to the latest finished Job, because a newer one may not have run long enough to fail in the
-        // same way.
+        // Check the latest finished Job as well as all newer Jobs, which may not have run long enough to fail
+        // in the same way.
         let count =
             jobs.iter().position(|job| job.is_finished()).map_or(jobs.len(), |index| index + 1);
         let recent = jobs.iter().take(count);

@@ -11,7 +11,7 @@ use crate::wire::network_policy_table::PolicyDenial;
 use super::containers::PodContainer;
 use super::{Args, Explainer, Finding, containers_of, list, name};
 
-/// The diagnosis of the cluster examines this many ready pods that have failed to reach a Service.
+/// The maximum number of ready pods that the cluster's diagnosis examines for failing to reach a Service.
 const MAX_WAITING_PODS: usize = 16;
 
 /// The text that wget, nc, curl, nslookup, nginx and Go programs print before a name that does not resolve.

@@ -75,7 +75,8 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
     }
 }
 
-/// Whether a node's Lease was renewed within a third of its duration. The kubelet renews it after a quarter.
+/// Whether a node's Lease was renewed at most a third of the Lease duration ago. The kubelet's renewal
+/// interval is a quarter of that duration.
 fn has_recent_heartbeat(run: &Run, node: &str) -> bool {
     let stored = run.sim().world().find(Kind::Lease, &ObjectKey::new(NS_KUBE_NODE_LEASE, node));
     stored.as_ref().and_then(Lease::of).is_some_and(|lease| {
@@ -267,7 +268,7 @@ impl<'r> Explainer<'r> {
         Some(finding.about(Kind::Node, &key).field("spec.unschedulable").caused_by(cause))
     }
 
-    /// Reports the pods that were scheduled on a node after its cordon, which they tolerate.
+    /// Reports the pods that were scheduled on a cordoned node because they tolerate its unschedulable taint.
     fn arrivals(&self, node: &Str, cordon: FactId) -> Option<Finding> {
         let key = names::TAINT_UNSCHEDULABLE;
         let taint = Taint { key, effect: TaintEffect::NoSchedule, ..Taint::default() };

@@ -119,7 +119,7 @@ impl Explainer<'_> {
         Some(self.in_progress(CreationDiagnosis::AwaitsRetry, args).caused_by(Some(id)))
     }
 
-    /// Names the object behind the denial that the API server recorded.
+    /// Explains an admission denial that the API server recorded, by naming the object that caused it.
     fn admission_rejection(&self, denial: &AdmissionDenial, namespace: &Str) -> Finding {
         let missing = |field: &'static str, kind: Kind, key: ObjectKey| {
             self.problem(CreationDiagnosis::Names, &[("field", &field), ("name", &key.name)])

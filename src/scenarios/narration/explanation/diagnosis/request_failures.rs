@@ -27,15 +27,16 @@ struct FailureGroup<'r> {
     count: u64,
 }
 
-/// A deleted pod first refuses connections and then loses its address, which counts as one reason.
+/// The key by which failures are grouped. `NoPod` is grouped with `Stopping`, because a deleted pod first
+/// refuses connections and then loses its address.
 fn kind_of(failure: &RequestFailure) -> Discriminant<FailureReason> {
     let is_gone = failure.reason == FailureReason::NoPod;
     discriminant(if is_gone { &FailureReason::Stopping } else { &failure.reason })
 }
 
 impl Explainer<'_> {
-    /// Explains the requests of a client that failed at a pod from `since` to the loss `last`, the most
-    /// frequent reason first. Returns nothing if that last request was lost elsewhere.
+    /// Explains a client's requests that failed at a pod between `since` and the lost request `last`, most
+    /// frequent reason first. Returns nothing if `last` did not fail at a pod.
     pub(super) fn pod_failures(
         &self,
         last: FactId,

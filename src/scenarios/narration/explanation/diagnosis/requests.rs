@@ -27,7 +27,7 @@ pub(super) const RECENT_LOSS: Span = Span::secs(5);
 /// A client with a low request rate is reported as losing requests for this long, if one of its last ten
 /// requests was lost.
 const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
-/// The reasons for current losses are counted over this period.
+/// How far back failed requests are counted when explaining a client's current losses.
 const RECENT_FAILURES: Span = Span::secs(60);
 
 fn parse_selector(json: &Value) -> Option<LabelSelector> {
@@ -101,14 +101,14 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
-    /// Explains a client's latest lost requests. Prefers the recorded reasons, unless the Service still has a
-    /// problem, because that finding names the field to change.
+    /// Explains a client's latest lost requests, preferably by the failures recorded at the pods. If the
+    /// Service still has a problem, reports that instead, because its finding names the field to change.
     fn loss_reasons(&self, id: FactId, request: &RequestNote) -> Vec<Finding> {
         let current = self.loss_reason(request);
         let is_lasting =
             current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
         let is_lasting = is_lasting && self.service_problem(request.told_of()).is_some();
-        // Requests that a pod refused a moment ago do not explain one that found no endpoint.
+        // If this request found no endpoint, a pod's recent refusals of other requests do not explain it.
         let lacks_endpoint =
             current.is_some() && request.lost == Some(RequestLossReason::NoEndpoint);
         let recorded = if is_lasting || lacks_endpoint {

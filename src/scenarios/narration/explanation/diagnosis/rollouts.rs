@@ -18,9 +18,9 @@ use super::explainer::grouped;
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, list, name, worst};
 
-/// Every rollout waits for its pods to start, so a past stall is reported only if it lasted this long.
+/// The minimum length of a past stall that is reported. Every rollout waits briefly for its pods to start.
 const LONG_HOLD: Span = Span::secs(30);
-/// A scale-down is reported with at most this many of its criteria.
+/// The maximum number of pod deletion criteria that are reported for one scale-down.
 const MAX_CRITERIA: usize = 3;
 
 /// A period in which a rollout made no progress.
@@ -127,7 +127,8 @@ impl<'r> Explainer<'r> {
         reported: Option<&Finding>,
     ) -> Option<Finding> {
         let stall = self.stalls(workload).next().filter(|stall| stall.until.is_none())?;
-        // A controller does not sync for every change of a pod, so the record can be older than the pod.
+        // Look up each blocking pod again. The record may be stale, because a controller does not sync on
+        // every change of a pod.
         let refresh = |blocker: &RolloutBlocker| {
             let Some(key) = &blocker.pod else { return Some(blocker.clone()) };
             let node = &self.get::<Pod>(&key.namespace, &key.name)?.spec.node_name;

@@ -303,7 +303,7 @@ impl<'r> Explainer<'r> {
         findings.collect()
     }
 
-    /// Groups nodes by the host ports of the pod that other pods use there.
+    /// Groups nodes by which of the pod's host ports are already in use on them.
     fn port_conflicts(&self, pod: &Pod, nodes: &[&Node]) -> Vec<Finding> {
         let host_ports = |pod: &Pod| -> Vec<_> {
             let containers = pod.spec.containers.iter().chain(pod.spec.init_containers.iter());

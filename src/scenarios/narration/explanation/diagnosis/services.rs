@@ -116,7 +116,8 @@ impl Explainer<'_> {
         worst(port.into_iter().chain(failing()).chain(self.load_balancer(service, args)))
     }
 
-    /// A port that an unknown program may open is only a remark, because the verdict assumes that it is open.
+    /// Reports a Service's target port that a ready pod does not listen on. If an unknown program may open
+    /// the port, the finding is only a remark, because the verdict assumes that the port is open.
     fn target_port_finding(&self, service: &Service, ready: &[&Pod]) -> Option<Finding> {
         let broken = broken_target_port(self.run, service, ready)?;
         let (pod, target) = (broken.pod, broken.target());
@@ -160,7 +161,7 @@ impl Explainer<'_> {
         Some(stranger.field("metadata.labels").because([finding]))
     }
 
-    /// The port of a Service that one of its pods refuses.
+    /// Reports a Service's target port on which `pod` refuses connections.
     pub(super) fn pod_port_problem(&self, service: &Service, pod: &Pod) -> Option<Finding> {
         let finding = self.target_port_finding(service, &[pod]);
         finding.filter(|finding| finding.level == FindingLevel::Problem)
