@@ -66,7 +66,7 @@ impl<R: Clone + Default> Replays<R> {
         self.allowed_events = events;
     }
 
-    /// Whether `count` replays as long as the original fit into the limit.
+    /// Whether `count` replays, each with as many events as the original run, fit within the event limit.
     pub fn can_afford(&self, count: usize) -> bool {
         let needed = self.original.steps().saturating_mul(count as u64);
         !self.original.is_large() && needed <= MAX_REPLAYED_EVENTS
@@ -103,7 +103,8 @@ impl<R: Clone + Default> Replays<R> {
 
     fn start(&mut self, key: ReplayKey) -> Result<Box<ActiveReplay<R>>, Interruption> {
         self.check_limits()?;
-        // This cannot fail: the cluster was built before, and steps and validated settings cannot break that.
+        // This cannot fail: the original cluster was built, and neither steps nor validated settings can make
+        // the build fail.
         let mut run = key.0.start(&self.original).ok_or(Interruption::OverLimit)?;
         run.skip_inspection();
         Ok(Box::new(ActiveReplay { key, run, next_stop: 0, result: R::default() }))

@@ -315,8 +315,8 @@ pub fn job_of_default_predicate(predicate: &Predicate) -> Option<&ObjectRef> {
     (is_same(false) || is_same(true)).then_some(&job.value)
 }
 
-/// Builds a predicate that is true if the Job has completed, or has a running pod and no failed pods. A Job with
-/// a TTL may be deleted, so its Event is checked instead.
+/// Builds a predicate that is true if the Job has completed, or has a running pod and no failed pods. A Job
+/// with a TTL may be deleted, so its `Completed` Event is checked instead of its condition.
 fn job_complete_or_running(of: Spanned<ObjectRef>, has_ttl: bool) -> Predicate {
     let complete = HasCondition {
         of: of.clone(),

@@ -281,7 +281,7 @@ fn split_component(name: &str) -> (Option<&'static str>, &str) {
 
 /// Compares names, ignoring hyphens, underscores and case.
 fn names_match(name: &str, other: &str) -> bool {
-    // Most names differ in their first letter.
+    // Fast path: most names already differ in their first letter.
     let differs = matches!(
         (name.as_bytes(), other.as_bytes()),
         ([left @ b'a'..=b'z', ..], [right @ b'a'..=b'z', ..]) if left != right

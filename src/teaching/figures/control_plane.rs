@@ -162,7 +162,7 @@ pub(super) fn draw(
     }
 }
 
-/// The text alternative of the marks of the schedulers and the controller managers.
+/// Describes the leader election status of each scheduler and controller manager, for the text alternative.
 pub(super) fn describe(all: &[ProcessView], cluster: &ClusterPicture, lang: Lang) -> Vec<String> {
     let all: Vec<&ProcessView> = rows(all).concat();
     let describe = |process: &&ProcessView| {

@@ -12,7 +12,8 @@ const LIST_ROWS: usize = 5;
 const ROW_HEIGHT: i32 = 22;
 const TIME_WIDTH: i32 = 54;
 
-/// Draws the steps and what waits for a leader, and returns the y coordinate of the bottom edge.
+/// Draws the election's steps, and a line that says what in Kubernetes is waiting for a leader. Returns the y
+/// coordinate of the bottom edge.
 pub(super) fn draw_steps(canvas: &mut SvgCanvas, election: &ElectionPicture, top: i32) -> i32 {
     let page = canvas.page;
     if canvas.narrow {

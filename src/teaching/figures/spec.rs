@@ -35,12 +35,12 @@ pub struct FigureSpec {
     pub buttons: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub switches: Vec<Switch>,
-    /// The chart of the longer scene to which this one belongs.
+    /// If this figure shows a part of a longer scene, the chart of that whole scene.
     #[serde(skip)]
     pub whole_chart: Option<WholeChart>,
 }
 
-/// A chart over more time than the slider covers. The current time moves over it as a cursor.
+/// A chart that spans a longer period than the slider does. A cursor on the chart marks the current time.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeChart {
     pub from: u64,

@@ -22,7 +22,7 @@ const MAX_FINDING_LINES: usize = 12;
 const MAX_INDENT_LEVEL: usize = 4;
 /// The maximum number of earlier problems that are listed without `-v`.
 const MAX_EARLIER_PROBLEMS: usize = 3;
-/// Without `-v`, a long chain of an earlier problem shows this many links at each end.
+/// The number of links shown at each end of an earlier problem's long causal chain, unless `-v` is given.
 const OUTER_LINKS: usize = 3;
 
 fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {

@@ -51,8 +51,8 @@ pub(super) fn check_job(
         .then(|| Err(waits.unwrap_or(UnhealthyReason::TooFew { ready: 0, wanted: 1 })))
 }
 
-/// Checks a CronJob's health using its latest finished Job and the newer ones, which may not have run long
-/// enough to fail in the same way.
+/// Checks a CronJob's health using its latest finished Job and all newer Jobs. The newer Jobs alone are not
+/// enough, because they may not have run long enough to fail.
 pub(super) fn check_cron_job(
     run: &Run,
     object: &Object,

@@ -32,7 +32,8 @@ pub enum JobObstacle {
     MissingService(ObjectKey),
 }
 
-/// `activity` is the state of the pod's processes. A resize already pending in the cluster dump is ignored.
+/// Returns why the pod is degraded, if it is. `activity` is the state of the pod's processes. A resize that
+/// was already pending in the cluster dump is ignored.
 pub fn degradation(run: &Run, pod: &Pod, activity: PodActivity) -> Option<PodDegradation> {
     let is_pending = |pod: &Pod| pod.status.conditions.get(RESIZE_PENDING).is_some();
     let was_pending = || {
@@ -70,7 +71,8 @@ pub fn has_recent_restart(run: &Run, pod: &Pod) -> bool {
     })
 }
 
-/// The first container of a Job's pod whose command is in this state. Sidecars need not exit.
+/// For a Job's pod, names the first container whose command is in the state `progress`. Sidecars are skipped,
+/// because they need not exit.
 pub(crate) fn job_container_with(run: &Run, pod: &Pod, progress: CommandProgress) -> Option<Str> {
     let runtime = run.sim().world().runtime(&pod.spec.node_name).filter(|_| is_of_job(pod))?;
     runtime.container_runs(pod).into_iter().find_map(|container| {

@@ -40,7 +40,7 @@ pub struct ClosedPort {
 pub struct BrokenTargetPort<'m> {
     pub port: &'m ServicePort,
     pub pod: &'m Pod,
-    /// `None` if no ready pod has a port with the name of the target.
+    /// The port that refuses connections. `None` if no ready pod declares the named `targetPort`.
     pub closed: Option<ClosedPort>,
 }
 
@@ -130,8 +130,8 @@ fn find_closed_port(
     Some(closed)
 }
 
-/// Whether a script of the pod depended on something that is not simulated. If the pod has no open port at
-/// all, any program whose exit was assumed may really be its server.
+/// Whether the simulation may have missed a server, because a script of the pod depended on something that is
+/// not simulated. If the pod has no open port, a program that was assumed to exit may also be a server.
 fn may_have_skipped_a_server(run: &Run, pod: &Pod, has_no_port: bool) -> bool {
     let meta = &pod.metadata;
     let owner =
@@ -197,7 +197,7 @@ pub fn broken_target_port<'m>(
     Some(found)
 }
 
-/// Whether the run has neither expectations nor clients, which would see the refused connections.
+/// Whether the run has no expectations and no clients, so that nothing would notice a refused connection.
 fn is_only_applied(run: &Run) -> bool {
     run.plan().is_bare && run.plan().traffic.is_empty()
 }

@@ -28,8 +28,8 @@ const IN_LOOP: LocalizedText = LocalizedText {
 };
 
 impl Verdict {
-    /// Makes the verdict inconclusive for each port that is probably closed, and states the others as
-    /// assumptions.
+    /// Makes the verdict inconclusive for each port that is probably closed. For a port that is merely
+    /// undeclared, records the assumption that it responds.
     pub(super) fn add_uncertain_ports(&mut self, health: &FinalHealth) {
         for port in &health.uncertain_ports {
             let id = (Kind::Service, port.service.clone());
@@ -103,8 +103,8 @@ fn holding_field(object: &Object) -> Option<&'static str> {
     is_held.then_some("spec.updateStrategy")
 }
 
-/// The names of the Jobs and CronJobs whose script is in a `while` or `until` loop, each with its container. A
-/// CronJob that has succeeded before has shown that the loop ends.
+/// Maps each Job or CronJob whose script is in a `while` or `until` loop to the looping container's name.
+/// Skips a CronJob that has succeeded before, because its loop is known to end.
 fn looping_jobs(run: &Run, model: &CommittedState) -> OrderedMap<String, String> {
     let looping = model.of::<Pod>().filter(|pod| !pod.is_terminal()).filter_map(|pod| {
         let container = job_container_with(run, pod, CommandProgress::InLoop)?;

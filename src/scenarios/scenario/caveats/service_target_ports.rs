@@ -160,8 +160,8 @@ pub fn declares_port(spec: &PodSpec, number: i32) -> bool {
         .any(|port| port.container_port == number)
 }
 
-/// Caveats for Services that select an unknown program without ports, such as a migration, among pods that
-/// declare the target port. The run lets that program answer.
+/// Caveats for Services that select both pods that declare the target port and an unknown program without
+/// ports, such as a migration. The simulation assumes that this program answers requests too.
 pub(super) fn portless_pod_caveats(
     object: &Object,
     spec: &PodSpec,

@@ -286,7 +286,8 @@ impl<'r> StepContext<'r> {
         cut
     }
 
-    /// The sides of the network faults with this name, or the name if there are none.
+    /// Lists the sides that the active network faults called `name` separate. Returns `name` itself if no
+    /// such fault is active.
     pub(crate) fn describe_named_fault(&self, name: &str) -> String {
         let named = self.active.cuts.values().filter(|cut| cut.name.as_deref() == Some(name));
         let sides: Vec<&str> = named.map(|cut| cut.between.as_str()).collect();

@@ -157,11 +157,11 @@ pub fn format_rounded(value: u64) -> String {
     format_number(value, usize::from(!is_integer))
 }
 
-/// Returns the phrase if it states the value. The text is the only source of what the site and the terminal
-/// print, so it is never changed here.
+/// Checks that `phrase` states `value`, and returns it unchanged. It is never rewritten here, because the
+/// chapter's text is the only source of what the site and the terminal print.
 ///
-/// Errors: the phrase does not start with a number, or it states another value. An exact value must be equal.
-/// A measured value is first rounded to the digits that the phrase has, or to its number words.
+/// Errors: the phrase does not start with a number, or it states another value. An exact value must match
+/// exactly. A measured value is first rounded to the precision of the phrase's digits or number words.
 pub fn update_phrase(phrase: &str, value: u64, is_exact: bool) -> Result<String, String> {
     update_localized_phrase(Lang::Tr, phrase, value, is_exact)
 }

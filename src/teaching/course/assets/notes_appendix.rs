@@ -18,7 +18,7 @@ pub const NOTES_APPENDIX: &str = "ek-notlar";
 /// A heading of the appendix and its content.
 #[derive(Clone, Debug)]
 pub struct NotesSection {
-    /// The heading's level. Level 3 is a heading of the notes.
+    /// The heading's level. A level 3 heading corresponds to a heading in the original course notes.
     pub level: usize,
     pub heading: String,
     pub blocks: Vec<TextBlock>,
@@ -32,7 +32,7 @@ pub struct Replay {
     pub scenario: String,
     /// A bookmark or a time. Empty for the beginning.
     pub at: String,
-    /// The view that the chapter names for it.
+    /// The dashboard view that the chapter specifies for this moment.
     pub view: Option<String>,
 }
 
@@ -48,7 +48,7 @@ pub fn notes_sections(lang: Lang) -> &'static [NotesSection] {
     })
 }
 
-/// `text` begins after the first `#` of its heading.
+/// Parses one section. `text` begins after the first `#` of the section's heading.
 fn parse_section(text: &str, corrections: &[Correction]) -> NotesSection {
     let (heading, body) = text.split_once('\n').unwrap_or((text, ""));
     let (marks, heading) = heading.split_once(' ').unwrap_or_default();

@@ -225,7 +225,8 @@ pub fn grade_submission(
             .map(|passage| if is_english(&passage.en) { &passage.en } else { &passage.tr })
             .cloned()
             .collect();
-        // An exercise that an author wrote has its own passages for such solutions.
+        // Only generated incidents get remarks on unwise repairs. Other exercises have their own passages for
+        // them.
         if crate::practice::Request::from_id(&exercise.id).is_some() {
             verdict.did.extend(find_remarks(&evidence, lang));
         }

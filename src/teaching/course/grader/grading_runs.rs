@@ -196,7 +196,8 @@ pub(crate) fn run_checks_and_rules(
 fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<CheckResult> {
     let results = exercise.rules.iter().map(|rule| {
         let mut violation = rule.that.find_violation(evidence, lang);
-        // An author may use `not` to hide a field, so name it only if the learner sees `otherwise` instead.
+        // An author may use `not` to hide a field from the learner. So name the deciding field only if the
+        // learner sees the rule's `otherwise` text instead of this message.
         let is_concealed =
             exercise.incident.iter().any(|incident| incident.otherwise.contains_key(&rule.name));
         if let Some(text) = violation.as_mut().filter(|text| text.is_empty() && is_concealed) {

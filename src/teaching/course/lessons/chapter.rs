@@ -79,7 +79,7 @@ pub struct ScenarioBookmark {
 pub struct ChapterPassage {
     /// The bookmark that the passage describes.
     pub moment: Option<ScenarioBookmark>,
-    /// The content, after the heading that begins with it. Inline code keeps its backticks.
+    /// The content, including any heading that opens the passage. Inline code keeps its backticks.
     pub blocks: Vec<TextBlock>,
     /// The directive that began the passage.
     pub kind: PassageKind,
@@ -106,7 +106,7 @@ pub enum PassageKind {
     Prediction(String),
     /// The animated scene with this name, and the bookmark of its result.
     Stage(String, Option<String>),
-    /// A code block of commands to run at this moment, between the paragraphs about them.
+    /// Commands to run at this bookmark, as a code block between the paragraphs that explain them.
     Commands(ScenarioBookmark),
 }
 

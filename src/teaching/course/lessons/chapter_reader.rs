@@ -22,7 +22,7 @@ pub(super) struct ChapterReader<'t> {
     /// The arguments of each invalid scene directive, and its wrong mark if it has one.
     pub(super) errors: Vec<(&'t str, Option<String>)>,
     open: ChapterPassage,
-    /// The text since the last directive that has a passage of its own.
+    /// The Markdown that has been read since the last block directive and is not yet part of a passage.
     markdown: String,
     is_answer: bool,
     /// The first passage of the current section. `None` before the first section.
@@ -104,7 +104,7 @@ impl<'t> ChapterReader<'t> {
 
     /// Errors: the invalid mark, or `None` if the directive is unclosed or lacks a name or bookmark.
     fn add_scene(&mut self, directive: &Directive<'t>) -> Result<(), Option<String>> {
-        // Without its closing braces, a directive extends to those of the next one.
+        // A directive that lacks its closing braces extends to the closing braces of the next directive.
         if directive.args.contains("{{") {
             return Err(None);
         }
@@ -132,7 +132,8 @@ impl<'t> ChapterReader<'t> {
         Ok(())
     }
 
-    /// Removes the paragraph that introduces a block of commands, unless it is all the text of a scene.
+    /// Removes and returns the paragraph that introduces a block of commands, unless it is a scene's only
+    /// one.
     fn take_introduction(&mut self) -> Option<TextBlock> {
         let is_paragraph = |block: &TextBlock| matches!(block, TextBlock::Text(_));
         let can_spare = |last: &&mut ChapterPassage| {

@@ -178,7 +178,8 @@ struct LessonBuilder<'c> {
     views: OrderedMap<String, String>,
     /// The prediction that the next animated scene answers.
     prediction: Option<Prediction>,
-    /// The result of a prediction that has no animated scene. It follows the passages of its run.
+    /// The step that answers a prediction without an animated scene. It is added after the passages that
+    /// describe the same run.
     result: Option<WatchStep>,
 }
 
@@ -256,7 +257,7 @@ impl LessonBuilder<'_> {
         }
     }
 
-    /// Also decides which run answers the prediction of the passage at `index`.
+    /// Builds the step for the prediction in the passage at `index`, and decides which run shows the answer.
     fn predict_step(&mut self, prediction: Prediction, index: usize) -> LessonStep {
         let Chapter { head, passages } = self.chapter;
         let ahead = passages.iter().skip(index + 1);

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::directive_parser::{Directive, split_args};
 
-/// The kinds of items in a picture. The dashboard's `scene_items` lists the words of each.
+/// The kinds of items in a picture. The dashboard's `scene_items` lists the words that describe each kind.
 pub const ITEM_KINDS: &str = "pod node member message traffic route clock outage component countdown card tile plot row stage";
 
 /// The marks that follow the arguments of `an`, `sahne` and `kubectl`.
@@ -81,7 +81,7 @@ pub fn parse_conditions(shows: &str) -> Result<Vec<Condition>, String> {
 }
 
 impl Condition {
-    /// Whether the right number of items match. An item is its kind and its words, in lowercase.
+    /// Whether the required number of `items` match. Each is a lowercase string: a kind, then its words.
     pub fn holds(&self, items: &[String]) -> bool {
         self.count.contains(&items.iter().filter(|item| self.matches(item)).count())
     }

@@ -247,7 +247,8 @@ fn with_restart_values(
     }
     // Restart every role even if no cause affects it, because a change to its configuration, such as a
     // ConfigMap, takes effect only in new pods. Skip this for a teacher's cause, which may rely on the pods
-    // not being replaced, and for a cause that shortens the time because only its own role can be replaced.
+    // not being replaced. Also skip it for a cause with a shortened `restart` time, which means that only the
+    // pods of that cause's role can be replaced.
     let is_restartable = |cause: &Part| {
         let is_short = |time: Duration| time.0 > Span::ZERO && time.0 < RESTART_TIME;
         !cause.is_custom && !cause.body.restart.is_some_and(is_short)

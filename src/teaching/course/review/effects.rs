@@ -40,7 +40,8 @@ impl Replay {
     }
 
     fn holds(&self, check: &str) -> bool {
-        // The rule on the whole run is not reported while another check fails.
+        // A failure of the run verdict rule is not reported while another check fails, so the rule is known
+        // to hold only if every check passes.
         if check == run_verdict_rule::NAME {
             self.is_solved()
         } else {
@@ -146,12 +147,12 @@ impl<'r> Replays<'r> {
         self.known.entry(selection).or_insert_with(|| replay(selection).ok()).clone()
     }
 
-    /// The replay of a selection, if all its commands find the pods that they found in the whole journal.
+    /// Replays a selection. Returns `None` if a command misses a pod that it found in the whole journal.
     fn faithful(&mut self, selection: Selection) -> Option<Replay> {
         self.get(selection).filter(|replay| replay.missed_pods.is_subset(&self.whole.missed_pods))
     }
 
-    /// Whether a check fails in `selection` that holds in `other`, or one of them cannot be replayed.
+    /// Whether a check holds in `other` but fails in `selection`, or either selection cannot be replayed.
     fn may_be_worse(&mut self, selection: Selection, other: Selection) -> bool {
         self.get(selection)
             .zip(self.get(other))
@@ -189,7 +190,7 @@ impl<'r> Replays<'r> {
         let candidates = (0..self.count).filter(|part| self.breaks_alone(*part, check, context));
         let candidates: Vec<Selection> = candidates.map(|part| 1 << part).collect();
         let rest = self.all & !candidates.iter().sum::<Selection>();
-        // Others may break it only together, such as a Role and its binding.
+        // Other parts may break the check only in combination, such as a Role and its binding.
         if self.fails(rest | context, check) == Some(true) {
             culprits = self.find_decisive(check, rest, context);
         }
@@ -202,7 +203,7 @@ impl<'r> Replays<'r> {
         }
     }
 
-    /// The smallest subset of `parts` in which no further check fails.
+    /// The smallest subset of `parts` that still passes every check that `parts` passes.
     fn smallest(&mut self, parts: Selection) -> Selection {
         let bits = (0..self.count).rev().map(|part| 1 << part).filter(|bit| parts & bit != 0);
         let mut kept = bits.clone().filter(|bit| self.may_be_worse(parts & !bit, parts)).sum();
@@ -259,7 +260,7 @@ impl<'r> Replays<'r> {
         findings
     }
 
-    /// `without` is the faithful replay of the whole journal without this part.
+    /// Classifies the part that `bit` selects. `without` is the result of `faithful` for all other parts.
     fn classify_part(
         &mut self,
         bit: Selection,
@@ -296,7 +297,7 @@ impl<'r> Replays<'r> {
         }
     }
 
-    /// Marks each part that breaks a check until a later part undoes that.
+    /// Pairs each part that temporarily breaks a check with the later part that undoes the damage.
     fn pair_undone(&mut self, findings: &mut [Finding], innocent: Selection, smallest: Selection) {
         let Some(result) = self.get(innocent) else { return };
         for undo in (0..self.count).filter(|part| innocent & 1 << part != 0) {
@@ -318,7 +319,8 @@ impl<'r> Replays<'r> {
                 }
                 (finding.lost_requests, finding.counterpart) =
                     (findings[part].lost_requests, Some(undo));
-                // A pause or a cordon that was undone in time did no harm.
+                // An undone part stays harmful only if it lost requests. A pause or a cordon that was undone
+                // in time did no harm.
                 if findings[part].effect == Effect::Harmful && finding.lost_requests > 0 {
                     finding.effect = Effect::Harmful;
                 }

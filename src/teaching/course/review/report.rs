@@ -8,7 +8,7 @@ use crate::simulation_texts::{Key as _, Lang};
 
 use super::{Review, ReviewedCommand};
 
-/// The number of requirements that a verdict names.
+/// The maximum number of requirements that the verdict on one command lists.
 const MAX_NAMED: usize = 2;
 
 crate::texts! {
@@ -87,7 +87,7 @@ impl ReviewedCommand {
         let other = [("other", self.alternative.or(self.counterpart).unwrap_or(0).to_string())];
         let mut clauses = match (self.effect, self.counterpart) {
             (Effect::Undoes, Some(_)) => vec![ReviewText::UndoesCommand.fill(lang, &other)],
-            // It may have changed how a requirement fails, for better or worse.
+            // Do not call the command harmless: it may have made a failing requirement better or worse.
             (Effect::Harmless, None) if !self.is_solved => {
                 vec![ReviewText::SameFailures.text(lang).to_owned()]
             }
@@ -124,7 +124,7 @@ impl Review {
         self.commands.iter().any(|command| command.labels.len() > 1)
     }
 
-    /// The [`Review::method`], if it limits what the verdicts mean.
+    /// Returns [`Review::method`] as a caveat on the verdicts if commands were grouped or the attempt failed.
     pub fn caveat(&self, lang: Lang) -> Option<String> {
         (self.is_coarse() || !self.is_solved).then(|| self.method(lang))
     }

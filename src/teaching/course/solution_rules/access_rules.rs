@@ -124,8 +124,8 @@ fn extra_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> 
     rules
 }
 
-/// Whether a single rule names a resource that its API group does not have, such as `deployments` in the core
-/// group. A group with a dot can get any resource from a CustomResourceDefinition, so its rules always count.
+/// Whether a single rule has no effect because its API group lacks the resource, such as `deployments` in the
+/// core group. Always false for a group with a dot, to which a CustomResourceDefinition can add any resource.
 fn is_idle(rule: &PolicyRule) -> bool {
     let ([group], [path]) = (&rule.api_groups[..], &rule.resources[..]) else { return false };
     let name = path.split('/').next().unwrap_or_default();

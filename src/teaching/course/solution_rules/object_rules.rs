@@ -257,7 +257,8 @@ impl ServiceSelection {
     }
 }
 
-/// Whether a peer in the policies of `workload` was there at the start, or names only the workload `other`.
+/// Whether the NetworkPolicies of `workload` allowed `peer` at the start, or `peer` selects only the workload
+/// `other`.
 fn is_expected_peer(
     peer: &Value,
     direction: PolicyDirection,

@@ -17,7 +17,7 @@ use crate::grader::grading_texts::GradingMessage;
 
 /// The highest CPU usage of a pod, in millicores, at which an autoscaler may begin to scale up.
 const MAX_THRESHOLD_MILLI: i64 = 1_000;
-/// The test load, as a percentage of the autoscaler's target. The controller ignores up to 110 %.
+/// The test load, as a percentage of the autoscaler's target. The controller scales up only above 110 %.
 const PEAK_PERCENT: i64 = 120;
 /// The time for two scrapes, a sync of the autoscaler and the start of a pod, with a margin.
 const SCALE_UP_TIME: Span = Span::mins(2);
@@ -34,7 +34,7 @@ pub struct Autoscaling {
     pub(super) workload: String,
     /// The clients whose rate is raised.
     traffic: String,
-    /// The number of replicas that is enough, for a scenario that already has a peak.
+    /// For a scenario with its own load peak, the number of ready replicas that proves that scaling works.
     #[serde(default)]
     up_to: Option<i32>,
 }

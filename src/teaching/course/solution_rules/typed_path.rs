@@ -11,7 +11,7 @@ static EMBEDDED_TYPES: [BuiltinType; 3] = [
     BuiltinType::Struct("core.v1.Container"),
 ];
 
-/// The keys of a path without list indexes, each with the name of the type that has it.
+/// The keys of a path without list indexes, each paired with the name of the type that declares the key.
 #[derive(Debug)]
 pub(super) struct TypedPath<'p>(Vec<(&'static str, &'p str)>);
 

@@ -11,8 +11,8 @@ use crate::cli::explanation_text::print_causes;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::reports::run_summary::causes_json;
 
-/// Replays the run for the problems in a subject's explanations, and corrects their causal chains. Returns
-/// `None` if they have no problem, or if the learner has to find it.
+/// Replays the run to investigate the problems in `explanations`, and corrects their causal chains. Returns
+/// `None` if the explanations report no problem, or if answers are hidden from the learner.
 pub(super) fn replay(
     run: &Run,
     subject: &Subject,

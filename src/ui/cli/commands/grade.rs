@@ -70,8 +70,8 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
                 .requires("exam"),
         )
         .arg(option(lang, ("secret", "gizli"), word, ExamText::RevealHelp))
-        // A grading process gets this option if it is to report the failures in detail. The value is the
-        // identifier that `--secret` is checked with.
+        // This option tells a grading subprocess to report failures in detail. Its value is the student
+        // identifier that, together with `--secret`, must produce the exam code.
         .arg(clap::Arg::new("details-for").long("details-for").hide(true))
         .arg(flag(lang, "csv", None, GradeCommandText::Csv).conflicts_with("json"))
         .arg(flag(lang, "json", None, HelpText::Json))

@@ -66,7 +66,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         Ok(opened) => opened,
         Err(exit) => return exit,
     };
-    // Other remarks are left out, but this one means that the output lacks an object.
+    // Print only the remarks about omitted objects, because they mean that the output is incomplete.
     let omissions = prepared.remarks.iter().filter(|remark| remark.contains(OBJECT_LEFT_OUT.code));
     omissions.for_each(|remark| screen.error(remark));
     let span = |name: &str| matches.get_one::<Span>(name).copied();

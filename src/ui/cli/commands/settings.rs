@@ -20,7 +20,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "settings", alias: "ayarlar", define, run };
 
 struct SettingsArgs {
-    /// A substring of the setting's name or, if no name has it, words of the course's term for it.
+    /// A substring of a setting's name. If no name matches, words to look for in the settings' course terms.
     filter: Option<String>,
     json: bool,
 }

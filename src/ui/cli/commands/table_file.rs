@@ -150,7 +150,7 @@ pub(super) fn check_target(
         return Err(refuse(ExamText::OutIsSpecial, file, screen));
     }
     let target = atomic_write::resolve_symlinks(Path::new(file));
-    // Everything in a graded folder is an input, except for an earlier output at its top.
+    // Everything in a graded folder is an input, except for an earlier output directly in that folder.
     let is_input = |input: &Path| {
         target.starts_with(input) && (target.parent() != Some(input) || metadata.len() == 0)
     };
@@ -169,7 +169,7 @@ fn refuse(reason: ExamText, file: &str, screen: &mut CliScreen) -> CliExit {
     report_failure(screen, &reason.fill(screen.lang, &[("file", file)]), CliExit::Io)
 }
 
-/// Writes to the file that an option names, if [`check_target`] allows it, or else to standard output.
+/// Writes to `file`, or to standard output if `file` is `None`. Fails if [`check_target`] refuses the file.
 pub(super) fn write_text(
     file: Option<String>,
     text: &str,

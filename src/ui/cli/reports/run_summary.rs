@@ -72,7 +72,7 @@ fn broken_properties(run: &Run, lang: Lang) -> Vec<Value> {
         .collect()
 }
 
-/// The result of the replays for each problem.
+/// Serializes, for each problem, the status of its replays and the steps that they identified as its cause.
 pub(crate) fn causes_json(causes: &Causes, problems: &[Problem], run: &Run, lang: Lang) -> Value {
     let entry = |problem: &Problem| {
         let steps = causes.steps_of(problem, run, lang).into_iter().map(

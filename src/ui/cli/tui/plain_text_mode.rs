@@ -55,7 +55,8 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
         if execute_effects(app, &mut host) || screen.is_closed() {
             break;
         }
-        // Nothing is printed until the next line of input, so the screen must include the replays that it requests.
+        // Building the screen may request replays. Finish them before printing, because the screen is not
+        // printed again until the next line of input.
         app.screen();
         while app.is_replaying() {
             app.advance_replays();

@@ -27,7 +27,7 @@ use safeguards::{Weakening, find_safeguard, kind_safeguard};
 /// chance.
 const MIN_SECRET_LENGTH: usize = 8;
 
-/// The number of weakened objects that a verdict names.
+/// The maximum number of weakened objects that a verdict lists.
 const MAX_REPORTED: usize = 3;
 
 const CONTAINER_LISTS: [&str; 3] = ["containers", "initContainers", "ephemeralContainers"];

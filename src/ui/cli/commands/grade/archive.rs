@@ -111,7 +111,7 @@ impl Submissions {
         self.skipped.iter().map(remark).collect()
     }
 
-    /// Returns the number of unpacked bytes, and stops as soon as that exceeds the limit.
+    /// Unpacks the entries and returns their total size. Stops as soon as the size exceeds `MAX_TOTAL_BYTES`.
     fn unpack(&mut self, archive: &mut Archive) -> io::Result<u64> {
         let mut entries: Vec<(usize, String)> =
             (0..archive.len()).map(|index| (index, entry_name(archive, index))).collect();

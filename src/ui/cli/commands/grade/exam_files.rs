@@ -39,7 +39,8 @@ pub(super) struct HandIn {
     pub(super) remarks: Vec<String>,
     /// Whether an unread file has the student's code in its name, and so may hold later work than `file`.
     pub(super) has_unread_file: bool,
-    /// The identifier from which the given secret word derives the code. Only with it are causes shown.
+    /// The student identifier that produces the exam code together with `--secret`. If this is `None`, the
+    /// causes of failures are hidden.
     pub(super) secret_key: Option<String>,
 }
 
@@ -137,7 +138,7 @@ pub(super) fn assign_files(
     Ok(record_rejected(rejected, class, lang))
 }
 
-/// Records a file with the code of `owner`, whose path names the students `named`.
+/// Records a file that contains the exam code of student `owner`. `named` lists the students in its path.
 fn assign_file(
     path: PathBuf,
     file: ExamFile,
@@ -177,7 +178,7 @@ fn assign_file(
     }
 }
 
-/// Adds the files that are not graded to their students' remarks, and returns the remarks on the others.
+/// Adds a remark on each rejected file to its student. Returns the remarks on files that have no student.
 fn record_rejected(mut rejected: Vec<Rejected>, class: &mut [HandIn], lang: Lang) -> Vec<String> {
     let may_hold_work = |path: &Path| {
         has_extension(path, &["json"]) || has_extension(path, &ARCHIVE_EXTENSIONS) || path.is_dir()

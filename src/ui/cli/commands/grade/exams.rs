@@ -364,7 +364,7 @@ fn replay(file: &ExamFile, part: usize, details: Details, lang: Lang) -> Value {
     }
 }
 
-/// `unrepaired` is the report on the same part without any command.
+/// Describes a failed check as JSON. `unrepaired` is the exam part's grade without the student's commands.
 fn describe_failure(
     line: &CheckResult,
     details: Details,

@@ -89,7 +89,8 @@ fn rankings(students: &[StudentReport], lang: Lang) -> String {
         let students = students.iter().enumerate();
         students.flat_map(|(index, student)| student.tasks.iter().map(move |task| (index, task)))
     };
-    // An explanation names one student's objects, so the first serves as an example for the whole class.
+    // A cause's explanation names objects that differ between students, so show the first student's as an
+    // example.
     let mut examples = OrderedMap::<&str, &str>::new();
     let mut causes = Vec::new();
     for (index, task) in tasks().filter(|(_, task)| ["passed", "failed"].contains(&task.result())) {

@@ -25,10 +25,10 @@ pub(super) struct StudentNames {
     by_stable_letters: OrderedMap<String, OrderedSet<usize>>,
 }
 
-/// The students that one component of a path names.
+/// The students who are named in one component of a path.
 struct NameMatch {
     students: Vec<usize>,
-    /// Whether the component has no other words, except for numbers.
+    /// Whether every word of the component either identifies the student or is a number.
     is_exact: bool,
 }
 
@@ -83,8 +83,8 @@ impl StudentNames {
         names
     }
 
-    /// Returns the indexes of the students in the outermost component that names any. There are several if
-    /// they have the same name.
+    /// Returns the indexes of the students named in the outermost path component that names a student. There
+    /// are several if students share a name.
     ///
     /// Folders above the Moodle folder are ignored as the teacher's own. Without a Moodle folder, the
     /// `shared` leading folders are ignored, unless one is exactly a student's name and nothing below it

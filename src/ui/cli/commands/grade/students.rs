@@ -37,7 +37,7 @@ pub(super) struct Student {
     pub(super) workspace: Option<PathBuf>,
     /// Any other workspaces found in the student's folder. They are not graded.
     pub(super) other_workspaces: Vec<PathBuf>,
-    /// The exercises that have a file that was not read, with the cause. An empty id stands for all.
+    /// The id of each exercise with an unreadable file, and the cause. An empty id means every exercise.
     pub(super) unread: Vec<(String, String)>,
 }
 

@@ -137,7 +137,7 @@ pub(super) fn replace_control_chars(text: &str) -> String {
     escape_unprintable(&text.replace(char::is_control, " ")).into_owned()
 }
 
-/// The first remarks as printable lines of a limited length, and the number of the rest.
+/// Shortens the first `MAX_REMARKS` remarks to printable lines, and adds a line that counts any omitted ones.
 pub(super) fn limit_remarks(remarks: &[String], lang: Lang) -> Vec<String> {
     let shorten = |remark: &String| {
         // A remark begins with a path and ends with the cause, so its middle is left out.
@@ -153,7 +153,7 @@ pub(super) fn limit_remarks(remarks: &[String], lang: Lang) -> Vec<String> {
     remarks.iter().take(MAX_REMARKS).map(shorten).chain(more).collect()
 }
 
-/// A JSON report as the text of a file.
+/// Serializes a JSON report as one line that ends in a newline, with unprintable characters escaped.
 pub(super) fn json_line(report: &Value) -> String {
     format!("{}\n", escape_unprintable(&report.to_string()))
 }
