@@ -22,7 +22,7 @@ macro_rules! crash_kinds {
                 match self { $(Self::$kind => $field,)+ }
             }
 
-            /// The Turkish and the English clause, with the placeholders `{subject}` and `{value}`.
+            /// The Turkish and English message templates, with the placeholders `{subject}` and `{value}`.
             pub const fn templates(self) -> (&'static str, &'static str) {
                 match self { $(Self::$kind => ($tr, $en),)+ }
             }

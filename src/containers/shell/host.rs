@@ -56,7 +56,7 @@ pub struct Host<'a> {
 /// The shell implementation that `sh` refers to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dialect {
-    /// The image's shell is unknown, so the syntax of BusyBox and bash is accepted, as an assumption.
+    /// The image's shell is unknown. It is assumed to support the syntax of both BusyBox and bash.
     #[default]
     Unknown,
     /// BusyBox's shell, ash.

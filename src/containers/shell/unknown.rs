@@ -122,9 +122,8 @@ impl Context<'_> {
         }
     }
 
-    /// Reports a container's script that hits a simulator limit as not simulated, so that it cannot fail a
-    /// run.
-    /// A user's session gets an ordinary error.
+    /// Handles a command that hit a simulator limit. In a container's script, the command is reported as not
+    /// simulated, so that the limit cannot fail a run. In a user's session, it fails with an ordinary error.
     pub(crate) fn resolve_limit(&self, stop: Stop) -> Stop {
         match stop {
             Stop::Limit(_, message) if self.assumes() => {

@@ -101,7 +101,7 @@ impl Autoscaler {
         candidates
     }
 
-    /// Describes an unneeded node, with the delay that ends last.
+    /// Builds the outcome for an unneeded node. Of the delays before its removal, reports the last to end.
     fn unneeded_outcome(&self, node: &Node, now: SimTime) -> ScaleDownOutcome {
         let name = &node.metadata.name;
         let since = self.unneeded.get(name).copied().unwrap_or(now);

@@ -29,8 +29,9 @@ impl From<ReasonNote> for Note {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DecisionReason {
-    /// A ReplicaSet or ReplicationController chose pods to delete. They are compared with the pod that was
-    /// ranked last, where that adds a criterion, and with the pod that would have been deleted next.
+    /// A ReplicaSet or ReplicationController chose pods to delete. The first ranking compares them with the
+    /// pod that would be deleted last, and the second with the pod that would be deleted next. The first
+    /// omits a pod if the same criterion decides both comparisons.
     PodDeletion(Vec<DeletionRanking>),
     /// What blocks a workload's rollout. `None` if the rollout is progressing or complete.
     Rollout(Option<RolloutHold>),
@@ -59,7 +60,7 @@ pub struct DeletionRanking {
     pub deleted: Vec<(ObjectKey, DeletionCriterion)>,
 }
 
-/// The first criterion in which two pods differ. The numbers are those of the first and the second pod.
+/// The first criterion in which two pods differ. A variant's fields are the two pods' values, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DeletionCriterion {
     Unscheduled,
@@ -148,7 +149,7 @@ pub enum GroupRejection {
     BackOff {
         until: SimTime,
     },
-    /// The scheduler's message for a new node of the group.
+    /// The pod would not fit on a new node of the group. Holds the scheduler's message.
     Unfit(Str),
 }
 
@@ -169,7 +170,7 @@ pub enum ScaleDownOutcome {
         obstacle: DrainObstacle,
         checked: SimTime,
     },
-    /// The node is removed when the duration in the flag `delay` has passed since `delay_start`.
+    /// The node is removed after a delay that begins at `delay_start`. `delay` names the flag that sets it.
     Unneeded {
         percent: i64,
         since: SimTime,
@@ -204,8 +205,8 @@ pub enum RejectionCause {
     /// The index of the required term.
     Affinity(usize),
     AntiAffinity(usize),
-    /// The index among the `DoNotSchedule` constraints, the matching pods in the node's domain, and the
-    /// minimum from which the skew is measured.
+    /// A topology spread constraint. `constraint` is its index among the `DoNotSchedule` constraints, `pods`
+    /// counts the matching pods in the node's domain, and `min` is the count from which the skew is measured.
     Spread {
         constraint: usize,
         pods: u32,

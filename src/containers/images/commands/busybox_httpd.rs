@@ -36,7 +36,8 @@ pub fn httpd_response(
 }
 
 impl ScriptPrograms<'_> {
-    /// Returns `None` for an option other than `-f`, `-v`, `-p` and `-h`, or for an unknown argument.
+    /// Models an `httpd` process. Returns `None` if it has an option other than `-f`, `-v`, `-p` and `-h`, or
+    /// an argument whose value is unknown.
     pub(super) fn model_httpd(
         &self,
         call: &ProgramCall<'_>,
@@ -72,7 +73,7 @@ impl ScriptPrograms<'_> {
         });
         Some(self.announce(
             call,
-            // It has no handler for SIGTERM.
+            // `httpd` has no handler for SIGTERM.
             ProgramBehavior { on_termination: None, output: Some(String::new()), ..behavior },
             StartedProgram { ports: Some(Some(vec![port])), document_root: Some(root), ..started },
         ))

@@ -124,7 +124,7 @@ fn mounts_legacy_postgres_dir(container: &Container) -> bool {
 }
 
 impl Crash {
-    /// The termination message: the program's own error, if the policy takes the message from the log.
+    /// The program's own error message, if `terminationMessagePolicy` makes the kubelet read the log.
     pub(super) fn termination_message(&self, fs: ContainerFs<'_>) -> Option<&str> {
         let is_read = self.is_certain() && !self.message.is_empty() && fs.reads_message_from_log();
         is_read.then_some(&self.message)

@@ -245,7 +245,7 @@ impl ScriptPrograms<'_> {
         })
     }
 
-    /// Records a crash. The program prints `error`, or else the reason.
+    /// Records a crash. The program prints `error`, or the crash's reason if `error` is `None`.
     pub(super) fn fail(
         &self,
         call: &ProgramCall<'_>,

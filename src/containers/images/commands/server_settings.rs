@@ -103,7 +103,8 @@ impl Format {
         }
     }
 
-    /// Translates a file to options. The error is the name of a malformed setting, or of one outside any group.
+    /// Translates a configuration file to command-line options. The error is the name of a setting that is
+    /// malformed, or that precedes the first group header in a MySQL or MariaDB file.
     fn options(self, text: &str) -> Result<Vec<String>, String> {
         let lines = text
             .lines()
@@ -147,7 +148,8 @@ impl Format {
             }
         }
         if self == Self::Postgres {
-            // The default applies, because only the image's own file sets `listen_addresses = '*'`.
+            // This file replaces the image's own, which sets `listen_addresses = '*'`. The default is
+            // therefore `localhost`, unless an included file may change it.
             let count = settings.len();
             settings.retain(|name, _| !name.starts_with("include"));
             options.extend(

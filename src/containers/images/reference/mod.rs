@@ -23,7 +23,7 @@ pub enum PullErrorKind {
     LocalRegistry,
     WrongPlatform,
     ObsoleteFormat,
-    /// A fault makes all pulls fail, or those of whole repositories.
+    /// An injected fault makes every pull fail, or every pull from certain repositories.
     RegistryDown,
     /// A fault makes the pulls of one tag fail.
     NotServed,

@@ -12,7 +12,7 @@ use crate::process_table::{Environment, Revision};
 use crate::unknown::{self, GuessKind};
 use crate::utilities::test;
 
-/// A loop with this many iterations is about to use up its burst of steps.
+/// The number of iterations after which a loop has nearly used up the `BURST_STEPS` budget.
 const LONG_LOOP: u64 = BURST_STEPS.unsigned_abs() / 25;
 
 #[derive(Clone, Debug)]
@@ -50,7 +50,7 @@ impl Shell {
             Node::Arithmetic(expression) => {
                 let text = self.expand_text(cx, &expression.word)?;
                 self.scope.status = match self.calculate(cx, &text) {
-                    // Unlike an error in `$((…))`, this one only fails the command.
+                    // An error in `((…))` only fails the command, unlike an error in `$((…))`.
                     Err(Stop::Failed(_, message)) => {
                         self.report(cx, &message);
                         1
@@ -204,7 +204,8 @@ impl Shell {
             scope: self.scope.clone(),
             env: cx.current().env.clone(),
         };
-        // From here on, the step budget throttles a computation that a real shell finishes almost instantly.
+        // After about `LONG_LOOP` iterations, the step budget slows down a loop that a real shell finishes
+        // almost instantly, so the loop's duration is reported as a guess.
         let is_counting = previous
             .as_ref()
             .is_some_and(|(before, at)| *at == cx.now() && before.env != state.env);

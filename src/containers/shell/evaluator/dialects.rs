@@ -1,4 +1,4 @@
-//! The differences between the builtins of dash, which is `sh` in Debian and Ubuntu, BusyBox's shell and bash.
+//! The differences between the builtins of bash, BusyBox's shell and dash (`sh` in Debian and Ubuntu).
 //!
 //! Source: the shell output recorded by `.ci/record-shells`.
 //! Simplified: most error messages are worded as in BusyBox.
@@ -16,7 +16,7 @@ use crate::utilities::test;
 const BASH_BUILTINS: &str =
     "builtin complete declare disown mapfile popd pushd readarray shopt typeset";
 
-/// The builtins that BusyBox has too, but dash lacks.
+/// The builtins that bash and BusyBox have, but dash lacks.
 const ASH_BUILTINS: &str = "[[ history let source time";
 
 /// The builtins that fail with 1 in bash, and with 2 in the other shells.
@@ -43,7 +43,7 @@ pub(super) fn ash_test(cx: &mut Context, arguments: &[String]) -> Result<i32, St
     }
 }
 
-/// The operand before an operator of `test` that dash lacks.
+/// The left operand of `==` or `=~` in the arguments of `test`. Dash supports neither operator.
 fn operand_of_bash_operator(words: &[String]) -> Option<&String> {
     let found = words
         .windows(3)
@@ -163,7 +163,7 @@ impl Shell {
         message.map_or(Ok(None), |message| Err(error(message)))
     }
 
-    /// The exit status of a builtin that has failed with `code` in the common code.
+    /// Converts `code`, from the shared implementation of a failed builtin, to this shell's exit status.
     pub(super) fn failure_status(&self, name: &str, code: i32) -> i32 {
         if self.scope.is_bash() && is_listed(BASH_STATUS_1, name) { 1 } else { code }
     }

@@ -196,7 +196,7 @@ impl Word {
         self.parts.iter().any(|part| matches!(part, Part::Quoted(_)))
     }
 
-    /// Splits `NAME=value`. In a shell that has it, `NAME+=value` becomes `NAME=${NAME}value`.
+    /// Splits `NAME=value`. If the shell supports `+=`, `NAME+=value` becomes `NAME=${NAME}value`.
     pub(crate) fn as_assignment(&self, syntax: Syntax) -> Option<(String, Word)> {
         let (Part::Text(first), rest) = self.parts.split_first()? else { return None };
         let (target, value) = first.split_once('=')?;

@@ -294,7 +294,7 @@ impl<'a> Parser<'a> {
         })
     }
 
-    /// Reads `((…))` in a shell that has it. Other shells read two nested subshells.
+    /// Reads an arithmetic command `((…))`. Shells without this syntax parse it as two nested subshells.
     fn arithmetic_command(&mut self) -> Option<&'a str> {
         (self.rest.starts_with("((") && self.allows("((")).then(|| self.double_parentheses())?
     }

@@ -167,7 +167,7 @@ impl<'a> Parser<'a> {
             return Ok(Part::Unsupported("$($(…))".into()));
         }
         let (mut body, source) = (body?, self.since(start).strip_suffix(')').unwrap_or_default());
-        // Bash reads the file of `$(< file)`. In other shells, a redirection alone prints nothing.
+        // Bash expands `$(< file)` to the file's contents. Other shells expand it to nothing.
         if self.syntax == Syntax::Bash
             && source.trim_start().starts_with('<')
             && !source.contains("<(")

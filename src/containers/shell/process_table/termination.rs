@@ -14,7 +14,7 @@ const HARMLESS_SIGNALS: [u8; 5] = [0, 17, CONT, 23, 28];
 const NOT_SIMULATED_STATUS: i32 = 126;
 const KILLED_STATUS: i32 = 137;
 
-/// A process that waits until this time or later sleeps forever. It is 100 years, in nanoseconds.
+/// 100 years, in nanoseconds. A process that waits until this time or later is treated as sleeping forever.
 const NEVER: u64 = 100 * 365 * 86_400 * 1_000_000_000;
 
 impl ProcessTable {

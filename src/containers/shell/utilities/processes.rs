@@ -132,7 +132,7 @@ pub(super) fn kill(cx: &mut Context, arguments: &[String]) -> Outcome {
             cx.current().exit_codes.contains_key(&pid)
                 || cx.table.process(pid).is_some_and(|child| child.parent == cx.current().pid)
         };
-        // In a shared process namespace, any other ID may belong to a process of another container.
+        // In a shared process namespace, a PID that is not a child's may belong to another container.
         if cx.shares_processes() && number != 0 && !Pid::try_from(number).is_ok_and(is_child) {
             return Err(cx.unsupported("with shareProcessNamespace or hostPID"));
         }

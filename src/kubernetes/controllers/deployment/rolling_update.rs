@@ -21,8 +21,8 @@ use super::replica_counts::{
 #[doc(hidden)]
 pub use crate::aliases::deployment_rolling_update::*;
 
-/// The search for unavailable pods ends after this many pods of a ReplicaSet, because a large rollout syncs
-/// several times for each pod.
+/// The maximum number of pods per ReplicaSet that are checked for availability. It bounds the cost of a large
+/// rollout, which syncs several times for each pod.
 const MAX_EXAMINED_PODS: usize = 256;
 
 /// The next scale operations of the rollout, in order. Empty if the rollout must wait.

@@ -180,7 +180,8 @@ pub(super) fn rank_pods_to_delete<'a>(
     let chosen: Vec<RankedPod> =
         std::iter::from_fn(|| heap.pop()).take(count).map(|first| first.pod).collect();
     let criterion = |pod: &RankedPod, kept: &DeletionCandidate| {
-        // The comparison is not transitive, so the kept pod can compare as the earlier one.
+        // The comparison is not transitive, so a kept pod can rank before a deleted one. Report that as a
+        // tie.
         let difference = ranking.first_difference(pod, &kept.pod);
         let difference = difference.filter(|(order, _)| order.is_lt());
         difference.map_or(DeletionCriterion::Tie, |(_, criterion)| criterion)

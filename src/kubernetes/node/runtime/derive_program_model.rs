@@ -322,8 +322,8 @@ impl Runtime {
         Some(targets.any(|target| self.is_allowed_by_policies(pod, &target)))
     }
 
-    /// Reports a port of a container that is in use by another container in the same pod, or by a host-network
-    /// pod with the same address.
+    /// Reports a conflict if one of the container's ports is already used by another container in the same
+    /// pod, or by a host-network pod with the same address.
     pub(super) fn port_conflict(&self, id: ContainerId) -> Option<CrashReason> {
         let (process, sandbox) = self.process_and_sandbox(id)?;
         let ports = process.model.ports.as_ref()?;

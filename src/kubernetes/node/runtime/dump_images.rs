@@ -12,7 +12,7 @@ pub struct DumpedImages {
     registries: OrderedSet<String>,
     /// Each image in the dump, paired with whether it ran on Windows.
     platforms: OrderedSet<(Str, bool)>,
-    /// The status message of a container that was waiting for each image.
+    /// For each image whose pull was failing in the dump, the status message of a container waiting for it.
     pull_messages: OrderedMap<Str, Str>,
     /// Whether the scenario declares a private mirror, from which nodes can pull images that no public
     /// registry has.

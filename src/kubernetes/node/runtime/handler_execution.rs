@@ -66,7 +66,7 @@ impl Runtime {
         let container = process.index.of(&pod.spec)?;
         let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
         let host = handler_specs::probe_spec(container, kind).map_or("", probe_host);
-        // The kubelet sends the probe, so its loopback address is the pod's only on the host network.
+        // The kubelet probes from the node, so a loopback address reaches the pod only with `hostNetwork`.
         let is_local = pod.spec.host_network && commands::is_loopback(host);
         if let Some(port) = port.filter(|_| !host.is_empty() && sandbox.ip != host && !is_local) {
             return self.probe_other_host(cx, id, kind, host, port);

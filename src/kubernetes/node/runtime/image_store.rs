@@ -142,7 +142,7 @@ impl Runtime {
         self.images.errors.get(image)
     }
 
-    /// The start of the pull of an image for a pod, if it is in progress.
+    /// The time at which the pod's pull of this image started, if the pull is still in progress.
     #[doc(hidden)]
     pub fn pull_start(&self, pod: Uid, image: &str) -> Option<SimTime> {
         let pull = self.images.pulls.values().find(|pull| pull.pod == pod && pull.image == image);

@@ -13,8 +13,8 @@ use crate::images::reference::contains_word;
 /// The `spec.controller` of ingress-nginx.
 pub(crate) const CONTROLLER: &str = "k8s.io/ingress-nginx";
 const PREFIX: &str = "nginx.ingress.kubernetes.io/";
-/// The annotations that are simulated, or that change neither the backend nor the status, whatever their
-/// value. Clients keep no cookies, so session affinity has no effect.
+/// The annotations that are supported with any value, because they are simulated or change neither the
+/// backend nor the status. Clients keep no cookies, so session affinity has no effect.
 const WITH_ANY_VALUE: &str = "affinity affinity-mode connection-proxy-header enable-access-log enable-cors \
     enable-rewrite-log force-ssl-redirect http2-push-preload preserve-trailing-slash proxy-buffering \
     proxy-connect-timeout proxy-cookie-domain proxy-cookie-path proxy-http-version proxy-next-upstream \
@@ -136,8 +136,8 @@ impl PathOptions {
         }
     }
 
-    /// The target with which a rule rewrites a path. A target that equals the rule's path rewrites nothing,
-    /// except below a `Prefix` such as `/api`, for which the controller adds the location `/api/`.
+    /// The `rewrite-target` that applies to `path`. A target equal to the rule's path is ignored, unless
+    /// `path` is below a `Prefix` such as `/api`: the controller serves it from a separate location, `/api/`.
     fn target(&self, rule: &PathRule, path: &str) -> Option<&Str> {
         let is_below = rule.kind == PathType::Prefix
             && !self.uses_regex

@@ -74,7 +74,8 @@ pub struct MatchedRoute {
     pub service: ObjectKey,
 }
 
-/// A request from a command such as `curl`, which receives redirects. A scenario's client follows them.
+/// A request from a command such as `curl`. Redirects are returned to the command, whereas a scenario's
+/// client follows them.
 #[derive(Clone, Copy, Debug)]
 pub struct CommandRequest<'a> {
     /// The path with its query.
@@ -258,7 +259,7 @@ impl IngressTable {
     }
 }
 
-/// A rule, with its Ingress and its index there.
+/// A rule, with its Ingress and its index among the rules of that Ingress.
 struct HostRule<'r> {
     ingress: &'r IngressRules,
     options: &'r PathOptions,
@@ -325,8 +326,8 @@ mod tests {
         assert_eq!((parse(""), parse("shop example"), parse("a..b/")), (None, None, None));
     }
 
-    /// Adds an Ingress with this path and these annotations to one that has the `Prefix` `/api`, and requests
-    /// `target` over plain HTTP.
+    /// Creates two Ingresses, one with the `Prefix` path `/api` and one with `path` and `annotations`. Then
+    /// requests `target` over plain HTTP.
     fn request(path: (&str, &str), annotations: &str, target: &str) -> String {
         let mut table = IngressTable::default();
         let class =

@@ -84,8 +84,8 @@ pub(crate) fn privilege_failure(
     Some(unwritable.or_else(|| dropped_capability(fs)).or_else(not_owner)?.exits(1, TIME_TO_EXIT))
 }
 
-/// Lists the paths that the program writes and that no volume covers. Returns `None` if there are none, or if
-/// a mounted file may configure other paths.
+/// Lists the paths that the program writes outside any volume. Returns `None` if volumes cover all of its
+/// writes, or if a mounted file may configure it to write elsewhere.
 fn unmounted_paths(writes: &StartupWrites, fs: ContainerFs<'_>) -> Option<String> {
     // `/var/run` is a symlink to `/run`.
     let is_covered = |path: &str| {

@@ -36,8 +36,9 @@ const fn local_by_default(server: BindOptions, overrides: &'static str) -> BindO
 }
 
 const SERVERS: &[BindOptions] = &[
-    // Both may also read `bind` from a file in the working directory. Source:
-    // docs.gunicorn.org/en/stable/settings.html, hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html.
+    // Gunicorn and Hypercorn may also read `bind` from a file in the working directory.
+    // Source: docs.gunicorn.org/en/stable/settings.html,
+    // hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html.
     local_by_default(
         open_by_default("gunicorn hypercorn", "--bind -b", 8000),
         "--config -c GUNICORN_CMD_ARGS PORT",
@@ -59,7 +60,7 @@ const SERVERS: &[BindOptions] = &[
     local_by_default(open_by_default("mongod", "--bind_ip", 27017), "--bind_ip_all --config -f"),
 ];
 
-/// The options that probably take the bind address in any other program.
+/// The options that are assumed to set the bind address of a program that is not in `SERVERS`.
 const USUAL_OPTIONS: &str = "--bind --bind-address --host --listen --listen-addr --listen-address --web.listen-address -listen";
 
 /// The words that can precede a server's name in a command that starts the server.
@@ -69,7 +70,7 @@ const COMMAND_PREFIXES: &str = "-- -m django-admin docker-entrypoint.sh manage.p
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoopbackBind {
     pub port: Option<i32>,
-    /// Whether the container has no other address, so that all of its ports are affected.
+    /// Whether the container listens only on loopback, so that all of its ports are affected.
     pub is_only_address: bool,
     /// The assumption behind this result, if the result is uncertain.
     pub guess: Option<Guess>,
@@ -96,7 +97,8 @@ fn basename(word: &str) -> &str {
     word.rsplit('/').next().unwrap_or(word)
 }
 
-/// The values of the variables, then of the options, that have one of these names. An unknown value is empty.
+/// The values of the environment variables listed in `names`, followed by the values of the options listed
+/// there. An unknown value is returned as an empty string.
 pub(crate) fn option_values<'w>(
     container: &'w Container,
     arguments: &'w [String],

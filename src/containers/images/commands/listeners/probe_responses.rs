@@ -19,7 +19,7 @@ pub fn known_probe_failure(
     probe: &Probe,
 ) -> Option<ProbeOutcome> {
     let container: &Container = index.of(spec)?;
-    // On the host network, the node's loopback address is the pod's.
+    // With `hostNetwork`, a probe to the node's loopback address also reaches the pod.
     let reaches_pod =
         |host: &str| host.is_empty() || spec.host_network && crate::commands::is_loopback(host);
     let get = probe.http_get.as_ref().filter(|get| reaches_pod(&get.host));

@@ -10,7 +10,7 @@ use crate::commands::{ContainerImage, dry_run};
 use crate::container_index::ContainerIndex;
 use crate::reference::contains_word;
 
-/// A container's command line, up to the script of a shell's `-c`.
+/// A container's command line. For a shell call such as `sh -c SCRIPT`, it ends at the shell's name.
 pub(crate) fn words_outside_script(container: &Container) -> impl Iterator<Item = &Str> + Clone {
     let words = container.command.iter().chain(&container.args);
     let is_shell =
@@ -22,8 +22,8 @@ pub(crate) fn words_outside_script(container: &Container) -> impl Iterator<Item 
     words.take(shell.map_or(usize::MAX, |index| index + 1))
 }
 
-/// Replaces the container's command with that of the server that its script starts in a dry run. This is for
-/// manifests that have not run; the container runtime knows the server of a running container.
+/// Dry-runs the container's script, and replaces the command with that of the server that the script starts.
+/// Use it for manifests that have not run; the container runtime knows the server of a running container.
 pub fn with_predicted_server<'c>(
     catalog: &Catalog,
     container: &'c Container,

@@ -49,7 +49,7 @@ pub(super) struct Listen {
     pub(super) port: i32,
     pub(super) is_default: bool,
     pub(super) is_tls: bool,
-    /// Whether it sets options of the socket, which only one `listen` for an address may do.
+    /// Whether the directive sets socket options. Only one `listen` per address may set them.
     pub(super) has_options: bool,
 }
 
@@ -84,7 +84,7 @@ impl Block {
     }
 }
 
-/// The directives with this name in the innermost of `blocks` that has any.
+/// The arguments of each `name` directive in the innermost block that contains such a directive.
 pub(super) fn inherited<'a>(blocks: &[&'a Block], name: &str) -> Vec<&'a [String]> {
     let block = blocks.iter().rfind(|block| block.get(name).is_some());
     block.map(|block| block.all(name)).unwrap_or_default()
@@ -103,8 +103,8 @@ pub(super) fn split_url(url: &str) -> Option<(bool, &str, &str)> {
     (is_tls || scheme.eq_ignore_ascii_case("http")).then_some((is_tls, address, path))
 }
 
-/// Compiles a regular expression, and returns whether the result is exact. For a pattern with a lookahead,
-/// it is not: it matches a superset of the paths that the pattern matches.
+/// Compiles a regular expression, and returns whether it matches exactly the same paths as `pattern`. A
+/// pattern with a lookahead is approximated by an expression that matches a superset of its paths.
 fn compile(pattern: &str, ignores_case: bool) -> Option<(Regex, bool)> {
     let build = |text: &str| RegexBuilder::new(text).case_insensitive(ignores_case).build().ok();
     let Some(end) = ["(?!", "(?="].iter().filter_map(|start| pattern.find(start)).min() else {
@@ -214,7 +214,7 @@ impl NginxConfig {
         Ok(())
     }
 
-    /// Applies the rules for a directive that depend on other directives or on the image.
+    /// Reads a directive, and runs the checks that depend on other directives or on the image.
     fn read_statement(
         &mut self,
         directive: &Directive,

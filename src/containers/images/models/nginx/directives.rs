@@ -22,7 +22,7 @@ const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent
 pub(super) enum Rejection {
     /// nginx refuses it with this message.
     Refused(String),
-    /// It is unknown whether nginx accepts the construct with this description.
+    /// It is unknown whether nginx accepts a construct. The string describes the construct.
     NotSimulated(String),
 }
 
@@ -61,7 +61,8 @@ pub(super) fn parse_size(text: &str) -> Option<u64> {
     parse_number(digits)?.checked_mul(1 << shift)
 }
 
-/// Parses a time such as `1m30s` into milliseconds. A directive takes either months and years, or `ms`.
+/// Parses a time such as `1m30s` into milliseconds. With `allows_millis`, the unit `ms` is valid; without it,
+/// months and years are valid instead.
 ///
 /// Source: nginx/nginx:src/core/ngx_parse.c `ngx_parse_time`.
 pub(super) fn parse_time(text: &str, allows_millis: bool) -> Option<u64> {
@@ -98,7 +99,7 @@ pub(super) fn has_type(text: &str, name: &str) -> bool {
         "zone" => size().is_some_and(|bytes| bytes >= 32 << 10),
         "cache" => text.split_once(':').is_some_and(|(_, size)| has_type(size, "zone")),
         "time" | "seconds" => parse_time(text, name == "time").is_some(),
-        // `regex_lite` lacks PCRE's lookahead, which has the syntax of a group.
+        // `regex_lite` lacks PCRE's lookahead, so check its syntax as a non-capturing group.
         "regex" => Regex::new(&text.replace("(?!", "(?:").replace("(?=", "(?:")).is_ok(),
         "network" => {
             let (address, bits) = text.split_once('/').unwrap_or((text, "32"));
@@ -187,7 +188,7 @@ impl Row {
     }
 }
 
-/// Checks a directive as nginx does. `is_repeated` means that its block already has one with this name.
+/// Checks a directive as nginx does. `is_repeated` means that the directive already occurred in its block.
 pub(super) fn check(
     directive: &Directive,
     context: &str,
@@ -204,8 +205,8 @@ pub(super) fn check(
         None if name.chars().all(|ch| matches!(ch, 'a'..='z' | '0'..='9' | '_')) => {
             return Err(Rejection::NotSimulated(name.clone()));
         }
-        // No module defines a directive like this. The name may contain a no-break space or a byte order
-        // mark.
+        // No nginx module uses other characters in a directive name, so nginx certainly rejects this one. It
+        // may contain a no-break space or a byte order mark, for example.
         None => format!("unknown directive \"{name}\""),
         Some(row) if block.is_some() && !row.arguments.ends_with('{') => {
             format!("directive \"{name}\" is not terminated by \";\"")

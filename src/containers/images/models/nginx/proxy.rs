@@ -25,7 +25,7 @@ struct Server {
 /// A request that nginx passes to the servers of an upstream, one after the other.
 #[derive(Clone, Debug)]
 pub struct Upstream {
-    /// The name of the `upstream` block, or the address.
+    /// The name of the `upstream` block, or the address in `proxy_pass` if it names no block.
     pub name: String,
     pub connect_timeout: Span,
     pub read_timeout: Span,
@@ -50,7 +50,7 @@ pub enum Attempt {
     TimedOut,
 }
 
-/// Orders servers for a turn of the smooth weighted round-robin: the chosen one, then the others.
+/// Moves to the front the server that smooth weighted round-robin selects for request number `turn`.
 fn rotate(mut servers: Vec<Server>, turn: usize) -> Vec<Server> {
     let total: usize = servers.iter().map(|server| server.weight).sum();
     let Some(position) = turn.checked_rem(total) else { return servers };
@@ -124,7 +124,7 @@ impl Upstream {
 }
 
 impl Routing<'_> {
-    /// A block that has any `proxy_set_header` inherits none.
+    /// The headers to send upstream. A block with its own `proxy_set_header` ignores those of outer blocks.
     fn upstream_headers(&self, address: &str) -> Result<Vec<(String, String)>, UnknownAction> {
         let mut headers = self.request.headers.to_vec();
         let keeps_underscores = self.is_set_to("underscores_in_headers", "on");

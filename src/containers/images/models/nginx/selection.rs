@@ -14,8 +14,8 @@ pub(super) fn host(request: &HttpRequest<'_>) -> String {
     host.unwrap_or_default().trim_end_matches('.').to_ascii_lowercase()
 }
 
-/// Finds the `location` blocks that match a path, from the outermost to the innermost. If `/api/` is proxied,
-/// it is also the result for `/api`, unless that has its own location.
+/// Finds the `location` blocks that match a path, from the outermost to the innermost. A location `/api/`
+/// with `proxy_pass` also matches the path `/api`, unless `/api` has its own location.
 pub(super) fn find_locations<'a>(block: &'a Block, path: &str) -> Vec<&'a (Matcher, Block)> {
     let (mut longest, mut pattern, mut directory) = (None::<(usize, bool, _)>, None, None);
     for location in &block.locations {
@@ -73,7 +73,7 @@ impl NginxConfig {
             .then(|| self.listens().any(|listen| listen.port == port && listen.is_tls))
     }
 
-    /// The server for a host among those that listen on an address and port, or else their default server.
+    /// Among the servers on this address and port, selects the one for `host`, or else the default server.
     pub(super) fn server_at(
         &self,
         address: &str,

@@ -76,7 +76,7 @@ impl Reader<'_, '_> {
     fn read(&mut self, path: &str, depth: usize) -> Result<Vec<Directive>, String> {
         self.count += 1;
         match self.files.read(path) {
-            // These files are allowed in the same contexts as `types`.
+            // Substitute an empty `types` block, which is valid in the same contexts as these files.
             Err(FileError::Unknown) if HARMLESS_FILES.iter().any(|name| path.ends_with(name)) => {
                 self.parse(path, "types {}", 0)
             }
@@ -235,7 +235,7 @@ fn check_sections(config: &NginxConfig) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the sizes that apply in the last of `blocks`, and in its locations.
+/// Checks the proxy buffer sizes in effect in the innermost of `blocks` and in its nested locations.
 ///
 /// Source: nginx/nginx:src/http/modules/ngx_http_proxy_module.c `ngx_http_proxy_merge_loc_conf`.
 fn check_proxy_buffers(blocks: &[&Block]) -> Result<(), &'static str> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 /// The maximum nesting depth of blocks and included files. Simplified: nginx has no such limit.
 pub const MAX_DEPTH: usize = 24;
-/// The size of the buffer that must hold a whole word.
+/// The size of nginx's read buffer, which limits the length of a word in a configuration file.
 const BUFFER_BYTES: usize = 4096;
 
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ const fn is_space(ch: char) -> bool {
     matches!(ch, ' ' | '\t' | '\r' | '\n')
 }
 
-/// Returns `None` if blocks are nested more than `MAX_DEPTH` levels deep.
+/// Parses a configuration file. Returns `None` if blocks are nested more than `MAX_DEPTH` levels deep.
 pub(super) fn parse(file: &str, text: &str) -> Option<Result<Vec<Directive>, String>> {
     let mut parser =
         Parser { chars: text.chars().peekable(), file: file.into(), line: 1, is_too_deep: false };

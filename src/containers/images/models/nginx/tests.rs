@@ -18,8 +18,8 @@ fn lines() -> impl Iterator<Item = Vec<&'static str>> {
     RECORDINGS.lines().map(|line| line.split('\t').collect())
 }
 
-/// Starts nginx with the recorded files. `text` is the content of `nginx.conf`, or of `default.conf` if it is
-/// prefixed with that name.
+/// Starts nginx with the recorded files. `text` is the content of `nginx.conf`. If `text` starts with the
+/// name `default.conf`, the rest is the content of that file instead.
 fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
     let mut root = Volume::new(Inode::new(Content::Directory, 0o755));
     image_files::add_to(&mut root, "nginx", 0);
@@ -130,7 +130,8 @@ fn send(
     answer.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Returns whether everything was simulated. On a mismatch with `expected`, the error is the actual result.
+/// Replays one recording, and returns whether all of it was simulated. If the result differs from `expected`,
+/// returns that result as the error.
 fn replay(text: &str, requests: &str, expected: &str) -> Result<bool, String> {
     let (startup, root) = start(&text.replace('¶', "\n"), 0);
     let config = match startup {

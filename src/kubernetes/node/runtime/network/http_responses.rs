@@ -20,7 +20,7 @@ use crate::wire::request_failure::FailureReason;
 use super::pod_requests::{http_reply, http_request};
 use crate::runtime::{ProgramFinding, Runtime};
 
-/// The assumed timeout of a scenario's client for a request to a proxy.
+/// How long a scenario's client is assumed to wait for a proxy's response.
 pub(crate) const TRAFFIC_TIMEOUT: Span = Span::secs(60);
 /// Simplified: a request in a proxy loop fails after this many hops, rather than when connections are
 /// exhausted.

@@ -313,7 +313,7 @@ impl Runtime {
         let (now, (request, tls)) = (cx.now(), http_request(exchange)?);
         let request = HttpRequest { address: &target.address, ..request };
         let known = match self.serve(now, id, &request, target.port, tls) {
-            // For this status nginx closes the connection, which no reply can express.
+            // For status 444, nginx closes the connection. `NetworkReply` cannot represent that.
             Served::Response((444, ..), _) => return None,
             Served::Response(response, _) => Some(response),
             Served::Proxy(upstream) => {

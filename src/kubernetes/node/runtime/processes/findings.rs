@@ -35,7 +35,8 @@ pub enum CommandProgress {
 }
 
 impl Runtime {
-    /// Returns `None` if the container does not run, or if nothing suggests that it will not exit.
+    /// Classifies a command that may never exit. Returns `None` if the container is not running, or if its
+    /// command is neither known to be endless nor in a loop.
     #[doc(hidden)]
     pub fn command_progress(&self, id: ContainerId) -> Option<CommandProgress> {
         let process = self.containers.get(&id).filter(|process| process.is_running())?;

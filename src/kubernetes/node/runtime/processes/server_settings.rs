@@ -95,7 +95,7 @@ impl Runtime {
         process.model =
             Arc::new(AppModel { ports: Some(Arc::new([])), ..AppModel::clone(&process.model) });
         process.crash = Some(Arc::new(crash));
-        // The log must not have the lines of a successful start.
+        // Recreate the log, to remove the lines that report a successful start.
         let log =
             Log::new(now, (&self.config.catalog, self.image_of(id)?), self.containers.get(&id)?);
         self.shell_mut(id)?.log = crate::kernel::Shared::new(log);

@@ -169,7 +169,7 @@ impl Runtime {
         let storage = &mut self.processes.storage;
         let stored =
             storage.get(&name).cloned().or_else(|| storage.remove(&saved_name(pod, &name)));
-        // The kubelet marks a new disk with its file system type, and no driver.
+        // The kubelet represents a new disk as a `csi` volume with an `fsType` and no `driver`.
         let csi = pod
             .spec
             .rest

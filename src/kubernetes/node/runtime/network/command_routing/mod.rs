@@ -37,7 +37,7 @@ struct Router<'a, 'c> {
 /// Read access to the other nodes and to the stored objects. A request is routed in one step, so the router
 /// reads them directly.
 pub trait ClusterNetwork {
-    /// The runtimes of all nodes; none for machines without Kubernetes.
+    /// The runtimes of all nodes. Empty if the simulated machines do not run Kubernetes.
     fn runtimes(&self) -> Box<dyn Iterator<Item = &Runtime> + '_>;
     fn runtime(&self, node: &str) -> Option<&Runtime>;
     fn runtime_of(&self, node: &str) -> Option<Slot>;
@@ -55,8 +55,8 @@ pub struct RoutedRequest {
     pub assumes_dns: bool,
 }
 
-/// Sends a request to its pod, or replies to it. `local` is the calling pod's node, and `None` outside the
-/// cluster.
+/// Sends a request to the destination pod, or replies to the caller directly. `local` is the runtime of the
+/// calling pod's node, or `None` if the caller is outside the cluster.
 pub fn route_request<'a>(
     cluster: &'a dyn ClusterNetwork,
     cx: &'a mut Cx<'_>,
