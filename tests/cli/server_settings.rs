@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::{folder, prova, stdout_text};
 
-/// A pod that mounts the ConfigMap `c` at `mount`, unless that is empty.
+/// A pod that mounts the ConfigMap `c` at the path `mount`. If `mount` is empty, nothing is mounted.
 fn pod(mut container: Value, mount: &str) -> Value {
     container["name"] = json!("c");
     if !mount.is_empty() {

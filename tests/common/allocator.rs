@@ -1,4 +1,4 @@
-//! The program's allocator, for the test programs that spend their time in simulations.
+//! Makes test binaries that spend most of their time simulating use the same allocator as `prova`.
 
 #[cfg(feature = "terminal")]
 #[global_allocator]

@@ -27,7 +27,7 @@ fn set_target(target: &str) -> String {
     format!(r#"patch hpa billing -p '{{"spec":{{"metrics":{metrics}}}}}'"#)
 }
 
-/// Release 0.4.0 accepted such a target, so it must still pass.
+/// Release 0.4.0 accepted an autoscaler target above the pods' request, so such a target must still pass.
 #[test]
 fn a_target_value_above_the_request_passes_with_a_remark() {
     for (value, is_unwise) in [("900m", true), ("20m", false)] {

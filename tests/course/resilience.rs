@@ -49,7 +49,7 @@ fn an_autoscaler_of_any_name_must_add_a_replica_under_load() {
         (also(json!({"behavior": {"scaleUp": {"stabilizationWindowSeconds": 180}}})), ""),
         (also(json!({"minReplicas": 8})), "autoscaling"),
         (also(json!({"metrics": [{"type": "Resource", "resource": memory}]})), "autoscaling"),
-        // Only the load shows that this quota leaves no room for a third pod.
+        // This quota leaves no room for a third pod, which becomes apparent only under load.
         (format!("{repair}; create quota pods --hard=pods=2"), "autoscaling"),
     ];
     assert_marks("practice-scaling-1-9106", "finance", &rows);

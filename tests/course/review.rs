@@ -287,7 +287,8 @@ fn trying_again_keeps_the_solved_record() {
     );
 }
 
-/// The review of each near-miss of every cause agrees with the mark. At the small size, a sample is reviewed.
+/// For every cause, the review of each nearly correct repair must agree with that repair's mark. At the small
+/// test size, only a sample is reviewed.
 #[test]
 fn a_command_that_makes_an_attempt_fail_is_never_praised() {
     let mut causes = std::collections::BTreeMap::new();
@@ -326,7 +327,7 @@ fn assert_culprits_are_harmful(
     let starts = journal.match_indices("kubectl ").map(|(start, _)| start);
     let mut starts: Vec<usize> =
         starts.filter(|start| *start == 0 || journal[..*start].ends_with('\n')).collect();
-    // The review leaves out a command that changes nothing.
+    // The review omits commands that change nothing, in which case effects cannot be paired with commands.
     if starts.len() != found.len() {
         return;
     }

@@ -22,7 +22,7 @@ use prova::texts::dashboard::views::election::ElectionStep;
 use crate::stage::{English, keys, open, open_plan, screen_text};
 use crate::{common, size};
 
-/// Every scenario loses its leader at 60 s.
+/// The time at which every tested scenario loses its leader.
 const FAULT: SimTime = SimTime::from_secs(60);
 
 fn plan_with(name: &str, members: u32, seed: Option<u64>) -> Arc<Plan> {
@@ -79,8 +79,9 @@ fn check_votes(picture: &ElectionPicture, members: &[&Member], cast: &CastVotes)
     }
 }
 
-/// Checks the reason of a refusal at the moment when it is given. `offered` is the term and the index of each
-/// member's last entry during its latest campaign; its log can grow while the request is in flight.
+/// Checks a refusal's reason at the moment of the refusal. `offered` holds the term and index of each
+/// member's last entry as of its latest campaign, because a candidate's log can grow while its request is in
+/// flight.
 fn check_refusal(row: &ElectionRow, members: &[&Member], offered: &BTreeMap<usize, (u64, u64)>) {
     let (voter, (term, index)) = (members[row.peers[0].0].node(), offered[&row.lane]);
     let names = |id: Option<NodeId>| id.is_some_and(|id| row.label.contains(&format!("-{}", id.0)));
@@ -117,7 +118,7 @@ fn check_logs(picture: &ElectionPicture, members: &[&Member]) {
     }
 }
 
-/// In the latest round, no member saves its vote below the row in which it sends that vote.
+/// Checks that, in the latest round, no member is shown sending its vote before saving it.
 fn check_saved_before_sent(picture: &ElectionPicture) {
     let mut saved_later = Vec::new();
     let starts = [ElectionStep::Candidate, ElectionStep::AsksVote];

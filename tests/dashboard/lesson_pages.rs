@@ -58,7 +58,7 @@ fn unmet_conditions(screen: &Screen, shows: &str) -> Vec<String> {
             .iter()
             .filter_map(|item| item.strip_prefix(&condition.kind)?.split_whitespace().next());
         let has_names = ["pod", "node", "member", "tile", "row"].contains(&condition.kind.as_str());
-        // A long name is shortened.
+        // Compare only the start of a name, because long names are truncated on the screen.
         let is_missing = |name: &str| !drawn.contains(name.get(..6).unwrap_or(name));
         let mut subjects =
             names.filter(|name| has_names && condition.words.iter().any(|word| word == name));
@@ -75,7 +75,7 @@ fn unmet_conditions(screen: &Screen, shows: &str) -> Vec<String> {
 struct Edition {
     app: App,
     lesson: Lesson,
-    /// The text of all pages so far, for each size.
+    /// The text of all pages read so far, for each screen size.
     read: [String; 2],
 }
 

@@ -14,7 +14,7 @@ use crate::stage::{English, digest_of, keys, open, open_text, wait_for_seek};
 const SEARCHING: &str = "Replaying the run";
 const HELPED: &str = "What would have helped";
 
-/// The cordon is harmless. The request is larger than a node.
+/// A scenario in which a pod requests more CPU than any node has. Its cordon step is harmless.
 const TOO_LARGE: &str = r#"(
     title: "A request that no node has room for",
     until: "2m",

@@ -118,8 +118,9 @@ impl<'r> LessonPanel<'r> {
         self.lesson.passages.iter().any(|passage| self.passage_bookmark(passage).is_some())
     }
 
-    /// Whether a passage is visible. Those about times that the user has not reached are hidden, because they
-    /// would reveal answers. So are the text after them, and the answer to a prediction before them.
+    /// Whether a passage is visible. A passage about a time that the user has not reached is hidden, because
+    /// it would reveal answers. The text that follows such a passage is hidden too, as is a prediction's
+    /// answer that precedes it.
     fn is_visible(&self, index: usize) -> bool {
         let hides_other_runs = self.secret && !self.covers_scenario();
         let is_ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {

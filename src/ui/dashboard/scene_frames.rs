@@ -19,15 +19,16 @@ use super::views::VIEWS;
 const SEARCH_SPAN: Span = Span::mins(10);
 /// The longest time between two frames. There is also a frame after each recorded fact.
 const FRAME_INTERVAL: Span = Span::millis(500);
-/// A vote arrives within milliseconds, so the Raft view has a frame in each millisecond after a fact.
+/// How long after each fact the Raft view has one frame per millisecond. The frames are this close together
+/// because a vote arrives within milliseconds.
 const VOTING_SPAN: Span = Span::millis(8);
-/// The number of items that an error lists.
+/// The maximum number of drawn items that the error message of a failed search lists.
 const LISTED_ITEMS_MAX: usize = 20;
 
-/// Returns the time of the first frame from `bookmark` on that meets the conditions of `marks`, or the
-/// bookmark if there are none. The cursor does not move.
+/// Returns the time of the first frame at or after `bookmark` that meets the conditions of `marks`. Returns
+/// `bookmark` if `marks` has no conditions. The cursor does not move.
 ///
-/// Errors: no frame meets them. The message lists what the picture shows instead.
+/// Errors: no frame meets the conditions. The message lists what the picture shows instead.
 pub fn find_first_frame(
     timeline: &mut Timeline,
     bookmark: SimTime,
@@ -39,7 +40,7 @@ pub fn find_first_frame(
     }
     let conditions = parse_conditions(&marks.shows)?;
     let (origin, view) = (timeline.cursor(), marks.view.as_deref());
-    // At the last instant of a run, the views show its verdict.
+    // The search excludes the last instant of the run, because the views then show the verdict.
     let end = (bookmark + SEARCH_SPAN).min(timeline.end());
     let is_raft = VIEWS[resolve_view(timeline.run().plan(), view).0].id == "raft";
     let (mut at, mut dense_until) = (round_up(bookmark), SimTime::ZERO);

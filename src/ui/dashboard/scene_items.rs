@@ -51,7 +51,7 @@ pub fn page_items(page: &Page, now: SimTime) -> Vec<String> {
     items.iter().map(|item| item.to_lowercase()).collect()
 }
 
-/// The text of a table cell, and the states whose icons it has.
+/// The text of a table cell, plus a word for each state icon in the cell.
 fn cell_words(cell: &Text) -> String {
     let roles = cell.0.iter().map(|segment| segment.role);
     let states = roles.map(|role| state_word(role.sign(true).map(|_| role)));

@@ -1,4 +1,5 @@
-//! `prova explain` without `--at`: earlier problems, further problems, and the question that a run suggests.
+//! Tests `prova explain` without `--at`: problems that have ended, several independent problems, and the
+//! question that `prova run` suggests.
 
 use std::path::PathBuf;
 

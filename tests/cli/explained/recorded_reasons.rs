@@ -29,7 +29,7 @@ fn explain(name: &str, text: &str, args: &[&str]) -> String {
     output(name, text, &[&["explain", "--lang", "en"], args].concat())
 }
 
-/// The fields of a container, and what its reason says in English and in Turkish.
+/// The fields of a container that crashes, and the expected reason for the crash in English and in Turkish.
 const CRASHES: &[(&str, &str, &str)] = &[
     (
         "image: httpd:2.4, securityContext: {runAsUser: 33}",

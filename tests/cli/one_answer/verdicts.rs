@@ -117,7 +117,7 @@ fn verdict_explain_and_curl_agree_on_the_port_of_a_service() {
     assert!(statuses.contains("passed") && statuses.contains("failed"), "{statuses:?}");
 }
 
-/// Asserts the status of a run of the objects and steps, and that its report contains `text`.
+/// Runs a scenario with these objects and steps. Asserts that the report has `status` and contains `text`.
 #[track_caller]
 fn assert_status(name: &str, (items, steps): (&[Value], &str), status: &str, text: &str) {
     let dir = folder(&format!("one-answer-{name}"));
@@ -149,7 +149,7 @@ fn one_selected_pod_that_refuses_the_port_fails_the_run() {
 fn an_undeclared_port_of_an_unknown_program_is_inconclusive_or_assumed() {
     let with_target = |port: u16| [deployment("a", &servers()[5]), service(&json!(port))];
     assert_status("unknown", (&with_target(9000), ""), "inconclusive", "targetPort (9000)");
-    // The mounted ConfigMap has this number.
+    // Port 8000 appears in the mounted ConfigMap, so the program is assumed to listen on it.
     assert_status("unknown", (&with_target(8000), ""), "passed", "Assumed for service/web");
 }
 

@@ -20,7 +20,7 @@ const FAULTY_COMMANDS: [&str; 7] = [
     r#"patch service NAME -p '{"spec":{"selector":{"app":"none"}}}'"#,
     r#"patch service NAME -p '{"spec":{"ports":[{"port":80,"targetPort":81}]}}'"#,
 ];
-/// The last two do not break the final state, but can make requests fail.
+/// Steps that do not break the final state. The last two can still make requests fail.
 const HARMLESS_STEPS: [&str; 7] = [
     r#"cordon("n1")"#,
     r#"kubectl("label deployment NAME team=shop")"#,
@@ -156,8 +156,8 @@ fn confirm_causes(scenario: &Scenario, report: &Value) -> BTreeSet<u64> {
     blamed
 }
 
-/// Checks that the verdict fails exactly if the diagnosis has a problem, and that `curl` gets an answer from
-/// exactly those Services that have none. Returns whether `curl` failed.
+/// Checks that the verdict fails if and only if the diagnosis has a problem, and that a Service answers
+/// `curl` if and only if that Service has no problem. Returns whether `curl` failed.
 fn check_agreement(scenario: &Scenario, report: &Value, explanation: &Value, name: &str) -> bool {
     let diagnosis = items(&explanation["diagnosis"]).iter();
     let problems =
@@ -196,8 +196,8 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
         assert_eq!(explanation["causes"], report["causes"], "{scenario:?}");
     }
     if !has_traffic {
-        // A node that is down for a while changes the order of a faulty rollout, and can so decide whether a
-        // Service keeps an endpoint. That cause was confirmed above like any other.
+        // A temporary node crash reorders a faulty rollout, which can decide whether a Service keeps an
+        // endpoint. The crash may therefore be reported as a cause, and was then confirmed above.
         let crash = scenario.steps.iter().find(|(_, step)| step.starts_with("crash"));
         let may_matter =
             |at: &u64| faults.contains(at) || crash.is_some_and(|(ms, _)| *ms == at * 1_000);

@@ -8,7 +8,7 @@ macro_rules! fields {
     };
 }
 
-/// Casts each function to a pointer with that many parameters.
+/// Fails to compile if a function cannot be cast to a function pointer with the listed number of parameters.
 macro_rules! functions {
     ($($($module:ident)::+ { $($name:ident($($parameter:tt)*))+ })+) => {
         $(const _: () = {

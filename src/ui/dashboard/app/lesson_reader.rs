@@ -316,7 +316,8 @@ impl App {
         }
         session.mark_time_reached();
         session.on_pause = PauseAction::Nothing;
-        // Searching for a scene's frame cannot restore a cursor between two events with the same time.
+        // Opening a scene's view searches for its frame, which moves the cursor. Skip this after stepping,
+        // because the search cannot restore a cursor that is between two events with the same time.
         if !session.animation.stepped {
             session.open_view_of_notes();
         }

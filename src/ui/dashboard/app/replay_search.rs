@@ -108,7 +108,8 @@ impl ReplaySearch {
 }
 
 impl OpenScenario {
-    /// Returns `None` while the cursor moves, or while the learner has to find the cause.
+    /// The current position, if replays are allowed there. `None` while the cursor moves, or while the
+    /// learner has to find the cause.
     fn replayable_position(&self) -> Option<Position> {
         let timeline = self.timeline();
         (!self.playing && self.seek.is_none() && !self.hides_answers()).then(|| Position {
@@ -144,7 +145,8 @@ impl OpenScenario {
         self.current_search()?.replayed().result
     }
 
-    /// The subject of the search, and whether it has finished. `None` unless it is running or has a result.
+    /// The search's subject, and whether the search has finished. `None` if no search is running and there is
+    /// no result.
     pub(super) fn replay_progress(&self) -> Option<(Subject, bool)> {
         let search = self.current_search()?;
         let Replayed { is_searching, result, .. } = search.replayed();
@@ -162,7 +164,7 @@ impl App {
         let Some(session) = self.ui.session.as_deref() else { return };
         let is_visible = |focus| panels.iter().any(|panel| panel.focus == focus);
         let subject = if session.hides_future {
-            // A remedy's effect is measured to the end of the run.
+            // Remedies would reveal the future, because their effect is measured to the end of the run.
             None
         } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
         {

@@ -132,8 +132,9 @@ impl OpenScenario {
             .clone()
     }
 
-    /// The bookmark, frame and marks of each scene in the notes whose bookmark is not later than `to`. The
-    /// notes describe only the original run.
+    /// Lists the scenes in the notes as (bookmark time, stop time, marks), omitting scenes with a bookmark
+    /// after `to`. The list is empty for a forked or changed run, because the notes describe only the
+    /// original run.
     fn scenes_of_notes(&mut self, to: SimTime) -> Vec<(SimTime, SimTime, SceneMarks)> {
         let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
         let begun = |passage: &ChapterPassage| {
@@ -150,8 +151,8 @@ impl OpenScenario {
         scenes.into_iter().filter_map(with_frame).collect()
     }
 
-    /// The first time after `after`, and up to `to`, at which the notes pause playback: the frame of a
-    /// scene, or a bookmark that has no such frame.
+    /// The first time after `after`, and up to `to`, at which the notes pause playback. They pause where a
+    /// scene stops, and at each bookmark that is outside every scene.
     pub(super) fn next_pause_of_notes(&mut self, after: SimTime, to: SimTime) -> Option<SimTime> {
         self.lesson.as_ref()?;
         let (scenes, marks) = (self.scenes_of_notes(to), self.marks());
@@ -164,7 +165,7 @@ impl OpenScenario {
         pauses.filter(|at| after < *at && *at <= to).min()
     }
 
-    /// The marks of the scene in the notes whose frame is at the cursor.
+    /// If a scene in the notes stops at the cursor's time, returns that scene's marks.
     pub(super) fn current_scene_of_notes(&mut self) -> Option<SceneMarks> {
         let now = self.now();
         let mut scenes = self.scenes_of_notes(now).into_iter();
@@ -187,8 +188,8 @@ impl OpenScenario {
         }
     }
 
-    /// Whether the view that the notes opened is still open. They are then shown beside it, even if it is a
-    /// table.
+    /// Whether the view that the notes opened is still open. If so, the notes are shown beside that view,
+    /// even if the view is a table.
     pub(super) fn has_view_of_notes(&self) -> bool {
         let current = (self.view, self.panes[self.view].open_targets.last().cloned());
         self.scenes.opened == Some(current)

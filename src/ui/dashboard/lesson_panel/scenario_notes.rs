@@ -1,4 +1,4 @@
-//! Shows a scenario's own notes, alone or around the passages that a chapter has about it.
+//! Shows a scenario's own notes, either alone or around a chapter's passages about that scenario.
 
 use crate::course::Chapter;
 use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock};

@@ -135,7 +135,7 @@ pub struct ClusterPicture {
     pub scaler: Option<AutoscalerView>,
     /// The totals for the clients of the Services.
     pub customers: Option<ClientSummary>,
-    /// The name of the only client, or else a label for all of them.
+    /// The client's name, or a collective label if there are several clients.
     #[doc(hidden)]
     pub client_label: String,
     /// Each client's route. Set if there are several clients or a route spans several Services.

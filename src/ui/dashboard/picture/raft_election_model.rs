@@ -10,7 +10,8 @@ use crate::ui_texts::dashboard::views::election::ElectionStep;
 
 use super::{EtcdMemberState, Headline, RecentEvent};
 
-/// With an election timeout given as a range, Raft counts microseconds, which are not shown as ticks.
+/// The longest timeout that is shown as a tick count. If the election timeout is given as a range, Raft
+/// counts microseconds instead of ticks, and this limit hides that count.
 const MAX_SHOWN_TICKS: u32 = 999;
 
 /// The latest election of etcd's members, or of the replicas that share a Lease.
@@ -34,7 +35,7 @@ pub struct ElectionPicture {
     pub messages: Vec<ElectionMessage>,
     /// A summary of the Lease, if the election is by Lease.
     pub lease: Option<String>,
-    /// Whether any request or pod waits, and a description of them.
+    /// Whether any request or pod is waiting for a leader, and a description of what is waiting.
     pub waiting: Option<(bool, String)>,
     /// The index at which each member's `log` begins. It is not drawn, but kept for library users.
     pub first: Index,
@@ -86,7 +87,8 @@ pub struct ElectionMember {
     pub term: Term,
     /// A follower's election timer, or a standby's Lease expiry timer in seconds.
     pub timer: Option<ElectionTimer>,
-    /// Each member's answer to this candidate, or to this winner of a recent election. Otherwise empty.
+    /// Each member's answer to this member's vote request. Empty unless this member is a candidate or has won
+    /// a recent election.
     pub ballots: Vec<VoteMark>,
     /// The votes that a candidate has counted.
     pub votes: usize,
@@ -98,13 +100,13 @@ pub struct ElectionMember {
     pub note: String,
     /// The term of the entry in each column, with `None` for gaps and for missing or compacted entries.
     pub column_terms: Vec<Option<Term>>,
-    /// The terms of consecutive entries, from the picture's `first`.
+    /// The terms of consecutive log entries, starting at the index `ElectionPicture::first`.
     pub log: Vec<Option<Term>>,
     /// The index of the member's last entry.
     pub last: Index,
     /// The member's commit index.
     pub commit: Index,
-    /// The commit index in words, and how the log differs from the newest one.
+    /// A text that states the commit index, and how this log differs from the most up-to-date member's log.
     pub log_note: String,
 }
 

@@ -41,7 +41,7 @@ fn should_show_object_history(cx: &ViewContext<'_>) -> bool {
     cx.inside.is_none() && cx.filter.is_empty() && !is_message_selected
 }
 
-/// The election that takes the place of the object's history while it lasts, and for a moment afterwards.
+/// The election to show instead of the object's history: one that is in progress or has just ended.
 fn recent_election(cx: &ViewContext<'_>) -> Option<ElectionPicture> {
     let election = Election::shown(cx.seen);
     let is_current = election.phase.ended.is_some() || election.can_be_won(cx.run);

@@ -17,11 +17,11 @@ pub struct Replayed<'a> {
     pub is_searching: bool,
     /// The causes and remedies, once the replays have ended.
     pub result: Option<&'a InvestigationResult>,
-    /// The key that opens a remedy's fork, if one does.
+    /// The key that opens a remedy's fork, if there is such a key.
     pub fork_key: Option<&'a str>,
 }
 
-/// The position in the list of the remedy that a line shows.
+/// If `target` refers to a remedy, returns its index in the list of remedies.
 pub(crate) fn remedy_index(target: &Target) -> Option<usize> {
     let Target::Named(name) = target else { return None };
     name.strip_prefix(REMEDY_PREFIX)?.parse().ok()

@@ -19,7 +19,7 @@ pub(crate) fn whole_cluster() -> Target {
     Target::Named("cluster/all".to_owned())
 }
 
-/// The subject of the explanation of something that the user can select.
+/// Converts a target that the user can select into the subject to explain.
 pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> {
     match target {
         Target::Object(kind, key) => Some(Subject::Object(*kind, key.clone())),

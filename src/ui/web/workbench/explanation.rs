@@ -30,8 +30,8 @@ fn line_view(link: &ChainLink, is_tree: bool) -> Value {
 }
 
 impl Workbench {
-    /// Returns `None` while the learner has to find the cause or to make a prediction. The selected object's
-    /// card then shows only its own state.
+    /// The subject to explain for the selected object. `None` while the learner has to find the cause or make
+    /// a prediction. The object's card then shows only the object's own state.
     pub(super) fn explained_subject(&self) -> Option<Subject> {
         let is_predicting =
             matches!(&self.open.source, Source::Scene(request) if request.predicting);

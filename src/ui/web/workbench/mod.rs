@@ -77,7 +77,7 @@ struct Activity {
     /// The figure type, the range of the time slider and the playback speed.
     spec: FigureSpec,
     is_playing: bool,
-    /// The real time for which playback still holds a step of an election.
+    /// The remaining real time of the pause at the current step of an election.
     hold_millis: u64,
     /// The frame that shows the result of a stage. Playback pauses there.
     result_at: Option<SimTime>,

@@ -16,7 +16,7 @@ use crate::moments::unknown_name_message;
 use crate::texts::WebMessage;
 
 const LEAD_IN_MILLIS: u64 = 10_000;
-/// The lead-in of a scene that plays on after its bookmark.
+/// How long before its bookmark a scene starts, if the scene continues past the bookmark.
 const SHORT_LEAD_IN_MILLIS: u64 = 2_000;
 /// The default playback duration of a scene in real time. It applies if the scene sets no playback speed.
 const PLAYBACK_SECS: u64 = 8;
@@ -53,7 +53,8 @@ impl Workbench {
             (self.resolve(requested.at.as_ref())?, self.resolve(requested.until.as_ref())?);
         let mut lead_in =
             until.or(at).map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
-        // With `at` and `until`, pause at the frame. With only `at`, run commands there. Otherwise end there.
+        // Find the frame that meets the `shows` conditions. A scene with `at` and `until` pauses at that
+        // frame, a scene with only `at` runs its commands there, and any other scene ends there.
         match (requested.shows.as_ref().map(|goal| self.find_frame(goal)).transpose()?, at, until) {
             (None, ..) => {}
             (Some(frame), Some(_), Some(_)) => self.open.result_at = Some(frame),
@@ -100,7 +101,8 @@ impl Workbench {
         Ok(())
     }
 
-    /// The chart for the enclosing scene's period, if the open scene is a chart that overlaps it.
+    /// The chart for the enclosing scene's period. `None` unless the open scene is a chart and overlaps that
+    /// period.
     fn whole_chart(&mut self, (start, end): (u64, u64)) -> Option<WholeChart> {
         let spec = &self.open.spec;
         if spec.kind != "chart" || spec.until < start || end <= spec.from {

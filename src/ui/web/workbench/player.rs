@@ -65,7 +65,7 @@ impl Workbench {
         Ok(())
     }
 
-    /// Drops what was derived from the run's steps, because they have changed.
+    /// Drops the fork and the other state derived from the run's steps. Called when the steps have changed.
     fn forget_derived_runs(&mut self) {
         self.close_fork();
         (self.open.spec.whole_chart, self.open.has_rewritten_past) = (None, false);

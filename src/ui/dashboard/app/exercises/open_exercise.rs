@@ -256,7 +256,8 @@ impl Exercises {
         // The review is inserted above the link to the next exercise, or else above the hints.
         let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
         let review = self.review_blocks(ui);
-        // Hints below the selected link would push the review's heading off a small screen.
+        // Move the link below the hints. Otherwise they would push the review's heading off a small screen
+        // when the link is selected.
         if let Some(next) = page.blocks.iter().position(is_next).filter(|_| !review.is_empty()) {
             page.blocks[next..].rotate_left(1);
         }

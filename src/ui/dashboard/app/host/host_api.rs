@@ -111,7 +111,8 @@ impl App {
         self.lessons.unsaved_language(&self.ui)
     }
 
-    /// Opens the given chapter or the appendix on the notes, or else the step where the learner left off.
+    /// Opens `chapter`, which may also name the appendix on the original course notes. With `None`, opens the
+    /// step where the learner left off.
     #[doc(hidden)]
     pub fn resume_course(&mut self, chapter: Option<&str>) {
         if chapter == Some(NOTES_APPENDIX) {

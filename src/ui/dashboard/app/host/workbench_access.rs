@@ -193,7 +193,7 @@ impl App {
         Ok(())
     }
 
-    /// Simulates ahead, without moving the cursor, and returns the chart of the run at or after `until`.
+    /// Simulates at least up to `until` without moving the cursor, and returns the chart of the run so far.
     pub fn chart_until(&mut self, until: SimTime) -> Option<MetricsChart> {
         let session = self.ui.session.as_mut()?;
         let steps = session.batch_size();

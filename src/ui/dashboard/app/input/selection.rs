@@ -304,8 +304,8 @@ impl App {
         }
     }
 
-    /// The etcd member in the headline of a Raft election, or the whole cluster if the map has no focused
-    /// object. `None` if the user has selected something.
+    /// The subject to explain when nothing is selected: the member that an election's headline is about, or
+    /// the whole cluster if the map has no focused object. `None` if the user has selected something.
     fn unselected_subject(&mut self) -> Option<Target> {
         let session = self.ui.session.as_deref()?;
         if session.focus == Focus::Why || session.pane_for_focus(Focus::Main).selected.is_some() {

@@ -18,7 +18,8 @@ use crate::ui_texts::{Key as _, Lang};
 use super::LessonNavigator;
 use super::guided_path::{EntryDirection, GuidedPath};
 
-/// How long before its bookmark a scene starts. The short lead-in is for a scene that stops at a later frame.
+/// How long before its bookmark a scene starts. `SHORT_LEAD_IN` applies instead if the scene stops more than
+/// `SHORT_LEAD_IN` after its bookmark.
 const LEAD_IN: Span = Span::secs(10);
 const SHORT_LEAD_IN: Span = Span::secs(1);
 /// The maximum real time for playing a whole interval.

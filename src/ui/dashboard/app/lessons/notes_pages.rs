@@ -21,7 +21,7 @@ pub(super) fn notes_link(path: &str, text: Text) -> ChainLink {
     ChainLink { target, depth: 0, at: String::new(), text }
 }
 
-/// The numbers in the path of a target, if it belongs to the appendix.
+/// Parses the section and replay numbers in a target's path. `None` if the target is not in the appendix.
 fn parse_path(target: &Target) -> Option<Vec<usize>> {
     let Target::Named(name) = target else { return None };
     name.strip_prefix(NOTES_APPENDIX)?.split('/').skip(1).map(|part| part.parse().ok()).collect()

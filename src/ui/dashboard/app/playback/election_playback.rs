@@ -14,8 +14,8 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 /// or two seconds, and a Lease after fifteen.
 const RAFT_SPEED: u64 = 60;
 const LEASE_SPEED: u64 = 400;
-/// A decided election stays on the screen if playback pauses within this time, so that the map does not
-/// appear for a moment before a scene about the election.
+/// If playback will pause within this time, a decided election stays on the screen. Otherwise the map would
+/// appear briefly before a scene about the election.
 const NEAR_PAUSE: Span = Span::secs(1);
 /// The real time after which playback of an undecided election times out.
 const PLAYBACK_TIMEOUT: Span = Span::secs(30);
@@ -52,7 +52,7 @@ impl OpenScenario {
         let is_due = election.phase.ended.is_some_and(|ended| ended > before)
             || election.can_be_won(self.timeline().run());
         let is_subject = election.is_takeover() || self.view != 0 && election.slots.len() > 1;
-        // Playback may have paused at a bookmark on the fault itself.
+        // Do not resume playback if it has paused at a bookmark on the fault that starts the election.
         let has_paused = !self.playing && start >= self.now();
         if !is_due || !is_subject || has_paused || self.last_election == Some(election.phase.opened)
         {
@@ -65,7 +65,8 @@ impl OpenScenario {
         self.election = Some(ElectionPlayback { elapsed: Span::ZERO, hold });
     }
 
-    /// Advances to `to`, or to an earlier step of an election. Returns the real time to hold that step.
+    /// Advances to `to`, but stops early at the next step of an election. Returns the real time for which to
+    /// show that step.
     pub(in crate::app) fn advance_to_election_step(&mut self, to: SimTime) -> Span {
         let latest_step = |session: &Self| {
             let log = &session.observation().elections;
@@ -128,7 +129,8 @@ impl OpenScenario {
             playback.hold = self.advance_to_election_step(pause.unwrap_or(to));
             self.election = Some(playback);
             if pause.is_some_and(|pause| self.now() >= pause) {
-                // At a bookmark the election stays on the screen. A lesson's scene names its own view.
+                // Setting `stepped` keeps the election on the screen during a pause at a bookmark. It is not
+                // set for a pause at a lesson's scene, because the scene specifies which view to show.
                 self.animation.stepped =
                     self.stop_at.is_none() && self.current_scene_of_notes().is_none();
                 (self.playing, self.election) = (false, None);

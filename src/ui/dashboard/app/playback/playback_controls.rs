@@ -37,7 +37,8 @@ pub(in crate::app) enum PlaybackSpeed {
     Hundredths(u64),
 }
 
-/// An idle period being fast-forwarded. It ends at `fact`, or else at the start or a pause of a lesson.
+/// An idle period being fast-forwarded. It ends at `fact`. If that is `None`, it ends where the lesson starts
+/// or next pauses playback.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::app) struct FastForward {
     from: SimTime,

@@ -60,7 +60,7 @@ struct PageKey {
     selection: Option<Target>,
     /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
-    /// The progress of the replays that the page shows, and whether it has the focus.
+    /// The progress of the replays that the page shows, and whether the page's panel has the focus.
     replays: Option<((Subject, bool), bool)>,
     options: (crate::ui_texts::Lang, bool, (u16, u16)),
 }

@@ -14,7 +14,7 @@ use super::view_frame::PictureBounds;
 
 /// The first column after the timestamps.
 const TIME_END: usize = 8;
-/// The rows that are kept for replication messages between elections.
+/// The number of rows reserved for replication messages between elections.
 const MESSAGE_ROWS: usize = 2;
 
 /// Returns the number of rows that did not fit.
@@ -30,7 +30,7 @@ pub(super) fn draw_diagram(
     for (y, offset) in (frame.top..frame.bottom).zip(0..) {
         let row = rows.get(offset);
         for (index, (x, member)) in lanes.iter().zip(&election.seats).enumerate() {
-            // A lane is broken from the member's last fault until its recovery.
+            // A member's lane is drawn as a broken line from the member's last fault until its recovery.
             let mut earlier =
                 election.rows.iter().rev().filter(|other| {
                     other.lane == index && row.is_some_and(|row| other.at <= row.at)
@@ -133,7 +133,7 @@ fn draw_messages(
     draw_label(canvas, y, (&gaps, ends[0]..ends[ends.len() - 1]), row);
 }
 
-/// Puts the label on the line if it fits, else beside the line, and else shortens it to its first clause.
+/// Draws the label on the message's line, or else beside it. If neither fits, draws only the first clause.
 fn draw_label(
     canvas: &mut PictureCanvas<'_>,
     y: usize,

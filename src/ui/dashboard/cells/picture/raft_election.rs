@@ -15,9 +15,9 @@ use super::reported_node_status::member_icon;
 use super::view_frame::PictureBounds;
 
 const MEMBER_HEIGHT: usize = 4;
-/// Wide enough for one cell per tick of the longest default timeout.
+/// The maximum width of a member's box. It allows one cell per tick of the longest default election timeout.
 const MAX_MEMBER_WIDTH: usize = 23;
-/// With less room than this for the diagram, members with equal logs share a row.
+/// If fewer rows than this remain for the sequence diagram, members with equal logs share a row.
 const MIN_DIAGRAM_ROWS: usize = 7;
 /// The column where the text of the summary lines begins.
 const SUMMARY_COLUMN: usize = 14;
@@ -82,7 +82,7 @@ pub(super) fn draw_election(
     }
 }
 
-/// Returns the column after the text.
+/// Draws a summary line with its title. Returns the column after the text.
 fn draw_summary(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
@@ -109,7 +109,7 @@ fn draw_member(
     canvas.draw_border((x, y), (width, MEMBER_HEIGHT), tint, is_down);
     let margin = if width >= 18 { 2 } else { 1 };
     let (left, inner) = (x + margin, width.saturating_sub(2 * margin));
-    // The number at the end of a name tells the members apart.
+    // Keep the number at the end of a truncated name, because it tells the members apart.
     let name = match member.name.rsplit_once('-') {
         Some((stem, number)) if display_width(&member.name) + 2 > width => {
             format!("{}{number}", truncate(stem, width.saturating_sub(2 + number.len())))
@@ -138,7 +138,7 @@ fn draw_member(
     let end =
         canvas.draw_text(left, y + 1, &truncate(&format!("{sign} {}", member.role), inner), tint);
     let votes = format!("{}/{}", member.votes(), member.ballots.len());
-    // Without its bar, a count of ticks would look like a count of votes.
+    // Show the tick count only if the timer's bar is drawn. On its own, it would look like a vote count.
     let timer = member.timer.filter(|_| member.note.is_empty() && !member.is_cut);
     let ticks = timer.and_then(ElectionTimer::ticks);
     let ticks = ticks.map(|ticks| if has_term { ticks } else { format!("{ticks} s") });

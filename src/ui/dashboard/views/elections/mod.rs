@@ -23,11 +23,11 @@ use crate::observe::Observation;
 use crate::observe::election_log::{ElectionEvent, ElectionEventKind as Kind};
 use crate::runner::Run;
 
-/// The real time for which playback holds a step that is new to the election.
+/// The real time for which playback pauses at a step that occurs for the first time in the election.
 const STEP_HOLD: Span = Span::millis(700);
-/// The same for a step that an earlier round has already shown.
+/// The real time for which playback pauses at a step that an earlier round has already shown.
 const REPEAT_HOLD: Span = Span::millis(80);
-/// The same for the first commit, or for the update that wins a Lease.
+/// The real time for which playback pauses at the first commit, or at the update that wins a Lease.
 const RESULT_HOLD: Span = Span::millis(2_500);
 /// How long the picture continues to focus on an election after it ends.
 const RECENT: Span = Span::secs(10);
@@ -55,7 +55,7 @@ pub(crate) struct Election<'a> {
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct ElectionPhase {
-    /// The index of the first event in the log.
+    /// The index in the election log of this election's first event.
     first: usize,
     /// When the old leader was lost.
     pub(crate) opened: SimTime,

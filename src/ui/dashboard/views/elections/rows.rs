@@ -16,7 +16,7 @@ use super::row_texts::style_of;
 
 /// A message that has not arrived after this long is shown as lost.
 const MAX_TRANSIT: Span = Span::secs(2);
-/// The number of latest vote refusals that are preferred when not all rows of the diagram fit.
+/// If not all rows of the diagram fit, this many of the latest vote refusals take priority over older ones.
 const MAIN_REFUSALS: usize = 3;
 /// A priority increment that exceeds every default priority except that of the winner's row.
 const PROMOTION: u8 = 9;
@@ -245,7 +245,7 @@ impl RowBuilder<'_, '_> {
         self.push((at, round.candidate), step, Some(round)).with("index", last).row.peers = peers;
     }
 
-    /// Vote requests and votes are sent only after the sender has persisted its vote.
+    /// Adds rows for a persisted vote and for the vote request or vote, which is sent only after that write.
     fn add_saved_vote(&mut self, event: &ElectionEvent, term: Term) {
         let is_saving = |draft: &Draft| {
             (draft.row.step, draft.row.lane) == (Step::SavingVote, event.member)
@@ -392,7 +392,7 @@ impl RowBuilder<'_, '_> {
         draft.row.count += earlier.map_or(0, |earlier| earlier.row.count);
     }
 
-    /// Merges the equal rows of the rounds that a later round has replaced.
+    /// Merges equal rows across superseded rounds. A round is superseded by a retry or by a later term.
     fn fold_rounds(&mut self) -> Vec<Draft> {
         let drafts = std::mem::take(&mut self.drafts);
         let is_replaced = |index: usize, round: Round| {

@@ -10,11 +10,11 @@ use crate::ui_texts::dashboard::views::election::ElectionText;
 
 use super::Election;
 
-/// A healthy cluster answers a request sooner than this.
+/// The age at which an unanswered request counts as waiting. A healthy cluster answers sooner.
 const MIN_WAIT: Span = Span::millis(50);
 
-/// Whether anything waits, and its description. `None` if the run has no API server or does not record its
-/// requests.
+/// Returns whether anything is waiting for a leader, and a description of what is waiting. `None` if the run
+/// has no API server or does not record API requests.
 pub(in crate::dashboard::views) fn describe_waiting(
     cx: &ViewContext<'_>,
     election: &Election<'_>,

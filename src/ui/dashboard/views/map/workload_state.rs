@@ -47,7 +47,7 @@ fn revision(meta: &ObjectMeta) -> u64 {
 }
 
 /// The previous and the current ReplicaSet of a Deployment whose new pods are not all available yet. The
-/// previous one may be empty long before that, for example if a new pod is on a node that has failed.
+/// previous one may be empty long before the rollout completes, for example if a new pod is on a failed node.
 fn last_two_sets<'a>(
     cx: &ViewContext<'a>,
     deployment: &'a Deployment,
