@@ -196,7 +196,7 @@ fn screens_state_only_what_holds_in_the_run() {
     let rows: [(&str, &str, &str, &[&str]); 7] = [
         // These kubelets cannot reach the load balancer, but their connections are still open.
         ("isolated-leader", "g 59s enter", "n1 Ready", &["cut off from the API server"]),
-        // The last ten requests were answered by chance.
+        // The outage is ongoing, although the last ten requests happened to succeed.
         ("node-failure", "g 105s enter", "some pages fail", &["✔ pages load"]),
         ("node-failure", fork, "Not met — While", &["(seen.", "300 seconds"]),
         ("cluster-autoscaler", "g 1790s enter 1", "yedek1 was shut down", &["dead"]),

@@ -34,7 +34,7 @@ pub(crate) enum Step {
 pub(crate) enum Stop {
     /// Prints `NAME: message` to standard error and exits with the code.
     Failed(i32, String),
-    /// Like `Failed`, for one of the [limits](crate::limits) that a real system does not have.
+    /// Like `Failed`, but caused by one of the simulator's [limits](crate::limits).
     Limit(i32, String),
     NotSimulated(NotSimulated),
 }

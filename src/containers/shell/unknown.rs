@@ -60,7 +60,7 @@ pub enum GuessKind {
 }
 
 impl GuessKind {
-    /// Whether the guess concerns only the image's contents, so that all results are still simulated.
+    /// Whether this is only an assumption about the image's contents, rather than about a command's result.
     pub const fn is_about_image(self) -> bool {
         matches!(self, Self::ShellOption | Self::Program)
     }
@@ -106,7 +106,7 @@ impl Context<'_> {
         self.table.sessions.get(&self.current().session).is_some_and(|session| session.assumes)
     }
 
-    /// Reports a guess on which the next exit status depends.
+    /// Records an assumption that affects the next exit status.
     pub(crate) fn guess(&mut self, kind: GuessKind, subject: &str) {
         self.report_guess(kind, subject);
         let session = self.current().session;

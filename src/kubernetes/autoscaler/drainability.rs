@@ -30,7 +30,7 @@ pub(super) enum Drainability {
     Block(DrainObstacle),
 }
 
-/// Upstream's name of an obstacle, for Events.
+/// The upstream autoscaler's name for the reason that blocks a drain, as used in Events.
 pub(super) const fn obstacle_name(obstacle: DrainObstacle) -> &'static str {
     match obstacle {
         DrainObstacle::OnCompletion => "BlockedByOnCompletionPod",

@@ -269,7 +269,7 @@ pub struct AuthFailureDetails {
     /// The command that creates a role with the minimum permissions needed for the request. Set for 403
     /// responses.
     pub enough: Str,
-    /// The options of the command in `enough` that specify the missing permission.
+    /// The options that specify the missing permission in the suggested command, `enough`.
     pub needed: Str,
 }
 

@@ -94,7 +94,7 @@ impl InvestigationResult {
         self.causes.lines(&self.problems, self.is_labeled, run, lang)
     }
 
-    /// Makes the causal chain of one of the investigated explanations agree with the replays.
+    /// Corrects an explanation's causal chain if it contradicts the replay results.
     pub fn correct_chain(&self, explanation: &mut Explanation, run: &Run, lang: Lang) {
         if let Some(problem) = Problem::of_explanation(run, &self.subject, explanation) {
             self.causes.correct_chain(explanation, &problem, run, lang);

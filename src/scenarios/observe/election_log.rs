@@ -250,8 +250,8 @@ impl ElectionLog {
             self.finish_request(call.request);
         } else if let Note::Kernel(KernelNote::Lost { event, from, to, .. }) = record.note {
             self.finish_request(event);
-            // Forget the delivery of a lost message: a member does not handle messages sent to an earlier
-            // incarnation of itself.
+            // Discard the pending delivery, because a member ignores messages that were sent before it
+            // restarted.
             self.delivery.take_if(|delivery| delivery.event == event);
             let is_sending = self.delivery.is_some_and(|delivery| delivery.slot == from);
             self.raft.record_loss(record.at, from, to, is_sending);

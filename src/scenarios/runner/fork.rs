@@ -100,7 +100,7 @@ impl Timeline {
         }
     }
 
-    /// Creates an independent timeline of a variation, at time zero.
+    /// Creates a new timeline for a modified copy of the run, starting at time zero.
     ///
     /// Errors: the changed cluster cannot be built.
     #[doc(hidden)]

@@ -56,7 +56,7 @@ impl<R: Clone + Default> Replays<R> {
         }
     }
 
-    /// The run that is varied.
+    /// The original, unmodified run.
     pub const fn original(&self) -> &Run {
         &self.original
     }

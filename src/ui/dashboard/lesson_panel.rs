@@ -97,7 +97,7 @@ impl<'r> LessonPanel<'r> {
     }
 
     fn bookmark_time(&self, bookmark: &str) -> Option<SimTime> {
-        // A passage at a fixed time holds only for the original run.
+        // A passage tied to a fixed time is valid only for the original run.
         let time = || bookmark.parse::<Duration>().ok().filter(|_| self.original.is_none());
         mark_time(self.marks, bookmark).or_else(|| Some(SimTime::ZERO + time()?.0))
     }
@@ -164,7 +164,7 @@ impl<'r> LessonPanel<'r> {
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
         let passage = self.lesson.passages.get(self.current_passage().unwrap_or(0))?;
-        // The times and counts of the original run need not hold in a fork.
+        // The times and counts in the text describe the original run, and may differ in a fork.
         let blocks = passage.blocks.clone();
         let is_forked = self.original.is_some() && self.passage_bookmark(passage).is_some();
         let blocks = if is_forked { without_timed_paragraphs(blocks) } else { blocks };

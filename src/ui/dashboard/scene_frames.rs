@@ -44,7 +44,7 @@ pub fn find_first_frame(
     let end = (bookmark + SEARCH_SPAN).min(timeline.end());
     let is_raft = VIEWS[resolve_view(timeline.run().plan(), view).0].id == "raft";
     let (mut at, mut dense_until) = (round_up(bookmark), SimTime::ZERO);
-    // The frame with the fewest unmet conditions explains a failure best.
+    // Track the frame with the fewest unmet conditions, for the error message.
     let mut closest = (usize::MAX, at, Vec::new());
     while at < end && closest.0 > 0 {
         timeline.seek(at);

@@ -1,4 +1,4 @@
-//! The line `cause:` in situations where the causal graph leads to the wrong step.
+//! Tests the `cause:` line in situations where the causal graph leads to the wrong step.
 
 use serde_json::json;
 

@@ -69,7 +69,7 @@ on("selection", (selection) => {
   if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation) : []));
   redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
   const faults = actions.filter(({ fault }) => fault);
-  // A repair has no command, and comes first.
+  // List the repair actions first. They have no command.
   const others = actions.filter(({ fault }) => !fault).sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command)));
   redraw(find(":scope > .actions", card), others, () => others.map(drawAction));
   redraw(find("details .actions", card), faults, () => faults.map(drawAction));

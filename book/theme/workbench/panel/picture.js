@@ -61,7 +61,7 @@ function draw() {
   /** @param {SVGSVGElement} drawing */
   const shorten = (drawing) => crop(drawing, !picture.views.some(({ key, current }) => current && /services|configuration|volumes|containers/.test(key)));
   const fork = bench.dataset.tab === "cluster" && !state.selection ? picture.fork : null;
-  // Two narrow drawings that do not fit side by side stand one above the other.
+  // Stack the two drawings vertically if they do not fit side by side.
   const isStacked = Boolean(fork) && bench.clientWidth < 650;
   if (svg && (isStacked || lacksRoom(svg.viewBox.baseVal.height))) shorten(svg);
   drawFork(fork, isStacked ? shorten : null);

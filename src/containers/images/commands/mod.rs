@@ -159,7 +159,7 @@ pub struct CommandBehavior {
     pub files: FileChanges,
     /// The termination message.
     pub last_words: Option<Str>,
-    /// The modeled crash that determines `end`. A script's crashes are reported by [`ScriptPrograms`].
+    /// The modeled crash that ends the process. A script's crashes are reported by [`ScriptPrograms`].
     pub crash: Option<Crash>,
 }
 

@@ -109,7 +109,7 @@ impl Shell {
         let is_in_path_only =
             self.scope.syntax.is_strict() && found.is_none() && !name.contains('/');
         if is_in_path_only && cx.files.read(&cx.absolute(name)).is_ok() {
-            // Dash does not search the working directory. In BusyBox, a build option decides.
+            // Dash does not search the working directory. Whether BusyBox does depends on a build option.
             return Err(if self.scope.is_dash() {
                 error(format!("{name}: not found"))
             } else {

@@ -19,7 +19,7 @@ const BASH_BUILTINS: &str =
 /// The builtins that bash and BusyBox have, but dash lacks.
 const ASH_BUILTINS: &str = "[[ history let source time";
 
-/// The builtins that fail with 1 in bash, and with 2 in the other shells.
+/// The builtins whose exit status on failure is 1 in bash, and 2 in the other shells.
 const BASH_STATUS_1: &str = ". cd declare export local readonly source typeset unset";
 
 /// The syntax of the shell that the current process starts.

@@ -190,7 +190,7 @@ impl<'a> Context<'a> {
         if let Err(error) = self.try_write(fd, bytes)
             && fd == 1
         {
-            // Only the limit on output can make a write to a session fail.
+            // A write to a session fails only if the output size limit is exceeded.
             let is_limit =
                 matches!(self.current().env.descriptors.get(&fd), Some(Descriptor::Output(..)));
             let stop = if is_limit { Stop::Limit } else { Stop::Failed };

@@ -81,7 +81,7 @@ pub trait DynRunner: Send + Sync {
         call_id: WorkerCallId,
         answer: CallResult,
     ) -> Vec<PendingEvent>;
-    /// Takes the reason that the latest step of a sync gave.
+    /// Removes and returns the decision reason recorded by the latest sync step.
     fn take_reason(&mut self) -> Option<Box<ReasonNote>>;
     /// Takes the pending queries for the metrics server.
     fn questions(&mut self) -> Vec<MetricsQuery>;

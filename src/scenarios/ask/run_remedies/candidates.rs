@@ -131,7 +131,7 @@ pub(super) fn equivalent_restart(changes: &[Change]) -> Option<Variation> {
     (!workloads.is_empty()).then(|| timed_commands(changes, restarts))
 }
 
-/// Adds the candidates for the problems that `subject` has now, except those that `candidates` already has.
+/// Adds candidate remedies for the current problems of `subject` to `candidates`, skipping duplicates.
 pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candidate>) {
     let Some(observation) = run.seen() else { return };
     let explanation = explain(run, subject, Lang::En);
@@ -168,7 +168,7 @@ fn setting_candidate(wait: &Wait) -> Option<Candidate> {
         // These settings are rates, so a higher value shortens the wait.
         assignments = vec![format!("{flag}={}", wait.value.parse::<f64>().ok()? * 2.0)];
     } else if wait.kind == WaitKind::Toleration {
-        // A toleration constrains no other setting, so a much shorter one can be tried too.
+        // No other setting depends on the toleration time, so it is safe to also try a tenth of its value.
         assignments.push(format!("{flag}={}", wait.value.parse::<u64>().ok()? / 10));
     }
     let is_timeout = [WaitKind::Toleration, WaitKind::NodeGracePeriod, WaitKind::Lease];
@@ -300,7 +300,7 @@ impl Collector<'_> {
         (at < self.run.plan().until).then_some(Change::Command(at, remedy))
     }
 
-    /// More pods, for a workload that is overloaded or whose autoscaler is at its maximum.
+    /// Proposes more replicas for a workload that is overloaded or whose autoscaler is at its maximum.
     fn capacity_changes(
         &self,
         workload: &SurveyedWorkload,

@@ -27,7 +27,7 @@ const MAX_REMEDIES: usize = 3;
 /// The maximum number of candidates that are replayed. The most specific ones come first.
 const MAX_CANDIDATES: usize = 10;
 
-/// What the search reads from a replay.
+/// The data that the remedy search collects from one replay.
 #[derive(Clone, Debug, Default)]
 struct Reading {
     measurement: Measurement,
@@ -84,7 +84,7 @@ impl RemedySearch {
 
     fn find_baseline(&mut self) -> Result<Measurement, Interruption> {
         let (original, subject) = (self.replays.original(), &self.subject);
-        // If the run has problems only at its end, this replay is also the one that finds the candidates.
+        // If the run has problems only at its end, collect the candidates during this replay.
         let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
             reading.measurement = Measurement::of(run);
             candidates::collect(run, subject, &mut reading.candidates);
@@ -127,7 +127,7 @@ impl RemedySearch {
         }
         let (mut combined, mut is_corrected) = (Vec::<Change>::new(), false);
         for candidate in self.find_candidates(&baseline)? {
-            // Once a corrected value has solved everything, a more general change cannot be better.
+            // Skip more general changes once correcting a field has fixed every problem.
             if !candidate.is_correction() && is_corrected {
                 break;
             }

@@ -27,7 +27,8 @@ const LOSS_INTERVAL: Span = Span::secs(4);
 /// The cost of one diagnosis in simulation steps: a fixed part, and a part for each pod and node.
 const PRICE: u64 = 400;
 const PRICE_PER_OBJECT: u64 = 30;
-/// The rate limit's burst size, in diagnoses. It doubles after a fault, a command or a client's first loss.
+/// The number of diagnoses that the rate limiter allows in a burst. Twice as many are allowed after a fault, a
+/// command or a client's first failed request.
 const BURST: u64 = 12;
 
 /// A problem that has ended.
@@ -36,7 +37,7 @@ const BURST: u64 = 12;
 pub struct EarlierProblem {
     pub since: SimTime,
     pub until: SimTime,
-    /// The symptom and its deepest reason.
+    /// A description of the symptom and its root cause.
     pub text: String,
 }
 
@@ -70,7 +71,7 @@ struct NewLosses {
 /// Advances a run, and collects the problems of a subject.
 #[derive(Debug)]
 pub struct ProblemRecorder<'a> {
-    /// `None` stands for the cluster.
+    /// The subject to diagnose, or `None` for the whole cluster.
     name: Option<SubjectName<'a>>,
     lang: Lang,
     episodes: Vec<Episode>,
@@ -124,7 +125,7 @@ impl<'a> ProblemRecorder<'a> {
         run.play_until(end);
     }
 
-    /// Reads the new facts. Returns whether one is a step or the first loss of a client in a while.
+    /// Reads the newly recorded events. Returns whether they include a scenario step or the start of an outage.
     fn read_facts(&mut self, explainer: &Explainer<'_>) -> bool {
         let mut is_urgent = false;
         for id in (self.next_fact.0..explainer.end().0).map(FactId) {
@@ -300,7 +301,7 @@ impl<'a> ProblemRecorder<'a> {
             episode.until.is_none() || episode.until == last_loss
         };
         self.reopen_recurring();
-        // The diagnosis of a process includes its peers, whose problems are not its own.
+        // The diagnosis of a control plane process also covers its other replicas. Exclude their problems.
         let is_of_peer = |episode: &Episode| {
             matches!(subject, Subject::Process(slot) if explainer.group_of(*slot).is_some()
                 && !episode.mentions(&explainer.observation.directory.name(*slot)))

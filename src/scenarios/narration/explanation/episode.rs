@@ -54,7 +54,7 @@ pub(super) struct Episode {
 }
 
 impl Impact {
-    /// Whether the problem is a state, which lasts until a diagnosis no longer finds it.
+    /// Whether the problem is a persistent state, which ends only when a later diagnosis no longer reports it.
     pub(super) const fn is_state(self) -> bool {
         matches!(self, Impact::Degraded | Impact::Outage)
     }

@@ -123,7 +123,7 @@ fn subject_of(run: &Run, line: &StoryLine) -> Option<Option<String>> {
         return Some(Some("etcd".to_owned()));
     }
     match &line.object {
-        // Endpoints change as a consequence of something else.
+        // Skip EndpointSlices, because they change only in response to other objects.
         Some((Kind::EndpointSlice, _)) => None,
         Some((kind, key)) if !key.name.is_empty() => Some(Some(object_name(*kind, key))),
         Some(_) | None => (line.tone == LineSeverity::Bad).then_some(None),

@@ -49,7 +49,8 @@ impl BrokenTargetPort<'_> {
         target_of(self.port)
     }
 
-    /// A port without endpoints is only `Likely`, because charts often declare ports for optional features.
+    /// A port without endpoints is only `Likely`, because Helm charts often declare ports for optional
+    /// features.
     pub fn evidence(&self) -> PortEvidence {
         self.closed.as_ref().map_or(PortEvidence::Likely, |closed| closed.evidence)
     }

@@ -113,7 +113,7 @@ impl GradeReport {
     /// Explains why the solution worked: the solution-specific passages, then the general one.
     pub fn why(&self, exercise: &Exercise, lang: Lang) -> String {
         let mut passages: Vec<&str> = self.did.iter().map(String::as_str).collect();
-        // A generated incident's passages are only remarks, so they go after the explanation.
+        // A generated incident's passages are supplementary, so they go after the explanation.
         let is_generated = crate::practice::Request::from_id(&exercise.id).is_some();
         passages
             .insert(if is_generated { 0 } else { passages.len() }, exercise.debrief.why.text(lang));

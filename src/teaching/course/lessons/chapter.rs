@@ -83,7 +83,7 @@ pub struct ChapterPassage {
     pub blocks: Vec<TextBlock>,
     /// The directive that began the passage.
     pub kind: PassageKind,
-    /// The marks of its scene.
+    /// The options of the passage's scene directive.
     pub marks: SceneMarks,
     /// Whether the passage gives away the answer to a prediction.
     pub is_answer: bool,

@@ -92,7 +92,7 @@ impl<'t> ChapterReader<'t> {
                 self.close();
             }
             "duzeltme" => self.is_correction = true,
-            // The site changes the picture at a figure, so the text after it belongs to no scene.
+            // On the website, a figure replaces the current picture, so it ends the current scene.
             "sekil" => {}
             _ => {
                 if let Err(mark) = self.add_scene(directive) {

@@ -1,4 +1,4 @@
-//! The marks of a scene directive: its view, the conditions on the picture, and whether playback rewinds.
+//! Parses the options (marks) of a scene directive: its view, its stop conditions, and whether it rewinds.
 
 use std::ops::RangeInclusive;
 
@@ -7,16 +7,16 @@ use super::directive_parser::{Directive, split_args};
 /// The kinds of items in a picture. The dashboard's `scene_items` lists the words that describe each kind.
 pub const ITEM_KINDS: &str = "pod node member message traffic route clock outage component countdown card tile plot row stage";
 
-/// The marks that follow the arguments of `an`, `sahne` and `kubectl`.
+/// The options that follow the arguments of the `an`, `sahne` and `kubectl` directives.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SceneMarks {
     /// The view to open, such as `raft:list`. With `None`, the scenario's default view is used.
     pub view: Option<String>,
-    /// The conditions on the picture. If there are none, playback stops at the bookmark.
+    /// The conditions that the picture must meet for playback to stop. If empty, it stops at the bookmark.
     pub shows: String,
     /// Whether the page shows an earlier time than the previous page of the same run.
     pub rewinds: bool,
-    /// The seed of the run, if it is not the scenario's own. Only `an` may have one.
+    /// Overrides the scenario's random seed. Only the `{{#an}}` directive accepts this option.
     pub seed: Option<u64>,
     /// The line of the directive in its file.
     pub line: usize,

@@ -97,7 +97,7 @@ pub fn explain_causes(request: &Request, lang: Lang) -> Vec<(String, String)> {
     causes.map(|cause| (cause.name.to_owned(), cause.body.why.text(lang).to_owned())).collect()
 }
 
-/// Returns the journals that the incident's causes list as almost correct.
+/// Returns the predefined, almost correct repairs for the incident's causes, as command journals.
 pub fn near_misses(request: &Request) -> Vec<String> {
     let Ok(parts) = Parts::draw(request) else { return Vec::new() };
     let journals = parts.causes.iter().flat_map(|cause| {

@@ -19,7 +19,7 @@ pub(super) struct JournalCommand {
     /// The command line that the learner typed, or the API request if no command line was recorded.
     pub(super) label: String,
     lines: Range<usize>,
-    /// The positions of its steps among the steps that the journal adds to the scenario.
+    /// The index range of this command's steps among the steps that the journal adds to the scenario.
     pub(super) steps: Range<usize>,
     /// Whether the command is a line of a script, which takes simulated time, rather than a group of recorded
     /// requests.

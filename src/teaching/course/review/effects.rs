@@ -79,7 +79,7 @@ pub(super) struct Finding {
     pub(super) lost_requests: u64,
     /// The requirements that the part breaks, or that still fail after a partial repair.
     pub(super) requirements: Vec<String>,
-    /// Whether one of the requirements would fail without the part too, but could then be repaired.
+    /// Whether the command prevents the repair of a requirement that was already failing.
     pub(super) blocks_repair: bool,
     /// Another part that has the same effect as this part.
     pub(super) alternative: Option<usize>,
@@ -109,7 +109,7 @@ impl Finding {
         }
     }
 
-    /// The finding for a part that helps to reach `result`.
+    /// Creates the finding for a command that contributes to `result`.
     fn helping(result: &Replay) -> Finding {
         let effect = if result.is_solved() { Effect::Needed } else { Effect::Partial };
         Finding::naming(effect, result.failed_checks.iter())
@@ -147,7 +147,8 @@ impl<'r> Replays<'r> {
         self.known.entry(selection).or_insert_with(|| replay(selection).ok()).clone()
     }
 
-    /// Replays a selection. Returns `None` if a command misses a pod that it found in the whole journal.
+    /// Replays the selected commands. Returns `None` if one of them refers to a pod that exists only when all
+    /// commands are replayed.
     fn faithful(&mut self, selection: Selection) -> Option<Replay> {
         self.get(selection).filter(|replay| replay.missed_pods.is_subset(&self.whole.missed_pods))
     }
@@ -276,8 +277,8 @@ impl<'r> Replays<'r> {
             );
         }
         match (without, pair) {
-            // In a failed attempt, the part may have undone only some of the damage. If it undoes all of it,
-            // `pair_undone` says so.
+            // In a failed attempt, a command may have undone only some of the damage. `pair_undone` handles a
+            // complete undo.
             (Some(without), _) if without.is_worse_than(&whole) && !whole.is_solved() => {
                 Finding::helping(&whole)
             }

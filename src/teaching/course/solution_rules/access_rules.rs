@@ -115,7 +115,7 @@ fn rules_for_user(
         .collect()
 }
 
-/// The single rules of `granted` that allow a request which `owned` does not.
+/// Splits `granted` into individual permissions, and returns those that `owned` does not cover.
 fn extra_rules(owned: &[PolicyRule], granted: &[PolicyRule]) -> Vec<PolicyRule> {
     let new: Vec<PolicyRule> =
         granted.iter().filter(|rule| !owned.contains(rule)).cloned().collect();

@@ -9,7 +9,7 @@ use crate::images::reference::familiar_name;
 use super::object_fields::{ObjectFields, PathSegments};
 use super::typed_path::TypedPath;
 
-/// Fields by their Kubernetes types, each with the JSON value that is equivalent to omitting the field.
+/// Maps each field, written as `Type.field`, to the JSON value that is equivalent to omitting it.
 ///
 /// Source: the field descriptions of the Kubernetes API reference.
 #[rustfmt::skip]

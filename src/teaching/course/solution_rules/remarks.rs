@@ -12,7 +12,7 @@ use crate::grader::grading_texts::GradingMessage;
 
 /// A CPU request below this many millicores reserves practically nothing.
 const MIN_REQUEST_MILLI: i64 = 10;
-/// Likewise for a memory request, in bytes.
+/// A memory request below this many bytes reserves practically nothing.
 const MIN_REQUEST_BYTES: i64 = 4 << 20;
 
 pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {

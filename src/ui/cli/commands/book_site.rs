@@ -1,4 +1,5 @@
-//! Locates the browser engine for `prova book build`, replaces the site's directory, and serves it.
+//! Helpers for `prova book`: finding the WebAssembly engine, writing the output directory, and serving the
+//! site.
 
 use std::io;
 use std::path::{Component, Path, PathBuf};

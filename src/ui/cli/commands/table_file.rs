@@ -100,7 +100,7 @@ impl OutputKind {
         });
         let headings: Vec<&str> = headings.collect();
         let is_part = |cell: &&str| cell.starts_with("part ") || cell.starts_with("Soru ");
-        // A column that the teacher has added makes the table another kind of file.
+        // If the teacher has added a column, do not treat the table as an earlier output that may be replaced.
         match (headings.strip_prefix(&STUDENT_COLUMNS[..]), &headings[..]) {
             (Some(["code"]), _) => Some(OutputKind::Codes),
             (Some(["total", parts @ .., "result", "remarks"]), _) => {

@@ -1,8 +1,8 @@
-//! Shows a chapter next to the run, asks for a prediction before an event, and hides the answer until the
-//! event occurs.
+//! Shows a chapter next to the run, asks for a prediction before an event, and hides the answer until the event
+//! occurs.
 //!
-//! These notes follow the clock of a freely playing run, as `--lesson` does. The guided path in `lessons`
-//! instead drives the run from step to step. Both show the same passages and stop at the same frames.
+//! Here the user controls playback, and the current time selects the passage. In a guided lesson (see
+//! `lessons`), the current step controls playback. Both show the same passages and stop at the same frames.
 
 use std::sync::Arc;
 

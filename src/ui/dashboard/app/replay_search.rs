@@ -56,7 +56,7 @@ fn restart_until(run: &Run, until: SimTime) -> Option<Run> {
 }
 
 fn investigate(run: &Run, subject: &Subject) -> Stage {
-    // The cluster as a whole is investigated only for its verdict.
+    // For the whole cluster, investigate only the failures in the verdict.
     let explanation = (*subject != Subject::Cluster).then(|| explain(run, subject, Lang::En));
     Investigation::new(run, subject, &Vec::from_iter(&explanation))
         .map_or(Stage::Finished(None), |search| Stage::Searching(Box::new(search)))
@@ -164,7 +164,7 @@ impl App {
         let Some(session) = self.ui.session.as_deref() else { return };
         let is_visible = |focus| panels.iter().any(|panel| panel.focus == focus);
         let subject = if session.hides_future {
-            // Remedies would reveal the future, because their effect is measured to the end of the run.
+            // Hide the remedies, because their measured effects would reveal how the run ends.
             None
         } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
         {

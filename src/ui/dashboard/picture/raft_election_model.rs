@@ -195,7 +195,7 @@ pub struct ElectionRow {
     pub is_answer: bool,
     /// In the row of a win, the answers that the winner had received in its term.
     pub ballots: Vec<(usize, VoteMark)>,
-    /// The number of rounds that the row stands for.
+    /// The number of repeated rounds merged into this row.
     pub count: usize,
     /// The other members' timers at the moment when this member's timer expired.
     pub timers: Vec<(usize, String)>,

@@ -70,7 +70,7 @@ const COMMAND_PREFIXES: &str = "-- -m django-admin docker-entrypoint.sh manage.p
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoopbackBind {
     pub port: Option<i32>,
-    /// Whether the container listens only on loopback, so that all of its ports are affected.
+    /// Whether the container listens only on loopback. If so, none of its ports is reachable from other pods.
     pub is_only_address: bool,
     /// The assumption behind this result, if the result is uncertain.
     pub guess: Option<Guess>,

@@ -10,7 +10,7 @@ use crate::commands::{ContainerImage, dry_run};
 use crate::container_index::ContainerIndex;
 use crate::reference::contains_word;
 
-/// A container's command line. For a shell call such as `sh -c SCRIPT`, it ends at the shell's name.
+/// Returns the words of a container's command line. For `sh -c SCRIPT`, returns only the words up to `sh`.
 pub(crate) fn words_outside_script(container: &Container) -> impl Iterator<Item = &Str> + Clone {
     let words = container.command.iter().chain(&container.args);
     let is_shell =

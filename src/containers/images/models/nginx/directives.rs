@@ -26,7 +26,7 @@ pub(super) enum Rejection {
     NotSimulated(String),
 }
 
-/// One form of a directive.
+/// A row of `directives.txt`, which describes one valid syntax of a directive.
 struct Row {
     names: &'static str,
     contexts: &'static str,
@@ -171,7 +171,8 @@ fn check_argument(name: &str, pattern: &str, word: &str) -> Result<(), Rejection
 }
 
 impl Row {
-    /// The pattern of each of `count` arguments, or `None` if the row has no form with that many.
+    /// Returns the expected pattern of each argument, or `None` if the directive does not take `count`
+    /// arguments.
     fn patterns(&self, count: usize) -> Option<Vec<&'static str>> {
         let all = self.arguments.split_whitespace().filter(|pattern| *pattern != "{");
         let is_required = |pattern: &&str| !pattern.ends_with(['?', '*']);

@@ -27,7 +27,7 @@ pub enum NginxAction {
 pub enum UnknownAction {
     /// It depends on a file whose content is unknown, or on a configuration that was not fully read.
     File,
-    /// It depends on this construct, which is not simulated.
+    /// The action depends on this unsupported construct.
     Feature(String),
 }
 

@@ -119,7 +119,8 @@ impl Runtime {
         served
     }
 
-    /// Converts nginx's outcome. An unsimulated directive is recorded only when a request depends on it.
+    /// Converts nginx's outcome to a response. Records an unsupported directive only if the request depends on
+    /// it.
     fn apply_outcome(&mut self, id: ContainerId, outcome: NginxOutcome) -> Served {
         match outcome {
             Ok(NginxAction::Respond(response, source)) => Served::Response(response, source),

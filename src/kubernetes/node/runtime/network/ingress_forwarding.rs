@@ -25,7 +25,7 @@ const BACKEND_STREAM: Purpose = Purpose::named("backend");
 pub(crate) enum IngressRouting {
     /// The program responds itself: it is not an ingress controller, or it redirects.
     Respond,
-    /// The controller does not forward a command's request.
+    /// The ingress controller handles the request itself instead of forwarding it.
     Intercept(Interception),
     /// Forward the request to this endpoint, with the rewritten path if there is one.
     Forward(MatchedRoute, EndpointChoice, Option<Str>),

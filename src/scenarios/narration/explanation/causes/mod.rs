@@ -63,7 +63,7 @@ struct Conclusion {
 pub struct CauseSearch {
     problems: Vec<Problem>,
     steps: Vec<NumberedStep>,
-    /// The times at which every replay is examined. One replay serves all problems.
+    /// The times at which every replay is inspected. All problems share the same replays.
     stops: Vec<SimTime>,
     replays: Replays<Vec<Sighting>>,
 }

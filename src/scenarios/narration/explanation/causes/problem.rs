@@ -34,7 +34,7 @@ enum Symptom {
     LostRequests(Option<Str>, SimTime),
 }
 
-/// Something that went wrong in a run, whose cause can be searched for.
+/// A failure or a loss of requests in a run. It is the input of the search for causes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Problem {
     symptom: Symptom,
@@ -44,7 +44,7 @@ pub struct Problem {
     pub at: SimTime,
 }
 
-/// The class of a finding, and the field that its deepest reason names.
+/// The condition of a finding, and the manifest field of its root cause.
 type ProblemClass = (Discriminant<Condition>, &'static str);
 
 /// The observations about one problem in a replay.
@@ -177,7 +177,7 @@ impl Problem {
         has_losses.then(|| Problem { symptom, object: None, at: run.now() })
     }
 
-    /// Whether the problem consists of lost requests, so that a step can account for a part of it.
+    /// Whether the problem is a loss of requests, which several steps can contribute to.
     pub fn is_loss(&self, run: &Run) -> bool {
         let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
         matches!(self.symptom, Symptom::LostRequests(..))

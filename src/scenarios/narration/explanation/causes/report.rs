@@ -197,8 +197,8 @@ impl Causes {
         vec![text.fill(lang, &[("limit", format_count(lang, MAX_REPLAYED_EVENTS))])]
     }
 
-    /// Makes the causal chain of a problem agree with the replays. The causal graph leads to the step that
-    /// last touched an object, which need not be the one that broke it.
+    /// Corrects a problem's causal chain using the replay results. The causal graph leads to the step that last
+    /// modified an object, which may not be the step that broke it.
     pub fn correct_chain(
         &self,
         explanation: &mut Explanation,
@@ -234,7 +234,8 @@ impl Causes {
         let is_misleading = is_misleading && (problem.object().is_some() || problem.is_loss(run));
         let causes = self.steps_of(problem, run, lang);
         if is_misleading {
-            // The first fact is kept with its reasons if it is a symptom that follows the causing step.
+            // Keep the chain's first event and its reasons if it occurred after the step that caused the
+            // problem.
             let since = causes.first().map_or(SimTime::ZERO, |cause| cause.at);
             let effect = chain
                 .first()

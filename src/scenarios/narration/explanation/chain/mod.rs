@@ -82,7 +82,7 @@ pub(super) struct Step {
     pub(super) waits: Vec<Wait>,
     /// Causes that are not facts, such as a calculation or the exit of a process, latest first.
     reasons: Vec<(SimTime, String, Option<Wait>)>,
-    /// Further statements that accompany the reasons, latest first.
+    /// Additional remarks to print with the reasons, latest first.
     remarks: Vec<(SimTime, String)>,
     pub(super) cause: Option<FactId>,
     /// A second cause, which the chain does not follow.

@@ -51,7 +51,7 @@ pub(super) fn quote(text: &str) -> String {
     if start.len() < line.len() { format!("{start}…") } else { start }
 }
 
-/// Like `quote`, but keeps the end, where a chain of wrapped errors has its cause.
+/// Like `quote`, but truncates the start, because a wrapped error message ends with its root cause.
 pub(super) fn quote_end(text: &str) -> String {
     let skipped = text.chars().count().saturating_sub(MAX_QUOTED_CHARS);
     let end = quote(&text.chars().skip(skipped).collect::<String>());

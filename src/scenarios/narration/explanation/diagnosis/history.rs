@@ -84,7 +84,7 @@ impl Explainer<'_> {
         (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
     }
 
-    /// Reports a fact if it is a command or another step that failed.
+    /// Returns a finding if the recorded event is a failed kubectl command or a failed scenario step.
     pub(crate) fn failed_command(&self, id: FactId) -> Option<Finding> {
         let note = self.note(id)?;
         if matches!(note, Note::Fault { effect: FaultEffect::Fails, .. }) {

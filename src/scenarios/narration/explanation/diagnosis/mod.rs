@@ -104,7 +104,7 @@ impl Explainer<'_> {
         findings
     }
 
-    /// The first problem of each object, and the remarks.
+    /// Returns the first problem of each object, along with any informational findings.
     pub(super) fn direct_findings(&self, subject: &Subject) -> Vec<Finding> {
         match subject {
             Subject::Cluster if self.is_starting() => {

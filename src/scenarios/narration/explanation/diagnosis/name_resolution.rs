@@ -127,7 +127,7 @@ impl Explainer<'_> {
         })
     }
 
-    /// A remark on the latest pod that is ready although it cannot reach a Service.
+    /// Reports the latest pod that is ready although it cannot reach a Service.
     pub(crate) fn blocked_pod(&self) -> Option<Finding> {
         let waiting = self.notes(self.end()).filter_map(|(_, note)| {
             let Note::Waits { pod, .. } = note else { return None };

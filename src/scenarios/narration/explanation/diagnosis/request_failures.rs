@@ -1,4 +1,4 @@
-//! Diagnoses refused connections and error statuses from the reasons that the pods' machines recorded.
+//! Diagnoses refused connections and HTTP errors, using the reasons that the container runtimes recorded.
 
 use std::mem::{Discriminant, discriminant};
 
@@ -19,7 +19,7 @@ use super::{Args, Explainer, Finding, name};
 /// At most this many reasons are given for the losses of one client.
 const MAX_REASONS: usize = 2;
 
-/// The requests that were lost for one kind of reason, represented by the latest.
+/// A group of requests that failed for the same kind of reason. Only the latest one is stored.
 struct FailureGroup<'r> {
     loss: FactId,
     lost: Option<RequestLossReason>,

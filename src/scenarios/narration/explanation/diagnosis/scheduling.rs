@@ -410,7 +410,7 @@ impl<'r> Explainer<'r> {
         };
         let terms = &rules.as_ref()?.required_during_scheduling_ignored_during_execution;
         let term = terms.get(index)?;
-        // One pod must match all affinity terms, whereas each anti-affinity term counts by itself.
+        // A single pod must match all affinity terms, whereas anti-affinity terms are evaluated separately.
         let selecting = if is_anti { std::slice::from_ref(term) } else { &terms[..] };
         let selector = list(
             selecting.iter().filter_map(|term| term.label_selector.as_ref()).map(format_selector),

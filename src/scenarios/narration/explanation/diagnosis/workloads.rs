@@ -36,8 +36,8 @@ impl Explainer<'_> {
         worst(pods.filter_map(|pod| self.object_problem(Kind::Pod, &pod.metadata.key())))
     }
 
-    /// The finding about a workload's pods, and whether it only reports a slow but ready pod. Such a pod does
-    /// not block a rollout or reduce the ready count, so an unready pod's problem takes precedence.
+    /// Diagnoses the workload's least healthy pod. The flag is true if that pod is ready and merely slow.
+    /// Unready pods take precedence over slow ones, because only they block a rollout.
     fn decisive_pod(&self, mut pods: Vec<&Pod>) -> (Option<Finding>, bool) {
         let slow = [Condition::PodSlow, Condition::PodOverloaded];
         let pod = self.worst_pod(pods.clone());

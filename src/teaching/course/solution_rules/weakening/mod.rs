@@ -114,7 +114,7 @@ impl Comparison<'_> {
             let is_left =
                 |length: &usize| new.values.keys().any(|other| other.starts_with(&path[..*length]));
             let removed = (1..path.len()).find(|length| !is_left(length)).unwrap_or(path.len());
-            // An allowance to adjust a container's resources does not include dropping them.
+            // Even if the task allows changing a container's resources, it does not allow removing them.
             let removed = if dropped.is_some() { 0 } else { removed };
             if self.allowances.allows(old, &path[..removed].to_vec()) {
                 return None;

@@ -46,8 +46,8 @@ pub(super) enum Direction {
     Stays(bool),
 }
 
-/// Each row has fields by their Kubernetes types, the allowed direction of change, and the weakening to
-/// report. A name includes everything below it, and the first matching row applies.
+/// Each row lists fields as `Type.field`, the direction in which they may change, and the violation to report
+/// otherwise. A field includes its nested fields, and the first matching row applies.
 #[rustfmt::skip]
 const SAFEGUARDS: &[(&str, Direction, Weakening)] = &[
     ("Namespace.metadata.labels Node.metadata.labels", Kept, Policy),

@@ -1,7 +1,7 @@
 //! Unpacks a zip of submissions, such as Moodle's, into a temporary folder.
 //!
-//! An entry that cannot be unpacked is recorded with its cause, so that it affects only that student's
-//! grade. A failure that is not caused by one entry refuses the whole archive.
+//! An entry that cannot be unpacked is recorded with its error, so that it affects only that student's grade.
+//! Any other error, such as a full disk, causes the whole archive to be rejected.
 
 use std::fs::File;
 use std::io::{self, ErrorKind, Read as _, Write as _};

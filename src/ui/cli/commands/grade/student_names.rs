@@ -19,9 +19,10 @@ type Cell = (usize, Vec<String>);
 
 #[derive(Default)]
 pub(super) struct StudentNames {
-    /// The cells by their rarest word, so that the cost of a search does not grow with the class.
+    /// Indexes the cells of the class list by their least common word, so that lookups stay fast in large
+    /// classes.
     cells: OrderedMap<String, Vec<Cell>>,
-    /// The students by the [`stable_letters`] of their names.
+    /// Maps the [`stable_letters`] of each name to the indexes of the students with that name.
     by_stable_letters: OrderedMap<String, OrderedSet<usize>>,
 }
 
@@ -123,7 +124,8 @@ impl StudentNames {
         let is_exact = matched.values().any(|found| {
             words.iter().all(|word| found.contains(&word) || word.parse::<u64>().is_ok())
         });
-        // `Ali Can Y?lmaz` is not Ali Can if the class also has Ali Can Yılmaz.
+        // Avoid matching a garbled name such as `Ali Can Y?lmaz` to Ali Can if Ali Can Yılmaz is also in the
+        // class.
         let may_be_garbled = !is_exact
             && words.len() > 1
             && (!component.is_ascii() || component.contains(['?', '_']));

@@ -110,7 +110,7 @@ pub(in crate::app) fn is_fault(step: &str) -> bool {
     FAULTS.contains(&keyword(step)) && !matches!(keyword(step), "recover" | "resume" | "heal")
 }
 
-/// Whether a step can have an effect now. Only what is running can fail.
+/// Whether a step can have an effect now. A fault can be injected only into a running target.
 fn is_possible(
     session: &OpenScenario,
     (target, selected): (&Target, &SelectedTarget),

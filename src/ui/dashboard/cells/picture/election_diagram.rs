@@ -88,7 +88,7 @@ fn draw_messages(
 ) {
     let peers = row.peers.iter().filter_map(|(peer, state)| Some((*lanes.get(*peer)?, *state)));
     let mut peers: Vec<(usize, ArrowState)> = peers.collect();
-    // The line to a near peer covers the line to a far one.
+    // Draw the farthest peers first, so that the lines to nearer peers are drawn on top.
     peers.sort_unstable_by_key(|(peer, _)| (std::cmp::Reverse(peer.abs_diff(x)), *peer));
     let is_delivered = |state| matches!(state, ArrowState::Arrived | ArrowState::InFlight);
     for (peer, state) in &peers {

@@ -487,7 +487,7 @@ impl RowBuilder<'_, '_> {
             let timers = row.timers.iter().map(timer).collect::<Vec<_>>().join(", ");
             sentences.push(ElectionText::OtherTimers.fill(lang, &[("timers", timers)]));
         }
-        // The winner's timer matters more than a loser's.
+        // Give the winner's timeout a higher display priority than those of the other members.
         if row.step == Step::TimedOut
             && self.election.phase.winner.is_some_and(|winner| winner != row.lane)
         {

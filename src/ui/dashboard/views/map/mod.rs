@@ -92,7 +92,7 @@ fn opened_pod(target: &Target) -> Option<Target> {
 }
 
 fn build_page(cx: &ViewContext<'_>) -> Page {
-    // A picture has no lines to filter, so the list takes its place while there is a filter.
+    // The map cannot be filtered, so show the list view while a filter is active.
     let list = || detail_page(cx, &Target::Named("machines".to_owned()));
     (!cx.filter.is_empty()).then(list).flatten().unwrap_or_else(|| page_for_topic(cx, None))
 }
