@@ -135,7 +135,8 @@ impl ContainerProcess {
         (pod, sandbox, index): (Uid, SandboxId, ContainerIndex),
         attempt: u32,
         model: Arc<AppModel>,
-        (spec, machine_milli): (&Container, u64),
+        spec: &Container,
+        machine_milli: u64,
         catalog: &Catalog,
     ) -> Self {
         let memory = model.memory.unwrap_or_else(|| rules::estimate_memory_bytes(catalog, spec));

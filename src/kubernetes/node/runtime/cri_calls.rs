@@ -161,7 +161,8 @@ impl Runtime {
             ids,
             attempt,
             model,
-            (&bounded, self.machine.cpu_milli),
+            &bounded,
+            self.machine.cpu_milli,
             &self.config.catalog,
         );
         if is_healthy {

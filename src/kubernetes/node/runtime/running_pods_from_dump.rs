@@ -96,7 +96,8 @@ impl Runtime {
             ids,
             attempt,
             model,
-            (spec, self.machine.cpu_milli),
+            spec,
+            self.machine.cpu_milli,
             &self.config.catalog,
         );
         if status.ready {

@@ -10,7 +10,7 @@ fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
         AppModel { cpu_per_request: Span::millis(10), idle_cpu_milli: 0, ..AppModel::default() };
     let ids = (Uid::new(1), SandboxId(1), ContainerIndex(0));
     let mut process =
-        ContainerProcess::new(ids, 0, Arc::new(model), (&spec, 4000), Catalog::built_in());
+        ContainerProcess::new(ids, 0, Arc::new(model), &spec, 4000, Catalog::built_in());
     process.mark_running(SimTime::ZERO);
     process
 }

@@ -138,7 +138,7 @@ impl Runtime {
         let (program, spawn) = (process.main_program(image), &launch.spawn);
         let mut pod = self.processes.pods.remove(&process.sandbox).unwrap_or_default();
         let mut mounts = self.mount_own_files(&mut pod, (&sandbox, index, image), program, since);
-        self.mount_volumes(&mut pod, (&sandbox, index, image), (spawn, since), &mut mounts);
+        self.mount_volumes(&mut pod, (&sandbox, index, image), spawn, since, &mut mounts);
         let (mut table, mut schedule) = (ProcessTable::new(), Schedule::default());
         if program == MainProgram::Script {
             launch.start(&mut table, spawn.clone());
@@ -291,7 +291,8 @@ impl Runtime {
         &mut self,
         pod: &mut PodProcesses,
         (sandbox, index, image): Target<'_>,
-        (spawn, since): (&Spawn, SimTime),
+        spawn: &Spawn,
+        since: SimTime,
         mounts: &mut Vec<Mount>,
     ) {
         const AUTOMOUNT: &str = "automountServiceAccountToken";
