@@ -282,7 +282,7 @@ fn notes_beside_a_run_pause_at_the_frame_of_each_passage() {
     let chapters =
         selected_chapters().into_iter().filter_map(|id| prova::course::chapter(&id)?.value);
     let passages: Vec<ChapterPassage> = chapters.flat_map(|chapter| chapter.passages).collect();
-    // A passage with a seed of its own describes another run than the one that `prova dashboard` opens.
+    // Skip passages that override the seed, because `prova dashboard` opens the run with the default seed.
     let scenario = |passage: &ChapterPassage| {
         Some(passage.moment.as_ref().filter(|_| passage.marks.seed.is_none())?.scenario.clone())
     };

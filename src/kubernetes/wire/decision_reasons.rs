@@ -29,9 +29,9 @@ impl From<ReasonNote> for Note {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DecisionReason {
-    /// A ReplicaSet or ReplicationController chose pods to delete. The first ranking compares them with the
-    /// pod that would be deleted last, and the second with the pod that would be deleted next. The first
-    /// omits a pod if the same criterion decides both comparisons.
+    /// A ReplicaSet or ReplicationController chose pods to delete. Each ranking compares them with one kept
+    /// pod: first with the kept pod that is last in the deletion order, then with the one that is first. A
+    /// deleted pod appears only in the second ranking if the same criterion decides both comparisons.
     PodDeletion(Vec<DeletionRanking>),
     /// What blocks a workload's rollout. `None` if the rollout is progressing or complete.
     Rollout(Option<RolloutHold>),

@@ -17,7 +17,7 @@ pub struct Investigation {
     remedy_search: RemedySearch,
 }
 
-/// What the replays of an [`Investigation`] have shown.
+/// The replay results of an [`Investigation`].
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct InvestigationResult {

@@ -196,8 +196,8 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
         assert_eq!(explanation["causes"], report["causes"], "{scenario:?}");
     }
     if !has_traffic {
-        // A temporary node crash reorders a faulty rollout, which can decide whether a Service keeps an
-        // endpoint. The crash may therefore be reported as a cause, and was then confirmed above.
+        // A temporary node crash changes the timing of a faulty rollout, and so whether a Service keeps an
+        // endpoint. The crash is therefore an acceptable cause. The replays above have confirmed it.
         let crash = scenario.steps.iter().find(|(_, step)| step.starts_with("crash"));
         let may_matter =
             |at: &u64| faults.contains(at) || crash.is_some_and(|(ms, _)| *ms == at * 1_000);

@@ -50,7 +50,7 @@ pub struct ProcessTable {
     last_id: u64,
     signal_count: u64,
     random_count: u64,
-    /// Whether `date` reports only seconds, which scripts use to measure elapsed time.
+    /// Whether `date` supports only Unix timestamps (`+%s`), which scripts use to measure elapsed time.
     pub(crate) hides_calendar: bool,
     /// The function that decodes a script's bytes into text. It is set only on a workstation.
     pub(crate) script_decoder: Option<ScriptDecoder>,

@@ -57,7 +57,7 @@ pub struct Past {
     pub worst: Option<Explanation>,
     /// Whether `worst` is the reason why the run failed.
     pub is_failure: bool,
-    /// The last step between the time that `worst` describes and the end of that problem.
+    /// The last step before the worst problem ended, which may have fixed it.
     pub last_step: Option<Link>,
 }
 

@@ -81,7 +81,7 @@ pub fn parse_conditions(shows: &str) -> Result<Vec<Condition>, String> {
 }
 
 impl Condition {
-    /// Whether the required number of `items` match. Each is a lowercase string: a kind, then its words.
+    /// Whether the required number of `items` match. Each item is a lowercase string such as `pod web running`.
     pub fn holds(&self, items: &[String]) -> bool {
         self.count.contains(&items.iter().filter(|item| self.matches(item)).count())
     }

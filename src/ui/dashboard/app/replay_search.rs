@@ -134,7 +134,7 @@ impl OpenScenario {
         }
     }
 
-    /// What the replays have shown about `subject`.
+    /// The replay results for `subject`.
     pub(super) fn replayed(&self, subject: &Subject) -> Replayed<'_> {
         let search = self.current_search().filter(|search| search.subject == *subject);
         search.map(ReplaySearch::replayed).unwrap_or_default()
@@ -185,7 +185,7 @@ impl App {
         }
     }
 
-    /// What the requested replays have shown about `subject`.
+    /// The results of the requested replays for `subject`.
     #[doc(hidden)]
     pub fn replayed(&self, subject: &Subject) -> Replayed<'_> {
         self.ui.session.as_ref().map(|session| session.replayed(subject)).unwrap_or_default()

@@ -91,7 +91,7 @@ impl LoadedScenario {
 pub(super) struct SceneState {
     /// The cached result of each frame search, keyed by bookmark, view and conditions.
     frames: OrderedMap<(SimTime, Option<String>, String), Result<SimTime, String>>,
-    /// The view and page that the notes opened for the scene at which playback has paused.
+    /// The view and page that were opened automatically when playback paused at a scene.
     opened: Option<(usize, Option<Target>)>,
     /// The `seed` mark of the scene that opened the run.
     pub(super) seed: Option<u64>,

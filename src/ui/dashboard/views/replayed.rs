@@ -9,7 +9,7 @@ use crate::ui_texts::dashboard::views::why::CauseViewText;
 
 const REMEDY_PREFIX: &str = "remedy/";
 
-/// What the replays for an explanation have shown so far.
+/// The replay results that are available so far for an explanation.
 #[derive(Clone, Copy, Debug, Default)]
 #[doc(hidden)]
 pub struct Replayed<'a> {

@@ -51,7 +51,7 @@ fn explain_with_replays(
     explanation
 }
 
-/// Draws the explanation of a subject, with what the replays have shown.
+/// Draws the explanation of a subject, including the replay results.
 pub fn replayed_explanation_blocks(
     cx: &ViewContext<'_>,
     subject: &Subject,
@@ -65,7 +65,7 @@ pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
     replayed_causes_page(cx, target, Replayed::default())
 }
 
-/// Like [`causes_page`], but with what the replays have shown.
+/// Like [`causes_page`], but includes the replay results.
 pub(crate) fn replayed_causes_page(
     cx: &ViewContext<'_>,
     target: &Target,

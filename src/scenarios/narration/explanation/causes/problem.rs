@@ -27,8 +27,8 @@ const MAX_OWNER_DEPTH: usize = 3;
 enum Symptom {
     /// A reason for which the run fails.
     Verdict(VerdictCause),
-    /// The diagnosis of this subject has a problem with this condition. Without a condition, any problem counts
-    /// except an outage of the control plane, which the diagnosis of every object repeats.
+    /// The subject's diagnosis reports this condition. `None` matches any problem except a control plane
+    /// outage, because that appears in the diagnosis of every object.
     Diagnosis(Subject, Option<Discriminant<Condition>>),
     /// This client, or any client, loses a request after this time.
     LostRequests(Option<Str>, SimTime),
