@@ -75,7 +75,7 @@ fn trace_and_recording_cannot_share_a_path() {
 
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs symbolic links and /dev")]
-fn trace_and_recording_share_no_link_or_device_but_the_null_device() {
+fn trace_and_recording_share_no_link_or_device() {
     let dir = test_dir("same-device");
     assert_bash_exit_code(0, "ln -s t link", &dir);
     for (trace, record) in [("link", "t"), ("-", "/dev/stdout")] {
@@ -83,9 +83,18 @@ fn trace_and_recording_share_no_link_or_device_but_the_null_device() {
         assert_exit_code(2, &line, &dir);
     }
     assert!(!dir.join("t").exists());
-    let output =
-        assert_exit_code(0, "prova run green.ron --trace /dev/null --record /dev/null", &dir);
+}
+
+#[test]
+fn all_outputs_may_go_to_the_null_device() {
+    let dir = test_dir("null-device");
+    let file_count = || std::fs::read_dir(&dir).unwrap().count();
+    let before = file_count();
+    let (null, alias) = if cfg!(windows) { ("NUL", "nul") } else { ("/dev/null", "/dev/./null") };
+    let line = format!("prova run green.ron --trace {null} --record {null} --junit {alias}");
+    let output = assert_exit_code(0, &line, &dir);
     assert!(stdout_text(&output).contains("1/1"), "{}", stdout_text(&output));
+    assert_eq!(file_count(), before);
 }
 
 #[test]

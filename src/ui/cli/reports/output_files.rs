@@ -55,6 +55,8 @@ pub(crate) enum OutputFileFormat {
 /// The destination of a recording or a report.
 pub(crate) enum OutputDestination {
     Stdout,
+    /// The null device, which discards the output.
+    Null,
     /// A device, pipe or file descriptor, which is written during the run.
     Stream(File),
     /// A regular file. Output is buffered in an anonymous file until the run ends.
@@ -69,6 +71,9 @@ impl OutputDestination {
     fn open(name: &str, format: OutputFileFormat) -> io::Result<Self> {
         if is_stdout(name) {
             return Ok(OutputDestination::Stdout);
+        }
+        if is_null_device(name) {
+            return Ok(OutputDestination::Null);
         }
         let metadata = match fs::metadata(name) {
             Ok(metadata) => Some(metadata),
@@ -112,6 +117,7 @@ impl Write for OutputDestination {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match self {
             OutputDestination::Stdout => io::stdout().write(bytes),
+            OutputDestination::Null => Ok(bytes.len()),
             OutputDestination::Stream(file) | OutputDestination::File { buffer: file, .. } => {
                 file.write(bytes)
             }
@@ -121,7 +127,9 @@ impl Write for OutputDestination {
     fn flush(&mut self) -> io::Result<()> {
         match self {
             OutputDestination::Stdout => io::stdout().flush(),
-            OutputDestination::Stream(_) | OutputDestination::File { .. } => Ok(()),
+            OutputDestination::Null
+            | OutputDestination::Stream(_)
+            | OutputDestination::File { .. } => Ok(()),
         }
     }
 }
@@ -338,6 +346,9 @@ fn detect_content(path: &Path) -> io::Result<ExistingContent> {
         prova: String,
         v: u64,
     }
+    if is_null_device(&path.to_string_lossy()) {
+        return Ok(ExistingContent::Empty);
+    }
     let metadata = match fs::metadata(path) {
         Ok(metadata) => metadata,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(ExistingContent::Empty),
@@ -371,7 +382,7 @@ fn detect_content(path: &Path) -> io::Result<ExistingContent> {
 /// Whether two outputs have the same destination.
 fn is_same_destination(first: &str, second: &str) -> bool {
     match (is_stdout(first), is_stdout(second)) {
-        (false, false) => is_same_file(first, second) && !is_same_file(first, "/dev/null"),
+        (false, false) => is_same_file(first, second) && !is_null_device(first),
         (first, second) => first && second,
     }
 }
@@ -388,10 +399,21 @@ fn is_same_file(first: &str, second: &str) -> bool {
     }
 }
 
+/// Whether a path refers to `/dev/null` or, on Windows, to `NUL`.
+fn is_null_device(name: &str) -> bool {
+    if cfg!(windows) {
+        // Reading the metadata of `NUL` fails, so the device is recognized by its absolute path.
+        std::path::absolute(name)
+            .is_ok_and(|path| path.as_os_str().eq_ignore_ascii_case(r"\\.\NUL"))
+    } else {
+        is_same_file(name, "/dev/null")
+    }
+}
+
 /// Whether a path refers to standard output: `-`, `/dev/stdout`, or the target of a redirection.
 fn is_stdout(name: &str) -> bool {
     // Several outputs may share `/dev/null`, because the data is discarded.
-    let discards = || !io::stdout().is_terminal() && is_same_file(name, "/dev/null");
+    let discards = || !io::stdout().is_terminal() && is_null_device(name);
     name == "-" || is_same_file(name, "/dev/stdout") && !discards()
 }
 
