@@ -124,13 +124,19 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
         ("node-failure", "database"),
         ("api-server-down", "crashed"),
     ];
-    for (name, point) in points {
+    // In these scenarios the problem is a step itself, so the answer has no causal chain.
+    let steps = [
+        ("secret-at-rest", "nobody could read it: k8s:enc:aescbc:v1:key1"),
+        ("slow-disks", "the disk of etcd-3 takes 400 ms instead of 3 ms"),
+    ];
+    for (name, point) in points.into_iter().chain(steps) {
         let (story, answer) = run_and_ask(name, &dir);
         assert_contains_all(&answer.expect(&story), &[point]);
     }
     let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios")).unwrap();
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
     let names = names.filter_map(|name| Some(name.strip_suffix(".ron")?.to_owned()));
+    let names = names.filter(|name| steps.iter().all(|(scenario, _)| scenario != name));
     for name in crate::size::sample(names.collect::<std::collections::BTreeSet<_>>(), 3) {
         let Some(answer) = run_and_ask(&name, &dir).1 else { continue };
         let is_empty =
