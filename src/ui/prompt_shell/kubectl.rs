@@ -48,7 +48,7 @@ fn path_error(name: &str, error: FileError) -> String {
 }
 
 impl Workstation {
-    pub(super) fn start_kubectl(&mut self, job: &mut Job) -> Turn {
+    pub(super) fn start_kubectl(&mut self, job: &mut Job, timeline: &mut Timeline) -> Turn {
         let (count, last) = self.kubectl_starts;
         if count >= BURST_COMMANDS && (last..last + Span::secs(1)).contains(&self.now) {
             return Turn::Blocked;
@@ -58,6 +58,15 @@ impl Workstation {
             Ok(session) => session,
             Err(error) => return Turn::Fail(1, self.translate(&error)),
         };
+        if job.args().iter().take_while(|word| *word != "--").any(|word| word == "exec") {
+            // An `exec` without side effects takes no time. Repeated at the same instant, it would always
+            // reach the same endpoint of a Service.
+            let now = timeline.run().now();
+            if self.last_exec_at == Some(now) && now < timeline.end() {
+                timeline.seek((now + Span::millis(1)).min(timeline.end()));
+            }
+            self.last_exec_at = Some(timeline.run().now());
+        }
         session.set_lang(self.lang);
         let kubeconfig = self.files.read(KUBECONFIG).ok().map(|bytes| decode(bytes).text);
         let is_terminal = self.table.is_terminal(job.pid, 0);

@@ -145,6 +145,8 @@ pub struct Workstation {
     sleep_count: u32,
     /// The number of kubectl commands since the last line of input, and when the last one started.
     kubectl_starts: (u32, SimTime),
+    /// The start time of the last `kubectl exec`.
+    last_exec_at: Option<SimTime>,
     /// The words of the current command that look like paths with backslashes.
     windows_paths: Vec<String>,
 }
@@ -176,6 +178,7 @@ impl Workstation {
             exit_code: None,
             sleep_count: 0,
             kubectl_starts: (0, SimTime::ZERO),
+            last_exec_at: None,
             windows_paths: Vec::new(),
         };
         workstation.restart_shell();

@@ -123,7 +123,7 @@ impl Workstation {
 
     fn start_program(&mut self, job: &mut Job, timeline: &mut Timeline) -> Turn {
         match job.name() {
-            "kubectl" | "k" => self.start_kubectl(job),
+            "kubectl" | "k" => self.start_kubectl(job, timeline),
             "sleep" => self.start_sleep(job),
             "watch" => self.start_watch(job),
             "vi" | "vim" | "nano" => self.edit(job),

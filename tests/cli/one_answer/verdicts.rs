@@ -117,6 +117,19 @@ fn verdict_explain_and_curl_agree_on_the_port_of_a_service() {
     assert!(statuses.contains("passed") && statuses.contains("failed"), "{statuses:?}");
 }
 
+#[test]
+fn a_loop_of_exec_commands_reaches_every_endpoint() {
+    let dir = folder("one-answer-loop");
+    let (closed, open) =
+        (deployment("server", &servers()[0]), deployment("stranger", &servers()[2]));
+    let items = [config_map(), closed, open, service(&json!(8000))];
+    std::fs::write(dir.join("app.json"), list(&items)).unwrap();
+    let calls = "kubectl apply -f app.json > /dev/null; sleep 50
+        for try in $(seq 16); do kubectl exec deploy/server -- curl -s web > /dev/null 2>&1; echo $?; done";
+    let (_, codes, _) = crate::shell::run("shell", calls, &dir);
+    assert_eq!(codes.lines().collect::<BTreeSet<_>>(), BTreeSet::from(["0", "7"]));
+}
+
 /// Runs a scenario with these objects and steps. Asserts that the report has `status` and contains `text`.
 #[track_caller]
 fn assert_status(name: &str, (items, steps): (&[Value], &str), status: &str, text: &str) {
