@@ -95,7 +95,7 @@ quota-needs-limit deployment/ limits.cpu
 read-only-root deployment/ readOnlyRootFilesystem
 readiness-path deployment/ readinessProbe
 readiness-port deployment/ readinessProbe
-rollout-no-room deployment/ spec.strategy
+rollout-no-room deployment/ maxUnavailable podAntiAffinity
 rollout-paused deployment/ spec.paused
 run-as-root deployment/ runAsUser
 scheduler-name deployment/ spec.schedulerName
