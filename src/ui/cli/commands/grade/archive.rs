@@ -139,7 +139,7 @@ impl Submissions {
                 break;
             }
             let cause = match content.map(|content| write_entry(self.root(), name, &content)) {
-                Ok(Err(error)) if NAME_ERRORS.contains(&error.kind()) => Some(ExamText::EntryName),
+                Ok(Err(error)) if is_name_error(&error, self.root()) => Some(ExamText::EntryName),
                 Ok(written) => written.map(|()| None)?,
                 Err(cause) => Some(cause),
             };
@@ -150,12 +150,19 @@ impl Submissions {
     }
 }
 
+fn is_name_error(error: &io::Error, root: &Path) -> bool {
+    // A build for Windows can get "not found" for a name that is too long.
+    NAME_ERRORS.contains(&error.kind()) || error.kind() == ErrorKind::NotFound && root.is_dir()
+}
+
 fn entry_name(archive: &mut Archive, index: usize) -> String {
     // Try to decode the name as UTF-8 first, because many programs write UTF-8 without setting the zip flag.
     let entry = archive.by_index_raw(index).ok();
     let raw = entry.and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
     let name = raw.or_else(|| archive.name_for_index(index).map(from_turkish_code_page));
-    name.unwrap_or_default().replace('\\', "/")
+    let name = name.unwrap_or_default().replace('\\', "/");
+    // Some zip programs write `?` for a Turkish letter, and Windows forbids it in file names.
+    if cfg!(windows) { name.replace('?', "_") } else { name }
 }
 
 /// Corrects the Turkish letters of a name in code page 857, 850 or 1254, which the zip library has decoded as
