@@ -118,15 +118,17 @@ fn check_logs(picture: &ElectionPicture, members: &[&Member]) {
     }
 }
 
-/// Checks that, in the latest round, no member is shown sending its vote before saving it.
+/// Checks that each vote that is saved in the latest round is sent in a later row. A slow member may also
+/// send its vote of the previous term during this round, so an earlier row with its vote is no error.
 fn check_saved_before_sent(picture: &ElectionPicture) {
-    let mut saved_later = Vec::new();
+    let mut sent_later = Vec::new();
     let starts = [ElectionStep::Candidate, ElectionStep::AsksVote];
     for row in picture.rows.iter().rev().take_while(|row| !starts.contains(&row.step)) {
-        saved_later.extend((row.step == ElectionStep::VoteSaved).then_some(row.lane));
-        let is_vote = [ElectionStep::GrantsVote, ElectionStep::LateVote].contains(&row.step);
-        let is_early = is_vote && row.peers.iter().any(|(voter, _)| saved_later.contains(voter));
-        assert!(!is_early, "{:#?}", picture.rows);
+        if [ElectionStep::GrantsVote, ElectionStep::LateVote].contains(&row.step) {
+            sent_later.extend(row.peers.iter().map(|(voter, _)| *voter));
+        } else if row.step == ElectionStep::VoteSaved {
+            assert!(sent_later.contains(&row.lane), "{:#?}", picture.rows);
+        }
     }
 }
 
