@@ -338,7 +338,7 @@ impl Workstation {
         self.output.push(Output::Note(format!("[prova] {text}")));
     }
 
-    /// Runs until all processes are blocked. Only API writes and `rewind` change the virtual time.
+    /// Runs until all processes are blocked. Only API writes, `exec` and `rewind` change the virtual time.
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
