@@ -62,7 +62,14 @@ fn reported_problem(run: &Run) -> Option<String> {
 #[test]
 fn all_is_well_never_stands_beside_a_problem() {
     const MOMENTS: u64 = 60;
-    let sample = ["operator", "before-kubernetes-two", "job", "missing-config", "where-data-lives"];
+    let sample = [
+        "operator",
+        "before-kubernetes-two",
+        "gateway",
+        "job",
+        "missing-config",
+        "where-data-lives",
+    ];
     let names =
         if size::is_full() { common::scenario_names() } else { sample.map(String::from).into() };
     let (mut calm, mut troubled, mut faults) = (0, 0, Vec::new());

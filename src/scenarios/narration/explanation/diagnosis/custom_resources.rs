@@ -9,11 +9,12 @@ use super::{Args, Explainer, Finding, FindingLevel, name};
 
 impl Explainer<'_> {
     pub(super) fn custom_resource_finding(&self, object: &Object) -> Option<Finding> {
-        let (kind, set) = (object.kind(), set_of(object));
+        let kind = object.kind();
         if !prometheus_operator::KINDS.contains(&kind) {
             return (!gateway::KINDS.contains(&kind))
                 .then(|| self.remark(ObjectDiagnosis::OnlyStored, &[("kind", &kind.name())]));
         }
+        let set = set_of(object);
         let replicas = object.meta().rest.at("/spec/replicas").and_then(serde_json::Value::as_i64);
         let wanted = replicas.unwrap_or(1);
         let written = self.model.get(Kind::StatefulSet, &set).and_then(Object::replicas);
