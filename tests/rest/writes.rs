@@ -245,6 +245,19 @@ fn an_unsupported_enum_value_is_invalid_and_names_its_field() {
 }
 
 #[test]
+fn an_unsupported_enum_value_is_not_confused_with_a_valid_use_of_the_same_word() {
+    let mut session = RestSession::new(EMPTY);
+    let mut deployment = make_deployment("web", 1);
+    // `In` is valid in a label selector, which is decoded first, but not in a toleration.
+    let requirement = json!({"key": "app", "operator": "In", "values": ["web"]});
+    deployment["spec"]["selector"]["matchExpressions"] = json!([requirement]);
+    deployment["spec"]["template"]["spec"]["tolerations"] = json!([{"key": "a", "operator": "In"}]);
+    let (code, status) = session.send("POST", DEPLOYMENTS, &deployment);
+    let field = json!("spec.template.spec.tolerations[0].operator");
+    assert_eq!((code, &status["details"]["causes"][0]["field"]), (422, &field), "{status}");
+}
+
+#[test]
 fn a_pod_without_pull_secrets_gets_those_of_its_service_account() {
     let mut session = RestSession::new(EMPTY);
     for line in [

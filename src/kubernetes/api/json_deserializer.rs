@@ -9,6 +9,8 @@ use serde::de::{DeserializeSeed, Error as _, MapAccess, SeqAccess, Unexpected, V
 use serde::{Deserialize, Deserializer};
 use serde_json::{Error, Value};
 
+use super::kind::{Kind, each_kind};
+
 #[derive(Clone, Copy, Debug)]
 pub(super) enum JsonSegment<'j> {
     Key(&'j str),
@@ -34,6 +36,36 @@ impl JsonLocation<'_> {
     }
 }
 
+/// A string that is not a value of the enum that its field holds.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct UnsupportedValue {
+    /// The field path, such as `spec.tolerations[0].operator`.
+    pub path: String,
+    pub value: String,
+    /// The values of the enum, in the order of their declaration.
+    pub supported: &'static [&'static str],
+}
+
+/// Returns the enum value that prevents `json` from being deserialized as `kind`, if that is the first error.
+#[doc(hidden)]
+pub fn find_unsupported_value(kind: Kind, json: &Value) -> Option<UnsupportedValue> {
+    let mut ignore = |_: &JsonLocation<'_>| {};
+    let mut tracker = PathTracker::new(&mut ignore);
+    let deserializer = TrackingDeserializer { json, tracker: &mut tracker };
+    macro_rules! deserialize_kind {
+        (typed { $($typed:ident,)* } stored { $($stored:ident $facts:tt,)* }) => {
+            match kind {
+                $(Kind::$typed => crate::api::$typed::deserialize(deserializer).err()?,)*
+                $(Kind::$stored)|* | Kind::Custom(_) => return None,
+            }
+        };
+    }
+    each_kind!(deserialize_kind);
+    tracker.unsupported
+}
+
 /// Deserializes a value from JSON, ignoring unknown fields.
 ///
 /// Errors: the JSON does not match the type.
@@ -46,10 +78,7 @@ pub(super) fn deserialize_reporting_unknown<'j, T: Deserialize<'j>>(
     json: &'j Value,
     unknown: &mut dyn FnMut(&JsonLocation<'j>),
 ) -> Result<T, Error> {
-    T::deserialize(TrackingDeserializer {
-        json,
-        tracker: &mut PathTracker { path: JsonLocation::default(), unknown },
-    })
+    T::deserialize(TrackingDeserializer { json, tracker: &mut PathTracker::new(unknown) })
 }
 
 /// Recursively removes `null` fields. `null` list items are kept.
@@ -64,10 +93,11 @@ pub fn remove_nulls(json: &mut Value) {
     }
 }
 
-/// The current path and the callback for unknown fields.
+/// The current path, the callback for unknown fields, and the enum value that was rejected.
 struct PathTracker<'j, 'u> {
     path: JsonLocation<'j>,
     unknown: &'u mut dyn FnMut(&JsonLocation<'j>),
+    unsupported: Option<UnsupportedValue>,
 }
 
 struct TrackingDeserializer<'j, 'w, 'u> {
@@ -76,6 +106,25 @@ struct TrackingDeserializer<'j, 'w, 'u> {
 }
 
 impl<'j, 'u> PathTracker<'j, 'u> {
+    fn new(unknown: &'u mut dyn FnMut(&JsonLocation<'j>)) -> Self {
+        PathTracker { path: JsonLocation::default(), unknown, unsupported: None }
+    }
+
+    /// Records that the enum at the current path rejected `json`, unless that is not a string.
+    #[cold]
+    fn record_unsupported(&mut self, json: &Value, supported: &'static [&'static str]) {
+        let Some(value) = json.as_str().filter(|value| !supported.contains(value)) else { return };
+        let mut path = String::new();
+        for step in &self.path.0 {
+            match step {
+                JsonSegment::Key(key) if path.is_empty() => path.push_str(key),
+                JsonSegment::Key(key) => path.push_str(&format!(".{key}")),
+                JsonSegment::Item(index) => path.push_str(&format!("[{index}]")),
+            }
+        }
+        self.unsupported = Some(UnsupportedValue { path, value: value.to_owned(), supported });
+    }
+
     /// Truncates the path to `depth`, appends `step` and returns a deserializer for that value.
     #[inline(never)]
     fn enter_child(
@@ -126,7 +175,19 @@ impl<'j> Deserializer<'j> for TrackingDeserializer<'j, '_, '_> {
         deserialize_unit() deserialize_identifier() deserialize_tuple(length: usize)
         deserialize_unit_struct(name: &'static str)
         deserialize_tuple_struct(name: &'static str, length: usize)
-        deserialize_enum(name: &'static str, variants: &'static [&'static str])
+    }
+
+    fn deserialize_enum<V: Visitor<'j>>(
+        self,
+        name: &'static str,
+        variants: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        let result = self.json.deserialize_enum(name, variants, visitor);
+        if result.is_err() {
+            self.tracker.record_unsupported(self.json, variants);
+        }
+        result
     }
 
     fn deserialize_option<V: Visitor<'j>>(self, visitor: V) -> Result<V::Value, Error> {

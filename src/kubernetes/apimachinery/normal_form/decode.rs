@@ -1,6 +1,7 @@
 //! Decodes the zero values that the stored types reject, such as `type: ""`, or cannot represent, such as
 //! `controller: false`.
 
+use prova_api::json_deserializer::UnsupportedValue;
 use prova_api::{Kind, Object, PodTemplateSpec, json_deserializer};
 use serde_json::{Map, Value};
 
@@ -24,6 +25,14 @@ pub fn decode_object(
         remove_zero_scalars(shape, &mut json);
     }
     Object::read(kind, json, on_unknown)
+}
+
+/// Returns the enum value for which [`decode_object`] fails, if it fails for one.
+pub fn find_unsupported_value(kind: Kind, mut json: Value) -> Option<UnsupportedValue> {
+    if let Some(shape) = shape_of(kind) {
+        remove_zero_scalars(shape, &mut json);
+    }
+    json_deserializer::find_unsupported_value(kind, &json)
 }
 
 fn remove_zero_scalars(shape: &BuiltinType, value: &mut Value) {

@@ -19,7 +19,7 @@ use std::sync::LazyLock;
 use prova_api::{Kind, Quantity, json_deserializer};
 use serde_json::Value;
 
-pub use self::decode::{decode_object, keep_lost_pointers};
+pub use self::decode::{decode_object, find_unsupported_value, keep_lost_pointers};
 pub use self::stored_spelling::{use_stored_defaults, use_stored_spelling};
 use crate::schema::builtin_type_table::{BuiltinType, StructField};
 use crate::schema::{built_in_type, omitempty};

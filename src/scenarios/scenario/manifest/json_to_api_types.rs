@@ -1,12 +1,12 @@
 //! Converts Kubernetes JSON to Prova's API types and lists the ignored fields.
 
-use prova_apimachinery::normal_form::decode_object;
+use prova_apimachinery::normal_form::{decode_object, find_unsupported_value};
 use serde_json::{Value as Json, json};
 
 use super::accepted_kinds::AcceptedKind;
 use super::explicit_nulls::ExplicitNullFields;
 use crate::api::custom_resources::is_defined_by_crd;
-use crate::api::json_deserializer::remove_nulls;
+use crate::api::json_deserializer::{UnsupportedValue, remove_nulls};
 use crate::api::{Kind, Object, well_known_constants};
 use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::schema_mismatch;
@@ -152,11 +152,14 @@ pub(super) fn to_object(
 
 /// Converts the object without the last-applied annotation.
 ///
-/// Errors: the JSON does not deserialize into the API type.
-pub(super) fn object_for_validation(row: &AcceptedKind, mut json: Json) -> Result<Object, String> {
+/// Errors: the JSON does not deserialize into the API type. If an enum value is the reason, it is returned.
+pub(super) fn object_for_validation(
+    row: &AcceptedKind,
+    mut json: Json,
+) -> Result<Object, Option<UnsupportedValue>> {
     let kind = row.storage_kind();
     convert_to_storage_version(kind, row, &mut json);
-    decode_object(kind, json, &mut |_| {}).map_err(|error| error.to_string())
+    decode_object(kind, json.clone(), &mut |_| {}).map_err(|_| find_unsupported_value(kind, json))
 }
 
 /// Adds the last-applied annotation and returns whether it fits. If not, it is omitted, as with `kubectl

@@ -79,15 +79,32 @@ pub(crate) fn to_served(resource: &ServedResource, object: &Object, time_offset:
     json
 }
 
+/// The reason why JSON cannot be converted to a stored object.
+#[derive(Debug)]
+pub(crate) struct DecodeError {
+    pub(crate) message: String,
+    /// The enum value that was rejected, if that is the reason.
+    pub(crate) unsupported: Option<json_deserializer::UnsupportedValue>,
+}
+
+impl From<String> for DecodeError {
+    fn from(message: String) -> Self {
+        DecodeError { message, unsupported: None }
+    }
+}
+
 /// The inverse of [`to_served`] without a time offset, after [`align_defaults`].
 ///
 /// Invariant: serving the result again gives the same JSON. A field that equals its derived value is not
 /// stored, even if it was before.
 ///
 /// Errors: the JSON does not have the shape of the kind.
-pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<Object, String> {
+pub(crate) fn from_served(
+    resource: &ServedResource,
+    mut json: Value,
+) -> Result<Object, DecodeError> {
     if !json.is_object() {
-        return Err(format!("a {} must be a JSON object", resource.kind_name));
+        return Err(format!("a {} must be a JSON object", resource.kind_name).into());
     }
     // Null can be a meaningful value in a custom resource or its schema.
     if !matches!(resource.kind, Kind::Custom(_) | Kind::CustomResourceDefinition) {
@@ -98,8 +115,13 @@ pub(crate) fn from_served(resource: &ServedResource, mut json: Value) -> Result<
     api_versions::from_served(resource, &mut json)?;
     derived_fields::convert_derived_fields(resource.kind, ConversionDirection::Strip, &mut json);
     check_referenced_kinds(resource.kind, &json)?;
-    let mut object = normal_form::decode_object(resource.kind, json.clone(), &mut |_| {})
-        .map_err(|error| error.to_string())?;
+    let mut object =
+        normal_form::decode_object(resource.kind, json.clone(), &mut |_| {}).map_err(|error| {
+            DecodeError {
+                message: error.to_string(),
+                unsupported: normal_form::find_unsupported_value(resource.kind, json.clone()),
+            }
+        })?;
     let served = derived_fields::to_json_without_placeholders(&object);
     normal_form::keep_lost_pointers(&mut object, &json, &served);
     // Apply a Node's defaults here, because they are in its status and the registry does not apply defaults

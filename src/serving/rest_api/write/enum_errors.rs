@@ -5,8 +5,8 @@
 //! Simplified: the object's other errors are omitted, and a strategy's type is reported like any other field.
 //! Source: kubernetes/kubernetes:pkg/apis/{core,apps,batch}/validation/validation.go.
 
+use prova_api::json_deserializer::UnsupportedValue;
 use prova_wire::api::Status;
-use serde_json::Value;
 
 use crate::served_resources::ServedResource;
 use crate::status_responses::{build_status_cause, invalid_status};
@@ -26,20 +26,20 @@ const FIELDS: [(&str, bool); 11] = [
     ("whenScaled", false),
 ];
 
-/// Converts a decoder error to a 422 status if it concerns an enum in `spec`.
+/// Returns the 422 status for a value, if its field is one of [`FIELDS`] in the object's `spec`.
 pub(super) fn unsupported_value_status(
     resource: &ServedResource,
     name: &str,
-    spec: &Value,
-    error: &str,
+    unsupported: &UnsupportedValue,
 ) -> Option<Status> {
-    let (value, expected) = error.strip_prefix("unknown variant `")?.rsplit_once("`, expected ")?;
-    let mut supported: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
-    let (path, is_sorted) = find_enum_field(spec, value)?;
-    if is_sorted {
+    let UnsupportedValue { path, value, .. } = unsupported;
+    let field = path.strip_prefix("spec.")?.rsplit('.').next()?;
+    let (_, is_sorted) = FIELDS.iter().find(|(name, _)| *name == field)?;
+    let mut supported = unsupported.supported.to_vec();
+    if *is_sorted {
         supported.sort_unstable();
     }
-    let (reason, message) = if path == ".podManagementPolicy" {
+    let (reason, message) = if path == "spec.podManagementPolicy" {
         let message = format!("Invalid value: {value:?}: must be '{}'", supported.join("' or '"));
         ("FieldValueInvalid", message)
     } else {
@@ -49,27 +49,5 @@ pub(super) fn unsupported_value_status(
     };
     let dot = if resource.group.is_empty() { "" } else { "." };
     let kind = format!("{}{dot}{}", resource.kind_name, resource.group);
-    Some(invalid_status(
-        &kind,
-        name,
-        &[build_status_cause(reason, &format!("spec{path}"), &message)],
-    ))
-}
-
-/// The path of the first field in [`FIELDS`] with this value, in decoding order.
-///
-/// Invariant: the depth of a request's JSON is limited when it is parsed or patched.
-fn find_enum_field(json: &Value, value: &str) -> Option<(String, bool)> {
-    if let Some(items) = json.as_array() {
-        return items.iter().enumerate().find_map(|(index, item)| {
-            find_enum_field(item, value)
-                .map(|(path, is_sorted)| (format!("[{index}]{path}"), is_sorted))
-        });
-    }
-    json.as_object()?.iter().find_map(|(name, inner)| {
-        let field = FIELDS.iter().find(|(field, _)| *field == name.as_str() && *inner == *value);
-        let found = field.map(|(_, is_sorted)| (String::new(), *is_sorted));
-        let (path, is_sorted) = found.or_else(|| find_enum_field(inner, value))?;
-        Some((format!(".{name}{path}"), is_sorted))
-    })
+    Some(invalid_status(&kind, name, &[build_status_cause(reason, path, &message)]))
 }

@@ -195,18 +195,20 @@ pub(super) fn to_object(route: &ResourceRoute, mut json: Value) -> Result<Object
         remove_nulls(metadata);
     }
     let name = json["metadata"]["name"].as_str().unwrap_or_default().to_owned();
-    let spec = json["spec"].clone();
-    let mut object = convert::from_served(&route.resource, json).map_err(|reason| {
-        enum_errors::unsupported_value_status(&route.resource, &name, &spec, &reason)
+    let lacks_selector = json["spec"]["selector"].is_null();
+    let mut object = convert::from_served(&route.resource, json).map_err(|error| {
+        error
+            .unsupported
+            .and_then(|value| enum_errors::unsupported_value_status(&route.resource, &name, &value))
             .unwrap_or_else(|| {
-                Status::new(StatusReason::BadRequest, decode_error_message(route, &reason))
+                Status::new(StatusReason::BadRequest, decode_error_message(route, &error.message))
             })
     })?;
     let needs_selector = matches!(
         object.kind(),
         Kind::Deployment | Kind::ReplicaSet | Kind::StatefulSet | Kind::DaemonSet
     );
-    if needs_selector && route.subresource.is_empty() && spec["selector"].is_null() {
+    if needs_selector && route.subresource.is_empty() && lacks_selector {
         // Store a null, so that validation can distinguish a missing selector from an empty one. It rejects
         // both, with different messages.
         let rest = &mut object.meta_mut().rest;

@@ -82,7 +82,7 @@ impl<'n> FieldLocation<'n> {
         location
     }
 
-    fn last_node(&self) -> &'n SyntaxNode {
+    pub(super) fn last_node(&self) -> &'n SyntaxNode {
         self.nodes[self.nodes.len() - 1]
     }
 

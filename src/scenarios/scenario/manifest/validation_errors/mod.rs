@@ -53,9 +53,9 @@ pub(super) fn validate_document(
 ) {
     for _ in 0..MAX_ENUM_ERRORS {
         let Some(json) = readable_json(row, root, cx) else { return };
-        match json_to_api_types::object_for_validation(row, json.clone()) {
+        match json_to_api_types::object_for_validation(row, json) {
             Ok(object) => return validate_object(object, row.kind, root, cx),
-            Err(error) if enum_values::report_unknown_variant(&error, (row, root, &json), cx) => {}
+            Err(Some(value)) if enum_values::report_unsupported_value(&value, root, cx) => {}
             Err(_) => return,
         }
     }
