@@ -136,6 +136,15 @@ fn what_the_present_state_does_not_show_is_explained_too() {
 }
 
 #[test]
+fn a_refused_command_explains_only_the_kind_that_it_names() {
+    // An HTTPRoute was refused at 30 s. The Gateway has the same name, and is first applied at 65 s.
+    let run = run_until(&built_in("gateway"), &[], 63);
+    let diagnosis = |subject: &str| findings(&explain_named(&run, subject, Lang::En));
+    assert!(diagnosis("httproute/magaza").contains("was refused"));
+    assert!(!diagnosis("gateway/magaza").contains("was refused"));
+}
+
+#[test]
 fn a_pod_that_terminates_on_a_dead_node_is_no_rollout() {
     let run = run_until(&built_in("node-failure"), &[], 430);
     assert!(explain_named(&run, "deployment/database", Lang::En).diagnosis.is_empty());

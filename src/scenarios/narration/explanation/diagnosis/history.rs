@@ -14,6 +14,25 @@ use super::containers::quote;
 use super::explainer::versions;
 use super::{Args, Explainer, Finding, FindingLevel, name};
 
+/// Whether an error of kubectl names an object, as in `deployments.apps "web" is forbidden`. Other occurrences
+/// of the kind do not count: `gateway` is also a part of the API group of an HTTPRoute.
+fn names_object(error: &str, kind: Kind, name: &str) -> bool {
+    let quoted = format!("\"{name}\"");
+    let is_kind = |word: &str| {
+        let resource = word.split('.').next().unwrap_or_default();
+        resource.eq_ignore_ascii_case(kind.name()) || resource == kind.plural()
+    };
+    error.lines().any(|line| {
+        // `kubectl drain` writes `pods/"web-0"`.
+        let word_before = |at: usize| line[..at].strip_suffix([' ', '/'])?.rsplit(' ').next();
+        line.match_indices(&quoted).any(|(at, _)| match word_before(at) {
+            // An object whose kind has no CustomResourceDefinition is named before its kind.
+            Some("name:") => line.contains(&format!("no matches for kind \"{}\"", kind.name())),
+            word => word.is_some_and(is_kind),
+        })
+    })
+}
+
 impl Explainer<'_> {
     /// Reports that a claim was recreated with the name of an earlier claim, and so does not have that
     /// claim's data.
@@ -63,11 +82,9 @@ impl Explainer<'_> {
 
     /// The last command about an object that the API server refused, unless the object was edited since.
     pub(crate) fn refused_command(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
-        let (quoted, plural) = (format!("\"{}\"", key.name), kind.name().to_lowercase());
         let (id, command, error) = self.notes(self.end()).find_map(|(id, note)| {
             let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
-            (error.contains(&quoted) && error.to_lowercase().contains(&plural))
-                .then_some((id, command, error))
+            names_object(error, kind, &key.name).then_some((id, command, error))
         })?;
         let edit = self.latest_change(self.end(), (kind, key), |change| {
             change
@@ -195,5 +212,29 @@ impl Explainer<'_> {
             ];
             Some(self.remark(ObjectDiagnosis::LostPod, args))
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_names_only_the_kind_that_precedes_the_name() {
+        let rows = [
+            (r#"deployments.apps "web" is forbidden: exceeded quota"#, Kind::Deployment, true),
+            (r#"The Service "web" is invalid: spec.ports: Required value"#, Kind::Service, true),
+            (
+                r#"error when evicting pods/"web" -n "default": global timeout reached"#,
+                Kind::Pod,
+                true,
+            ),
+            (r#"poddisruptionbudgets.policy "web" already exists"#, Kind::Pod, false),
+            (r#"pods "web" is forbidden: error looking up service account"#, Kind::Service, false),
+            (r#"pods "web-0" not found"#, Kind::Pod, false),
+        ];
+        for (error, kind, expected) in rows {
+            assert_eq!(names_object(error, kind, "web"), expected, "{error}");
+        }
     }
 }
