@@ -152,6 +152,16 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
 }
 
 #[test]
+fn each_of_several_slow_disks_has_its_step_named_as_a_cause() {
+    let answer = run_ok(&["explain", "slow-disks"], &folder("several-slow-disks"));
+    let causes: Vec<&str> = answer.lines().filter(|line| line.contains("cause: ")).collect();
+    assert_eq!(causes.len(), 3, "{answer}");
+    for (cause, member) in causes.iter().zip(["etcd-5", "etcd-4", "etcd-3"]) {
+        assert!(cause.contains(member), "{answer}");
+    }
+}
+
+#[test]
 fn blocked_connection_is_reported_until_the_policy_goes() {
     let manifest = shop("", "")
         + r#"

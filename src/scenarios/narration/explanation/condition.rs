@@ -61,6 +61,14 @@ pub enum Condition {
     StaleConfiguration(Kind, ObjectKey),
 }
 
+impl Condition {
+    /// Whether a diagnosis reports this condition once for each control plane process that has it.
+    pub(super) const fn is_per_process(&self) -> bool {
+        use Condition::{ApiServerDown, MemberDown, MemberIsolated, SlowDisk};
+        matches!(self, ApiServerDown(_) | MemberDown { .. } | MemberIsolated(_) | SlowDisk(_))
+    }
+}
+
 impl Finding {
     /// Returns the first classified finding that is reached by following each finding's first reason, or else
     /// this finding. A remark is returned only if it is classified itself.

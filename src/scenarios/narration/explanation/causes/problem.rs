@@ -30,6 +30,9 @@ enum Symptom {
     /// The subject's diagnosis reports this condition. `None` matches any problem except a control plane
     /// outage, because that appears in the diagnosis of every object.
     Diagnosis(Subject, Option<Discriminant<Condition>>),
+    /// The subject's diagnosis reports this condition for at least this many control plane processes. They are
+    /// counted and not named, because a replay may elect another leader, which a step then targets.
+    Processes(Subject, Discriminant<Condition>, usize),
     /// This client, or any client, loses a request after this time.
     LostRequests(Option<Str>, SimTime),
 }
@@ -98,6 +101,13 @@ fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
     counted.map(|(_, counts)| counts.lost()).sum()
 }
 
+/// The number of problems in a diagnosis that have this condition.
+fn count_problems(explanation: &Explanation, condition: Discriminant<Condition>) -> usize {
+    let problems =
+        explanation.diagnosis.iter().filter(|finding| finding.level == FindingLevel::Problem);
+    problems.filter(|finding| discriminant(&finding.condition) == condition).count()
+}
+
 /// Whether two verdict reasons describe the same failure. Their details may name different pods.
 fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
     use HostFailure::{Client, Containers};
@@ -157,6 +167,15 @@ impl Problem {
             let symptom = Symptom::LostRequests(client, at.saturating_sub(period));
             return Some(Problem { symptom, object: None, at: at + TIME_MARGIN });
         }
+        let condition = discriminant(&finding.condition);
+        let count = count_problems(explanation, condition);
+        if count > 1
+            && finding.condition.is_per_process()
+            && !matches!(subject, Subject::Process(_) | Subject::Object(..))
+        {
+            let symptom = Symptom::Processes(subject.clone(), condition, count);
+            return Some(Problem { symptom, object: None, at });
+        }
         let named = finding.object.clone().filter(|_| *subject == Subject::Cluster);
         let subject =
             named.map_or_else(|| subject.clone(), |(kind, key)| Subject::Object(kind, key));
@@ -166,7 +185,7 @@ impl Problem {
         let is_stable =
             object.as_ref().is_none_or(|(kind, _)| [Kind::Node, Kind::Service].contains(kind));
         let is_compared = is_stable || finding.condition <= Condition::EtcdUnreachable;
-        let condition = is_compared.then(|| discriminant(&finding.condition));
+        let condition = is_compared.then_some(condition);
         Some(Problem { symptom: Symptom::Diagnosis(subject, condition), object, at })
     }
 
@@ -196,7 +215,7 @@ impl Problem {
 
     /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
     pub(super) const fn is_diagnosed(&self) -> bool {
-        matches!(self.symptom, Symptom::Diagnosis(..))
+        matches!(self.symptom, Symptom::Diagnosis(..) | Symptom::Processes(..))
     }
 
     /// The object that has the problem, if one does.
@@ -219,7 +238,9 @@ impl Problem {
         let at = self.at;
         match &self.symptom {
             Symptom::Verdict(_) => vec![at, original.now().max(at)],
-            Symptom::Diagnosis(..) => vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN],
+            Symptom::Diagnosis(..) | Symptom::Processes(..) => {
+                vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN]
+            }
             Symptom::LostRequests(_, from) => vec![*from, at],
         }
     }
@@ -254,6 +275,9 @@ impl Problem {
                 findings.any(|finding| {
                     finding.level == FindingLevel::Problem && is_same(&finding.condition)
                 })
+            }
+            Symptom::Processes(subject, condition, count) => {
+                count_problems(&explain(replay, subject, Lang::En), *condition) >= *count
             }
             Symptom::LostRequests(client, from) if stop == *from => {
                 seen.earlier_losses = lost_requests(replay, client.as_ref());

@@ -119,10 +119,13 @@ impl Explainer<'_> {
                     ("span", &self.span(fsync.median())),
                     ("usual", &self.span(usual.median())),
                 ];
+                let fault = self.latest_note(self.end(), |note| {
+                    matches!(note, Note::Fault { name: "slow_disk", actors, .. } if actors.contains(&slot))
+                });
                 findings.push(
                     self.problem(ControlPlaneDiagnosis::SlowDisk, args)
                         .classified(Condition::SlowDisk(slot))
-                        .caused_by(self.named_fault(self.end(), "slow_disk")),
+                        .caused_by(fault),
                 );
             }
         }
