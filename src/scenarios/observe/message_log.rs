@@ -135,17 +135,18 @@ impl MessageLog {
             self.calls.push(LoggedCall { at: record.at, server: record.actor, note }, CALL_CHUNKS);
         }
         if let Note::Kernel(KernelNote::Lost { event, from, to, why: reason }) = record.note {
-            self.record_loss(record, (event, from, to), reason);
+            self.record_loss(record, event, from, to, reason);
         }
     }
 
     fn record_loss(
         &mut self,
         record: &NoteRecord<Note>,
-        envelope: (EventId, Slot, Slot),
+        id: EventId,
+        from: Slot,
+        to: Slot,
         reason: DropReason,
     ) {
-        let (id, from, to) = envelope;
         // A message to a crashed recipient was already logged as a delivery.
         if let Some(last) = self.deliveries.tail.iter_mut().rev().find(|logged| logged.id == id) {
             last.lost = Some(reason);

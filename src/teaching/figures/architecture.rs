@@ -50,7 +50,8 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let end = canvas.reserve_height(ends.max().unwrap_or(0).max(WORKERS_Y + 136));
     canvas.draw_rect("frame", page.with_y_and_height(30, end - 25));
     canvas.draw_text("e q", (page.right() - 6, 24), 100, FigureLabel::Cluster.text(lang));
-    let api_rect = draw_control_plane(canvas, &processes, inner.with_y_and_height(35, 137));
+    let (api_rect, api_runs) =
+        draw_control_plane(canvas, &processes, inner.with_y_and_height(35, 137));
     for (node, column) in workers() {
         draw_worker_node(
             canvas,
@@ -59,6 +60,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             &processes,
             column.with_y_and_height(column.y, end - column.y),
             api_rect,
+            api_runs,
         );
         parts::draw_pods(canvas, cx, (&cluster, node), area(column));
         machines::draw_down_marker(canvas, node, column.with_y_and_height(column.y + 34, 64));
@@ -194,7 +196,8 @@ fn draw_worker_node(
     node: &NodeView,
     processes: &[ProcessView],
     rect: Rect,
-    (api_rect, api_runs): (Rect, bool),
+    api_rect: Rect,
+    api_runs: bool,
 ) {
     let is_special = machines::is_down(node) || node.fault == Some(MachineFault::Cut);
     let status = machines::status_text(canvas, node);

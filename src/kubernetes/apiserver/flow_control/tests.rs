@@ -8,7 +8,9 @@ fn admit_test_request(
     fairness: &mut FlowController,
     call: u64,
     user: &'static str,
-    (verb, kind, namespace): (&'static str, Kind, &'static str),
+    verb: &'static str,
+    kind: Kind,
+    namespace: &'static str,
 ) -> (String, SeatAssignment, FlowDecision) {
     let identity = authenticate(&user.into()).expect("a name");
     let request =
@@ -26,11 +28,11 @@ fn default_schemas_assign_upstream_priority_levels() {
     for level in [("system", 74), ("leader-election", 25), ("workload-low", 245), ("exempt", 0)] {
         assert!(limits.contains(&level), "{level:?} in {limits:?}");
     }
-    let mut check = |user, request, level: &str| {
+    let mut check = |user, (verb, kind, namespace), level: &str| {
         assert_eq!(
-            admit_test_request(&mut fairness, 0, user, request).0,
+            admit_test_request(&mut fairness, 0, user, verb, kind, namespace).0,
             level,
-            "{user} {request:?}"
+            "{user} {verb} {kind:?}"
         );
     };
     check("system:node:n1", ("update", Kind::Lease, "kube-node-lease"), "node-high");
@@ -46,11 +48,17 @@ fn default_schemas_assign_upstream_priority_levels() {
 #[test]
 fn flooding_flow_does_not_starve_other_flows_in_its_level() {
     let mut fairness = FlowController::with_defaults(60);
-    let list = ("list", Kind::Pod, "");
     let mut seats = Vec::new();
     let mut rejected = 0;
     for call in 0..1000 {
-        match admit_test_request(&mut fairness, call, "system:serviceaccount:a:flood", list) {
+        match admit_test_request(
+            &mut fairness,
+            call,
+            "system:serviceaccount:a:flood",
+            "list",
+            Kind::Pod,
+            "",
+        ) {
             (_, seat, FlowDecision::Execute) => seats.push(seat),
             (_, _, FlowDecision::Queue) => {}
             (_, _, FlowDecision::Reject) => rejected += 1,
@@ -58,8 +66,14 @@ fn flooding_flow_does_not_starve_other_flows_in_its_level() {
     }
     // The flow can use six queues of 50 requests each.
     assert_eq!(seats.len() + 300 + rejected, 1000);
-    let (_, _, admitted) =
-        admit_test_request(&mut fairness, 1000, "system:serviceaccount:b:calm", list);
+    let (_, _, admitted) = admit_test_request(
+        &mut fairness,
+        1000,
+        "system:serviceaccount:b:calm",
+        "list",
+        Kind::Pod,
+        "",
+    );
     assert_eq!(admitted, FlowDecision::Queue);
     let dispatched: Vec<u64> =
         seats.into_iter().flat_map(|seat| fairness.release(SimTime::ZERO, seat)).collect();
@@ -79,7 +93,9 @@ fn busy_level_borrows_only_lendable_seats() {
             &mut fairness,
             call,
             "system:serviceaccount:a:flood",
-            ("list", Kind::Pod, ""),
+            "list",
+            Kind::Pod,
+            "",
         );
     }
     assert!(!fairness.adjust_borrowing(at(10)).is_empty());

@@ -19,6 +19,14 @@ use crate::images::commands::{CommandBehavior, LoopbackBind};
 use crate::images::crash::Crash;
 use crate::images::{Catalog, rules};
 
+/// The pod and sandbox of a container, and its index in the pod's spec.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ContainerLocation {
+    pub(super) pod: Uid,
+    pub(super) sandbox: SandboxId,
+    pub(super) index: ContainerIndex,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct ContainerProcess {
     pub(super) pod: Uid,
@@ -132,7 +140,7 @@ fn first_open_port(catalog: &Catalog, container: &Container) -> Option<i32> {
 impl ContainerProcess {
     /// Creates a container that has not started.
     pub(super) fn new(
-        (pod, sandbox, index): (Uid, SandboxId, ContainerIndex),
+        location: ContainerLocation,
         attempt: u32,
         model: Arc<AppModel>,
         spec: &Container,
@@ -142,9 +150,9 @@ impl ContainerProcess {
         let memory = model.memory.unwrap_or_else(|| rules::estimate_memory_bytes(catalog, spec));
         let background = model.idle_cpu_milli;
         ContainerProcess {
-            pod,
-            sandbox,
-            index,
+            pod: location.pod,
+            sandbox: location.sandbox,
+            index: location.index,
             attempt,
             model,
             behavior: None,
@@ -331,7 +339,8 @@ impl ContainerProcess {
     pub(super) fn enqueue_request(
         &mut self,
         now: SimTime,
-        (client, number): (Slot, u64),
+        client: Slot,
+        number: u64,
         slow: Span,
     ) -> Option<SimTime> {
         if self.hangs || self.queue.len() >= MAX_QUEUE_LEN {

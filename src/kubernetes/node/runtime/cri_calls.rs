@@ -15,7 +15,7 @@ use crate::wire::request_failure::FailureReason;
 use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
-use super::container_process::{CommandMode, ContainerProcess, PlannedExit};
+use super::container_process::{CommandMode, ContainerLocation, ContainerProcess, PlannedExit};
 use super::processes::HandlerKind;
 use crate::images::commands;
 use crate::images::crash::CrashKind;
@@ -155,10 +155,10 @@ impl Runtime {
             self.derive_model(&pod, index, &spec.image)
         };
         let container = ContainerId(self.allocate_id());
-        let ids = (pod.metadata.uid, id, index);
+        let location = ContainerLocation { pod: pod.metadata.uid, sandbox: id, index };
         let bounded = spec.bounded_by(&pod.spec);
         let mut process = ContainerProcess::new(
-            ids,
+            location,
             attempt,
             model,
             &bounded,

@@ -122,7 +122,8 @@ impl Runtime {
         if result == Ok(ProbeOutcome::Success)
             && delay <= MAX_STEADY_LATENCY
             && !is_volatile
-            && self.is_probe_success_stable(cx.now(), self.process_and_sandbox(id)?, kind, timeout)
+            && let (process, sandbox) = self.process_and_sandbox(id)?
+            && self.is_probe_success_stable(cx.now(), process, sandbox, kind, timeout)
         {
             self.report_steady_probe(cx, id, kind);
         }

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use crate::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus};
-use crate::api::{Pod, Str, Uid};
+use crate::api::{Pod, Str};
 use crate::kernel::{Shared, Span};
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, ContainerIndex, RunState, SandboxId};
+use crate::wire::cri::{ContainerId, ContainerIndex, RunState};
 use crate::wire::node_machine_messages::AppModel;
 
 use super::Runtime;
-use super::container_process::ContainerProcess;
+use super::container_process::{ContainerLocation, ContainerProcess};
 use super::cri_calls::SIGKILLED;
 
 /// The termination reason of an OOM kill.
@@ -36,7 +36,8 @@ impl Runtime {
         };
         let uid = pod.metadata.uid;
         let found = runs.into_iter().filter_map(|(index, status, state)| {
-            let id = self.restore_container((uid, sandbox, index), pod, (status, state))?;
+            let location = ContainerLocation { pod: uid, sandbox, index };
+            let id = self.restore_container(location, pod, status, state)?;
             Some((index, id))
         });
         found.collect()
@@ -75,25 +76,26 @@ impl Runtime {
 
     fn restore_container(
         &mut self,
-        ids: (Uid, SandboxId, ContainerIndex),
+        location: ContainerLocation,
         pod: &Pod,
-        (status, state): (&ContainerStatus, RunState),
+        status: &ContainerStatus,
+        state: RunState,
     ) -> Option<ContainerId> {
-        let spec = ids.2.of(&pod.spec)?;
+        let spec = location.index.of(&pod.spec)?;
         self.images.insert(spec.image.clone());
-        let base = self.steady_state_model(pod, ids.2);
+        let base = self.steady_state_model(pod, location.index);
         let mut model = AppModel { listens_after: Span::ZERO, ..base };
         if status.ready {
             // A container that was reported as ready is treated as serving requests, even if its command
             // suggests otherwise.
-            let plain = self.model_without_command(pod, ids.2);
+            let plain = self.model_without_command(pod, location.index);
             (model.ports, model.runs_for) = (plain.ports.clone(), plain.runs_for);
             model.ready_after = Span::ZERO;
         }
         let model = Arc::new(model);
         let attempt = u32::try_from(status.restart_count).unwrap_or(0);
         let mut process = ContainerProcess::new(
-            ids,
+            location,
             attempt,
             model,
             spec,
@@ -109,7 +111,7 @@ impl Runtime {
         }
         let id = ContainerId(self.allocate_id());
         self.containers.insert(id, Shared::new(process));
-        if let Some(sandbox) = self.sandboxes.get_mut(&ids.1) {
+        if let Some(sandbox) = self.sandboxes.get_mut(&location.sandbox) {
             sandbox.containers.push(id);
         }
         Some(id)

@@ -23,7 +23,8 @@ impl Runtime {
     pub(super) fn is_probe_success_stable(
         &self,
         now: SimTime,
-        (process, sandbox): (&ContainerProcess, &Sandbox),
+        process: &ContainerProcess,
+        sandbox: &Sandbox,
         kind: ProbeKind,
         timeout: Span,
     ) -> bool {

@@ -8,9 +8,10 @@ fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
     spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(limit_milli));
     let model =
         AppModel { cpu_per_request: Span::millis(10), idle_cpu_milli: 0, ..AppModel::default() };
-    let ids = (Uid::new(1), SandboxId(1), ContainerIndex(0));
+    let location =
+        ContainerLocation { pod: Uid::new(1), sandbox: SandboxId(1), index: ContainerIndex(0) };
     let mut process =
-        ContainerProcess::new(ids, 0, Arc::new(model), &spec, 4000, Catalog::built_in());
+        ContainerProcess::new(location, 0, Arc::new(model), &spec, 4000, Catalog::built_in());
     process.mark_running(SimTime::ZERO);
     process
 }
@@ -19,7 +20,7 @@ fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
 fn send_requests(process: &mut ContainerProcess, gap: Span) {
     let mut now = SimTime::from_secs(2);
     while now < SimTime::from_secs(3) {
-        process.enqueue_request(now, (Slot(9), 0), Span::ZERO);
+        process.enqueue_request(now, Slot(9), 0, Span::ZERO);
         now += gap;
     }
 }

@@ -181,7 +181,7 @@ impl Runtime {
         if !process.hangs && (process.has_error_statuses || is_first_url) {
             return self.serve_url(cx, id, serve, is_first_url);
         }
-        if enqueue(cx, (id, process), (client, request), slow) {
+        if enqueue(cx, id, process, client, request, slow) {
             let sandbox = process.sandbox;
             self.wake_probes(cx, sandbox);
         }
@@ -268,7 +268,7 @@ impl Runtime {
             );
             return;
         };
-        if enqueue(cx, (id, process), (client, request), slow) {
+        if enqueue(cx, id, process, client, request, slow) {
             self.wake_pod_probes(cx, id);
         }
     }
@@ -339,13 +339,15 @@ impl Runtime {
 /// Queues a client's request. Returns whether the queue is so long that probes may time out.
 fn enqueue(
     cx: &mut Cx<'_>,
-    (id, process): (ContainerId, &mut ContainerProcess),
-    request: (Slot, u64),
+    id: ContainerId,
+    process: &mut ContainerProcess,
+    client: Slot,
+    request: u64,
     slow: crate::kernel::Span,
 ) -> bool {
     let now = cx.now();
     if let Some(done_at) =
-        process.enqueue_request(now, request, slow).filter(|_| !process.done.armed())
+        process.enqueue_request(now, client, request, slow).filter(|_| !process.done.armed())
     {
         process.done.arm(cx, done_at.since(now), |ticket| {
             RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into()

@@ -138,12 +138,15 @@ impl Runtime {
         &mut self,
         cx: &mut Cx<'_>,
         id: ContainerId,
-        request: (&HttpRequest<'_>, i32),
+        request: &HttpRequest<'_>,
+        port: i32,
         response: &HttpResponse,
     ) -> Option<()> {
-        let line = self.server_process(cx.now(), id)?.request_log(request.0, response)?;
+        let line = self.server_process(cx.now(), id)?.request_log(request, response)?;
         let path = match self.nginx_of(id) {
-            Some(nginx) => nginx.access_log(request, &|path| self.is_in_volume(id, path))?,
+            Some(nginx) => {
+                nginx.access_log((request, port), &|path| self.is_in_volume(id, path))?
+            }
             None => String::new(),
         };
         // Call `append_log` even if the line goes to a file, so that the request is counted as logged.
@@ -303,7 +306,7 @@ impl Runtime {
                 if let Some((response, (request, _))) =
                     response.as_ref().filter(is_known).zip(http_request(&exchange))
                 {
-                    self.log_request(cx, call.container, (&request, port), response);
+                    self.log_request(cx, call.container, &request, port, response);
                 }
                 let unknown = || NetworkReply::NotSimulated(exchange.destination().0.to_owned());
                 exchange.reply(

@@ -333,7 +333,7 @@ impl Runtime {
             self.wake_probes(cx, sandbox);
         }
         if let Some(response) = &known {
-            self.log_request(cx, id, (&request, target.port), response);
+            self.log_request(cx, id, &request, target.port, response);
         }
         let response = known.or_else(|| {
             let text = format!(

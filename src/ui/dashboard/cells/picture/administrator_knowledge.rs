@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::machine_with_pods::CellRect;
 
 /// Draws the administrator's current activity in a three-row box.
@@ -29,7 +29,7 @@ pub(super) fn draw_administrator(
 /// Draws the administrator's current activity, in the warning colour while they are asleep.
 fn draw_activity(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     person: &AdministratorView,
 ) {
@@ -71,11 +71,11 @@ pub(super) fn draw_container_summary(
 /// Draws a machine's last known state in two rows above it.
 pub(super) fn draw_last_known_state(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
-    entry: (&NodeView, &LastKnownMachineState),
+    node: &NodeView,
+    knowledge: &LastKnownMachineState,
 ) {
-    let (node, knowledge) = entry;
     let tint = if knowledge.is_wrong { Tint::Wait } else { Tint::Quiet };
     let end = canvas.draw_text(x, y, &truncate(&node.name, available_width), Tint::Text);
     canvas.add_selectable_region((x, y), (end - x, 1), &node.target);
@@ -117,7 +117,8 @@ pub(super) fn draw_last_known_states(
             canvas,
             (rect.x + 2, y),
             rect.width.saturating_sub(4),
-            (node, knowledge),
+            node,
+            knowledge,
         );
     }
     draw_stale_address_tables(canvas, person, rects);

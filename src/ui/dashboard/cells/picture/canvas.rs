@@ -12,6 +12,11 @@ use crate::dashboard::screen_model::{AnimationState, Focus};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::ui_texts::Lang;
 
+/// The column and row of a cell.
+pub(super) type Point = (usize, usize);
+/// A width and a height, in cells.
+pub(super) type Size = (usize, usize);
+
 /// A screen region with cell-level drawing operations.
 pub(in crate::dashboard::cells) struct PictureCanvas<'a> {
     pub(in crate::dashboard::cells) buffer: &'a mut Buffer,
@@ -45,7 +50,7 @@ impl PictureCanvas<'_> {
     }
 
     /// Whether no character has been drawn in a rectangle.
-    pub(super) fn is_blank(&self, (x, y): (usize, usize), (width, height): (usize, usize)) -> bool {
+    pub(super) fn is_blank(&self, (x, y): Point, (width, height): Size) -> bool {
         let offset = |start: u16, value: usize| {
             start.saturating_add(u16::try_from(value).unwrap_or(u16::MAX))
         };
@@ -83,7 +88,7 @@ impl PictureCanvas<'_> {
 
     fn write_tinted_text(
         &mut self,
-        (x, y): (usize, usize),
+        (x, y): Point,
         text: &str,
         tint: Tint,
         background: Option<Tint>,
@@ -130,8 +135,8 @@ impl PictureCanvas<'_> {
     /// Fills a rectangle with a background colour.
     pub(super) fn fill_background(
         &mut self,
-        (x, y): (usize, usize),
-        (width, height): (usize, usize),
+        (x, y): Point,
+        (width, height): Size,
         background: Tint,
     ) {
         let blank = " ".repeat(width);
@@ -142,8 +147,8 @@ impl PictureCanvas<'_> {
 
     pub(super) fn draw_border(
         &mut self,
-        (x, y): (usize, usize),
-        (width, height): (usize, usize),
+        (x, y): Point,
+        (width, height): Size,
         tint: Tint,
         dashed: bool,
     ) {
@@ -158,13 +163,7 @@ impl PictureCanvas<'_> {
     }
 
     /// Draws a bar across a blocked connection, labelled with the reason.
-    pub(super) fn draw_barrier(
-        &mut self,
-        (x, y): (usize, usize),
-        length: usize,
-        sign: &str,
-        label: &str,
-    ) {
+    pub(super) fn draw_barrier(&mut self, (x, y): Point, length: usize, sign: &str, label: &str) {
         let full = format!(" {sign} {label} ");
         let text = if display_width(&full) <= length { full } else { format!(" {sign} ") };
         let left = length.saturating_sub(display_width(&text)) / 2;
@@ -186,8 +185,8 @@ impl PictureCanvas<'_> {
     /// Makes a rectangle selectable, and highlights it if it is selected.
     pub(super) fn add_selectable_region(
         &mut self,
-        (x, y): (usize, usize),
-        (width, height): (usize, usize),
+        (x, y): Point,
+        (width, height): Size,
         target: &Target,
     ) {
         let number = |value: usize| u16::try_from(value).unwrap_or(u16::MAX);

@@ -12,7 +12,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::MAX_DETAILED_MACHINES;
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::layer_shapes::{
     BorderChars, draw_card, draw_missing_card, draw_tile, draw_vertical_wire, draw_wire, state_tint,
 };
@@ -232,7 +232,7 @@ fn distribute_rows(count: usize, (top, rows): (usize, usize), middle: usize) -> 
     (0..count).map(|number| first + number * step).collect()
 }
 
-fn draw_hidden_count(canvas: &mut PictureCanvas<'_>, (x, y): (usize, usize), count: usize) {
+fn draw_hidden_count(canvas: &mut PictureCanvas<'_>, (x, y): Point, count: usize) {
     canvas.draw_text(
         x,
         y,

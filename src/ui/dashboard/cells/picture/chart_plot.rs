@@ -7,7 +7,7 @@ use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 
 /// Maps times to screen columns.
 #[derive(Clone, Copy, Debug)]
@@ -94,11 +94,7 @@ impl ValueScale {
 }
 
 /// Draws a plot's name and current values. Returns the column after them.
-pub(super) fn draw_title(
-    canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    plot: &Plot,
-) -> usize {
+pub(super) fn draw_title(canvas: &mut PictureCanvas<'_>, (x, y): Point, plot: &Plot) -> usize {
     let name = truncate(&plot.title, canvas.width() / 3);
     let mut x = canvas.draw_text(x, y, &name, Tint::Loud) + 2;
     let Some(desired) = &plot.desired else {

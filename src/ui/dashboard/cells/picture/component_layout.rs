@@ -13,7 +13,7 @@ use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
 
 use super::MAX_DETAILED_MACHINES;
 use super::api_server_connections::{draw_connection, fault_icon};
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::layer_shapes::{BorderChars, draw_card, draw_outline, state_tint};
 use super::machine_with_pods::{CellRect, draw_machine};
 use super::medium_cluster_layout::draw_status_summary;
@@ -275,7 +275,7 @@ fn draw_worker_node(
         components.startup.as_ref().filter(|startup| startup.node.as_ref() == Some(&node.name));
     let step = startup.and_then(PodStartup::current_step);
     let program = |canvas: &mut PictureCanvas<'_>,
-                   (x, y): (usize, usize),
+                   (x, y): Point,
                    name: &str,
                    (is_busy, has_failed): (bool, bool)| {
         let name = truncate(name, (rect.x + rect.width).saturating_sub(x + 2));

@@ -9,7 +9,7 @@ use crate::narration::number_format::format_timestamp;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::election::ElectionStep;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::view_frame::PictureBounds;
 
 /// The first column after the timestamps.
@@ -63,7 +63,7 @@ pub(super) fn draw_diagram(
 
 fn draw_local_step(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     lanes: &[usize],
     row: &ElectionRow,
 ) {
@@ -82,7 +82,7 @@ fn draw_local_step(
 /// Draws the messages between the member at `x` and its peers as one line.
 fn draw_messages(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     lanes: &[usize],
     row: &ElectionRow,
 ) {

@@ -8,7 +8,7 @@ use crate::narration::number_format;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point, Size};
 use super::medium_cluster_layout::draw_pending_count;
 use super::reported_node_status::draw_etcd_icons;
 use super::request_routes::{client_rows, draw_clients};
@@ -60,7 +60,7 @@ pub(super) fn draw_large_cluster(
 /// Shows how many of a zone's nodes are Ready and how many are Unknown.
 fn draw_zone_header(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     zone: &ZoneView,
 ) {
@@ -88,7 +88,7 @@ fn draw_zone_header(
 /// Draws a zone's connection, which is shown as blocked if most of its machines are partitioned.
 fn draw_zone_connection(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     zone: &ZoneView,
 ) {
@@ -121,8 +121,8 @@ const MACHINE_SIZES: [(usize, usize); 7] = [(8, 4), (7, 3), (6, 3), (5, 3), (4, 
 
 fn draw_machines(
     canvas: &mut PictureCanvas<'_>,
-    at: (usize, usize),
-    (width, height): (usize, usize),
+    at: Point,
+    (width, height): Size,
     nodes: &[Option<&NodeView>],
 ) {
     // Use the largest size that fits.
@@ -141,9 +141,9 @@ fn draw_machines(
 /// Draws one square per machine, labelling unhealthy ones if the name fits.
 fn draw_squares(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     area_width: usize,
-    (across, down): (usize, usize),
+    (across, down): Size,
     nodes: &[Option<&NodeView>],
 ) {
     let row = (area_width / across).max(1);
@@ -175,7 +175,7 @@ fn draw_squares(
 /// Draws two machines per cell, each half in its own colour.
 fn draw_half_cells(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     width: usize,
     nodes: &[Option<&NodeView>],
 ) {
@@ -198,8 +198,8 @@ const EIGHT_DOT_MASKS: &[u32] = &[1, 2, 4, 64, 8, 16, 32, 128];
 /// Draws four or eight machines per cell. An unavailable machine leaves a gap.
 fn draw_dots(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
-    (width, height): (usize, usize),
+    (x, y): Point,
+    (width, height): Size,
     nodes: &[Option<&NodeView>],
 ) {
     // If even dots don't fit, each dot shows the worst state of several machines.

@@ -4,7 +4,7 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ElementState, ObjectCard, PodOrClientTile, WireState};
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::machine_with_pods::CellRect;
 
 /// The characters of a box border: horizontal, vertical, and the corners clockwise from the top left.
@@ -166,7 +166,7 @@ pub(super) const fn tile_style(state: ElementState) -> (&'static str, Tint, Opti
 /// Draws a pod as a tile. A client is not an API object and is drawn as plain text.
 pub(super) fn draw_tile(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     width: usize,
     tile: &PodOrClientTile,
     text: &str,

@@ -10,7 +10,7 @@ use crate::dashboard::picture::{
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 
 /// A rectangle on the canvas, in cells.
 #[derive(Clone, Copy, Debug)]
@@ -185,7 +185,7 @@ fn tile_width(pod: &PodView) -> usize {
 /// A running pod is filled, a starting pod fills from the left, and a deleted pod is hollow.
 fn draw_pod_tile(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     columns: usize,
     &(pod, count): &PodGroup<'_>,
     wait: Option<&Countdown>,

@@ -14,7 +14,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::administrator_knowledge;
 use super::api_server_connections::fault_icon;
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::reported_node_status::{draw_grace_period, draw_status_band};
 use super::request_routes::{client_rows, draw_clients};
 use super::small_cluster_layout::draw_write_barrier;
@@ -131,7 +131,7 @@ pub(super) fn draw_status_summary(
 /// Draws the number of unscheduled pods and the reason. Returns the column after the text.
 pub(super) fn draw_pending_count(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     cluster: &ClusterPicture,
 ) -> usize {
     let Some(first) = cluster.waiting.first() else { return x };
@@ -198,7 +198,7 @@ fn draw_as_cards(
 
 fn draw_node_card(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     cards: CardLayout,
     node: &NodeView,
 ) {

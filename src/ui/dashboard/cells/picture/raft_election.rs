@@ -9,7 +9,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::ElectionText;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 use super::election_diagram::draw_diagram;
 use super::reported_node_status::member_icon;
 use super::view_frame::PictureBounds;
@@ -98,7 +98,7 @@ fn draw_summary(
 
 fn draw_member(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     width: usize,
     member: &ElectionMember,
     has_term: bool,
@@ -178,7 +178,7 @@ fn draw_member(
 /// Draws one mark for each voter, in the order of the members.
 fn draw_ballots(
     canvas: &mut PictureCanvas<'_>,
-    (mut x, y): (usize, usize),
+    (mut x, y): Point,
     width: usize,
     ballots: &[VoteMark],
 ) {

@@ -10,7 +10,7 @@ use crate::kernel::Span;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
-use super::canvas::PictureCanvas;
+use super::canvas::{PictureCanvas, Point};
 
 /// Draws the three-row band for the cluster status, node statuses and countdowns.
 pub(super) fn draw_status_band(
@@ -50,7 +50,7 @@ pub(super) fn draw_status_band(
 /// Draws the etcd members as icons when there is no space for their boxes.
 pub(super) fn draw_etcd_icons(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     members: &[EtcdMemberView],
     is_named: bool,
 ) {
@@ -121,7 +121,7 @@ fn draw_rollout_or_autoscaler(
 /// The countdown row may be narrower than `available_width`.
 pub(super) fn draw_node_status(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     below: usize,
     node: &NodeView,
@@ -163,7 +163,7 @@ pub(super) fn draw_node_status(
 /// Draws the next timeout of an unreachable node as a shrinking bar.
 pub(super) fn draw_countdown(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     cluster: &ClusterPicture,
     node: &NodeView,
@@ -187,7 +187,7 @@ const MIN_COUNTDOWN_BAR_WIDTH: usize = 3;
 /// Draws the time left until a node without heartbeats is marked Unknown, if that countdown runs.
 pub(super) fn draw_grace_period(
     canvas: &mut PictureCanvas<'_>,
-    (x, y): (usize, usize),
+    (x, y): Point,
     available_width: usize,
     node: &NodeView,
 ) {

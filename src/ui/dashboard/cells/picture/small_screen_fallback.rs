@@ -44,7 +44,8 @@ pub(super) fn draw_compact_cluster(
                     canvas,
                     (x, y),
                     node_width,
-                    (node, &knowledge),
+                    node,
+                    &knowledge,
                 );
             }
             None => {

@@ -14,6 +14,8 @@ use crate::wire::etcd::member_number;
 use super::Election;
 use super::row_texts::style_of;
 
+/// The index of a member, and the state of the arrow from it.
+type PeerArrow = (usize, ArrowState);
 /// A message that has not arrived after this long is shown as lost.
 const MAX_TRANSIT: Span = Span::secs(2);
 /// If not all rows of the diagram fit, this many of the latest vote refusals take priority over older ones.
@@ -295,7 +297,7 @@ impl RowBuilder<'_, '_> {
         (draft.row.peers, draft.row.is_answer) = (vec![(voter, state)], true);
     }
 
-    fn add_grant(&mut self, at: SimTime, round: Round, voter: (usize, ArrowState)) {
+    fn add_grant(&mut self, at: SimTime, round: Round, voter: PeerArrow) {
         let has_won = self.rounds.iter().any(|(other, _)| *other == Round { kind: None, ..round });
         let step = match round.kind {
             Some(VoteKind::PreVote) => Step::GrantsPreVote,
@@ -306,7 +308,7 @@ impl RowBuilder<'_, '_> {
     }
 
     /// Adds a response to the round's row for responses of the same kind, creating the row if needed.
-    fn add_answer(&mut self, at: SimTime, step: Step, round: Round, peer: (usize, ArrowState)) {
+    fn add_answer(&mut self, at: SimTime, step: Step, round: Round, peer: PeerArrow) {
         let mut since_request = (self.drafts.iter().enumerate().rev())
             .filter(|(_, draft)| draft.round == Some(round))
             .take_while(|(_, draft)| draft.row.step != Step::AsksPreVote);
