@@ -268,7 +268,7 @@ fn every_page_of_the_course_shows_what_its_text_states() {
     assert!(problems.is_empty(), "\n{}", problems.into_iter().collect::<Vec<_>>().join("\n"));
 }
 
-/// The label and text of the passage that the notes highlight.
+/// The text of the highlighted passage in the lesson notes.
 fn current_note(screen: &Screen) -> String {
     let blocks = screen.panels.iter().flat_map(|panel| &panel.page.blocks);
     let passages = blocks

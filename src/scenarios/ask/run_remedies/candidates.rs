@@ -96,7 +96,7 @@ impl Change {
     }
 }
 
-/// The latest of the commands' times, by which all their target objects exist.
+/// The time of the latest command. The target objects of all commands exist by then.
 pub(super) fn start_time(changes: &[Change]) -> Option<SimTime> {
     changes.iter().filter_map(Change::command).map(|(at, _)| at).max()
 }

@@ -64,7 +64,8 @@ impl Measurement {
         self.has_failed() || self.lost > 0
     }
 
-    /// Whether this run passes while `other` fails, or this run loses over 10% fewer requests than `other`.
+    /// Whether this run passes while `other` fails, or loses over 10% fewer requests than `other`. The drop
+    /// must be at least [`MIN_SAVED_REQUESTS`], unless this run loses no requests.
     pub(super) fn is_better_than(&self, other: &Measurement) -> bool {
         let saved = other.lost.saturating_sub(self.lost);
         let is_clear = saved >= MIN_SAVED_REQUESTS || self.lost == 0;

@@ -45,8 +45,8 @@ fn describe_request(line: &str) -> String {
     format!("{} {}{body}", request.method.value, request.path.value)
 }
 
-/// Each command of a journal that changed the cluster, unshortened, as JSON: the `text` that was typed,
-/// which is empty for a request of a real kubectl, and the recorded `requests`.
+/// Returns the journal's commands that changed the cluster as JSON, without truncation. Each entry has the
+/// typed `text` (empty for a request from a real kubectl) and the recorded `requests`.
 pub fn whole_commands(journal: &str) -> Value {
     let journal = Journal::parse(journal);
     let whole = |command: &JournalCommand| {

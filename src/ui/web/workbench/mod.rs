@@ -79,7 +79,8 @@ struct Activity {
     is_playing: bool,
     /// The remaining real time of the pause at the current step of an election.
     hold_millis: u64,
-    /// The frame that shows the result of a stage. Playback pauses there.
+    /// The time of the first frame that meets the scene's `shows` conditions. Playback pauses there. Set only
+    /// for a scene that has both `at` and `until`.
     result_at: Option<SimTime>,
     /// The steps that the scene defines, as opposed to those that the student added.
     given_steps: Vec<Step>,

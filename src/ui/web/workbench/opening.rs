@@ -101,8 +101,8 @@ impl Workbench {
         Ok(())
     }
 
-    /// The chart for the enclosing scene's period. `None` unless the open scene is a chart and overlaps that
-    /// period.
+    /// Builds a chart that covers both the open scene and `start..end`, the time range of the longer scene
+    /// that it belongs to. Returns `None` if the open scene is not a chart or does not overlap that range.
     fn whole_chart(&mut self, (start, end): (u64, u64)) -> Option<WholeChart> {
         let spec = &self.open.spec;
         if spec.kind != "chart" || spec.until < start || end <= spec.from {

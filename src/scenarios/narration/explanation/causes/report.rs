@@ -234,8 +234,8 @@ impl Causes {
         let is_misleading = is_misleading && (problem.object().is_some() || problem.is_loss(run));
         let causes = self.steps_of(problem, run, lang);
         if is_misleading {
-            // Keep the chain's first event and its reasons if it occurred after the step that caused the
-            // problem.
+            // Discard the misleading chain. Keep only its first event, with that event's reasons, if the
+            // event is a warning or an error and is not earlier than the step that caused the problem.
             let since = causes.first().map_or(SimTime::ZERO, |cause| cause.at);
             let effect = chain
                 .first()

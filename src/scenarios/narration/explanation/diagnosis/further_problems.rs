@@ -1,4 +1,4 @@
-//! Finds the problems that a diagnosis would reach only after the first one is repaired.
+//! Finds additional problems that the diagnosis would otherwise report only after the first problem is fixed.
 
 use crate::api::{Kind, Object, Pod, Service};
 use crate::simulation_texts::diagnosis::ObjectDiagnosis;

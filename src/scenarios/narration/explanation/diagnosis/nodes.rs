@@ -75,7 +75,7 @@ pub fn machine_fault(run: &Run, name: &str) -> Option<MachineFault> {
     }
 }
 
-/// Whether a node's Lease was renewed at most a third of the Lease duration ago. The kubelet's renewal
+/// Whether a node's Lease was renewed less than a third of the Lease duration ago. The kubelet's renewal
 /// interval is a quarter of that duration.
 fn has_recent_heartbeat(run: &Run, node: &str) -> bool {
     let stored = run.sim().world().find(Kind::Lease, &ObjectKey::new(NS_KUBE_NODE_LEASE, node));

@@ -1,5 +1,5 @@
-//! Compares budgets, autoscalers, NetworkPolicies, roles and tolerations by what they select and allow,
-//! whatever their names and spelling.
+//! Compares PodDisruptionBudgets, HorizontalPodAutoscalers, NetworkPolicies, RBAC roles and tolerations by
+//! what they select and allow, regardless of their names or how their manifests are written.
 
 use crate::api::network_policy::PolicyDirection;
 use crate::api::toleration::merge_tolerations;
