@@ -153,12 +153,28 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
 
 #[test]
 fn each_of_several_slow_disks_has_its_step_named_as_a_cause() {
-    let answer = run_ok(&["explain", "slow-disks"], &folder("several-slow-disks"));
-    let causes: Vec<&str> = answer.lines().filter(|line| line.contains("cause: ")).collect();
-    assert_eq!(causes.len(), 3, "{answer}");
-    for (cause, member) in causes.iter().zip(["etcd-5", "etcd-4", "etcd-3"]) {
-        assert!(cause.contains(member), "{answer}");
+    let dir = folder("several-slow-disks");
+    for subject in ["cluster", "etcd", "etcd-4"] {
+        let answer = run_ok(&["explain", "slow-disks", subject], &dir);
+        let causes: Vec<&str> = answer.split(" cause: ").skip(1).collect();
+        assert_eq!(causes.len(), 3, "{answer}");
+        for (cause, member) in causes.iter().zip(["etcd-5", "etcd-4", "etcd-3"]) {
+            assert!(cause.contains(member), "{answer}");
+        }
+        assert!(!answer.contains("together"), "{answer}");
     }
+}
+
+#[test]
+fn lost_lease_is_not_blamed_on_the_last_slow_disk_alone() {
+    let dir = folder("two-slow-disks");
+    let steps =
+        r#"(at: "60s", do: slow_disk(etcd(1), "3s")), (at: "70s", do: slow_disk(etcd(2), "3s"))"#;
+    let cluster = r#"(etcd: 5, nodes: [(name: "n", count: 1)])"#;
+    let text = format!(r#"(title: "t", until: "100s", cluster: {cluster}, steps: [{steps}])"#);
+    std::fs::write(dir.join("disks.ron"), text).unwrap();
+    let answer = run_ok(&["explain", "disks.ron", "scheduler", "--at", "95s"], &dir);
+    assert_contains_all(&answer, &["no scheduler leads", "the disk of etcd-1 takes 3 s"]);
 }
 
 #[test]

@@ -171,7 +171,7 @@ impl Problem {
         let count = count_problems(explanation, condition);
         if count > 1
             && finding.condition.is_per_process()
-            && !matches!(subject, Subject::Process(_) | Subject::Object(..))
+            && !matches!(subject, Subject::Object(..))
         {
             let symptom = Symptom::Processes(subject.clone(), condition, count);
             return Some(Problem { symptom, object: None, at });
@@ -216,6 +216,11 @@ impl Problem {
     /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
     pub(super) const fn is_diagnosed(&self) -> bool {
         matches!(self.symptom, Symptom::Diagnosis(..) | Symptom::Processes(..))
+    }
+
+    /// Whether several processes have the problem, each of which may have its own cause.
+    pub(super) const fn is_per_process(&self) -> bool {
+        matches!(self.symptom, Symptom::Processes(..))
     }
 
     /// The object that has the problem, if one does.

@@ -143,7 +143,7 @@ impl Causes {
                 problems.iter().filter_map(|problem| problem.label(run, lang)).collect();
             labels.dedup();
             let sentences = self.sentences(attribution, problems[0], run, lang);
-            let is_joint = sentences.len() > 1;
+            let is_joint = sentences.len() > 1 && !problems[0].is_per_process();
             lines.extend(sentences.into_iter().map(|cause| {
                 if groups.len() == 1 && !is_labeled || labels.is_empty() {
                     return cause;

@@ -198,9 +198,12 @@ impl Explainer<'_> {
         let condition = if self.now < STARTUP_TIME { Condition::Settling } else { condition };
         let stopped = self.stopped_processes(&members);
         let blocker = self.write_outage().or_else(|| self.denial(|user| user.ends_with(component)));
-        let blocker =
-            blocker.or_else(|| self.member_problems().pop().filter(|_| stopped.is_empty()));
-        let has_standby = stopped.len() < members.len() && blocker.is_none();
+        // The state does not show which faulty etcd member delays the Lease, so all of them are reported.
+        let blockers = match blocker {
+            None if stopped.is_empty() => self.member_problems(),
+            blocker => Vec::from_iter(blocker),
+        };
+        let has_standby = stopped.len() < members.len() && blockers.is_empty();
         let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
         // A process that has just started has not observed the Lease before, so it waits for the whole Lease
         // duration.
@@ -223,7 +226,7 @@ impl Explainer<'_> {
         };
         let finding =
             self.in_progress(key, &[]).waiting(wait).caused_by(start).classified(condition);
-        Some(finding.because(blocker).because(stopped))
+        Some(finding.because(blockers).because(stopped))
     }
 
     /// Why the controllers cannot act, if they cannot.
