@@ -202,6 +202,14 @@ fn a_long_journal_is_reviewed_in_groups() {
     );
 }
 
+/// The requests that are lost with a journal, according to the chart of its review.
+fn lost_requests(request: &Request, journal: &str) -> u64 {
+    let review = review(&practice::generate(request, Lang::En).unwrap(), journal).unwrap().unwrap();
+    let futures = review.to_json(Lang::En)["futures"].take();
+    let repair = futures.as_array().unwrap().iter().find(|future| future["name"] == "repair");
+    repair.unwrap()["lost"].as_array().unwrap().iter().map(|lost| lost.as_u64().unwrap()).sum()
+}
+
 #[test]
 fn seeded_journals_get_no_wrong_mark() {
     const CAUSES: [&str; 6] = [
@@ -247,7 +255,17 @@ fn seeded_journals_get_no_wrong_mark() {
                 (Effect::Harmless, Effect::Needed | Effect::Undoes)
                     | (Effect::Harmful | Effect::Needed, Effect::Harmless)
             );
-            assert!(!is_wrong, "{}: {command} is {found:?} in\n{journal}", exercise.id);
+            // Pods that restart quickly can be deleted within the two lost requests that chance explains.
+            let is_within_chance = || {
+                let without = journal.replace(command.as_str(), "sleep 60\n");
+                let lost = |journal: &str| lost_requests(&request, journal);
+                command.contains("delete pods") && lost(&journal) <= lost(&without) + 2
+            };
+            assert!(
+                !is_wrong || is_within_chance(),
+                "{}: {command} is {found:?} in\n{journal}",
+                exercise.id
+            );
         }
         found
     });

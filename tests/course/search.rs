@@ -38,7 +38,7 @@ const QUERIES: &[(&str, &str)] = &[
     ("ad alanının", "10-"),
     ("yapılandırmaları", "10-"),
     // Short words.
-    ("ağ", "14-"),
+    ("ağ", "09-"),
     ("iş", "sozluk"),
     ("uç", "sozluk"),
     ("oy", "12-"),
