@@ -336,6 +336,23 @@ fn playback_keeps_the_election_on_the_screen_up_to_the_scene_about_its_winner() 
 }
 
 #[test]
+fn playback_continues_past_the_return_of_the_quorum() {
+    // No member can win from 3m until the snapshot is restored at 5m.
+    let mut plan = Arc::unwrap_or_clone(common::load_builtin_plan("etcd-backup"));
+    plan.bookmarks.clear();
+    for frame_millis in [30, 400] {
+        let plan = Arc::new(plan.clone());
+        let mut app = open_plan("restore.ron".into(), None, plan, English::options());
+        keys(&mut app, "g 297s enter space");
+        let has_passed = (0..2_000).any(|_| {
+            app.tick(Span::millis(frame_millis));
+            app.current_branch().expect("a run").timeline.cursor().at > SimTime::from_secs(305)
+        });
+        assert!(has_passed, "{}", screen_text(&mut app));
+    }
+}
+
+#[test]
 fn notes_say_when_they_describe_another_seed() {
     for seed in [None, Some(2)] {
         let mut app = open_english("leader-election", 3, seed);

@@ -26,6 +26,9 @@ pub(in crate::app) struct ElectionPlayback {
     elapsed: Span,
     /// The remaining real time of the pause at the current step.
     hold: Span,
+    /// The time to which playback was rewound, and the time that it had reached before.
+    rewound_to: SimTime,
+    rewound_from: SimTime,
 }
 
 impl OpenScenario {
@@ -59,10 +62,12 @@ impl OpenScenario {
             return;
         }
         self.seek = None;
+        let rewound_from = self.now();
         self.timeline_mut().seek(start);
         (self.playing, self.fast_forward, self.pending_time) = (true, None, Span::ZERO);
         let hold = Election::shown(self.observation()).hold_at(start);
-        self.election = Some(ElectionPlayback { elapsed: Span::ZERO, hold });
+        self.election =
+            Some(ElectionPlayback { elapsed: Span::ZERO, hold, rewound_to: start, rewound_from });
     }
 
     /// Advances to `to`, but stops early at the next step of an election. Returns the real time for which to
@@ -114,11 +119,16 @@ impl OpenScenario {
             return PlaybackUpdate { needs_redraw: frame, ..PlaybackUpdate::default() };
         }
         let election = Election::shown(self.observation());
+        // The rewind can lead to a time before the quorum returned. If playback of the election
+        // stopped there, normal playback would find it again and rewind forever.
+        let has_advanced = self.now() >= playback.rewound_from
+            || election.phase.ended.is_some_and(|ended| ended > playback.rewound_to);
         let (opened, can_be_won) =
             (election.phase.opened, election.can_be_won(self.timeline().run()));
         let speed = if election.group == ElectionGroup::Etcd { RAFT_SPEED } else { LEASE_SPEED };
         let span = std::mem::replace(&mut self.pending_time, Span::ZERO).scaled(speed, 100);
-        let is_over = !can_be_won && self.next_pause_time(self.now() + NEAR_PAUSE).is_none();
+        let is_over =
+            has_advanced && !can_be_won && self.next_pause_time(self.now() + NEAR_PAUSE).is_none();
         if playback.elapsed >= PLAYBACK_TIMEOUT {
             (self.election, self.last_election) = (None, Some(opened));
         } else if is_over || self.now() >= self.timeline().end() || !self.is_picture_visible() {
