@@ -67,10 +67,7 @@ impl Investigation {
             return None;
         };
         Some(InvestigationResult {
-            remedies: Remedies {
-                has_faulty_step: causes.names_a_step(),
-                ..self.remedy_search.advance(events)?
-            },
+            remedies: self.remedy_search.advance(events)?,
             subject: self.subject.clone(),
             is_labeled: self.is_labeled,
             problems: self.problems.clone(),

@@ -31,6 +31,7 @@ use prova_observe as observe;
 use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
+use prova_wire as wire;
 
 mod answer;
 mod assumptions;

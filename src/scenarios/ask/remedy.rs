@@ -1,6 +1,7 @@
 //! The fixed list of changes that may make a failed experiment or run pass.
 
 pub(super) mod commands;
+pub(super) mod quota;
 pub(super) mod safety;
 pub(super) mod search;
 
@@ -223,35 +224,6 @@ pub(super) fn propose_scaling(
     survey::SCALABLE.contains(&owner.0).then_some(ProposedRemedy::Replicas { owner, hpa, count })
 }
 
-/// Proposes raising the quota limits listed in an "exceeded quota" message, so that `count` more objects like
-/// the rejected one can be admitted.
-///
-/// Source of the message: kubernetes/apiserver:pkg/admission/plugin/resourcequota/controller.go.
-pub(super) fn propose_quota_increases(
-    message: &str,
-    namespace: &Str,
-    count: usize,
-) -> Vec<ProposedRemedy> {
-    let parts = || {
-        let (name, rest) = message.split_once("exceeded quota: ")?.1.split_once(", requested: ")?;
-        let (requested, rest) = rest.split_once(", used: ")?;
-        Some((name, requested, rest.split_once(", limited: ")?.0))
-    };
-    let Some((name, requested, used)) = parts() else { return Vec::new() };
-    let raise = |(requested, used): (&str, &str)| {
-        let (resource, request) = requested.split_once('=')?;
-        let (request, used): (Quantity, Quantity) =
-            (request.parse().ok()?, used.split_once('=')?.1.parse().ok()?);
-        let hard = (0..count.max(1)).fold(used, |sum, _| sum.plus(request));
-        Some(ProposedRemedy::Quota {
-            key: ObjectKey::new(namespace.clone(), name),
-            resource: resource.to_owned(),
-            hard,
-        })
-    };
-    requested.split(',').zip(used.split(',')).filter_map(raise).collect()
-}
-
 /// Whether a rolling update is deadlocked because its surge pod cannot be scheduled on the same node as an
 /// old pod.
 fn is_surge_deadlocked(trial: &AskTrial, owner: &WorkloadId, shortage: &PodShortage) -> bool {
@@ -288,12 +260,9 @@ impl RemedyPlanner {
         (owner, shortage): (&WorkloadId, &PodShortage),
         count: usize,
     ) {
-        if let Some(message) = &shortage.rejection {
-            self.add_changes(propose_quota_increases(
-                message,
-                &owner.1.namespace,
-                count.saturating_sub(shortage.unschedulable.len()),
-            ));
+        if shortage.is_rejected {
+            let missing = count.saturating_sub(shortage.unschedulable.len());
+            self.add_changes(quota::propose_quota_for_pods(&trial.run, owner, missing));
         }
         let Some(pod) = shortage.unschedulable.first() else { return };
         let rules: Vec<usize> =

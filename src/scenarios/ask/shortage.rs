@@ -26,8 +26,8 @@ pub(super) struct PodShortage {
     /// The unschedulable pods. `message` is the scheduler's reason.
     pub(super) unschedulable: Vec<Arc<Pod>>,
     pub(super) message: Str,
-    /// The API server's reason for rejecting the workload's pods.
-    pub(super) rejection: Option<Str>,
+    /// Whether the API server rejects the workload's pods.
+    pub(super) is_rejected: bool,
     /// Whether the workload may regain its missing pods without intervention.
     pub(super) is_transient: bool,
 }
@@ -113,13 +113,12 @@ pub(super) fn diagnose_shortage(
         let text = localize!(lang, ProblemText::Pending, count = waiting.len(), why = reason);
         let created = waiting.iter().filter_map(|pod| pod.metadata.creation_timestamp);
         let since = created.map(|at| at.0).filter(|at| *at >= trial.start).min();
-        let rejection = rejection.map(|(_, message)| message);
         return Some(PodShortage {
             text,
             since,
             unschedulable: waiting,
             message,
-            rejection,
+            is_rejected: rejection.is_some(),
             is_transient: false,
         });
     }
@@ -130,12 +129,7 @@ pub(super) fn diagnose_shortage(
             message.split_once("is forbidden: ").map_or(message.as_str(), |(_, reason)| reason),
         );
         let text = localize!(lang, ProblemText::Refused, why = reason);
-        return Some(PodShortage {
-            text,
-            since: at,
-            rejection: Some(message),
-            ..PodShortage::default()
-        });
+        return Some(PodShortage { text, since: at, is_rejected: true, ..PodShortage::default() });
     }
     let plain =
         |text, is_transient| Some(PodShortage { text, is_transient, ..PodShortage::default() });

@@ -159,9 +159,119 @@ fn setting_is_offered_with_its_measured_effect_only_where_it_helps() {
         stdout_text(&prova(&args, &folder("replayed-settings")))
     };
     let text = explain(&["node-failure", "orders"]);
-    let remedy =
-        "--set default-unreachable-toleration-seconds=150: 846 requests lost instead of 1,161";
-    assert!(text.contains(remedy), "{text}");
+    let (_, remedies) = text.split_once("What would have helped").expect(&text);
+    let (words, rest) = remedies.split_once("\n    --set ").expect(&text);
+    let words = words.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(words.contains("evict pods after 150 s instead of 300 s: "), "{text}");
+    assert!(words.ends_with("lost instead of 794 (all clients: 846 instead of 1,161)"), "{text}");
+    assert!(rest.starts_with("default-unreachable-toleration-seconds=150\n"), "{text}");
     let text = explain(&["kubelet-certificate"]);
     assert!(!text.contains("--set node-monitor-grace-period"), "{text}");
+}
+
+#[test]
+fn no_wait_is_shortened_below_its_floor() {
+    let fields = format!(r#"until: "4m", {TRAFFIC}, expect: [requests(lost_at_most: 0)]"#);
+    let mut objects = shop(&json!({}));
+    objects[0]["spec"]["replicas"] = json!(1);
+    // The Recreate strategy rules out more replicas, so only settings remain.
+    objects[0]["spec"]["strategy"] = json!({"type": "Recreate"});
+    let mut scenario =
+        Scenario::new("floors", objects, &fields).step(60, r#"crash(host_of("deployment/web"))"#);
+    let settings = ["default-unreachable-toleration-seconds=100", "node-monitor-grace-period=38s"];
+    scenario.options.extend(settings.iter().flat_map(|one| ["--set", one]).map(str::to_owned));
+    let remedies = scenario.json(&["explain"])["remedies"].take();
+    let offered: Vec<&str> =
+        items(&remedies).iter().filter_map(|one| one["set"].as_str()).collect();
+    assert_eq!(
+        offered,
+        ["default-unreachable-toleration-seconds=30", "node-monitor-grace-period=20s"]
+    );
+}
+
+#[test]
+fn slow_pull_gets_no_faster_network() {
+    let fields =
+        format!(r#"until: "4m", cluster: (images: {{"shop/web": (size: "4Gi")}}), {TRAFFIC}"#);
+    let scenario = Scenario::new("pull", shop(&json!({})), &fields);
+    assert!(scenario.json(&["run"])["requests"]["lost"].as_u64() > Some(100));
+    assert!(!scenario.text(&["explain", "users"]).contains("--set"));
+}
+
+#[test]
+fn key_or_label_with_another_meaning_is_not_offered() {
+    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "db"}, "stringData": {"DB_HOST": "db"}});
+    let variable =
+        json!([{"name": "P", "valueFrom": {"secretKeyRef": {"name": "db", "key": "DB_PORT"}}}]);
+    let mut other_architecture = deployment("web", &json!({}));
+    other_architecture["spec"]["template"]["spec"]["nodeSelector"] =
+        json!({"kubernetes.io/arch": "arm64"});
+    let cases = [
+        vec![deployment("web", &json!({"env": variable})), secret],
+        vec![other_architecture],
+        vec![deployment("web", &json!({})), service("payments", "payments", 80)],
+    ];
+    for objects in cases {
+        let scenario = Scenario::new("meaning", objects, r#"until: "2m""#);
+        assert_eq!(scenario.json(&["run"])["status"], "failed");
+        assert_eq!(remedy_texts(&scenario), [""; 0]);
+    }
+}
+
+#[test]
+fn rehearsed_fault_gets_no_advice_that_only_postpones_it() {
+    let limited = json!({"resources": {"limits": {"memory": "128Mi"}}});
+    let fields = r#"until: "2m", traffic: [(name: "users", service: "web", rate: constant(50), start: "45s")],
+        cluster: (images: {"shop/web": (stop: "50ms")})"#;
+    let cases = [
+        (r#"memory_leak(of: "deployment/web", by: "150Mi", over: "20s")"#, "limits.memory of"),
+        (r#"scale("deployment/web", 0)"#, "preStop hook that"),
+    ];
+    for (step, advice) in cases {
+        let scenario = Scenario::new("postponed", shop(&limited), fields).step(100, step);
+        let text = scenario.text(&["explain", "users"]);
+        assert!(text.contains("cause: at 100"), "{text}");
+        assert!(!text.contains(advice) && !text.contains("correct the step"), "{text}");
+    }
+}
+
+#[test]
+fn each_client_gets_only_the_remedy_for_its_own_losses() {
+    let objects =
+        ["web", "api"].map(|name| [deployment(name, &json!({})), service(name, name, 81)]);
+    let fields = r#"until: "2m", traffic: [(name: "few", service: "web", rate: constant(1), start: "45s"),
+        (name: "many", service: "api", rate: constant(30), start: "45s")]"#;
+    let scenario = Scenario::new("clients", objects.concat(), fields);
+    for (subject, service) in [("few", "web"), ("many", "api"), ("service/web", "web")] {
+        let remedies = scenario.json(&["explain", subject])["remedies"].take();
+        let [remedy] = items(&remedies) else { panic!("{subject}: {remedies}") };
+        let text = remedy["text"].as_str().unwrap();
+        assert!(text.contains(&format!("targetPort of service/{service} to 80:")), "{text}");
+        assert_eq!(text.contains(": 0 requests lost instead of"), !subject.contains('/'), "{text}");
+        assert_eq!(scenario.with_remedy(remedy).json(&["run"])["requests"]["lost"], remedy["lost"]);
+    }
+}
+
+#[test]
+fn workload_gets_its_remedy_although_another_one_still_fails_the_run() {
+    let probe = json!({"readinessProbe": {"tcpSocket": {"port": 81}}});
+    let objects = vec![deployment("web", &probe), deployment("api", &probe)];
+    let scenario = Scenario::new("workloads", objects, r#"until: "2m""#);
+    let remedies = scenario.json(&["explain", "deployment/web"])["remedies"].take();
+    let [remedy] = items(&remedies) else { panic!("{remedies}") };
+    let effect =
+        "of deployment/web to 80: this repairs deployment/web; the run still does not pass";
+    assert!(remedy["text"].as_str().unwrap().ends_with(effect), "{remedy}");
+    let repaired = scenario.with_remedy(remedy);
+    assert_eq!(repaired.json(&["explain", "deployment/web"])["diagnosis"], json!([]));
+    assert_eq!(repaired.json(&["run"])["status"], "failed");
+}
+
+#[test]
+fn quota_is_raised_for_the_missing_pods() {
+    let quota = json!({"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team"},
+        "spec": {"hard": {"requests.cpu": "500m"}}});
+    let web = deployment("web", &json!({"resources": {"requests": {"cpu": "400m"}}}));
+    let scenario = Scenario::new("quota", vec![quota, web], r#"until: "2m""#);
+    assert_best_passes(&scenario, &["raise requests.cpu of quota default/team to 800m"]);
 }

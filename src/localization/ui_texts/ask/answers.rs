@@ -393,6 +393,30 @@ crate::texts! {
         },
         SetField { tr: "{object} için {field} değerini {value} yapın", en: "set {field} of {object} to {value}" },
         AddProbe { tr: "{object} podlarına bir {probe} ekleyin", en: "give {object} a {probe}" },
+        EvictSooner { tr: "podları {old} yerine {new} sonra tahliye edin", en: "evict pods after {new} instead of {old}" },
+        EvictNotReadySooner {
+            tr: "hazır olmayan düğümdeki podları {old} yerine {new} sonra tahliye edin",
+            en: "evict pods from a NotReady node after {new} instead of {old}",
+        },
+        ShorterGracePeriod { tr: "düğümü {old} yerine {new} sonra Unknown sayın", en: "mark a node Unknown after {new} instead of {old}" },
+        ShorterLease { tr: "{component} için Lease süresini {old} yerine {new} yapın", en: "let the Lease of {component} expire after {new} instead of {old}" },
+        ShorterElectionTimeout { tr: "etcd'nin seçim zaman aşımını {old} yerine {new} yapın", en: "shorten etcd's election timeout from {old} to {new}" },
+        HigherEvictionRate {
+            tr: "tahliye hızını saniyede {old} yerine {new} düğüm yapın",
+            en: "raise the eviction rate from {old} to {new} nodes per second",
+        },
+        ShorterPressure {
+            tr: "düğümün baskı durumunu {old} yerine {new} sonra kaldırın",
+            en: "clear a node's pressure condition after {new} instead of {old}",
+        },
+        ShorterStabilization {
+            tr: "pod sayısını azaltmadan önce {old} yerine {new} bekleyin",
+            en: "let an autoscaler remove pods after {new} instead of {old}",
+        },
+        ShorterScaleDown {
+            tr: "düğüm kaldırmadan önce {old} yerine {new} bekleyin",
+            en: "let the cluster autoscaler wait {new} instead of {old} before it removes a node",
+        },
         Helped { tr: "İşe yarayan değişiklikler (denendi):", en: "What would have helped (replayed):" },
         Effect { tr: "{change}: {effect}", en: "{change}: {effect}" },
         Command { tr: "{at} anında: {command}", en: "at {at}: {command}" },
@@ -401,9 +425,10 @@ crate::texts! {
         PassesWithFewerLost { tr: "koşu geçiyor; {before} yerine {after} istek kayboluyor", en: "the run passes, with {after} request(s) lost instead of {before}" },
         StillFails { tr: "{effect}; koşu yine de geçmiyor", en: "{effect}; the run still does not pass" },
         OfAllClients { tr: "{effect} (bütün istemcilerde)", en: "{effect} (all clients)" },
-        OtherExpectations { tr: "{effect}; senaryonun beklentileri buna göre değişmeli", en: "{effect}; the scenario's expectations would have to change" },
+        WithTotal { tr: "{effect} (bütün istemcilerde {before} yerine {after})", en: "{effect} (all clients: {after} instead of {before})" },
+        Repairs { tr: "{object} düzeliyor", en: "this repairs {object}" },
         NothingHelps { tr: "{count} değişiklik denendi; hiçbiri koşuyu geçirmiyor ya da istek kaybını azaltmıyor.", en: "{count} change(s) (was|were) tried, and none makes the whole run pass or saves requests." },
-        CorrectTheStep { tr: "{remark} Bir adımı geri alan değişiklikler denenmez: soruna yol açan adımı düzeltin.", en: "{remark} A change that undoes a step is not tried: correct the step that causes the problem." },
+        NothingSolves { tr: "{count} değişiklik denendi; hiçbiri bu sorunu gidermiyor.", en: "{count} change(s) (was|were) tried, and none solves this problem." },
         SearchLimited { tr: "Bu koşu, olası değişikliklerin hepsini denemek için fazla büyük.", en: "This run is too large to try every possible change." },
         Reverted {
             tr: "{change}; ancak bunu {controller} üzerinden yapın, yoksa değişiklik geri alınır",

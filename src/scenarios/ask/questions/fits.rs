@@ -6,14 +6,15 @@ mod manifests;
 
 use serde_json::{Value, json};
 
-use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::api::{Job, Kind, Object, ObjectKey, Str};
 use crate::ask::answer::{AnswerAssumption, Experiment, QuestionAnswer, answer_experiments};
 use crate::ask::manifest_values::redact_values;
 use crate::ask::outcome::{
     ExperimentOutcome, WorkloadImpact, WorkloadResult, recovery_expectations,
     with_pending_pods_check, workload_row,
 };
-use crate::ask::remedy::{RemedyPlanner, propose_quota_increases};
+use crate::ask::remedy::RemedyPlanner;
+use crate::ask::remedy::quota::propose_quota_for_object;
 use crate::ask::script::{ScriptAction, format_object_ref, quote_ron_string};
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::survey::{SCALABLE, SurveyedWorkload, WorkloadClass};
@@ -217,10 +218,9 @@ impl FitExperiment {
                 problem,
                 truncate_lines(line),
             );
-            let namespace = self.rejected_object_namespace(line).into_iter();
-            planner.add_changes(
-                namespace.flat_map(|namespace| propose_quota_increases(line, namespace, 1)),
-            );
+        }
+        for object in self.written_objects().filter(|_| !errors.is_empty()) {
+            planner.add_changes(propose_quota_for_object(&trial.run, object));
         }
         let is_reported = |workload: &&SurveyedWorkload| {
             model.get(workload.owner.0, &workload.owner.1).is_some()
@@ -278,15 +278,15 @@ impl FitExperiment {
         outcome.remedies = planner.into_changes(trial);
     }
 
-    /// Returns the namespace of the object that is mentioned in a line of error output.
-    fn rejected_object_namespace(&self, line: &str) -> Option<&Str> {
-        let named = self.objects.iter().find(|object| {
-            let suffix = if object.kind() == Kind::CronJob { "-manual" } else { "" };
-            ["", suffix]
-                .iter()
-                .any(|ending| line.contains(&format!("\"{}{ending}\"", object.meta().name)))
+    /// The objects of the manifests, and the Job that is created from each CronJob.
+    fn written_objects(&self) -> impl Iterator<Item = Object> {
+        let cron_jobs = self.objects.iter().filter(|object| object.kind() == Kind::CronJob);
+        let jobs = cron_jobs.map(|cron_job| {
+            let mut metadata = cron_job.meta().clone();
+            metadata.name = format!("{}-manual", metadata.name).into();
+            Object::from(Job { metadata, ..Job::default() })
         });
-        named.map(|object| &object.meta().namespace)
+        self.objects.iter().cloned().chain(jobs)
     }
 }
 

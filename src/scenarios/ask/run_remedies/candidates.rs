@@ -7,35 +7,36 @@ use serde_json::{Value, json};
 use crate::api::{Kind, Object, ObjectKey, PodDisruptionBudget, Resource as _};
 use crate::ask::criteria::roles::{has_volume_claim, is_database};
 use crate::ask::remedy::commands::{kubectl_step, object_arguments};
+use crate::ask::remedy::quota::propose_quota_for_pods;
 use crate::ask::remedy::safety::{propose_redundancy, replace_if_unsafe};
-use crate::ask::remedy::{ProposedRemedy, find_hpa, propose_quota_increases, propose_scaling};
+use crate::ask::remedy::{ProposedRemedy, find_hpa, propose_scaling};
 use crate::ask::shortage::{hard_spread_constraints, unschedulable_message};
 use crate::ask::survey::{SurveyedWorkload, WorkloadId, WorkloadSurvey, nodes};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::{
-    Condition, Explanation, FindingLevel, Subject, Wait, WaitKind, explain, top_level_owner,
+    Condition, Explanation, FindingLevel, Subject, Wait, explain, top_level_owner,
 };
 use crate::observe::{CommittedState, FactKind, Observation, loss_reason_name};
 use crate::runner::{Run, Variation};
 use crate::scenario::plan::APPLY_AT;
 use crate::ui_texts::Lang;
+use crate::wire::Note;
 
 use super::corrections::{Corrector, open_ports};
+use super::scope::Scope;
+use super::settings::{SettingChange, shorten_wait};
 
 /// The approximate delay from the step that wrote an object to a remedy's command on that object. It ensures
 /// that the object exists when the command runs.
 const COMMAND_DELAY: Span = Span::secs(2);
-/// The shortest wait that a remedy tries to reduce. Reducing a shorter one mostly just shifts later events.
-const MIN_WAIT: Span = Span::secs(10);
 /// The maximum number of objects for which candidates are collected at one moment.
 const MAX_OBJECTS: usize = 8;
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Change {
-    /// The full name of a setting, and the value for `--set`.
-    Setting(String, String),
+    Setting(SettingChange),
     Command(SimTime, ProposedRemedy),
 }
 
@@ -73,7 +74,7 @@ impl Change {
     }
 
     pub(super) fn assignment(&self) -> Option<&str> {
-        if let Change::Setting(_, assignment) = self { Some(assignment) } else { None }
+        if let Change::Setting(setting) = self { Some(&setting.assignment) } else { None }
     }
 
     pub(super) fn kubectl_arguments(&self) -> Option<String> {
@@ -82,14 +83,14 @@ impl Change {
 
     pub(super) fn describe(&self, lang: Lang) -> String {
         match self {
-            Change::Setting(_, assignment) => format!("--set {assignment}"),
+            Change::Setting(setting) => setting.describe(lang),
             Change::Command(_, remedy) => remedy.describe(lang),
         }
     }
 
     fn has_same_target(&self, other: &Change) -> bool {
         match (self, other) {
-            (Change::Setting(left, _), Change::Setting(right, _)) => left == right,
+            (Change::Setting(left), Change::Setting(right)) => left.name == right.name,
             (Change::Command(_, left), Change::Command(_, right)) => left.has_same_target(right),
             _ => false,
         }
@@ -109,10 +110,8 @@ fn timed_commands(changes: &[Change], commands: impl Iterator<Item = String>) ->
 
 /// Converts either one setting change or any number of commands into a variation to replay.
 pub(super) fn to_variation(changes: &[Change]) -> Variation {
-    if let [Change::Setting(name, assignment)] = changes
-        && let Some((_, value)) = assignment.split_once('=')
-    {
-        return Variation::with_setting(name.clone(), value.to_owned());
+    if let [Change::Setting(setting)] = changes {
+        return Variation::with_setting(setting.name.clone(), setting.value.clone());
     }
     timed_commands(changes, changes.iter().filter_map(Change::kubectl_arguments))
 }
@@ -139,13 +138,8 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
     let survey = WorkloadSurvey::from_model(&observation.model, empty, None);
     let model = &observation.model;
     let collector = Collector { run, observation, model, survey, explanation };
-    // Try a shorter back-off only if requests were lost, because the workload may then serve them sooner.
-    // Otherwise it only repeats the failure sooner.
-    let back_offs = [WaitKind::RestartBackOff, WaitKind::ImageBackOff];
-    let has_losses = observation.metrics.all_requests().1 > 0;
-    let mut waits = collector.explanation.waits();
-    waits.retain(|wait| has_losses || !back_offs.contains(&wait.kind));
-    let settings = waits.into_iter().filter_map(setting_candidate);
+    let waits = collector.explanation.waits();
+    let settings = waits.into_iter().filter_map(|wait| setting_candidate(run, wait));
     let objects = collector.involved_objects(subject);
     let commands = objects.iter().flat_map(|object| collector.object_candidates(object));
     for candidate in commands.chain(settings) {
@@ -157,31 +151,12 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
     }
 }
 
-fn setting_candidate(wait: &Wait) -> Option<Candidate> {
-    if wait.until.is_some_and(|until| until.since(wait.since) < MIN_WAIT) {
-        return None;
-    }
-    let (name, assignment) = (wait.setting.clone()?, wait.assignment()?);
-    let flag = assignment.split_once('=')?.0;
-    let mut assignments = vec![assignment.clone()];
-    if [WaitKind::ImagePull, WaitKind::NodeEvictionRate].contains(&wait.kind) {
-        // These settings are rates, so a higher value shortens the wait.
-        assignments = vec![format!("{flag}={}", wait.value.parse::<f64>().ok()? * 2.0)];
-    } else if wait.kind == WaitKind::Toleration {
-        // No other setting depends on the toleration time, so it is safe to also try a tenth of its value.
-        assignments.push(format!("{flag}={}", wait.value.parse::<u64>().ok()? / 10));
-    }
-    let is_timeout = [WaitKind::Toleration, WaitKind::NodeGracePeriod, WaitKind::Lease];
+fn setting_candidate(run: &Run, wait: &Wait) -> Option<Candidate> {
+    let changes = shorten_wait(run, wait)?;
+    let is_timeout = changes.first()?.is_failure_timeout();
     Some(Candidate {
-        priority: if is_timeout.contains(&wait.kind) {
-            Priority::Timeout
-        } else {
-            Priority::OtherSetting
-        },
-        alternatives: assignments
-            .into_iter()
-            .map(|text| Change::Setting(name.clone(), text))
-            .collect(),
+        priority: if is_timeout { Priority::Timeout } else { Priority::OtherSetting },
+        alternatives: changes.into_iter().map(Change::Setting).collect(),
     })
 }
 
@@ -194,8 +169,8 @@ struct Collector<'r> {
 }
 
 impl Collector<'_> {
-    /// The objects that the diagnosis names, the Services that have lost requests, and the workloads behind
-    /// those Services.
+    /// The objects that the diagnosis names, the Services at which the subject has lost requests, and the
+    /// workloads behind those Services.
     fn involved_objects(&self, subject: &Subject) -> Vec<WorkloadId> {
         let findings = self.explanation.findings().into_iter().map(|(_, finding)| finding);
         let findings = findings.filter(|finding| finding.level != FindingLevel::Remark);
@@ -203,9 +178,13 @@ impl Collector<'_> {
             findings.filter_map(|finding| finding.object.clone()).collect();
         if let Subject::Object(kind, key) = subject {
             objects.push((*kind, key.clone()));
-        } else {
-            let lossy = self.observation.metrics.requests.iter().filter(|(_, all)| all.lost() > 0);
-            objects.extend(lossy.map(|(key, _)| (Kind::Service, key.clone())));
+        } else if matches!(subject, Subject::Cluster | Subject::Client(_)) {
+            let scope = Scope::of(self.run, subject);
+            let services: OrderedSet<&ObjectKey> = scope
+                .lost_requests(self.observation)
+                .map(|(_, request)| &request.service)
+                .collect();
+            objects.extend(services.into_iter().map(|key| (Kind::Service, key.clone())));
         }
         let mut involved: Vec<WorkloadId> = Vec::new();
         for (kind, key) in objects {
@@ -236,7 +215,9 @@ impl Collector<'_> {
                     .is_some_and(|object| top_level_owner(self.run, object) == *id)
             })
             .collect();
-        let fields = findings.iter().map(|finding| finding.field).collect();
+        let mut fields: Vec<&str> = findings.iter().map(|finding| finding.field).collect();
+        // A program that leaks memory reaches any limit, only later.
+        fields.retain(|field| *field != "resources.limits.memory" || !self.has_leaked_memory(id));
         let corrector = Corrector { run: self.run, model: self.model, object, fields };
         let corrections =
             corrector.corrections().into_iter().map(|all| (Priority::Correction, all));
@@ -267,6 +248,33 @@ impl Collector<'_> {
             Candidate { priority, alternatives: timed.collect() }
         })
         .collect()
+    }
+
+    fn has_leaked_memory(&self, workload: &WorkloadId) -> bool {
+        let is_own =
+            |pod: &ObjectKey| top_level_owner(self.run, (Kind::Pod, pod.clone())) == *workload;
+        self.observation.facts.iter().any(|(_, fact)| {
+            matches!(&fact.what, FactKind::Noted(Note::Fault { name: "memory_leak", pods, .. })
+                if pods.iter().any(is_own))
+        })
+    }
+
+    /// Whether a pod of the workload was deleted while the workload wanted pods. A preStop hook gives clients
+    /// time to move to other pods, so it is of no use when the workload is scaled to zero or deleted.
+    fn has_stopped_one_of_its_pods(&self, workload: &WorkloadId) -> bool {
+        let mut wants_pods = true;
+        self.observation.facts.iter().any(|(_, fact)| {
+            let FactKind::Changed(change) = &fact.what else { return false };
+            if change.kind == workload.0 && change.key == workload.1 {
+                wants_pods = change.new.as_ref().is_some_and(|new| new.replicas() != Some(0));
+            }
+            let is_running = |pod: &Object| !pod.meta().is_terminating();
+            wants_pods
+                && change.kind == Kind::Pod
+                && change.old.as_ref().is_some_and(is_running)
+                && !change.new.as_ref().is_some_and(is_running)
+                && top_level_owner(self.run, (Kind::Pod, change.key.clone())) == *workload
+        })
     }
 
     /// Chooses the time of a command: just after its object was created, or after the last step that wrote its
@@ -327,9 +335,8 @@ impl Collector<'_> {
         let owner = workload.owner.clone();
         let rejection = object.conditions().and_then(|all| all.get("ReplicaFailure"));
         let missing = workload.desired.saturating_sub(workload.pods.len());
-        let mut changes = rejection.map_or_else(Vec::new, |condition| {
-            propose_quota_increases(&condition.message, &owner.1.namespace, missing)
-        });
+        let mut changes =
+            rejection.map_or_else(Vec::new, |_| propose_quota_for_pods(self.run, &owner, missing));
         let Some(pod) = workload.pods.iter().find(|pod| unschedulable_message(pod).is_some())
         else {
             return changes;
@@ -363,7 +370,7 @@ impl Collector<'_> {
             services.filter_map(|key: ObjectKey| self.observation.metrics.requests.get(&key));
         let reasons: Vec<&str> =
             losses.flat_map(|counts| counts.lost.keys().copied().map(loss_reason_name)).collect();
-        if reasons.is_empty() {
+        if reasons.is_empty() || workload.desired == 0 {
             return Vec::new();
         }
         let mut changes = Vec::new();
@@ -411,7 +418,9 @@ impl Collector<'_> {
                 format!("/spec/template/spec/containers/{}/readinessProbe", index.unwrap_or(0));
             changes.push(set(pointer, json!({"tcpSocket": {"port": port}, "periodSeconds": 2})));
         }
-        if containers.iter().all(|container| container.pre_stop().is_none()) {
+        if containers.iter().all(|container| container.pre_stop().is_none())
+            && self.has_stopped_one_of_its_pods(owner)
+        {
             let containers = containers.iter().map(|container| container.name.clone()).collect();
             changes.push(ProposedRemedy::PreStop { owner: owner.clone(), containers });
         }

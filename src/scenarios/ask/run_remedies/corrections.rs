@@ -1,5 +1,5 @@
 //! Proposes new values for fields that do not match what they refer to: a port, a label, a name, a key or a
-//! limit. A wrong proposal is harmless, because only proposals that help in a replay are shown.
+//! limit. A replay shows that a value works, but not that it was meant, so a name must also be similar.
 
 use serde_json::{Value, json};
 
@@ -9,7 +9,8 @@ use crate::ask::remedy::ProposedRemedy;
 use crate::ask::survey::{is_control_plane, nodes};
 use crate::observe::CommittedState;
 use crate::runner::Run;
-use crate::scenario::did_you_mean::find_similar_words;
+
+use super::similar_names::{NameKind, intended_word, is_similar_name};
 
 const POD_SPEC: &str = "/spec/template/spec";
 const PROBES: [&str; 3] = ["readinessProbe", "livenessProbe", "startupProbe"];
@@ -69,17 +70,15 @@ fn scalars<'v>(value: &'v Value, pointer: &str, found: &mut Vec<(String, &'v Val
     }
 }
 
-/// Returns the word in `valid` that is most similar to `word`. If none is similar and `may_differ` is set,
-/// falls back to the only valid word, if there is exactly one.
-fn intended_word(word: &str, mut valid: Vec<String>, may_differ: bool) -> Option<Value> {
+/// Returns the word that the field at `pointer` was meant to have, unless its `word` is valid.
+fn corrected_word(pointer: &str, word: &str, valid: &[String]) -> Option<Value> {
     if valid.iter().any(|other| other == word) {
         return None;
     }
-    valid.retain(|other| !BUILT_IN_NAMES.contains(&other.as_str()));
-    valid.sort_unstable();
-    valid.dedup();
-    let similar = find_similar_words(word, valid.iter().map(String::as_str)).into_iter().next();
-    similar.or_else(|| valid.pop().filter(|_| may_differ && valid.is_empty())).map(Value::String)
+    let valid: Vec<&str> =
+        valid.iter().map(String::as_str).filter(|other| !BUILT_IN_NAMES.contains(other)).collect();
+    let kind = if pointer.ends_with("KeyRef/key") { NameKind::Key } else { NameKind::Name };
+    intended_word(word, &valid, kind).map(Value::from)
 }
 
 /// Returns the ports to try instead of `port`, or none if `port` is the number or name of an open port.
@@ -114,11 +113,7 @@ impl Corrector<'_> {
         for (pointer, value) in values {
             let parent = pointer.rsplit_once('/').and_then(|(parent, _)| json.pointer(parent));
             let valid = parent.and_then(|parent| self.valid_words(&pointer, parent));
-            // Suggest only similar object names: an unrelated object may hold another workload's credentials
-            // or data.
-            let may_differ = !pointer.ends_with("/name") && !pointer.ends_with("Name")
-                || pointer.ends_with("ClassName");
-            let word = valid.and_then(|valid| intended_word(value.as_str()?, valid, may_differ));
+            let word = valid.and_then(|valid| corrected_word(&pointer, value.as_str()?, &valid));
             let numbers = pod.map(|pod| self.other_numbers(&pointer, value, pod));
             let route = self.other_backend_ports(&json, &pointer, value);
             proposals.push((
@@ -310,25 +305,24 @@ impl Corrector<'_> {
         {
             return None;
         }
-        let is_similar = |left: &str, right: &str| {
-            left == right || !find_similar_words(left, [right]).is_empty()
-        };
+        // A workload is meant if the Service is named after it, or if it has a value for every label that the
+        // selector asks for. One common label, such as the name of the application, is not enough.
         let resemblance = |object: &Object| {
             let labels = labels_of(object);
-            let similar = selector
-                .iter()
-                .filter(|(_, wanted)| labels.iter().any(|(_, value)| is_similar(wanted, value)));
-            2 * usize::from(is_similar(&meta.name, &object.meta().name)) + similar.count()
+            let has_values = selector.iter().all(|(key, wanted)| {
+                (labels.iter()).any(|(other, value)| {
+                    value == wanted || other == key && is_similar_name(wanted, value)
+                })
+            });
+            2 * usize::from(is_similar_name(&meta.name, &object.meta().name))
+                + usize::from(has_values)
         };
-        let best = all.iter().copied().max_by_key(|object| resemblance(object))?;
+        let highest = all.iter().map(|object| resemblance(object)).max().filter(|max| *max > 0)?;
+        let mut likeliest = all.iter().filter(|object| resemblance(object) == highest);
+        let best = likeliest.next().filter(|_| likeliest.next().is_none())?;
         let labels = labels_of(best);
-        // If a workload was deleted, do not assume that the only remaining one is the intended target.
-        let deleted = &self.run.seen()?.metrics.deleted;
-        let is_only =
-            all.len() == 1 && WORKLOAD_KINDS.iter().all(|kind| !deleted.contains_key(kind));
-        let is_plausible =
-            (resemblance(best) > 0 || is_only) && !labels.is_empty() && labels != *selector;
-        is_plausible.then(|| (json!(labels), self.model.pods_of(best.kind(), &best.key())))
+        (!labels.is_empty() && labels != *selector)
+            .then(|| (json!(labels), self.model.pods_of(best.kind(), &best.key())))
     }
 
     /// Gives a container more time to start, if its liveness or startup probe fails. A new startup probe checks

@@ -6,6 +6,8 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
+use super::scope::Scope;
+
 /// The smallest drop in lost requests that counts as an improvement, unless no loss remains. A change shifts
 /// the random latencies, so a smaller drop may be noise.
 const MIN_SAVED_REQUESTS: u64 = 3;
@@ -13,7 +15,13 @@ const MIN_SAVED_REQUESTS: u64 = 3;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measurement {
     status: Option<VerdictStatus>,
+    /// The number of requests that all clients lost.
     pub(super) lost: u64,
+    /// The number of lost requests in the scope of the search.
+    pub(super) lost_in_scope: u64,
+    /// Whether an object of the scope is unhealthy at the end, or fails an expectation.
+    pub(super) has_failed_object: bool,
+    is_whole_run: bool,
     pub(super) clients_with_losses: usize,
     unhealthy: OrderedSet<WorkloadId>,
     unfinished_drains: OrderedSet<Str>,
@@ -23,29 +31,45 @@ pub(super) struct Measurement {
     pub(super) problem_times: Vec<SimTime>,
 }
 
+/// Whether `after` is over 10% below `before`. The drop must be at least [`MIN_SAVED_REQUESTS`], unless no
+/// loss remains.
+const fn is_clear_drop(before: u64, after: u64) -> bool {
+    let saved = before.saturating_sub(after);
+    (saved >= MIN_SAVED_REQUESTS || after == 0) && saved * 10 > before
+}
+
 impl Measurement {
     /// Measures a run that has reached its end.
-    pub(super) fn of(run: &Run) -> Measurement {
+    pub(super) fn of(run: &Run, scope: &Scope) -> Measurement {
         let Some(observation) = run.seen() else { return Measurement::default() };
         let report = run.report();
-        let failures = Problem::of_verdict(run, &report).into_iter().map(|problem| problem.at);
-        let periods = observation.metrics.clients.values().filter_map(|counts| counts.lost_between);
-        let period = periods.reduce(|all, one| (all.0.min(one.0), all.1.max(one.1)));
+        let problems = Problem::of_verdict(run, &report);
+        let failures = problems.iter().map(|problem| problem.at);
+        let loss_times: Vec<SimTime> = scope.lost_requests(observation).map(|(at, _)| at).collect();
+        let period = loss_times.first().copied().zip(loss_times.last().copied());
         let losses = period
             .into_iter()
             .flat_map(|(first, last)| [first + Span::secs(1), first + last.since(first) / 2, last]);
         let times: OrderedSet<SimTime> =
             failures.chain(losses).map(|at| at.min(run.now())).collect();
         let unhealthy = unhealthy_objects(run).into_iter().filter(|(_, reason)| reason.is_fault());
+        let unhealthy: OrderedSet<WorkloadId> = unhealthy.map(|(object, _)| object).collect();
+        let mut failed_objects =
+            unhealthy.iter().chain(problems.iter().filter_map(Problem::object));
+        let has_failed_object = failed_objects.any(|object| scope.fails_with(object));
         let drains = unfinished_drains(observation).into_iter().map(|drain| drain.node);
         let errors = observation.answers.iter().filter(|(_, outcome)| outcome.is_err()).count();
+        let (lost, is_whole_run) = (observation.metrics.all_requests().1, *scope == Scope::Run);
         Measurement {
             status: Some(report.verdict.status),
-            lost: observation.metrics.all_requests().1,
+            lost,
+            lost_in_scope: if is_whole_run { lost } else { loss_times.len() as u64 },
+            has_failed_object,
+            is_whole_run,
             clients_with_losses: (observation.metrics.clients.values())
                 .filter(|counts| counts.lost() > 0)
                 .count(),
-            unhealthy: unhealthy.map(|(object, _)| object).collect(),
+            unhealthy,
             unfinished_drains: drains.collect(),
             ineffective_steps: errors + report.verdict.untested().count(),
             problem_times: times.into_iter().collect(),
@@ -61,15 +85,26 @@ impl Measurement {
     }
 
     pub(super) fn needs_remedy(&self) -> bool {
-        self.has_failed() || self.lost > 0
+        self.has_failed() || self.lost_in_scope > 0
     }
 
-    /// Whether this run passes while `other` fails, or loses over 10% fewer requests than `other`. The drop
-    /// must be at least [`MIN_SAVED_REQUESTS`], unless this run loses no requests.
+    /// Whether the scope of a subject has neither a lost request nor a failed object.
+    pub(super) const fn is_subject_well(&self) -> bool {
+        !self.is_whole_run && self.lost_in_scope == 0 && !self.has_failed_object
+    }
+
+    /// Whether this run passes while `other` fails, or clearly loses fewer requests. A subject that has a
+    /// problem in `other` must itself do better, and not at the expense of other clients.
     pub(super) fn is_better_than(&self, other: &Measurement) -> bool {
-        let saved = other.lost.saturating_sub(self.lost);
-        let is_clear = saved >= MIN_SAVED_REQUESTS || self.lost == 0;
-        self.has_passed() && other.has_failed() || is_clear && saved * 10 > other.lost
+        let passes = self.has_passed() && other.has_failed();
+        let saves_requests = is_clear_drop(other.lost_in_scope, self.lost_in_scope);
+        if self.is_whole_run || other.is_subject_well() {
+            return passes || saves_requests;
+        }
+        let loses_fewer = self.lost_in_scope < other.lost_in_scope && self.lost < other.lost;
+        let repairs = other.has_failed_object && !self.has_failed_object;
+        loses_fewer && (saves_requests || passes)
+            || repairs && !is_clear_drop(self.lost, other.lost)
     }
 
     /// Whether this run is better than `original` and has no new problem. A change that blocks a drain or a

@@ -6,6 +6,9 @@
 //! |---|---|
 //! | `candidates` | the changes that are worth a replay, and when to apply them |
 //! | `corrections` | other values for the ports, labels, names, keys and limits that the diagnosis compared |
+//! | `similar_names` | whether a name, key or label misspells another one or stands for it |
+//! | `settings` | shorter values for the settings behind the waits |
+//! | `scope` | the requests and objects that a remedy for a subject must improve |
 //! | `measurement` | what a replay is judged by, and whether a change helps |
 //! | `report` | the remedies and their sentences |
 
@@ -13,6 +16,9 @@ mod candidates;
 mod corrections;
 mod measurement;
 mod report;
+mod scope;
+mod settings;
+mod similar_names;
 
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::explanation::{Subject, top_level_owner};
@@ -21,6 +27,7 @@ use crate::runner::{Interruption, Replays, Run, Variation};
 use candidates::{Candidate, Change};
 use measurement::Measurement;
 pub use report::{Remedies, Remedy};
+use scope::Scope;
 
 /// The maximum number of remedies in a result.
 const MAX_REMEDIES: usize = 3;
@@ -38,6 +45,7 @@ struct Reading {
 #[derive(Clone, Debug)]
 pub(super) struct RemedySearch {
     subject: Subject,
+    scope: Scope,
     /// The measurement of the unchanged run, once it is known.
     baseline: Option<Measurement>,
     /// The candidates, once they are known.
@@ -56,13 +64,20 @@ impl RemedySearch {
         } else {
             subject
         };
-        RemedySearch { subject, baseline: None, candidates: None, replays: Replays::new(run) }
+        let scope = Scope::of(run, &subject);
+        RemedySearch {
+            subject,
+            scope,
+            baseline: None,
+            candidates: None,
+            replays: Replays::new(run),
+        }
     }
 
     /// Replays at most `events` events. Returns the result if the search has ended.
     pub(super) fn advance(&mut self, events: u64) -> Option<Remedies> {
         self.replays.allow(events);
-        let mut found = Remedies::default();
+        let mut found = Remedies { has_subject: self.scope != Scope::Run, ..Remedies::default() };
         match self.search(&mut found) {
             Ok(()) => {}
             Err(Interruption::Paused) => return None,
@@ -75,24 +90,24 @@ impl RemedySearch {
     }
 
     fn measure(&mut self, variation: &Variation) -> Result<Measurement, Interruption> {
-        let end = self.replays.original().plan().until;
+        let (end, scope) = (self.replays.original().plan().until, &self.scope);
         let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
-            reading.measurement = Measurement::of(run)
+            reading.measurement = Measurement::of(run, scope)
         };
         Ok(self.replays.result(variation, &[end], &examine)?.measurement)
     }
 
     fn find_baseline(&mut self) -> Result<Measurement, Interruption> {
-        let (original, subject) = (self.replays.original(), &self.subject);
+        let (original, subject, scope) = (self.replays.original(), &self.subject, &self.scope);
         // If the run has problems only at its end, collect the candidates during this replay.
         let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
-            reading.measurement = Measurement::of(run);
+            reading.measurement = Measurement::of(run, scope);
             candidates::collect(run, subject, &mut reading.candidates);
         };
         let end = [original.plan().until];
         let baseline = match &self.baseline {
             Some(baseline) => baseline.clone(),
-            None if original.is_over() => Measurement::of(original),
+            None if original.is_over() => Measurement::of(original, scope),
             None => self.replays.result(&Variation::default(), &end, &examine)?.measurement,
         };
         Ok(self.baseline.insert(baseline).clone())
@@ -140,14 +155,13 @@ impl RemedySearch {
                 {
                     best = Some((remedy, change));
                 }
-                // Try a larger change only if the original run failed and no alternative has made it pass
-                // yet.
-                if !baseline.has_failed() || best.as_ref().is_some_and(|(best, _)| best.passes) {
+                // Try a larger change only if the original run failed and no alternative suffices yet.
+                if !baseline.has_failed() || best.as_ref().is_some_and(|(best, _)| best.suffices) {
                     break;
                 }
             }
             is_corrected |= candidate.is_correction()
-                && best.as_ref().is_some_and(|(best, _)| best.passes && best.lost == 0);
+                && best.as_ref().is_some_and(|(best, _)| best.suffices && best.lost_in_scope == 0);
             // Keep a correction that does not help alone, because a second fault may mask its effect.
             let correction = candidate.alternatives.first().filter(|_| candidate.is_correction());
             let change = best.as_ref().map(|(_, change)| *change).or(correction);
@@ -155,7 +169,7 @@ impl RemedySearch {
             found.remedies.extend(best.map(|(remedy, _)| remedy));
         }
         let is_solved =
-            |remedy: &Remedy| remedy.passes || remedy.lost == 0 && !baseline.has_failed();
+            |remedy: &Remedy| remedy.suffices || remedy.lost == 0 && !baseline.has_failed();
         if combined.len() > 1 && !found.remedies.iter().any(is_solved) {
             found.tried += 1;
             let best = found.remedies.iter().map(Remedy::rank).min();
@@ -184,6 +198,6 @@ impl RemedySearch {
         {
             return Ok(None);
         }
-        Ok(Some(Remedy::new(changes, baseline, &measurement)))
+        Ok(Some(Remedy::new(changes, &self.scope, baseline, &measurement)))
     }
 }

@@ -1,6 +1,7 @@
 //! The remedies that a search has found, with their commands and measured effects.
 
 use crate::ask::localize;
+use crate::ask::survey::workload_name;
 use crate::kernel::SimTime;
 use crate::narration::number_format::{compact_timestamp, format_count};
 use crate::runner::Variation;
@@ -9,6 +10,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::candidates::{Change, start_time, to_variation};
 use super::measurement::Measurement;
+use super::scope::Scope;
 
 /// A change that helped in a replay.
 #[derive(Clone, Debug)]
@@ -17,15 +19,20 @@ pub struct Remedy {
     changes: Vec<Change>,
     /// Whether the original run fails and the changed one passes.
     pub passes: bool,
-    /// Whether the original run passes and the changed one does not. This can happen if the scenario expects
-    /// the outage that the change prevents.
-    stops_passing: bool,
+    /// Whether the run passes, or nothing is left of the subject's problems.
+    pub(super) suffices: bool,
+    /// The name of the subject, if it fails only without the change.
+    repaired: Option<String>,
     still_fails: bool,
-    /// Whether several clients lost requests. The counts below are then sums, unlike those of the diagnosis.
+    /// Whether several clients lost requests. `lost` and `lost_before` are then sums.
     has_several_clients: bool,
-    /// The number of requests that are lost with the change.
+    /// The number of lost requests that concern the subject, with the change.
+    pub(super) lost_in_scope: u64,
+    /// If the subject is a client, the number of requests that it loses without the change.
+    client_lost_before: Option<u64>,
+    /// The number of requests that all clients lose with the change.
     pub lost: u64,
-    /// The number of requests that are lost without it.
+    /// The number of requests that they lose without it.
     pub lost_before: u64,
 }
 
@@ -39,16 +46,26 @@ pub struct Remedies {
     pub tried: usize,
     /// Whether the search stopped at the event limit.
     pub is_limited: bool,
-    /// Whether a step is known to cause the problem.
-    pub(crate) has_faulty_step: bool,
+    /// Whether the changes had to improve one client or object, and not the whole run.
+    pub(super) has_subject: bool,
 }
 
 impl Remedy {
-    pub(super) fn new(changes: &[Change], before: &Measurement, after: &Measurement) -> Remedy {
+    pub(super) fn new(
+        changes: &[Change],
+        scope: &Scope,
+        before: &Measurement,
+        after: &Measurement,
+    ) -> Remedy {
+        let passes = before.has_failed() && after.has_passed();
+        let is_repaired = before.has_failed_object && !after.has_failed_object;
         Remedy {
             changes: changes.to_vec(),
-            passes: before.has_failed() && after.has_passed(),
-            stops_passing: before.has_passed() && !after.has_passed(),
+            passes,
+            suffices: passes || after.is_subject_well(),
+            repaired: scope.object().filter(|_| is_repaired).map(workload_name),
+            lost_in_scope: after.lost_in_scope,
+            client_lost_before: matches!(scope, Scope::Client(_)).then_some(before.lost_in_scope),
             still_fails: before.has_failed() && !after.has_passed(),
             has_several_clients: before.clients_with_losses > 1,
             lost: after.lost,
@@ -57,8 +74,8 @@ impl Remedy {
     }
 
     /// The sort key. The better remedy has the smaller one.
-    pub(super) fn rank(&self) -> (bool, u64, usize) {
-        (!self.passes, self.lost, self.changes.len())
+    pub(super) fn rank(&self) -> (bool, bool, u64, usize) {
+        (!self.passes, !self.suffices, self.lost_in_scope, self.changes.len())
     }
 
     /// Returns the replayed change as a variation, with which the run can be forked.
@@ -78,8 +95,11 @@ impl Remedy {
         Some((start_time(&self.changes)?, commands.collect()))
     }
 
-    /// Formats each command as one line that includes the time to run it.
+    /// The lines that apply the remedy: its `--set` flag, or each command with the time to run it.
     pub fn command_lines(&self, lang: Lang) -> Vec<String> {
+        if let Some(assignment) = self.assignment() {
+            return vec![format!("--set {assignment}")];
+        }
         let (at, commands) = self.commands().unwrap_or_default();
         let at = compact_timestamp(lang, at);
         let line =
@@ -87,29 +107,44 @@ impl Remedy {
         commands.into_iter().map(line).collect()
     }
 
-    /// What the remedy changes.
+    /// What the remedy changes, in words.
     pub fn change(&self, lang: Lang) -> String {
         self.changes.iter().map(|change| change.describe(lang)).collect::<Vec<_>>().join("; ")
     }
 
-    /// What the remedy changes, and its measured effect.
-    pub fn text(&self, lang: Lang) -> String {
-        let key = match (self.passes, self.lost < self.lost_before) {
+    /// The measured effect of the change.
+    pub fn effect(&self, lang: Lang) -> String {
+        let client_before = self.client_lost_before.filter(|_| self.has_several_clients);
+        let (after, before) = client_before
+            .map_or((self.lost, self.lost_before), |before| (self.lost_in_scope, before));
+        let key = match (self.passes, after < before) {
             (true, false) => RemedyText::Passes,
             (true, true) => RemedyText::PassesWithFewerLost,
-            (false, _) => RemedyText::FewerLost,
+            (false, false) => RemedyText::Repairs,
+            (false, true) => RemedyText::FewerLost,
         };
-        let [after, before] = [self.lost, self.lost_before].map(|count| format_count(lang, count));
-        let mut effect = localize!(lang, key, after = after, before = before);
-        if self.has_several_clients && key != RemedyText::Passes {
-            effect = localize!(lang, RemedyText::OfAllClients, effect = effect);
+        let count = |count| format_count(lang, count);
+        let object = self.repaired.as_deref().unwrap_or_default();
+        let mut effect =
+            localize!(lang, key, after = count(after), before = count(before), object = object);
+        if self.has_several_clients && after < before {
+            let key = if client_before.is_some() {
+                RemedyText::WithTotal
+            } else {
+                RemedyText::OfAllClients
+            };
+            let (after, before) = (count(self.lost), count(self.lost_before));
+            effect = localize!(lang, key, effect = effect, after = after, before = before);
         }
-        if self.stops_passing {
-            effect = localize!(lang, RemedyText::OtherExpectations, effect = effect);
-        } else if self.still_fails {
+        if self.still_fails {
             effect = localize!(lang, RemedyText::StillFails, effect = effect);
         }
-        localize!(lang, RemedyText::Effect, change = self.change(lang), effect = effect)
+        effect
+    }
+
+    /// What the remedy changes, and its measured effect.
+    pub fn text(&self, lang: Lang) -> String {
+        localize!(lang, RemedyText::Effect, change = self.change(lang), effect = self.effect(lang))
     }
 }
 
@@ -124,10 +159,9 @@ impl Remedies {
         if self.is_limited {
             return Some(RemedyText::SearchLimited.text(lang).to_owned());
         }
-        let remark = localize!(lang, RemedyText::NothingHelps, count = self.tried);
-        (self.remedies.is_empty() && self.tried > 0).then(|| match self.has_faulty_step {
-            true => localize!(lang, RemedyText::CorrectTheStep, remark = remark),
-            false => remark,
-        })
+        let key =
+            if self.has_subject { RemedyText::NothingSolves } else { RemedyText::NothingHelps };
+        (self.remedies.is_empty() && self.tried > 0)
+            .then(|| localize!(lang, key, count = self.tried))
     }
 }
