@@ -118,7 +118,8 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::kernel::{
-    ChunkedList, Event, KernelNote, NoteDetailLevel, NoteRecord, Observer, Sim, SimTime, Slot,
+    ChunkedList, Event, KernelNote, NoteDetailLevel, NoteRecord, Observer, SharedMap, Sim, SimTime,
+    Slot,
 };
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
@@ -172,6 +173,8 @@ pub struct Observation {
     /// The number of notes that may have changed a predicate's result.
     changes: u64,
     votes: ChunkedList<NoteRecord<VoteDecision>>,
+    /// The last heartbeat of each node that was marked Unknown, by its name and the time of that mark.
+    last_heartbeats: SharedMap<(Str, SimTime), SimTime>,
     journal: InvalidationJournal,
     pending_commands: Vec<(SimTime, Str)>,
     alarm: etcd_nospace_alarm::NoSpaceAlarm,
@@ -205,6 +208,7 @@ impl Observation {
             trail: ChunkedList::default(),
             changes: 0,
             votes: ChunkedList::default(),
+            last_heartbeats: SharedMap::default(),
             journal: InvalidationJournal::default(),
             pending_commands: Vec::new(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
@@ -235,6 +239,12 @@ impl Observation {
     #[doc(hidden)]
     pub fn votes(&self) -> impl DoubleEndedIterator<Item = &NoteRecord<VoteDecision>> {
         self.votes.iter()
+    }
+
+    /// When a node had last renewed its Lease, if it was marked Unknown at `marked`. Renewals are not facts.
+    #[doc(hidden)]
+    pub fn last_heartbeat(&self, node: &Str, marked: SimTime) -> Option<SimTime> {
+        self.last_heartbeats.get(&(node.clone(), marked)).copied()
     }
 
     /// The latest changes.
@@ -331,7 +341,7 @@ impl Observation {
         }
     }
 
-    fn process_note(&mut self, record: &NoteRecord<Note>) {
+    fn process_note(&mut self, world: &Cluster, record: &NoteRecord<Note>) {
         self.invariants.check_note(record);
         self.metrics.record_note(record);
         self.upkeep.record_note(record);
@@ -397,6 +407,9 @@ impl Observation {
                 self.invariants.check_change(record.at, &change, &self.model);
                 self.metrics.record_change(record.at, &change);
                 self.facts.record_change(record, &change, &self.directory);
+                if let Some(at) = notable_changes::last_heartbeat(&change, world) {
+                    self.last_heartbeats.insert((change.key.name.clone(), record.at), at);
+                }
                 self.journal.push(JournalEntry::Object(change));
             }
         } else {
@@ -424,7 +437,7 @@ impl Observer<Cluster> for Observation {
             if let Note::Reason(note) = &record.note {
                 self.reasons.record(record.at, note);
             } else {
-                self.process_note(record);
+                self.process_note(world, record);
             }
         }
         notes.clear();

@@ -1,8 +1,10 @@
 //! Decides which object changes are significant enough to report. Heartbeat updates are ignored.
 
-use crate::api::{ConditionStatus, Kind, Node, Object, Pod, PodPhase, well_known_constants};
-use crate::cluster::{ActorRole, Directory};
-use crate::kernel::KernelNote;
+use crate::api::{
+    ConditionStatus, Kind, Node, Object, ObjectKey, Pod, PodPhase, well_known_constants,
+};
+use crate::cluster::{ActorRole, Cluster, Directory};
+use crate::kernel::{KernelNote, SimTime};
 use crate::wire::Note;
 use crate::wire::observer_notes::RaftNote;
 
@@ -93,6 +95,18 @@ pub(super) fn is_container_restart(change: &ObjectChange) -> bool {
 
 pub(super) fn is_node_ready(node: &Node) -> bool {
     node.status.conditions.status(&well_known_constants::READY) == Some(ConditionStatus::True)
+}
+
+/// The last renewal of a node's Lease, if this change marks the node Unknown.
+pub(super) fn last_heartbeat(change: &ObjectChange, world: &Cluster) -> Option<SimTime> {
+    let (Some(Object::Node(old)), Some(Object::Node(new))) = (&change.old, &change.new) else {
+        return None;
+    };
+    let status = |node: &Node| node.status.conditions.status(&well_known_constants::READY);
+    status(new).filter(|now| *now == ConditionStatus::Unknown && status(old) != Some(*now))?;
+    let key = ObjectKey::new(well_known_constants::NS_KUBE_NODE_LEASE, change.key.name.clone());
+    let Object::Lease(lease) = world.find(Kind::Lease, &key)? else { return None };
+    Some(lease.spec.renew_time?.0)
 }
 
 /// The total restarts of a pod's containers, including init containers.

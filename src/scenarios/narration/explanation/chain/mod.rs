@@ -109,6 +109,18 @@ fn is_long(wait: &Wait) -> bool {
     wait.until.is_some_and(|until| until.since(wait.since) >= MIN_REPORTED_WAIT)
 }
 
+/// Dates the start of a container by the container itself. The kubelet reports the start up to a second later,
+/// so the wait for the first probe would be longer than the time between its two links.
+fn date_container_starts(links: &mut [Link]) {
+    for index in 1..links.len() {
+        let wait = links[index - 1].waits.iter().find(|wait| wait.kind == WaitKind::FirstProbe);
+        let cause = links.get(index + 1).map_or(SimTime::ZERO, |link| link.at);
+        if let Some(started) = wait.map(|wait| wait.since).filter(|started| *started >= cause) {
+            links[index].at = links[index].at.min(started);
+        }
+    }
+}
+
 impl Explainer<'_> {
     /// Builds the causal chain that begins at `start`. With `hides_answers`, only the causal graph and the
     /// rules for the node controller and the autoscaler are used, so that a learner still has to find the
@@ -173,6 +185,7 @@ impl Explainer<'_> {
         if links.is_empty() {
             self.push_fact(&mut links, (start, Relation::Effect), Vec::new());
         }
+        date_container_starts(&mut links);
         links
     }
 

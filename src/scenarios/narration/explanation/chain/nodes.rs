@@ -1,6 +1,6 @@
 //! Explains the time between a node's failure and the eviction of its pods, and the arrival of new machines.
 
-use crate::api::well_known_constants::{DISRUPTION_TARGET, NS_KUBE_NODE_LEASE, READY};
+use crate::api::well_known_constants::{DISRUPTION_TARGET, READY};
 use crate::api::{ConditionStatus, Kind, Node, Object, ObjectKey, Pod, Taint, TaintEffect};
 use crate::cluster::ElectionGroup;
 use crate::controllers::taint_eviction::no_execute_taints;
@@ -46,9 +46,8 @@ impl Explainer<'_> {
             .process_fault(&self.node_agents(name), id)
             .or_else(|| self.kubelet_rejection(name, id));
         let cause = cause.or_else(|| self.process_fault(&self.api_servers(), id));
-        // Lease renewals are not recorded as facts, so the last renewal before the failure is known only if
-        // the node has not renewed since.
-        let renewed = self.last_renewal(&NS_KUBE_NODE_LEASE, name).filter(|renewed| *renewed < at);
+        // A node that has never renewed its Lease has no last heartbeat.
+        let renewed = self.observation.last_heartbeat(name, at);
         let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
         let mut wait = self.node_grace_wait(since, id).ended(at);
         if renewed.is_none() && wait.since == since {
