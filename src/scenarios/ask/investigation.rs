@@ -1,10 +1,14 @@
 //! Runs the replays for one explanation: first the search for causes, then the search for remedies.
 
-use crate::narration::explanation::{CauseSearch, Causes, Explanation, Problem, Subject};
+use crate::narration::explanation::{CauseSearch, Causes, EarlierProblem, Explanation};
+use crate::narration::explanation::{Problem, Subject};
 use crate::runner::Run;
 use crate::ui_texts::Lang;
 
 use super::run_remedies::{Remedies, RemedySearch};
+
+/// At most this many findings in the diagnosis of the cluster get a cause of their own.
+const MAX_FINDINGS: usize = 4;
 
 /// An incremental search for the causes of a subject's problems and for their remedies.
 #[derive(Clone, Debug)]
@@ -33,23 +37,40 @@ impl Investigation {
     /// Prepares the replays for a subject's explanations, which are ordered most relevant first. Returns
     /// `None` if there is no problem to investigate.
     pub fn new(run: &Run, subject: &Subject, explanations: &[&Explanation]) -> Option<Self> {
+        Investigation::with_past(run, subject, explanations, &[])
+    }
+
+    /// Like [`Investigation::new`], but also finds the cause of each problem in `past`. These then stand for
+    /// the run's lost requests.
+    pub fn with_past(
+        run: &Run,
+        subject: &Subject,
+        explanations: &[&Explanation],
+        past: &[&EarlierProblem],
+    ) -> Option<Self> {
+        let is_cluster = *subject == Subject::Cluster;
         let mut problems = Vec::new();
-        if *subject == Subject::Cluster && run.is_over() {
+        if is_cluster && run.is_over() {
             problems = Problem::of_verdict(run, &run.report());
         }
         let explained =
-            explanations.iter().filter_map(|one| Problem::of_explanation(run, subject, one));
+            explanations.iter().filter(|one| past.is_empty() || !one.diagnosis.is_empty());
+        let explained = explained.filter_map(|one| Problem::of_explanation(run, subject, one));
         let explained: Vec<Problem> = explained.collect();
+        let earlier: Vec<Problem> = past.iter().filter_map(|one| one.problem.clone()).collect();
         // The cluster can have several problems, so each `cause:` line must name the problem it explains.
-        let is_cluster = *subject == Subject::Cluster;
         let shown: usize = explanations.iter().map(|one| one.diagnosis.len()).sum();
         let is_labeled = is_cluster && (problems.is_empty() || shown > 1);
         if problems.is_empty() {
-            let losses = Problem::of_losses(run, None).filter(|_| is_cluster);
+            let losses = Problem::of_losses(run, None).filter(|_| is_cluster && past.is_empty());
             let first = explained.first().filter(|first| losses.is_none() || !first.is_loss(run));
-            problems.extend(first.cloned().into_iter().chain(losses));
+            problems.extend(first.cloned().into_iter().chain(losses).chain(earlier.clone()));
         }
-        let searched = [&problems[..], &explained].concat();
+        let findings =
+            explanations.iter().take(usize::from(is_cluster)).flat_map(|one| &one.diagnosis);
+        let others = findings.filter_map(|finding| Problem::of_finding(run, finding));
+        let mut searched = [&problems[..], &explained, &earlier].concat();
+        searched.extend(others.take(MAX_FINDINGS).filter(|_| !problems.is_empty()));
         (!problems.is_empty()).then(|| Investigation {
             is_labeled,
             subject: subject.clone(),
@@ -89,6 +110,11 @@ impl InvestigationResult {
     /// The lines that begin with `cause:`.
     pub fn cause_lines(&self, run: &Run, lang: Lang) -> Vec<String> {
         self.causes.lines(&self.problems, self.is_labeled, run, lang)
+    }
+
+    /// The lines that begin with `cause:` for one problem of the subject's history.
+    pub fn causes_of(&self, earlier: &EarlierProblem, run: &Run, lang: Lang) -> Vec<String> {
+        self.causes.lines(earlier.problem.as_slice(), false, run, lang)
     }
 
     /// Corrects an explanation's causal chain if it contradicts the replay results.

@@ -1,11 +1,8 @@
-//! Prints an explanation: the diagnosis, and the chain of causes with the delays between them.
-
-use std::ops::Range;
+//! Prints an explanation: the diagnosis, the chain of causes with the delays between them, and past problems.
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::kernel::StableSort as _;
-use crate::narration::explanation::{Explanation, FindingLevel, Link, Past, Wait};
+use crate::narration::explanation::{EarlierProblem, Explanation, Finding, FindingLevel, Wait};
 use crate::narration::number_format;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::diagnosis::ExplanationText;
@@ -20,10 +17,8 @@ use crate::cli::output::console::{CliScreen, CliTextStyle};
 const MAX_FINDING_LINES: usize = 12;
 /// The maximum indentation level of nested reasons.
 const MAX_INDENT_LEVEL: usize = 4;
-/// The maximum number of earlier problems that are listed without `-v`.
-const MAX_EARLIER_PROBLEMS: usize = 3;
-/// The number of links shown at each end of an earlier problem's long causal chain, unless `-v` is given.
-const OUTER_LINKS: usize = 3;
+/// The number of phases shown at each end of a problem that has many, unless `-v` is given.
+const OUTER_PHASES: usize = 3;
 
 fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {
     screen.write_wrapped(
@@ -36,6 +31,15 @@ fn print_wait(wait: &Wait, indent: usize, screen: &mut CliScreen) {
 
 /// Prints the diagnosis and the remarks. Each reason is indented below what it explains.
 pub(crate) fn print_findings(explanation: &Explanation, screen: &mut CliScreen) {
+    print_findings_with_causes(explanation, &mut |_| Vec::new(), screen);
+}
+
+/// Like [`print_findings`], with the lines that `causes` returns below each finding and its reasons.
+pub(crate) fn print_findings_with_causes(
+    explanation: &Explanation,
+    causes: &mut dyn FnMut(&Finding) -> Vec<String>,
+    screen: &mut CliScreen,
+) {
     let (lang, findings) = (screen.lang, explanation.findings());
     let mut previous_depth = 0;
     for (index, (depth, finding)) in findings.iter().enumerate() {
@@ -79,6 +83,13 @@ pub(crate) fn print_findings(explanation: &Explanation, screen: &mut CliScreen) 
             print_wait(wait, indent, screen);
         }
         previous_depth = *depth;
+        if findings.get(index + 1).is_none_or(|(depth, _)| *depth == 0)
+            && let Some((_, top)) = findings[..=index].iter().rfind(|(depth, _)| *depth == 0)
+        {
+            for line in causes(top) {
+                screen.write_wrapped("    ", &line, CliTextStyle::Plain, 6);
+            }
+        }
     }
 }
 
@@ -88,22 +99,11 @@ pub(crate) fn print_causes(lines: &[String], screen: &mut CliScreen) {
 
 /// Prints the causal chain under its heading.
 pub(crate) fn print_chain(explanation: &Explanation, screen: &mut CliScreen) {
-    print_links(explanation, 0..0, screen);
-}
-
-/// Prints a causal chain with an ellipsis in place of the links in `omitted`.
-fn print_links(explanation: &Explanation, omitted: Range<usize>, screen: &mut CliScreen) {
     let lang = screen.lang;
     if !explanation.chain.is_empty() {
         screen.write_line(&screen.styled(ExplainText::Why.text(lang), CliTextStyle::Bold));
     }
-    for (index, link) in explanation.chain.iter().enumerate() {
-        if omitted.contains(&index) {
-            if index == omitted.start {
-                screen.write_line("  …");
-            }
-            continue;
-        }
+    for link in &explanation.chain {
         let stamp = number_format::log_prefix(lang, link.at);
         let head = format!(
             "  {} {:<7} ",
@@ -116,41 +116,41 @@ fn print_links(explanation: &Explanation, omitted: Range<usize>, screen: &mut Cl
     }
 }
 
-/// Lists the earlier problems, and explains the worst one. `end` is the explanation that is printed above.
-pub(crate) fn print_past(past: &Past, end: &Explanation, screen: &mut CliScreen) {
+/// Prints a problem of the subject's history as one block: what it cost, its causes and its phases. Without
+/// `has_summary`, the block continues a finding that has said what it cost.
+pub(crate) fn print_problem(
+    problem: &EarlierProblem,
+    causes: &[String],
+    has_summary: bool,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    let max = if screen.options.verbose { usize::MAX } else { MAX_EARLIER_PROBLEMS };
-    let mut listed: Vec<_> = past.problems.iter().take(max).collect();
-    listed.stable_sort_by_key(|problem| problem.since);
-    if !listed.is_empty() {
-        screen.write_line(&screen.styled(EarlierText::Heading.text(lang), CliTextStyle::Bold));
+    let write = |head: &str, text: &str, screen: &mut CliScreen| {
+        screen.write_wrapped(head, text, CliTextStyle::Plain, 6);
+    };
+    // The only phase has the problem's own times, and its sentence may include the summary.
+    let only = if let [phase] = &problem.phases[..] { Some(&phase.text) } else { None };
+    let only = only.filter(|_| has_summary);
+    if has_summary {
+        let merged = only.filter(|text| text.starts_with(&problem.summary));
+        write(&format!("  {}: ", problem.period(lang)), merged.unwrap_or(&problem.summary), screen);
+        only.iter().filter(|_| merged.is_none()).for_each(|text| write("    ", text, screen));
     }
-    for problem in &listed {
-        let head = format!("  {}: ", problem.period(lang));
-        screen.write_wrapped(&head, &problem.text, CliTextStyle::Plain, 4);
+    causes.iter().for_each(|line| write("    ", line, screen));
+    let count = problem.phases.len();
+    let is_cut = count > 2 * OUTER_PHASES + 1 && !screen.options.verbose;
+    let omitted = if is_cut { OUTER_PHASES..count - OUTER_PHASES } else { 0..0 };
+    for (index, phase) in problem.phases.iter().enumerate().filter(|_| only.is_none()) {
+        if !omitted.contains(&index) {
+            write(&format!("    {}: ", phase.label(lang)), &phase.text, screen);
+        } else if index == omitted.start {
+            let more = EarlierText::MorePhases.fill(lang, &[("count", omitted.len().to_string())]);
+            write("    ", &more, screen);
+        }
     }
-    if let count @ 1.. = past.problems.len() - listed.len() {
-        screen.write_line(&format!(
-            "  {}",
-            EarlierText::More.fill(lang, &[("count", count.to_string())])
-        ));
-    }
-    let Some(worst) = &past.worst else { return };
-    let at = |at| ("at", number_format::compact_timestamp(lang, at));
-    let heading = if past.is_failure { EarlierText::Failure } else { EarlierText::Worst };
-    screen.write_line(&screen.styled(&heading.fill(lang, &[at(worst.at)]), CliTextStyle::Bold));
-    print_findings(worst, screen);
-    let is_printed = |link: &Link| end.chain.iter().any(|printed| printed.fact == link.fact);
-    if !worst.chain.iter().all(is_printed) {
-        let middle = OUTER_LINKS..worst.chain.len().saturating_sub(OUTER_LINKS);
-        print_links(
-            worst,
-            if middle.len() > 1 && !screen.options.verbose { middle } else { 0..0 },
-            screen,
-        );
-    }
-    if let Some(step) = &past.last_step {
-        let text = EarlierText::EndedAfter.fill(lang, &[at(step.at), ("step", step.text.clone())]);
-        screen.write_wrapped("", &text, CliTextStyle::Plain, 2);
+    if let Some(step) = &problem.last_step {
+        let args =
+            [("at", number_format::compact_timestamp(lang, step.at)), ("step", step.text.clone())];
+        write("    ", &EarlierText::EndedAfter.fill(lang, &args), screen);
     }
 }

@@ -48,18 +48,14 @@ fn outage_that_has_ended_is_explained_for_everything_that_it_hit() {
         [&[][..], &["buyers"], &["service/shop"], &["deployment/shop"], &["pod/shop"], &["node/n1"]]
     {
         let text = explain(&dir, subject);
-        let (end, past) = text.split_once("Earlier problems:").expect(&text);
+        let (end, past) = text.split_once("cause: at 60 s: fault: node n1 crashed").expect(&text);
         assert!(end.contains("at 240.000 s") && !text.contains("is as wanted"), "{text}");
-        assert_contains_all(
-            past,
-            &["the machine n1 is down", "The worst, at", "before it ended, at 90 s"],
-        );
-        assert_contains_all(&text, &["node n1 crashed"]);
+        assert!(!text.contains("Why?") && !past.contains("cause: at"), "{text}");
+        assert_contains_all(&text, &["node-monitor-grace-period", "before it ended, at 90 s"]);
     }
     assert!(!explain(&dir, &["etcd"]).contains("Earlier problems"));
     let later = explain(&dir, &["--at", "3m"]);
-    assert_contains_all(&later, &["No problem is visible now", "the machine n1 is down"]);
-    assert!(!later.contains("The worst"), "{later}");
+    assert_contains_all(&later, &["No problem is visible now", "node n1 crashed"]);
 }
 
 #[test]
@@ -78,6 +74,64 @@ fn earlier_problems_account_for_every_lost_request() {
     assert!((60..66).contains(&seconds(&problems[0]["since_ns"])), "{document}");
     assert!((60..=90).contains(&seconds(&document["worst"]["at_ns"])), "{document}");
     assert_eq!(document["worst"]["failed_run"], false);
+}
+
+#[test]
+fn outage_is_told_by_its_phases() {
+    let answer = run_ok(&["explain", "node-failure", "orders"], &folder("earlier-phases"));
+    let phases: Vec<&str> = answer.split(" lost: ").collect();
+    assert_eq!(phases.len(), 4, "{answer}");
+    assert_contains_all(phases[0], &["794 of 1,052", "node n2 crashed", "62–109 s (47 s), 85"]);
+    assert_contains_all(phases[1], &["node-monitor-grace-period", "109–409 s (300 s), 678"]);
+    assert_contains_all(
+        phases[2],
+        &["default-unreachable-toleration-seconds", "409–424 s (15 s), 31"],
+    );
+    assert_contains_all(
+        phases[3],
+        &["is starting, and waits for its image, then its readinessProbe"],
+    );
+}
+
+#[test]
+fn each_cause_stands_under_its_own_problem() {
+    let dir = folder("earlier-causes");
+    let answer = run_ok(&["explain", "leader-election"], &dir);
+    let problems =
+        ["etcd-3 is down", "scheduler-3 is down", "etcd has no leader", "no scheduler leads"];
+    for (problem, at) in problems.into_iter().zip([60, 100, 60, 100]) {
+        let cause = answer.split_once(problem).and_then(|(_, rest)| rest.split_once("cause: "));
+        assert!(cause.expect(&answer).1.starts_with(&format!("at {at} s")), "{problem}: {answer}");
+    }
+    let backend = run_ok(&["explain", "leader-election", "deployment/backend"], &dir);
+    assert!(backend.contains("cause: at 100 s") && !backend.contains("etcd"), "{backend}");
+}
+
+#[test]
+fn shortened_list_of_earlier_problems_has_the_latest() {
+    let crash =
+        |at: u32, length: u32| format!(r#"(at: "{at}s", do: crash(node("n1"), for: "{length}s"))"#);
+    let steps = [crash(35, 20), crash(85, 20), crash(135, 20), crash(190, 4)].join(", ");
+    let dir = scenario("latest", &shop("", ""), &format!("{BUYERS} steps: [{steps}],"));
+    let text = explain(&dir, &["--at", "239s"]);
+    assert_contains_all(&text, &["cause: at 190 s", "1 more problem"]);
+}
+
+#[test]
+fn start_of_the_cluster_is_no_problem() {
+    for subject in ["daemonset/kube-system/kube-proxy", "deployment/kube-system/coredns"] {
+        let answer = run_ok(&["explain", "first-pod", subject], &folder("earlier-start"));
+        assert!(answer.contains(subject) && !answer.contains("Earlier problems"), "{answer}");
+    }
+}
+
+#[test]
+fn run_with_only_scaling_tells_what_the_autoscalers_did() {
+    let answer = run_ok(&["explain", "scale-up", "--at", "11m"], &folder("earlier-scaling"));
+    assert_contains_all(
+        &answer,
+        &["deployment/frontend from 3 to 12 pods (maxReplicas)", "the load rose"],
+    );
 }
 
 #[test]
@@ -104,7 +158,7 @@ fn question_of_a_failed_run_explains_the_expectation_or_command() {
     let too_many = r#"expect: [eventually(that: ready("deployment/shop", 2), within: "1m")],"#;
     for (fields, parts) in [
         ([image, ready].concat(), ["an expectation was not met", "container c"]),
-        (lost, ["an expectation was not met", "the machine n1 is down"]),
+        (lost, ["an expectation was not met", "node n1 crashed"]),
         (command.to_owned(), ["the command failed (kubectl scale", "no API server runs"]),
         (too_many.to_owned(), ["an expectation was not met", "deployment/shop"]),
     ] {
@@ -158,8 +212,8 @@ fn each_of_several_slow_disks_has_its_step_named_as_a_cause() {
         let answer = run_ok(&["explain", "slow-disks", subject], &dir);
         let causes: Vec<&str> = answer.split(" cause: ").skip(1).collect();
         assert_eq!(causes.len(), 3, "{answer}");
-        for (cause, member) in causes.iter().zip(["etcd-5", "etcd-4", "etcd-3"]) {
-            assert!(cause.contains(member), "{answer}");
+        for member in ["etcd-5", "etcd-4", "etcd-3"] {
+            assert!(answer.contains(&format!("a disk is slow: member {member}")), "{answer}");
         }
         assert!(!answer.contains("together"), "{answer}");
     }

@@ -130,3 +130,21 @@ fn outage_of_the_control_plane_does_not_hide_the_cause_of_a_dead_node() {
     let scenario = web("outage").step(30, "crash(apiserver(1))").step(40, r#"crash(node("n1"))"#);
     assert_eq!(scenario.blamed(&["explain", "node/n1", "--at", "150s"]), [40]);
 }
+
+#[test]
+fn step_that_creates_a_faulty_route_causes_its_losses() {
+    let text = r#"(title: "t", until: "2m", apply: ["app.yaml"], expect: [requests(lost_at_most: 0)],
+        traffic: [(name: "users", service: "traefik/traefik", url: "http://shop.example/", rate: constant(5), start: "70s")],
+        steps: [(at: "60s", do: kubectl("create ingress web --class=traefik --rule=shop.example/*=web:PORT"))])"#;
+    let controller = include_str!("../../../scenarios/manifests/traefik.yaml");
+    for (ports, is_blamed) in [((80, "81"), true), ((81, "80"), false)] {
+        let objects = [deployment("web", &json!({})), service("web", "web", ports.0)];
+        let dir = crate::dir_with_file("replayed-route", "s.ron", &text.replace("PORT", ports.1));
+        let manifests = format!("{controller}\n---\n{}\n---\n{}\n", objects[0], objects[1]);
+        std::fs::write(dir.join("app.yaml"), manifests).unwrap();
+        let answer = crate::stdout_text(&crate::prova(&["explain", "s.ron", "--lang", "en"], &dir));
+        assert!(!answer.contains("Why?"), "{answer}");
+        assert!(answer.contains("cause: "), "{answer}");
+        assert_eq!(answer.contains("cause: at 60 s"), is_blamed, "{answer}");
+    }
+}

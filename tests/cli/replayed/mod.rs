@@ -3,6 +3,7 @@
 
 mod causes;
 mod diagnoses;
+mod history;
 mod random_faults;
 mod remedies;
 
@@ -59,7 +60,8 @@ impl Scenario {
         self
     }
 
-    fn output(&self, args: &[&str]) -> String {
+    /// Writes `s.ron` and its manifests.
+    fn write(&self) {
         let list = json!({"apiVersion": "v1", "kind": "List", "items": self.objects});
         std::fs::write(self.dir.join("app.json"), list.to_string()).unwrap();
         let apply = if self.objects.is_empty() { "" } else { "\"app.json\"" };
@@ -69,6 +71,10 @@ impl Scenario {
             steps.iter().map(|(at, action)| format!("(at: \"{at}ms\", do: {action}),\n")).collect();
         let text = format!("(title: \"t\", apply: [{apply}], steps: [{steps}], {})", self.fields);
         std::fs::write(self.dir.join("s.ron"), text).unwrap();
+    }
+
+    fn output(&self, args: &[&str]) -> String {
+        self.write();
         let options: Vec<&str> = self.options.iter().map(String::as_str).collect();
         let args = [&args[..1], &["s.ron", "--lang", "en"], &args[1..], &options].concat();
         let output = prova(&args, &self.dir);

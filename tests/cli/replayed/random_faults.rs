@@ -212,13 +212,33 @@ fn check_scenario(generator: &mut Generator, has_traffic: bool, counts: &mut Cou
     counts.remedies += items(&explanation["remedies"]).len() as u64;
 }
 
+fn generator(case: u64) -> Generator {
+    let rng = ChaCha8Rng::seed_from_u64(crate::size::seed() * 1_000_000 + case);
+    Generator { rng, times: (2..7).map(|tens| tens * 10).collect() }
+}
+
+#[test]
+fn history_of_a_random_scenario_agrees_with_its_run() {
+    let (cases, mut phases) = (crate::size::cases(10, 300), 0);
+    for case in 0..cases {
+        let mut generator = generator(case);
+        let mut scenario = if case % 5 == 4 {
+            generator.traffic_scenario()
+        } else {
+            generator.final_state_scenario().0
+        };
+        scenario.dir = crate::folder("replayed-history");
+        scenario.write();
+        phases += super::history::check_history(&scenario.dir, "s.ron").phases;
+    }
+    assert!(phases >= cases, "{phases}");
+}
+
 #[test]
 fn every_printed_cause_and_remedy_holds_in_a_run_of_its_own() {
     let (cases, mut counts) = (crate::size::cases(10, 300), Counts::default());
     for case in 0..cases {
-        let rng = ChaCha8Rng::seed_from_u64(crate::size::seed() * 1_000_000 + case);
-        let mut generator = Generator { rng, times: (2..7).map(|tens| tens * 10).collect() };
-        check_scenario(&mut generator, case % 5 == 4, &mut counts);
+        check_scenario(&mut generator(case), case % 5 == 4, &mut counts);
     }
     eprintln!("{cases} scenarios: {counts:?}");
     assert!(counts.causes >= cases / 2 && counts.remedies >= cases / 3, "{counts:?}");

@@ -14,18 +14,17 @@
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
 //! | `causes` | the steps that cause a problem, found by replays |
 //! | `subjects` | resolves a name to subjects |
-//! | `earlier` `episode` | the problems before the end of a run; the period of one problem |
+//! | `history` | the problems that a subject has had, each with its phases |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
 
 mod causes;
 mod chain;
 mod condition;
 mod diagnosis;
-mod earlier;
-mod episode;
 mod explainer;
 mod failed_verdict;
 mod finding;
+mod history;
 mod subjects;
 mod waits;
 
@@ -43,10 +42,10 @@ pub use causes::{BlamedStep, CauseSearch, Causes, Problem, find_causes, top_leve
 pub use chain::{Link, Relation};
 pub use condition::Condition;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
-#[doc(hidden)]
-pub use earlier::{EarlierProblem, Past, ProblemRecorder};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
+#[doc(hidden)]
+pub use history::{EarlierProblem, HistorySearch, Past, Phase, ProblemRecorder};
 #[doc(hidden)]
 pub use subjects::SubjectName;
 pub use waits::{Wait, WaitKind, node_timeouts, pod_timeout};

@@ -59,7 +59,6 @@ pub use entries::{Highlight, StoryEntry};
 pub use events::translate_status;
 pub use story_line::list_names;
 pub use times::column_width;
-pub(crate) use times::format_range;
 
 /// How often ongoing changes, such as rollouts and outages, are checked for completion.
 const TICK: Span = Span::secs(1);

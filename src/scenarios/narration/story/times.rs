@@ -9,7 +9,7 @@ fn format_seconds(lang: Lang, span: Span) -> String {
 }
 
 /// Formats `365–620 s`, or `60.0 s` if both ends are within a second.
-pub(crate) fn format_range(lang: Lang, from: Span, to: Span) -> String {
+pub(super) fn format_range(lang: Lang, from: Span, to: Span) -> String {
     if to.saturating_sub(from) < Span::secs(1) {
         return format_seconds(lang, from);
     }

@@ -4,35 +4,28 @@
 use clap::ArgMatches;
 use serde_json::{Value, json};
 
-use crate::ask::InvestigationResult;
 use crate::kernel::SimTime;
-use crate::narration::explanation::{
-    self, Explanation, FindingLevel, Past, ProblemRecorder, Subject, SubjectName,
-};
-use crate::narration::verdict;
-use crate::runner::{Run, VerdictStatus};
+use crate::narration::explanation::{self, ProblemRecorder, Subject, SubjectName};
+use crate::runner::Run;
 use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::scalar_types::Duration;
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::diagnosis::ExplanationText;
-use crate::ui_texts::earlier_problems::EarlierText;
 use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::verdict::ExplainText;
 use crate::ui_texts::{Key as _, Lang, diagnostics};
 
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
+use crate::cli::commands::explain_answer::{Answer, AnswerOptions};
 use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_json::{with_explanation, with_past};
 use crate::cli::commands::explain_network::NetworkQuery;
-use crate::cli::commands::explain_replays::{
-    print_cause_lines, print_remedies, replay, with_replays,
-};
+use crate::cli::commands::explain_replays::with_replays;
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::explanation_text::{print_chain, print_findings, print_past};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::run_playback_loop::advance_run;
@@ -78,8 +71,6 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     };
     explain(&args, screen)
 }
-
-const LABEL_WIDTH: usize = 14;
 
 /// Explains a diagnostic code or an object.
 fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
@@ -196,7 +187,7 @@ fn explain_subject(
         return report_usage_error(&text.unwrap_or_default(), screen);
     };
     let name_of = |subject: &Subject| subject_name(subject, args, lang);
-    let mut past = recorder
+    let past = recorder
         .map(|recorder| recorder.finish(run, subject, args.at.is_none()))
         .unwrap_or_default();
     let (exists, state) = if let Subject::Object(kind, key) = subject {
@@ -211,17 +202,23 @@ fn explain_subject(
     } else {
         explanation::explain
     };
-    let mut explanation = explain(run, subject, lang);
-    let mut shown: Vec<_> = [&mut explanation].into_iter().chain(&mut past.worst).collect();
-    let replayed = replay(run, subject, &mut shown, lang, screen);
+    let options = AnswerOptions {
+        has_time: args.at.is_some(),
+        lists_all: args.json || screen.options.verbose,
+    };
+    let mut answer = Answer::new(subject, explain(run, subject, lang), past, options);
+    if !screen.hides_answers {
+        answer.investigate(run, lang);
+    }
     if args.json {
         let state: Value = state.into_iter().map(|(label, text)| json!([label, text])).collect();
         let document = json!({
             "schema": "prova.explain/1", "object": name_of(subject), "at_ns": run.now().as_nanos(),
             "exists": exists, "state": state, "diagnosis_hidden": screen.hides_answers,
         });
-        let document = with_replays(document, replayed.as_ref(), run);
-        screen.write_line(&with_past(with_explanation(document, &explanation), &past).to_string());
+        let document = with_replays(document, answer.replayed.as_ref(), run);
+        let document = with_past(with_explanation(document, &answer.explanation), &answer, run);
+        screen.write_line(&document.to_string());
         return CliExit::Success;
     }
     if subjects.len() > 1 {
@@ -233,57 +230,11 @@ fn explain_subject(
         &[("object", name_of(subject)), ("at", number_format::format_timestamp(lang, run.now()))],
     );
     screen.write_line(&screen.styled(&title, CliTextStyle::Bold));
-    if !exists && explanation.diagnosis.is_empty() {
+    if !exists && answer.explanation.diagnosis.is_empty() {
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
-    print_answer(run, Answer { subject, state, explanation, past, replayed }, args, screen);
+    answer.print(run, &state, screen);
     CliExit::Success
-}
-
-/// The result of `explain` for a subject.
-struct Answer<'s> {
-    subject: &'s Subject,
-    state: Vec<(&'s str, String)>,
-    explanation: Explanation,
-    past: Past,
-    replayed: Option<InvestigationResult>,
-}
-
-fn print_answer(run: &Run, answer: Answer<'_>, args: &ExplainArgs, screen: &mut CliScreen) {
-    let Answer { subject, state, mut explanation, past, replayed } = answer;
-    // For a healthy subject, hide the causal chain of its latest change to focus on its earlier problem.
-    if explanation.diagnosis.is_empty()
-        && !screen.options.verbose
-        && past.worst.as_ref().is_some_and(|worst| !worst.chain.is_empty())
-    {
-        explanation.chain.clear();
-    }
-    print_explanation(&explanation, (subject, &state), &past, screen);
-    // A diagnosis covers only what is simulated, so an empty one does not mean that the run passed.
-    if explanation.is_well()
-        && run.is_over()
-        && *subject == Subject::Cluster
-        && !screen.hides_answers
-    {
-        let (report, lang) = (run.report(), screen.lang);
-        let is_open = report.verdict.status == VerdictStatus::Inconclusive;
-        if let Some(reason) = verdict::main_reason(run, &report, lang).filter(|_| is_open) {
-            let status = verdict::status_label(report.verdict.status, lang);
-            screen.write_wrapped("  ? ", &format!("{status}: {reason}"), CliTextStyle::Plain, 4);
-        }
-    }
-    // Print the causes after the problem that they explain: the current one, or else the earlier one.
-    let has_problem =
-        explanation.diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem);
-    let is_present = has_problem && !past.is_failure;
-    print_cause_lines(replayed.as_ref().filter(|_| is_present), run, screen);
-    // With `--at`, list earlier problems only if the subject would otherwise appear to have had none.
-    let seems_well = *subject == Subject::Cluster && explanation.is_well();
-    if args.at.is_none() || seems_well || matches!(subject, Subject::Process(_)) {
-        print_past(&past, &explanation, screen);
-    }
-    print_cause_lines(replayed.as_ref().filter(|_| !is_present), run, screen);
-    print_remedies(replayed.as_ref(), screen);
 }
 
 fn subject_name(subject: &Subject, args: &ExplainArgs, lang: Lang) -> String {
@@ -297,49 +248,6 @@ fn subject_name(subject: &Subject, args: &ExplainArgs, lang: Lang) -> String {
         | Subject::Client(_)
         | Subject::Fact(_) => args.object.clone().unwrap_or_else(|| "cluster".to_owned()),
     }
-}
-
-/// Prints the explanation, starting with the answer. The long state rows repeat the diagnosis, so they are
-/// shown only with `-v`.
-fn print_explanation(
-    explanation: &Explanation,
-    (subject, state): (&Subject, &[(&str, String)]),
-    past: &Past,
-    screen: &mut CliScreen,
-) {
-    let (lang, is_well) = (screen.lang, explanation.is_well());
-    if screen.hides_answers {
-        screen.write_line(&format!("  {}", ExplanationText::Unsolved.text(lang)));
-    } else if is_well
-        && (*subject == Subject::Cluster
-            || explanation.remarks.is_empty() && explanation.chain.is_empty() && state.is_empty())
-    {
-        let text = if past.worst.is_some() || !past.problems.is_empty() {
-            EarlierText::WellNow.text(lang)
-        } else {
-            ExplanationText::AllWell.text(lang)
-        };
-        screen.write_line(&format!("  {text}"));
-    }
-    print_findings(explanation, screen);
-    let is_brief = |label: &str| {
-        ![ExplainText::Conditions, ExplainText::Containers, ExplainText::DeletionMark]
-            .iter()
-            .any(|row| row.text(lang) == label)
-    };
-    let rows = state
-        .iter()
-        .filter(|(label, _)| is_brief(label) || screen.options.verbose || screen.hides_answers)
-        .collect::<Vec<_>>();
-    for (label, text) in rows {
-        screen.write_wrapped(
-            &format!("  {label:LABEL_WIDTH$} "),
-            text,
-            CliTextStyle::Plain,
-            LABEL_WIDTH + 3,
-        );
-    }
-    print_chain(explanation, screen);
 }
 
 fn describe_unknown_object(run: &Run, name: SubjectName<'_>, lang: Lang) -> String {

@@ -3,9 +3,13 @@
 use serde_json::{Value, json};
 
 use crate::kernel::SimTime;
-use crate::narration::explanation::{Explanation, Finding, Past, Wait, flatten};
+use crate::narration::explanation::{EarlierProblem, Explanation, Finding, Phase, Wait, flatten};
 use crate::narration::fact_sentence::object_name;
+use crate::runner::Run;
 use crate::ui_texts::Lang;
+
+use crate::cli::commands::explain_answer::Answer;
+use crate::cli::reports::run_summary::causes_json;
 
 /// Converts the name of an enum variant to kebab case: `NodeGracePeriod` becomes `node-grace-period`.
 fn kebab_case(variant: impl std::fmt::Debug) -> String {
@@ -55,12 +59,30 @@ pub(super) fn with_explanation(mut document: Value, explanation: &Explanation) -
     document
 }
 
-/// Adds the earlier problems, and the explanation of the worst one.
-pub(super) fn with_past(mut document: Value, past: &Past) -> Value {
-    let problems = past.problems.iter().map(|problem| {
-        json!({"since_ns": problem.since.as_nanos(), "until_ns": problem.until.as_nanos(), "text": problem.text})
-    });
-    document["earlier"] = problems.collect();
+fn phase_to_json(phase: &Phase) -> Value {
+    let mut entry = json!({"since_ns": phase.since.as_nanos(), "until_ns": phase.until.as_nanos(), "text": phase.text});
+    if let Some(lost) = phase.lost {
+        entry["lost"] = lost.into();
+    }
+    entry
+}
+
+/// Adds the problems of the subject's history, and the explanation of the worst phase.
+pub(super) fn with_past(mut document: Value, answer: &Answer<'_>, run: &Run) -> Value {
+    let past = &answer.past;
+    let entry = |problem: &EarlierProblem| {
+        let causes = answer.replayed.as_ref().map(|result| {
+            let searched = problem.problem.iter().filter(|one| result.causes.has_searched(one));
+            causes_json(&result.causes, &searched.cloned().collect::<Vec<_>>(), run, Lang::En)
+        });
+        json!({
+            "since_ns": problem.since.as_nanos(), "until_ns": problem.until.as_nanos(), "text": problem.text,
+            "phases": problem.phases.iter().map(phase_to_json).collect::<Value>(),
+            "causes": causes.unwrap_or_else(|| json!([])),
+        })
+    };
+    document["earlier"] = past.problems.iter().map(entry).collect();
+    document["ongoing"] = past.ongoing.iter().map(entry).collect();
     let worst = past.worst.as_ref().map(|worst| {
         let step = past
             .last_step

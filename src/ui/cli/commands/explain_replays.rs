@@ -1,42 +1,13 @@
-//! The part of `prova explain` that comes from replays: the line `cause:` and "What would have helped".
+//! The part of `prova explain` that comes from replays: "What would have helped", and its JSON with the causes.
 
 use serde_json::{Value, json};
 
-use crate::ask::{Investigation, InvestigationResult, Remedy};
-use crate::narration::explanation::{Explanation, Subject};
+use crate::ask::{InvestigationResult, Remedy};
 use crate::runner::Run;
 use crate::ui_texts::Lang;
 
-use crate::cli::explanation_text::print_causes;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::reports::run_summary::causes_json;
-
-/// Replays the run to investigate the problems in `explanations`, and corrects their causal chains. Returns
-/// `None` if the explanations report no problem, or if answers are hidden from the learner.
-pub(super) fn replay(
-    run: &Run,
-    subject: &Subject,
-    explanations: &mut [&mut Explanation],
-    lang: Lang,
-    screen: &CliScreen,
-) -> Option<InvestigationResult> {
-    let shown = explanations.iter().map(|explanation| &**explanation).collect::<Vec<_>>();
-    let result =
-        Investigation::new(run, subject, &shown).filter(|_| !screen.hides_answers)?.finish();
-    explanations.iter_mut().for_each(|explanation| result.correct_chain(explanation, run, lang));
-    Some(result)
-}
-
-pub(super) fn print_cause_lines(
-    result: Option<&InvestigationResult>,
-    run: &Run,
-    screen: &mut CliScreen,
-) {
-    print_causes(
-        &result.map(|result| result.cause_lines(run, screen.lang)).unwrap_or_default(),
-        screen,
-    );
-}
 
 /// Prints the remedies. A command is not wrapped, so that it can be copied.
 pub(super) fn print_remedies(result: Option<&InvestigationResult>, screen: &mut CliScreen) {

@@ -12,6 +12,7 @@ mod completions;
 mod dashboard;
 mod exam;
 mod explain;
+mod explain_answer;
 mod explain_audit_log;
 mod explain_etcd_keys;
 mod explain_json;

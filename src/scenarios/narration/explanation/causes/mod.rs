@@ -86,7 +86,12 @@ pub fn find_causes(run: &Run, problems: Vec<Problem>) -> Causes {
 }
 
 impl CauseSearch {
-    pub fn new(run: &Run, problems: Vec<Problem>) -> CauseSearch {
+    pub fn new(run: &Run, mut problems: Vec<Problem>) -> CauseSearch {
+        for index in (1..problems.len()).rev() {
+            if problems[..index].contains(&problems[index]) {
+                problems.remove(index);
+            }
+        }
         let mut stops: Vec<SimTime> =
             problems.iter().flat_map(|problem| problem.stops(run)).collect();
         stops.sort_unstable();
@@ -203,6 +208,15 @@ impl CauseSearch {
             {
                 return Ok(Attribution::HidingStep(steps[position]));
             }
+        }
+        // A step that creates a faulty object causes its losses, even if requests fail in another way without
+        // it, as with the 503 of an Ingress with a wrong port and the 404 without that Ingress.
+        let has_other_losses = |sighting: &Sighting| {
+            sighting.lacks_faulty_object
+                && sighting.loss_kinds.iter().all(|kind| !original.loss_kinds.contains(kind))
+        };
+        if let Some(position) = sightings.iter().rposition(has_other_losses) {
+            return Ok(Attribution::HidingStep(steps[position]));
         }
         let bare = self.without(index, steps)?;
         let needs_no_step = has_problem(&bare) && is_same_class(&bare, &original);

@@ -7,13 +7,16 @@ use std::mem::{Discriminant, discriminant};
 use crate::api::{Kind, ObjectKey, Str};
 use crate::expectations;
 use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
-use crate::explanation::{Condition, Explanation, FindingLevel, Subject, diagnose_object, explain};
+use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
+use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
-use crate::kernel::{SimTime, Span};
-use crate::observe::FactKind;
+use crate::kernel::{SimTime, Slot, Span};
+use crate::observe::{Fact, FactKind};
 use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::Note;
+use crate::wire::observer_notes::RequestLossReason;
 
 use super::report::CauseText;
 
@@ -22,6 +25,13 @@ use super::report::CauseText;
 const TIME_MARGIN: Span = Span::secs(5);
 /// The maximum number of owner references between a pod and its workload.
 const MAX_OWNER_DEPTH: usize = 3;
+
+/// Identifies a fault across replays.
+#[derive(Clone, Debug, PartialEq)]
+struct FaultId {
+    at: SimTime,
+    processes: Vec<Slot>,
+}
 
 #[derive(Clone, Debug, PartialEq)]
 enum Symptom {
@@ -33,8 +43,12 @@ enum Symptom {
     /// The subject's diagnosis reports this condition for at least this many control plane processes. They are
     /// counted and not named, because a replay may elect another leader, which a step then targets.
     Processes(Subject, Discriminant<Condition>, usize),
-    /// This client, or any client, loses a request after this time.
-    LostRequests(Option<Str>, SimTime),
+    /// The subject's diagnosis reports a process that is affected by this fault.
+    FaultyProcess(Subject, FaultId),
+    /// The cluster's diagnosis reports that the API server rejects this component.
+    Forbidden(Condition),
+    /// This client, or any client, loses a request after this time, perhaps by a field of this object.
+    LostRequests(Option<Str>, SimTime, Option<(Kind, ObjectKey)>),
 }
 
 /// A failure or a loss of requests in a run. It is the input of the search for causes.
@@ -60,6 +74,10 @@ pub(super) struct Sighting {
     /// The number of lost requests, if they are the problem.
     pub(super) lost: u64,
     earlier_losses: u64,
+    /// How the requests of the run so far were lost, by client.
+    pub(super) loss_kinds: Vec<(Str, RequestLossReason)>,
+    /// Whether the replay never created the object whose field loses the requests in the original run.
+    pub(super) lacks_faulty_object: bool,
 }
 
 /// Returns the top-level controller of an object, or the object itself. A deleted pod is looked up in the
@@ -99,6 +117,20 @@ fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
     let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
     let counted = clients.filter(|(name, _)| client.is_none_or(|client| client == *name));
     counted.map(|(_, counts)| counts.lost()).sum()
+}
+
+/// The fault that directly caused a finding.
+fn fault_of(run: &Run, finding: &Finding) -> Option<FaultId> {
+    let (facts, cause) = (&run.seen()?.facts, finding.cause?);
+    let is_fault = |fact: &&Fact| matches!(fact.what, FactKind::Noted(Note::Fault { .. }));
+    let fault = facts.get(cause).filter(is_fault)?;
+    let FactKind::Noted(Note::Fault { actors, .. }) = &fault.what else { return None };
+    Some(FaultId { at: fault.at, processes: actors.to_vec() })
+}
+
+/// The first object in a finding that has a wrong field.
+fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
+    finding.path().find(|part| !part.field.is_empty())?.object.clone()
 }
 
 /// The number of problems in a diagnosis that have this condition.
@@ -164,7 +196,8 @@ impl Problem {
             // Include earlier losses, because a diagnosis reports a client for up to 30 s after its last
             // loss.
             let period = TIME_MARGIN.saturating_mul(7);
-            let symptom = Symptom::LostRequests(client, at.saturating_sub(period));
+            let symptom =
+                Symptom::LostRequests(client, at.saturating_sub(period), faulty_object(finding));
             return Some(Problem { symptom, object: None, at: at + TIME_MARGIN });
         }
         let condition = discriminant(&finding.condition);
@@ -175,6 +208,19 @@ impl Problem {
         {
             let symptom = Symptom::Processes(subject.clone(), condition, count);
             return Some(Problem { symptom, object: None, at });
+        }
+        // Several processes can have the same condition, so the condition alone does not identify one.
+        if finding.object.is_none() && !matches!(subject, Subject::Object(..)) {
+            let is_process =
+                finding.condition.is_per_process() || finding.condition == Condition::Other;
+            let symptom = match fault_of(run, finding).filter(|_| is_process) {
+                Some(fault) => Some(Symptom::FaultyProcess(subject.clone(), fault)),
+                None => matches!(finding.condition, Condition::ComponentForbidden(_))
+                    .then(|| Symptom::Forbidden(finding.condition.clone())),
+            };
+            if let Some(symptom) = symptom {
+                return Some(Problem { symptom, object: None, at });
+            }
         }
         let named = finding.object.clone().filter(|_| *subject == Subject::Cluster);
         let subject =
@@ -192,8 +238,34 @@ impl Problem {
     /// All requests that a client, or any client, has lost so far.
     pub fn of_losses(run: &Run, client: Option<Str>) -> Option<Problem> {
         let has_losses = lost_requests(run, client.as_ref()) > 0;
-        let symptom = Symptom::LostRequests(client, SimTime::ZERO);
+        let symptom = Symptom::LostRequests(client, SimTime::ZERO, None);
         has_losses.then(|| Problem { symptom, object: None, at: run.now() })
+    }
+
+    /// The requests that a client loses in a period, mostly for the reason in `finding`.
+    pub(crate) fn of_period(client: Str, from: SimTime, to: SimTime, finding: &Finding) -> Problem {
+        Problem {
+            symptom: Symptom::LostRequests(Some(client), from, faulty_object(finding)),
+            object: None,
+            at: to,
+        }
+    }
+
+    /// The problem of one finding in the diagnosis of the cluster.
+    pub fn of_finding(run: &Run, finding: &Finding) -> Option<Problem> {
+        let diagnosis = vec![finding.clone()];
+        let explanation = Explanation { at: run.now(), diagnosis, ..Explanation::default() };
+        Problem::of_explanation(run, &Subject::Cluster, &explanation)
+    }
+
+    /// Whether the problem is a reason for which the run fails.
+    pub const fn is_failure(&self) -> bool {
+        matches!(self.symptom, Symptom::Verdict(_))
+    }
+
+    /// Whether two problems are the same, or are about the same object.
+    pub fn is_same_as(&self, other: &Problem) -> bool {
+        self == other || self.object.is_some() && self.object == other.object
     }
 
     /// Whether the problem is a loss of requests, which several steps can contribute to.
@@ -215,7 +287,7 @@ impl Problem {
 
     /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
     pub(super) const fn is_diagnosed(&self) -> bool {
-        matches!(self.symptom, Symptom::Diagnosis(..) | Symptom::Processes(..))
+        !matches!(self.symptom, Symptom::Verdict(_) | Symptom::LostRequests(..))
     }
 
     /// Whether several processes have the problem, each of which may have its own cause.
@@ -243,10 +315,13 @@ impl Problem {
         let at = self.at;
         match &self.symptom {
             Symptom::Verdict(_) => vec![at, original.now().max(at)],
-            Symptom::Diagnosis(..) | Symptom::Processes(..) => {
+            Symptom::Diagnosis(..)
+            | Symptom::Processes(..)
+            | Symptom::FaultyProcess(..)
+            | Symptom::Forbidden(_) => {
                 vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN]
             }
-            Symptom::LostRequests(_, from) => vec![*from, at],
+            Symptom::LostRequests(_, from, _) => vec![*from, at],
         }
     }
 
@@ -266,6 +341,14 @@ impl Problem {
                 Some((discriminant(&finding.into_classified()?.condition), field))
             });
         }
+        if self.is_loss(original) {
+            let clients = replay.seen().into_iter().flat_map(|seen| &seen.metrics.clients);
+            let kinds = clients
+                .flat_map(|(name, counts)| counts.lost.keys().map(|kind| (name.clone(), *kind)));
+            seen.loss_kinds = kinds.collect();
+            let faulty = self.faulty_object(original);
+            seen.lacks_faulty_object = faulty.is_some_and(|object| !has_existed(replay, &object));
+        }
         seen.is_present |= match &self.symptom {
             Symptom::Verdict(cause) => {
                 seen.lost = lost_requests(replay, None);
@@ -284,15 +367,40 @@ impl Problem {
             Symptom::Processes(subject, condition, count) => {
                 count_problems(&explain(replay, subject, Lang::En), *condition) >= *count
             }
-            Symptom::LostRequests(client, from) if stop == *from => {
+            Symptom::FaultyProcess(subject, fault) => {
+                let findings = explain(replay, subject, Lang::En).diagnosis;
+                let processes = findings.iter().filter(|finding| finding.object.is_none());
+                let steps = original.plan().steps.iter().filter(|step| step.at == fault.at).count();
+                // A replay may elect another leader, so the process counts only among simultaneous faults.
+                processes
+                    .filter_map(|finding| fault_of(replay, finding))
+                    .any(|other| other == *fault || steps <= 1 && other.at == fault.at)
+            }
+            Symptom::Forbidden(condition) => {
+                let findings = explain(replay, &Subject::Cluster, Lang::En).diagnosis;
+                findings.iter().any(|finding| finding.condition == *condition)
+            }
+            Symptom::LostRequests(client, from, _) if stop == *from => {
                 seen.earlier_losses = lost_requests(replay, client.as_ref());
                 false
             }
-            Symptom::LostRequests(client, _) => {
+            Symptom::LostRequests(client, ..) => {
                 seen.lost = lost_requests(replay, client.as_ref()) - seen.earlier_losses;
                 seen.lost > 0
             }
         };
+    }
+
+    /// The object whose field loses the requests: the recorded one, or else the one that still loses them.
+    fn faulty_object(&self, original: &Run) -> Option<(Kind, ObjectKey)> {
+        if let Symptom::LostRequests(_, _, Some(object)) = &self.symptom {
+            return Some(object.clone());
+        }
+        let clients = original.seen()?.metrics.clients.keys();
+        let mut findings = clients.flat_map(|client| {
+            explain(original, &Subject::Client(client.clone()), Lang::En).diagnosis
+        });
+        findings.find_map(|finding| faulty_object(&finding))
     }
 
     fn fails(&self, cause: &VerdictCause, replay: &Run) -> bool {

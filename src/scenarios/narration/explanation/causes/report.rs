@@ -80,6 +80,11 @@ impl Causes {
         self.conclusion(problem).map(|conclusion| &conclusion.attribution)
     }
 
+    /// Whether the search has a result for a problem. It has none if no step came before the problem.
+    pub fn has_searched(&self, problem: &Problem) -> bool {
+        self.conclusion(problem).is_some()
+    }
+
     /// The steps that cause a problem, earliest first.
     pub fn steps_of(&self, problem: &Problem, run: &Run, lang: Lang) -> Vec<BlamedStep> {
         let numbers = self.attribution(problem).map_or(&[][..], Attribution::steps);
@@ -102,11 +107,6 @@ impl Causes {
             BlamedStep { number: step.number, at: step.at, fact, text }
         };
         steps.map(describe).collect()
-    }
-
-    /// Whether a step is named as the cause of any problem.
-    pub fn names_a_step(&self) -> bool {
-        self.conclusions.iter().any(|conclusion| !conclusion.attribution.steps().is_empty())
     }
 
     /// The status string of a problem in the JSON output.

@@ -17,6 +17,7 @@ use crate::traffic::TrafficClient;
 use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
 use crate::wire::observer_notes::{RequestLossReason, RequestNote};
+use crate::wire::request_failure::FailureReason;
 
 use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
@@ -63,25 +64,30 @@ impl<'r> Explainer<'r> {
         })
     }
 
-    /// States how many requests a client has lost, and when.
-    fn loss_count(&self, client: &Str, key: RequestDiagnosis) -> Finding {
-        let counts = self.observation.metrics.clients.get(client).cloned().unwrap_or_default();
-        let (first, last) = counts.lost_between.unwrap_or_default();
-        let reason = match self.last_loss(client).and_then(|(_, request)| request.lost) {
+    /// What the client saw of a lost request, such as a timeout.
+    pub(crate) fn describe_loss(&self, request: &RequestNote) -> String {
+        match request.lost {
             Some(RequestLossReason::ErrorStatus(status)) => {
                 self.text(NarrationMessage::Status, &[("status", &status)])
             }
             reason => reason
                 .map_or("", |reason| loss_reason_text(loss_reason_name(reason), self.lang))
                 .to_owned(),
-        };
+        }
+    }
+
+    /// States how many requests a client has lost, and when.
+    fn loss_count(&self, client: &Str, key: RequestDiagnosis) -> Finding {
+        let counts = self.observation.metrics.clients.get(client).cloned().unwrap_or_default();
+        let (first, last) = counts.lost_between.unwrap_or_default();
+        let reason = self.last_loss(client).map(|(_, request)| self.describe_loss(request));
         let args: Args<'_> = &[
             ("client", &client_name(self.lang, client)),
             ("lost", &format_count(self.lang, counts.lost())),
             ("all", &format_count(self.lang, counts.lost() + counts.served)),
             ("first", &self.time(first)),
             ("last", &self.time(last)),
-            ("why", &reason),
+            ("why", &reason.unwrap_or_default()),
         ];
         self.remark(if counts.lost() == 0 { RequestDiagnosis::NoneLost } else { key }, args)
     }
@@ -93,7 +99,7 @@ impl<'r> Explainer<'r> {
             return None;
         }
         let (id, request) = self.last_loss(client)?;
-        let reasons = self.loss_reasons(id, request);
+        let reasons = self.loss_reasons(id, request, self.now.saturating_sub(RECENT_FAILURES));
         let finding = self
             .loss_count(client, RequestDiagnosis::Losing)
             .at_level(FindingLevel::Problem)
@@ -101,9 +107,23 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
-    /// Explains a client's latest lost requests, preferably by the failures recorded at the pods. If the
+    /// Explains a lost request, preferably by the failures recorded at the pods since `since`. If the
     /// Service still has a problem, reports that instead, because its finding names the field to change.
-    fn loss_reasons(&self, id: FactId, request: &RequestNote) -> Vec<Finding> {
+    pub(crate) fn loss_reasons(
+        &self,
+        id: FactId,
+        request: &RequestNote,
+        since: SimTime,
+    ) -> Vec<Finding> {
+        // Behind an ingress controller, the Service with the wrong port is the route's and not the client's.
+        let is_closed = request
+            .failure
+            .as_ref()
+            .is_some_and(|one| matches!(one.reason, FailureReason::ClosedPort(_)));
+        let routed = request.led.as_ref().filter(|_| is_closed);
+        if let Some(problem) = routed.and_then(|route| self.service_problem(&route.service)) {
+            return vec![problem];
+        }
         let current = self.loss_reason(request);
         let is_lasting =
             current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
@@ -114,7 +134,7 @@ impl<'r> Explainer<'r> {
         let recorded = if is_lasting || lacks_endpoint {
             Vec::new()
         } else {
-            self.pod_failures(id, request, self.now.saturating_sub(RECENT_FAILURES))
+            self.pod_failures(id, request, since)
         };
         if recorded.is_empty() { Vec::from_iter(current) } else { recorded }
     }
