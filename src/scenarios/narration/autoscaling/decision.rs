@@ -4,7 +4,7 @@
 //! Source: kubernetes/website:content/en/docs/tasks/run-application/horizontal-pod-autoscale.md,
 //! "Algorithm details".
 
-use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Str};
+use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, Str};
 use crate::controllers::hpa::Config;
 use crate::controllers::hpa::replica_calculator::Tolerances;
 use crate::controllers::hpa::scaling_behavior::BehaviorRules;
@@ -76,27 +76,36 @@ impl ScalingDecision {
         self.readings.get(self.formula?.0)
     }
 
-    /// The replica count used in the formula, at least 1.
+    /// The number of pods that the formula multiplies, at least 1. Replicas that were not measured, such as
+    /// those that a quota rejects, are not among them.
     pub fn formula_replicas(&self) -> u64 {
-        self.current.max(1)
+        let reading = self.deciding_metric();
+        reading.map_or(self.current.max(1), |reading| reading.formula_replicas(self.current))
     }
 }
 
 /// Returns an autoscaler's decisions so far, oldest first.
 pub fn decision_history(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<ScalingDecision> {
-    let key = scaler.metadata.key();
-    let mut history = recorded_decisions(run, &key);
+    let mut history = recorded_decisions(run, scaler);
     history.extend(pending_decision(run, scaler, &history));
     history
 }
 
-fn recorded_decisions(run: &Run, key: &ObjectKey) -> Vec<ScalingDecision> {
-    let config = hpa_config(run);
+fn recorded_decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<ScalingDecision> {
+    let (config, key, (kind, target)) =
+        (hpa_config(run), scaler.metadata.key(), scale_target(scaler));
+    // The workload's latest status, and its status when it was last scaled.
+    let (mut status, mut status_at_rescale) = (None, None);
     let mut history: Vec<ScalingDecision> = Vec::new();
     let mut metrics = None;
     for (id, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
         let FactKind::Changed(change) = &fact.what else { continue };
-        if change.kind != Kind::HorizontalPodAutoscaler || change.key != *key {
+        if change.kind == kind && change.key == target {
+            status = change.new.as_ref().and_then(ready_and_existing_pods);
+            status_at_rescale =
+                if replica_change(&fact.what).is_some() { status } else { status_at_rescale };
+        }
+        if change.kind != Kind::HorizontalPodAutoscaler || change.key != key {
             continue;
         }
         let (
@@ -129,6 +138,13 @@ fn recorded_decisions(run: &Run, key: &ObjectKey) -> Vec<ScalingDecision> {
             limit: None,
             proposal: desired,
         };
+        if let Some(status) = if decision.rescaled { status_at_rescale } else { status } {
+            let is_capped = scaling_limited_reason(new, true).is_some();
+            let fits = |result: u64| result == desired || is_capped && result > desired;
+            for reading in &mut decision.readings {
+                reading.count_pods(status, decision.current, &fits);
+            }
+        }
         decision.compute_formula_and_limit(new, &config, &history);
         history.push(decision);
     }
@@ -155,7 +171,7 @@ fn pending_decision(
     })?;
     let mut copy = run.clone();
     copy.play_until(at + STATUS_DELAY);
-    let next = recorded_decisions(&copy, &scaler.metadata.key()).into_iter().nth(recorded.len())?;
+    let next = recorded_decisions(&copy, scaler).into_iter().nth(recorded.len())?;
     let matches = next.rescaled && (next.current, next.desired) == change;
     matches.then_some(ScalingDecision { fact: id, at, ..next })
 }
@@ -165,6 +181,15 @@ pub(super) fn replica_change(kind: &FactKind) -> Option<(u64, u64)> {
     let FactKind::Changed(change) = kind else { return None };
     let (old, new) = (change.old.as_ref()?.replicas()?, change.new.as_ref()?.replicas()?);
     (old != new).then(|| (non_negative_count(old), non_negative_count(new)))
+}
+
+fn ready_and_existing_pods(workload: &Object) -> Option<[u64; 2]> {
+    let counts = match (workload, workload.progress()) {
+        (Object::Deployment(set), _) => [set.status.ready_replicas, set.status.replicas],
+        (Object::ReplicaSet(set), _) => [set.status.ready_replicas, set.status.replicas],
+        (_, progress) => progress.map(|progress| [progress.ready, progress.have])?,
+    };
+    Some(counts.map(non_negative_count))
 }
 
 fn non_negative_count(number: i32) -> u64 {
@@ -204,8 +229,10 @@ impl ScalingDecision {
                 && reading.value_to_target_ratio().is_some_and(|ratio| near.contains(&ratio))
         };
         let proposals = self.readings.iter().enumerate().filter_map(|(index, reading)| {
-            let (result, near) =
-                (reading.desired_replicas(self.formula_replicas())?, is_near(reading));
+            let (result, near) = (
+                reading.desired_replicas(reading.formula_replicas(self.current))?,
+                is_near(reading),
+            );
             Some((if near { self.current } else { result }, (index, result), near))
         });
         // The first proposal wins a tie.
@@ -240,6 +267,9 @@ impl ScalingDecision {
                 .or_else(stabilized)
                 .unwrap_or_else(|| self.infer_fallback_limit())
         });
+        if self.limit == Some(ScalingLimit::UnmeasuredPods) {
+            self.proposal = self.desired;
+        }
     }
 
     /// Why the sync ended before evaluating the formula.

@@ -22,6 +22,8 @@ pub struct MetricReading {
     pub target: u64,
     /// `None` if the controller could not get the metric.
     pub value: Option<u64>,
+    /// The number of pods that `value` is the average of, or 0 if it is unknown.
+    pods: u64,
 }
 
 const SOURCES: [&str; 5] = ["resource", "containerResource", "pods", "object", "external"];
@@ -67,6 +69,7 @@ impl MetricReading {
             unit,
             target: parse_milli_value(field, &target[field]).filter(|target| *target > 0)?,
             value: None,
+            pods: 0,
         })
     }
 
@@ -93,6 +96,34 @@ impl MetricReading {
         matches!(self.source, "resource" | "containerResource")
     }
 
+    /// Whether the value is a total that is divided among all existing pods.
+    fn is_share(&self) -> bool {
+        self.field == AVERAGE && matches!(self.source, "object" | "external")
+    }
+
+    /// Sets the number of measured pods from the workload's numbers of ready and existing pods at the time of
+    /// the sync. `fits` tells whether a result of the formula agrees with the controller's decision.
+    ///
+    /// Simplified: the controller does not report that number. It measures the ready pods, and in some cases
+    /// also running pods that are not ready, so all pods count if only that agrees with the decision.
+    pub(super) fn count_pods(
+        &mut self,
+        [ready, existing]: [u64; 2],
+        current: u64,
+        fits: &dyn Fn(u64) -> bool,
+    ) {
+        let usual = if self.is_share() || ready == 0 { existing } else { ready };
+        let counts = [usual.min(current), usual, existing.min(current)];
+        let fitting =
+            counts.into_iter().find(|pods| self.desired_replicas(*pods).is_some_and(fits));
+        self.pods = fitting.unwrap_or(counts[0]);
+    }
+
+    /// The number of pods in the formula, at least 1.
+    pub(super) fn formula_replicas(&self, current: u64) -> u64 {
+        if self.pods > 0 { self.pods } else { current.max(1) }
+    }
+
     /// The metric's display name.
     pub fn label(&self, lang: Lang) -> String {
         let name = match self.name.as_str() {
@@ -115,8 +146,7 @@ impl MetricReading {
         let sum = self.value?.saturating_mul(pods);
         // The controller calculates with the total value, whereas the status reports the per-pod average,
         // rounded up.
-        let is_share = self.field == AVERAGE && matches!(self.source, "object" | "external");
-        let sum = if is_share { sum.saturating_sub(pods.saturating_sub(1)) } else { sum };
+        let sum = if self.is_share() { sum.saturating_sub(pods.saturating_sub(1)) } else { sum };
         Some(sum.div_ceil(self.target))
     }
 }
