@@ -74,7 +74,9 @@ fn stopped_processes(run: &Run, observation: &Observation) -> Vec<String> {
     });
     let name = |slot: &Slot| {
         let machine = observation.directory.machine_of(*slot);
-        let machine = machine.filter(|machine| machine.slots.iter().all(is_down));
+        // A machine that hosts only one process, such as an external etcd member, goes by that process's name.
+        let machine =
+            machine.filter(|machine| machine.slots.len() > 1 && machine.slots.iter().all(is_down));
         machine.map_or_else(|| observation.directory.name(*slot), |machine| machine.name.clone())
     };
     let names: OrderedSet<Str> = struck.flatten().filter(|slot| is_down(slot)).map(name).collect();
@@ -139,8 +141,10 @@ fn print_requests(observation: &Observation, screen: &mut CliScreen) {
         observation.metrics.requests.iter().map(|(key, counts)| (key.name.as_str(), counts));
     let by_client =
         observation.metrics.clients.iter().map(|(name, counts)| (client_name(lang, name), counts));
-    // A total per Service would hide that one client fails while another succeeds.
-    let is_shared = observation.metrics.clients.len() > observation.metrics.requests.len();
+    // A total per Service would hide that one client fails while another succeeds. Behind an ingress
+    // controller, it would also split a client's requests between the controller and the backends.
+    let is_shared = observation.metrics.clients.len() > observation.metrics.requests.len()
+        || !observation.metrics.ways.is_empty();
     let rows: Vec<_> = if is_shared { by_client.collect() } else { by_service.collect() };
     if !screen.options.verbose && rows.iter().all(|(_, counts)| counts.lost() == 0) {
         let served = rows.iter().map(|(name, counts)| format!("{name} {}", number(counts.served)));
