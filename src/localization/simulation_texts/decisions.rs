@@ -29,6 +29,7 @@ crate::texts! {
         SurgeAndUnavailable { tr: "maxSurge ({surge}) ve maxUnavailable ({unavailable}) paylarını şunlar dolduruyor: {pods}", en: "maxSurge ({surge}) and maxUnavailable ({unavailable}) are used up by {pods}" },
         OrderedReady { tr: "podManagementPolicy OrderedReady olduğu için şu pod bekleniyor: {pods}", en: "with podManagementPolicy OrderedReady, the next step waits for {pods}" },
         StopsAll { tr: "{object} Recreate stratejisini kullanıyor: yeni podları başlatmadan önce eskilerin hepsini durduruyor", en: "{object} has the Recreate strategy, which stops all old pods before it starts new ones" },
+        AllUnavailable { tr: "{object} için maxUnavailable, kopyaların hepsini ({count}) kapsıyor; güncelleme, yeni bir pod hazır olmadan eskilerin hepsini durdurabilir", en: "the maxUnavailable of {object} covers all its replicas ({count}), so the rollout may stop every old pod before a new one is ready" },
         Recreate { tr: "Recreate stratejisinde yeni podlar ancak eskileri silinince yaratılır: {pods}", en: "with the Recreate strategy, new pods wait until the old ones are gone: {pods}" },
         PodOnNode { tr: "{pod} ({node} üzerinde)", en: "{pod} on {node}" },
         MissingPod { tr: "{node} üzerindeki eksik pod", en: "the missing pod of {node}" },

@@ -131,7 +131,7 @@ crate::texts! {
         Follower { tr: "takipçi", en: "follower" },
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
         Leading { tr: "{lease}: {identity} lider oldu", en: "{lease}: {identity} leads" },
-        LeadingLost { tr: "{lease}: {identity} artık lider değil", en: "{lease}: {identity} lost the lead" },
+        LeadingLost { tr: "{lease}: {identity} artık lider değil; kirasını zamanında yenileyemedi (leader-elect-renew-deadline)", en: "{lease}: {identity} lost the lead: it could not renew its Lease in time (leader-elect-renew-deadline)" },
         PodsCreated { tr: "{workload}: {count} pod yaratıldı", en: "{workload}: {count} pod(s) created" },
         PodsReady { tr: "{workload}: {count} pod hazır ({nodes})", en: "{workload}: {count} pod(s) ready ({nodes})" },
         LastAt { tr: "{text}; sonuncusu {at}", en: "{text}; the last one at {at}" },
@@ -218,8 +218,8 @@ crate::texts! {
             en: "{object}: container restarted ({restarts} in all; last run: {why})",
         },
         PodFiles {
-            tr: "{object}: {volume} birimindeki dosyalar {source} nesnesine göre güncellendi",
-            en: "{object}: the files of volume {volume} follow the new {source}",
+            tr: "{object}: {volume} birimindeki dosyalar {source} nesnesine göre güncellendi (subPath ile bağlananlar hariç)",
+            en: "{object}: the volume {volume} follows the new {source}, except where it is mounted with subPath",
         },
         PodWaits {
             tr: "{object}: {container} konteyneri {service} servisini bekliyor",

@@ -26,6 +26,7 @@ crate::texts! {
             en: "{subject}: the rollout ({images}) is not complete; {updated} of {wanted} updated, {ready} ready",
         },
         ReadyAgain { tr: "{workload}: {count} pod yeniden hazır ({nodes})", en: "{workload}: {count} pod(s) ready again ({nodes})" },
+        StaleFiles { tr: "{workload}: {why} değişti, ama {count} podda subPath ile bağlanan dosyalar eski içeriğiyle kalıyor", en: "{workload}: {why} changed, but in {count} pod(s) the files mounted with subPath keep their old content" },
         JobCreated { tr: "{subject}: yeni bir Job yaratıldı", en: "{subject}: a Job was created" },
         Grows { tr: "{subject} büyüyor: {steps} pod", en: "{subject} grows {steps} pods" },
         Shrinks { tr: "{subject} küçülüyor: {steps} pod", en: "{subject} shrinks {steps} pods" },

@@ -212,6 +212,7 @@ crate::texts! {
         },
         AndMore { tr: "{names} ve {count} tane daha", en: "{names} and {count} more" },
         MoreSimilar { tr: "{error} (aynı türden {count} hata daha)", en: "{error} (and {count} more like it)" },
+        CreatedLater { tr: "{error}; {object} ancak bundan sonra yaratıldı. kubectl nesneleri sırayla, bir klasörün dosyalarını da ad sırasıyla uygular: onu öne alın", en: "{error}; {object} was created only afterwards. kubectl applies objects in order, and a folder's files by name: put it first" },
         DefinitionsFirst {
             tr: "{error}. Önce tanımları (CRD) ayrı bir dosyadan uygulayın: prova run crds.yaml app.yaml. Kümenizde kuruluysalar --assume-crds ekleyin",
             en: "{error}. Apply the definitions first, from a file of their own: prova run crds.yaml app.yaml. If your cluster has them, add --assume-crds",

@@ -189,10 +189,7 @@ fn message_args(fact: &FactFields, lang: Lang) -> Vec<(&str, String)> {
             "role" if value == "pre-candidate" => {
                 ("role", NarrationMessage::PreCandidate.text(lang).to_owned())
             }
-            // Keep only the machine name of an identity such as `cp-1_6b0c…`.
-            "identity" | "holder" => {
-                (*name, value.split('_').next().unwrap_or_default().to_owned())
-            }
+            "identity" | "holder" => (*name, lease_holder_name(fact, value)),
             "client" => ("client", client_name(lang, value).to_owned()),
             "error" => ("error", super::shorten_messages::fold_similar_lines(value, lang)),
             "command" => ("command", localize_command(value, lang)),
@@ -205,6 +202,18 @@ fn message_args(fact: &FactFields, lang: Lang) -> Vec<(&str, String)> {
         args.push((name, value));
     }
     args
+}
+
+/// The process behind a Lease's holder identity, such as `scheduler-1` for `cp-1_6b0c…`. For other Leases than
+/// those of the control plane, this is the machine.
+fn lease_holder_name(fact: &FactFields, identity: &str) -> String {
+    let machine = identity.split('_').next().unwrap_or_default();
+    let lease = fact.field("lease").or(fact.object.as_ref().map(|(_, key)| key.name.as_str()));
+    match (lease, machine.strip_prefix("cp-")) {
+        (Some("kube-scheduler"), Some(number)) => format!("scheduler-{number}"),
+        (Some("kube-controller-manager"), Some(number)) => format!("controller-manager-{number}"),
+        _ => machine.to_owned(),
+    }
 }
 
 /// Translates a command's trailing comment, leaving the command unchanged.

@@ -3,6 +3,7 @@
 //! The enums of a verdict are non-exhaustive, so each `match` needs a wildcard arm. No variant reaches it,
 //! because Clippy rejects a wildcard that covers a known variant.
 
+mod command_errors;
 mod fold_repeats;
 mod unhealthy_objects;
 
@@ -20,6 +21,7 @@ use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
+pub(super) use command_errors::with_order_hint;
 pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
 
 use super::client_names::client_name;
@@ -125,7 +127,7 @@ pub fn located_reason_lines(
             let refused = |detail: String| {
                 (reason.status, VerdictText::Refused.fill(lang, &[("why", detail)]))
             };
-            lines.extend(fold_repeats::fold_errors(errors, lang).into_iter().map(refused));
+            lines.extend(command_errors::list_errors(errors, run, lang).into_iter().map(refused));
         } else if let VerdictCause::Untested(untested) = cause {
             lines.push((reason.status, locate(untested)));
         } else if !is_listed_elsewhere {
@@ -231,7 +233,7 @@ pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> Strin
 
 pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> String {
     match failure {
-        CommandFailure::Answer(detail) => detail.clone(),
+        CommandFailure::Answer(detail) => with_order_hint(detail, run, lang),
         CommandFailure::Step(fact) => {
             let description = run
                 .seen()

@@ -2,6 +2,7 @@
 
 use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
+use crate::images::reference::repository;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{FactId, FactKind, Observation, is_system_pod};
 use crate::runner::Run;
@@ -250,7 +251,29 @@ pub fn database_with_lost_orders<'s>(
 ) -> Option<&'s ObjectKey> {
     let locations = observation.disks.databases().len();
     let service = *database_services(run).first()?;
-    (locations > 1 && locations > database_pods(run, observation).len()).then_some(service)
+    let pods = || database_pods(run, observation);
+    (locations > 1 && locations > pods().len() && is_database(service, &pods())).then_some(service)
+}
+
+/// Whether all these pods evidently keep data: they mount a claim, or their image or Service is named like a
+/// database. The last Service of `through` may also be stateless, and then a new pod has lost nothing.
+fn is_database(service: &ObjectKey, pods: &[&Pod]) -> bool {
+    const WORDS: [&str; 8] =
+        ["cassandra", "database", "mongo", "postgres", "redis", "sql", "valkey", "veritabani"];
+    let is_named = |name: &str| {
+        let mut words = name.split(|ch: char| !ch.is_ascii_alphabetic());
+        words.any(|word| word.ends_with("db") || WORDS.iter().any(|known| word.contains(known)))
+    };
+    let keeps_data = |pod: &&Pod| {
+        pod.claim_names().next().is_some()
+            || is_named(&service.name)
+            || pod
+                .spec
+                .containers
+                .first()
+                .is_some_and(|container| is_named(repository(&container.image)))
+    };
+    !pods.is_empty() && pods.iter().all(keeps_data)
 }
 
 /// The name under which the pod that wrote a file is reported.

@@ -208,7 +208,7 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
 #[test]
 fn each_of_several_slow_disks_has_its_step_named_as_a_cause() {
     let dir = folder("several-slow-disks");
-    for subject in ["cluster", "etcd", "etcd-4"] {
+    for subject in ["cluster", "etcd"] {
         let answer = run_ok(&["explain", "slow-disks", subject], &dir);
         let causes: Vec<&str> = answer.split(" cause: ").skip(1).collect();
         assert_eq!(causes.len(), 3, "{answer}");

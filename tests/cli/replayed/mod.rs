@@ -6,6 +6,7 @@ mod diagnoses;
 mod history;
 mod random_faults;
 mod remedies;
+mod sentences;
 
 use std::path::PathBuf;
 

@@ -185,8 +185,12 @@ pub(super) fn worst(findings: impl IntoIterator<Item = Finding>) -> Option<Findi
 /// Lists findings and their reasons with their depths. A statement that several findings share is listed once.
 pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usize, &'f Finding)> {
     fn visit<'f>(finding: &'f Finding, depth: usize, lines: &mut Vec<(usize, &'f Finding)>) {
-        let is_same =
-            |other: &Finding| other.text == finding.text && other.object == finding.object;
+        // An outage of the control plane is the same for every object whose diagnosis reports it.
+        let is_shared = finding.condition <= Condition::EtcdUnreachable
+            || matches!(finding.condition, Condition::NoScheduler | Condition::NoControllers);
+        let is_same = |other: &Finding| {
+            other.text == finding.text && (is_shared || other.object == finding.object)
+        };
         if !lines.iter().any(|(_, listed)| is_same(listed)) {
             lines.push((depth, finding));
             finding.reasons.iter().for_each(|reason| visit(reason, depth + 1, lines));

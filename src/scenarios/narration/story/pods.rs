@@ -2,7 +2,7 @@
 
 use crate::LineSeverity;
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _};
 use crate::kernel::SimTime;
 use crate::observe::{ObjectChange, Observation};
 use crate::simulation_texts::Key;
@@ -62,6 +62,32 @@ impl Story {
         Some(before)
     }
 
+    /// Reports an updated volume. A container keeps the old version of a file that it mounts with `subPath`.
+    fn on_files(&mut self, fact: StoryFact<'_>, key: &ObjectKey, pod: &NarratedPod) {
+        let stored = fact.observation.model.get(Kind::Pod, key).and_then(Object::pod_spec);
+        let containers = stored.into_iter().flat_map(|spec| spec.containers.iter());
+        let mounts = containers.flat_map(|container| &container.volume_mounts);
+        let mounts = mounts.filter(|mount| mount.name == fact.field("volume"));
+        let (whole, single): (Vec<_>, Vec<_>) = mounts.partition(|mount| mount.sub_path.is_empty());
+        let source = || fact.field("source").to_owned();
+        if !whole.is_empty() || single.is_empty() {
+            self.timeline.add(pod.line(
+                fact,
+                LineSeverity::Neutral,
+                NarrationMessage::PodsFiles,
+                source(),
+            ));
+        }
+        if !single.is_empty() {
+            self.timeline.add(pod.line(
+                fact,
+                LineSeverity::Neutral,
+                StoryText::StaleFiles,
+                source(),
+            ));
+        }
+    }
+
     pub(super) fn on_pod_fact(&mut self, fact: StoryFact<'_>, before: Option<&NarratedPod>) {
         let Some((_, key)) = &fact.fields.object else { return };
         let Some(pod) = before.or(self.pods.get(key)).cloned() else { return };
@@ -85,12 +111,7 @@ impl Story {
                 return self.on_readiness(fact, &pod);
             }
             "pod.phase" => return self.on_phase(fact, &pod),
-            "pod.files" => pod.line(
-                fact,
-                LineSeverity::Neutral,
-                NarrationMessage::PodsFiles,
-                fact.field("source").to_owned(),
-            ),
+            "pod.files" => return self.on_files(fact, key, &pod),
             "pod.waits" => warning(NarrationMessage::PodsWait, fact.field("service").to_owned()),
             "pod.restarted" => {
                 warning(NarrationMessage::PodsRestarted, fact.field("why").to_owned())

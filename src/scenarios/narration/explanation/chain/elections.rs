@@ -5,9 +5,9 @@ use std::mem::discriminant;
 
 use crate::api::Lease;
 use crate::cluster::ElectionGroup;
-use crate::kernel::{NoteRecord, SimTime};
+use crate::kernel::{NoteRecord, SimTime, Slot};
 use crate::observe::{FactId, FactKind};
-use crate::simulation_texts::waits::ChainText;
+use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::etcd::member_number;
 use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, VoteRefusal};
 use crate::wire::{FaultEffect, Note};
@@ -95,7 +95,14 @@ impl Explainer<'_> {
                 .reason(fact.at, votes, None)
                 .reason(fact.at, transfer, None)
         } else {
-            Step::to(cause.or_else(recorded)).reason(fact.at, votes, wait)
+            let step = Step::to(cause.or_else(recorded));
+            match self.deposed_leader(id).and_then(|deposed| Some((deposed.cause?, deposed.text))) {
+                // The campaigns were already under way, so no election timeout began with the cause.
+                Some((left, text)) => {
+                    step.reason(fact.at, votes, None).reason(self.time_of(left), text, None)
+                }
+                None => step.reason(fact.at, votes, wait),
+            }
         };
         step.remarks = self.refusals(since, fact.at);
         Some(step)
@@ -203,21 +210,41 @@ impl Explainer<'_> {
         let since = takeover
             .and_then(|(old, _)| old.spec.renew_time)
             .map_or(self.time_of(cause), |renewed| renewed.0);
-        Some(Step::to(cause).after([self.lease_wait(lease, since).ended(self.time_of(id))]))
+        let mut wait = self.lease_wait(lease, since).ended(self.time_of(id));
+        if self.api_servers().len() == 1 {
+            let length = self.duration_setting(&format!("{lease}.leader-elect-lease-duration"));
+            wait.reason = self.text(WaitText::LeaseAfterStart, &[("value", &self.span(length))]);
+        }
+        Some(Step::to(cause).after([wait]))
     }
 
     /// Explains a leader that stepped down because it could not renew its Lease through an API server before
     /// the renew deadline.
     fn lost_lease(&self, id: FactId, lease: &str) -> Option<Step> {
         let fact = self.fact(id)?;
-        let path =
-            [vec![fact.actor], self.api_servers(), self.members(ElectionGroup::Etcd)].concat();
-        let slow_disk = self
-            .named_fault(id, "slow_disk")
-            .filter(|slow| Some(*slow) > self.named_fault(id, "fast_disk"));
-        let deadline =
-            self.span(self.duration_setting(&format!("{lease}.leader-elect-renew-deadline")));
+        let deadline = self.duration_setting(&format!("{lease}.leader-elect-renew-deadline"));
+        let members = self.members(ElectionGroup::Etcd);
+        let faults = members.iter().filter_map(|slot| {
+            Some((*slot, self.process_fault(&[*slot], id).max(self.slow_disk(*slot, id))?))
+        });
+        let faults: Vec<(Slot, FactId)> = faults.collect();
+        // A renewal passes an API server, the member that it uses, the leader of etcd and a quorum. A fault of
+        // any other member does not delay it.
+        let machine = self.observation.directory.machine_of(fact.actor)?;
+        let leader = self.notes(id).find(|(won, note)| {
+            matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }))
+                && self.time_of(*won) + deadline <= fact.at
+        });
+        let leader = leader.and_then(|(won, _)| Some(self.fact(won)?.actor));
+        let is_needed = faults.len() * 2 >= members.len();
+        let delays = faults.iter().filter(|(slot, _)| {
+            is_needed || leader == Some(*slot) || self.serves_process(*slot, fact.actor, id)
+        });
+        let own = self.process_fault(&[fact.actor], id).max(delays.map(|(_, fault)| *fault).max());
+        let mut servers = self.api_servers();
+        servers.retain(|server| own.is_none() || machine.slots.contains(server));
+        let (cause, deadline) = (own.max(self.process_fault(&servers, id)), self.span(deadline));
         let text = self.text(ChainText::RenewDeadline, &[("value", &deadline)]);
-        Some(Step::to(self.process_fault(&path, id).max(slow_disk)).reason(fact.at, text, None))
+        Some(Step::to(cause).reason(fact.at, text, None))
     }
 }

@@ -41,10 +41,7 @@ impl Explainer<'_> {
         let inactive = inactive.about(Kind::HorizontalPodAutoscaler, &key);
         let (kind, target) = scale_target(scaler);
         let Some(workload) = self.model.get(kind, &target) else {
-            let reason = self
-                .problem(AutoscalerDiagnosis::Target, &[("object", &name(kind, &target))])
-                .field("spec.scaleTargetRef");
-            return Some(inactive.because([reason.because([self.missing(kind, &target)])]));
+            return Some(inactive.because([self.missing_target(scaler)]));
         };
         let conditions = &scaler.status.conditions;
         let mut required =
@@ -80,6 +77,29 @@ impl Explainer<'_> {
             self.problem(AutoscalerDiagnosis::Reports, &[("message", &failed.message)])
         };
         Some(inactive.because([reason]))
+    }
+
+    /// Explains a `scaleTargetRef` that names no object, by its wrong kind or else by its wrong name.
+    fn missing_target(&self, scaler: &HorizontalPodAutoscaler) -> Finding {
+        let (reference, (kind, key)) = (&scaler.spec.scale_target_ref, scale_target(scaler));
+        let scalable =
+            [Kind::Deployment, Kind::StatefulSet, Kind::ReplicaSet, Kind::ReplicationController];
+        let other = scalable.into_iter().find(|other| self.model.get(*other, &key).is_some());
+        let args: Args<'_> = &[
+            ("object", &name(other.unwrap_or(kind), &key)),
+            ("version", &reference.api_version),
+            ("kind", &kind.name()),
+            ("other_version", &other.unwrap_or(kind).api_version()),
+            ("other_kind", &other.unwrap_or(kind).name()),
+        ];
+        let finding = match other {
+            Some(_) => self.problem(AutoscalerDiagnosis::OtherKind, args),
+            None if reference.is_of_no_kind() => self.problem(AutoscalerDiagnosis::NoKind, args),
+            None => {
+                self.problem(AutoscalerDiagnosis::Target, args).because([self.missing(kind, &key)])
+            }
+        };
+        finding.field("spec.scaleTargetRef")
     }
 
     /// Reports that the autoscaler's last action was to reset a replica count that was outside the range from

@@ -9,9 +9,12 @@ use crate::wire::decision_reasons::{
     DecisionReason, DrainObstacle, GroupRejection, ScaleDownOutcome, ScaleUpOutcome,
 };
 
+use super::explainer::grouped;
 use super::waits::{Wait, WaitKind};
-use super::{Args, Explainer, Finding, name};
+use super::{Args, Explainer, Finding, list, name};
 
+/// The number of pods, and also of nodes, whose decisions are reported for the autoscaler itself.
+const MAX_DECISIONS: usize = 200;
 const THRESHOLD: &str = "cluster-autoscaler.scale-down-utilization-threshold";
 
 impl Explainer<'_> {
@@ -41,6 +44,28 @@ impl Explainer<'_> {
             }
         };
         Some(self.problem(Text::AddsNoNode, &[("reason", &reason)]))
+    }
+
+    /// The cluster autoscaler's latest decisions about the waiting pods and the nodes. Objects with the same
+    /// decision share a finding.
+    pub(super) fn cluster_autoscaler_findings(&self) -> Vec<Finding> {
+        let waiting = self.model.backlog().waiting().take(MAX_DECISIONS);
+        let pods = waiting.filter_map(|key| {
+            Some((
+                name(Kind::Pod, key),
+                self.new_node_outlook(self.get(&key.namespace, &key.name)?)?,
+            ))
+        });
+        let nodes = self.model.of::<Node>().take(MAX_DECISIONS).filter_map(|node| {
+            let remark = self.scale_down_remark(&node.metadata, self.now)?;
+            Some((name(Kind::Node, &node.metadata.key()), remark))
+        });
+        let groups = grouped(pods.chain(nodes), |(_, finding)| finding.text.clone());
+        let findings = groups.into_iter().filter_map(|(text, mut decisions)| {
+            let text = format!("{}: {text}", list(decisions.iter().map(|(name, _)| name)));
+            Some(Finding { text, ..decisions.pop()?.1 })
+        });
+        findings.collect()
     }
 
     fn describe_group(&self, group: &Str, rejection: &GroupRejection) -> String {

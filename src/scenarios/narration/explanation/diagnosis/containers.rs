@@ -3,6 +3,7 @@
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, RestartPolicy};
 use crate::api::{Container, Pod};
 use crate::images::ImageUserSpec;
+use crate::images::commands::ProcessEnd;
 use crate::images::container_index::ContainerIndex;
 use crate::images::reference::{PullErrorKind, familiar_name};
 use crate::images::rules::default_user;
@@ -77,7 +78,7 @@ impl<'r> Explainer<'r> {
 
     /// The last log line of the container instance that started at `started`, compared to the second.
     pub(super) fn last_log_line(&self, id: PodContainer<'_>, started: SimTime) -> Option<String> {
-        self.last_log_lines(id, started)?.into_iter().next()
+        self.last_log_lines(id, started)?.first().map(|line| quote(line))
     }
 
     /// The container instance that started at `started`. Times are compared in whole seconds.
@@ -99,7 +100,8 @@ impl<'r> Explainer<'r> {
         let run = self.run_since(id, started)?;
         let runtime = self.run.sim().world().runtime(&id.0.spec.node_name)?;
         let lines = runtime.read_log(self.now, run.id, &mut LogCursor::default())?;
-        let lines = lines.iter().rev().map(|(_, line)| quote(&String::from_utf8_lossy(line)));
+        let lines =
+            lines.iter().rev().map(|(_, line)| String::from_utf8_lossy(line).trim().to_owned());
         Some(
             lines
                 .filter(|line| !line.is_empty() && !line.starts_with("[prova]"))
@@ -108,15 +110,19 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// Finds the latest line at the end of a run's log that reports a failed name lookup, and the reason for
-    /// the failure.
+    /// Finds the latest line at the end of a run's log that reports a failed name lookup or a 403 of the API
+    /// server, and the reason for the failure.
     pub(super) fn failed_lookup(
         &self,
         id: PodContainer<'_>,
         started: SimTime,
     ) -> Option<(String, Finding)> {
         let mut lines = self.last_log_lines(id, started)?.into_iter();
-        lines.find_map(|line| self.lookup_problem(id, &line).map(|finding| (line, finding)))
+        lines.find_map(|line| {
+            let reason =
+                self.lookup_problem(id, &line).or_else(|| self.missing_permission(id.0, &line))?;
+            Some((quote(&line), reason))
+        })
     }
 
     /// The first container that keeps the pod from being ready, preferring one that has a problem.
@@ -199,9 +205,10 @@ impl<'r> Explainer<'r> {
             .map(|(_, finding)| finding)
             .or_else(|| self.failed_dependency(pod, started));
         let is_endless = reason.is_none()
-            && !command.contains("until ")
-            && !command.contains("while !")
-            && self.now.since(started) > LONG_INITIALIZATION;
+            && self.now.since(started) > LONG_INITIALIZATION
+            && self
+                .predicted_behavior(id)
+                .is_none_or(|behavior| !matches!(behavior.end, ProcessEnd::Exits(..)));
         let log = || Some(self.remark(ContainerDiagnosis::LastLine, &[("line", line.as_ref()?)]));
         let wait = self.init_container_wait(&container.name, started);
         finding

@@ -4,6 +4,7 @@ use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, Slot, Span};
+use crate::observe::FactId;
 use crate::runner::{ControlPlaneOutage, control_plane_outage};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
 use crate::simulation_texts::waits::WaitText;
@@ -12,7 +13,7 @@ use crate::wire::Note;
 use crate::wire::api::StatusReason;
 
 use super::waits::WaitKind;
-use super::{Args, Condition, Explainer, Finding, STARTUP_TIME};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, STARTUP_TIME};
 
 const SCHEDULER: &str = "kube-scheduler";
 const CONTROLLER_MANAGER: &str = "kube-controller-manager";
@@ -58,7 +59,7 @@ impl Explainer<'_> {
         self.run.sim().state(slot) == ActorState::Running
     }
 
-    fn leader(&self, group: ElectionGroup) -> Option<Slot> {
+    pub(super) fn leader(&self, group: ElectionGroup) -> Option<Slot> {
         self.run.sim().world().leader(group, |slot| self.is_running(slot))
     }
 
@@ -74,62 +75,38 @@ impl Explainer<'_> {
     }
 
     fn stopped_processes(&self, slots: &[Slot]) -> Vec<Finding> {
-        let stopped = slots.iter().filter(|slot| !self.is_running(**slot)).map(|slot| {
-            let key = if self.run.sim().state(*slot) == ActorState::Paused {
-                ControlPlaneDiagnosis::ProcessPaused
-            } else {
-                ControlPlaneDiagnosis::ProcessDown
-            };
-            let finding =
-                self.problem(key, &[("process", &self.observation.directory.name(*slot))]);
-            let condition = match self.observation.directory.role(*slot) {
-                Some(ActorRole::ApiServer(_)) => Condition::ApiServerDown(*slot),
-                Some(ActorRole::Etcd(_)) => {
-                    let alive = slots.iter().filter(|slot| self.is_running(**slot)).count();
-                    Condition::MemberDown { spare: alive.saturating_sub(slots.len() / 2) }
-                }
-                _ => Condition::Other,
-            };
-            finding.caused_by(self.process_fault(&[*slot], self.end())).classified(condition)
-        });
-        stopped.collect()
+        slots.iter().filter_map(|slot| self.stopped_process(*slot)).collect()
     }
 
-    /// The members that are down, cut off from the majority, or slow to write.
-    fn member_problems(&self) -> Vec<Finding> {
-        let (sim, voters) = (self.run.sim(), self.voters());
-        let mut findings = self.stopped_processes(&voters);
-        for (slot, member) in self.members(ElectionGroup::Etcd).into_iter().zip(sim.world().etcd())
-        {
-            let is_severed = |other: &&Slot| {
-                sim.links().severs(slot, **other) || sim.links().severs(**other, slot)
-            };
-            let (fsync, usual) = (member.disk().fsync(), member.config().fsync);
-            let process = self.observation.directory.name(slot);
-            if !self.is_running(slot) || !voters.contains(&slot) {
-                continue;
-            } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
-                let finding = self
-                    .problem(ControlPlaneDiagnosis::MemberIsolated, &[("process", &process)])
-                    .classified(Condition::MemberIsolated(slot));
-                findings.push(finding.caused_by(self.process_fault(&voters, self.end())));
-            } else if fsync != usual {
-                let args: Args<'_> = &[
-                    ("process", &process),
-                    ("span", &self.span(fsync.median())),
-                    ("usual", &self.span(usual.median())),
-                ];
-                let fault = self.latest_note(self.end(), |note| {
-                    matches!(note, Note::Fault { name: "slow_disk", actors, .. } if actors.contains(&slot))
-                });
-                findings.push(
-                    self.problem(ControlPlaneDiagnosis::SlowDisk, args)
-                        .classified(Condition::SlowDisk(slot))
-                        .caused_by(fault),
-                );
+    fn stopped_process(&self, slot: Slot) -> Option<Finding> {
+        let key = match self.run.sim().state(slot) {
+            ActorState::Running => return None,
+            ActorState::Paused => ControlPlaneDiagnosis::ProcessPaused,
+            ActorState::Crashed => ControlPlaneDiagnosis::ProcessDown,
+        };
+        let finding = self.problem(key, &[("process", &self.observation.directory.name(slot))]);
+        let condition = match self.observation.directory.role(slot) {
+            Some(ActorRole::ApiServer(_)) => Condition::ApiServerDown(slot),
+            Some(ActorRole::Etcd(_)) => {
+                let voters = self.voters();
+                let alive = voters.iter().filter(|slot| self.is_running(**slot)).count();
+                Condition::MemberDown { spare: alive.saturating_sub(voters.len() / 2) }
             }
-        }
-        findings
+            _ => Condition::Other,
+        };
+        let finding = finding.caused_by(self.process_fault(&[slot], self.end()));
+        Some(finding.classified(condition).because(self.way_to_rejoin(slot)))
+    }
+
+    /// The members that are down, and then those that are cut off from the majority or slow to write.
+    fn member_problems(&self) -> Vec<Finding> {
+        let voters = self.voters();
+        let impaired = voters.iter().filter_map(|slot| self.impaired_member(*slot));
+        self.stopped_processes(&voters).into_iter().chain(impaired).collect()
+    }
+
+    pub(super) fn process_problem(&self, slot: Slot) -> Option<Finding> {
+        self.stopped_process(slot).or_else(|| self.impaired_member(slot))
     }
 
     fn etcd_outage(&self) -> Option<Finding> {
@@ -162,7 +139,12 @@ impl Explainer<'_> {
         let finding = self
             .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
             .classified(Condition::NoEtcdLeader);
-        Some(finding.waiting(wait).because(self.member_problems()))
+        Some(
+            finding
+                .waiting(wait)
+                .because(self.deposed_leader(self.end()))
+                .because(self.member_problems()),
+        )
     }
 
     /// Why the cluster accepts no writes, if it does not.
@@ -198,12 +180,19 @@ impl Explainer<'_> {
         let condition = if self.now < STARTUP_TIME { Condition::Settling } else { condition };
         let stopped = self.stopped_processes(&members);
         let blocker = self.write_outage().or_else(|| self.denial(|user| user.ends_with(component)));
-        // The state does not show which faulty etcd member delays the Lease, so all of them are reported.
+        let change = self.latest_note(
+            self.end(),
+            |note| matches!(note, Note::Leading { lease, .. } if lease == component),
+        );
+        let holder = change.and_then(|id| self.fact(id)).map_or(members[0], |fact| fact.actor);
         let blockers = match blocker {
-            None if stopped.is_empty() => self.member_problems(),
+            None if stopped.is_empty() => self.members_delaying(holder),
             blocker => Vec::from_iter(blocker),
         };
-        let has_standby = stopped.len() < members.len() && blockers.is_empty();
+        let exit = change.and_then(|id| Some(self.missed_renewal(id)?.caused_by(Some(id))));
+        // A leader that missed its deadline waits for its container's restart, and is no standby until then.
+        let has_standby =
+            stopped.len().max(usize::from(exit.is_some())) < members.len() && blockers.is_empty();
         let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
         // A process that has just started has not observed the Lease before, so it waits for the whole Lease
         // duration.
@@ -226,7 +215,19 @@ impl Explainer<'_> {
         };
         let finding =
             self.in_progress(key, &[]).waiting(wait).caused_by(start).classified(condition);
-        Some(finding.because(blockers).because(stopped))
+        Some(finding.because(blockers).because(stopped).because(exit))
+    }
+
+    /// Says why a leader exited, if this fact records the loss of its Lease.
+    pub(super) fn missed_renewal(&self, id: FactId) -> Option<Finding> {
+        let Note::Leading { lease, leads: false, .. } = self.note(id)? else { return None };
+        let deadline = self.duration_setting(&format!("{lease}.leader-elect-renew-deadline"));
+        let args: Args<'_> = &[
+            ("process", &self.observation.directory.name(self.fact(id)?.actor)),
+            ("at", &self.time(self.time_of(id))),
+            ("value", &self.span(deadline)),
+        ];
+        Some(self.remark(ControlPlaneDiagnosis::MissedRenewal, args))
     }
 
     /// Why the controllers cannot act, if they cannot.
@@ -365,6 +366,7 @@ impl Explainer<'_> {
                     .into_iter()
                     .collect();
             }
+            Some(ActorRole::Autoscaler) => self.cluster_autoscaler_findings(),
             Some(ActorRole::Traffic(number)) => {
                 let client = self.run.sim().world().clients().get(number as usize);
                 client
@@ -373,25 +375,18 @@ impl Explainer<'_> {
             }
             _ => self.group_of(slot).map(|group| self.group_findings(group)).unwrap_or_default(),
         };
-        [self.stopped_processes(&[slot]), related, Vec::from_iter(self.stale_copy(slot))].concat()
-    }
-
-    /// Reports that an isolated etcd member has missed writes.
-    fn stale_copy(&self, slot: Slot) -> Option<Finding> {
-        self.member_problems()
-            .iter()
-            .find(|problem| problem.condition == Condition::MemberIsolated(slot))?;
-        let revisions = || self.run.sim().world().etcd().map(|member| member.store().revision());
-        let (_, revision) = self
-            .members(ElectionGroup::Etcd)
-            .into_iter()
-            .zip(revisions())
-            .find(|(other, _)| *other == slot)?;
-        let latest = revisions().max().filter(|latest| *latest > revision)?;
-        let process = self.observation.directory.name(slot);
-        Some(self.remark(
-            ControlPlaneDiagnosis::StaleCopy,
-            &[("process", &process), ("revision", &revision), ("latest", &latest)],
-        ))
+        // The faults of its peers are not problems of this process, so their steps are not its causes.
+        let peers =
+            self.group_of(slot).map_or_else(|| self.api_servers(), |group| self.members(group));
+        let faults: Vec<String> =
+            peers.into_iter().filter_map(|peer| Some(self.process_problem(peer)?.text)).collect();
+        let (mut others, mut related): (Vec<_>, Vec<_>) =
+            related.into_iter().partition(|finding| faults.contains(&finding.text));
+        let own = self.process_problem(slot);
+        others.retain(|other| own.as_ref().is_none_or(|own| own.text != other.text));
+        related.extend(
+            others.into_iter().map(|other| other.at_level(FindingLevel::Remark).caused_by(None)),
+        );
+        own.into_iter().chain(related).chain(self.stale_copy(slot)).collect()
     }
 }

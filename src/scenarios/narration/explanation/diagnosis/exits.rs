@@ -2,7 +2,9 @@
 
 use crate::api::pod::ContainerStateTerminated;
 use crate::api::{Container, Kind, ObjectKey, Pod, well_known_constants as names};
-use crate::images::commands::{LOCALHOST, classify_host, predict_behavior};
+use crate::images::commands::{
+    CommandBehavior, LOCALHOST, ProcessEnd, classify_host, predict_behavior,
+};
 use crate::images::crash::{CrashKind, CrashReason};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
@@ -15,6 +17,9 @@ use super::containers::{PodContainer, index_of, quote, quote_end};
 use super::explainer::versions;
 use super::waits::seconds;
 use super::{Args, Explainer, Finding, FindingLevel};
+
+/// The programs that read commands from their standard input if they get no arguments.
+const PROMPTS: [&str; 8] = ["ash", "bash", "dash", "node", "python", "python3", "sh", "zsh"];
 
 impl Explainer<'_> {
     /// How long a container ran. Its timestamps have a resolution of one second, so zero means less than that.
@@ -98,11 +103,37 @@ impl Explainer<'_> {
             } else {
                 ContainerDiagnosis::ExitedSaying
             };
+            let lease = self.lease_loss(id, period);
+            let reason = reason.or_else(|| self.missed_renewal(lease?));
             self.problem(text, args)
                 .field("command")
-                .caused_by(self.lease_loss(id, period))
-                .because(reason.or(command))
+                .caused_by(lease)
+                .because(reason.or_else(|| self.closed_input(id, exit)).or(command))
         }
+    }
+
+    /// The behavior of a container's command if every Service that it needs answers.
+    pub(super) fn predicted_behavior(&self, id: PodContainer<'_>) -> Option<CommandBehavior> {
+        let ContainerRun { pod, index, .. } = self.runs(id).pop()?;
+        let catalog = &self.run.plan().cluster.catalog;
+        predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true))
+    }
+
+    /// Reports a shell or an interpreter that was given nothing to run, and so exits at the end of its input.
+    pub(super) fn closed_input(
+        &self,
+        id: PodContainer<'_>,
+        exit: &ContainerStateTerminated,
+    ) -> Option<Finding> {
+        let is_prompt = match &[&id.1.command[..], &id.1.args].concat()[..] {
+            [] => true,
+            [program] => PROMPTS.contains(&program.rsplit('/').next()?),
+            _ => false,
+        };
+        let behavior =
+            (is_prompt && exit.exit_code == 0).then(|| self.predicted_behavior(id))??;
+        (matches!(behavior.end, ProcessEnd::Exits(_, 0)) && behavior.crash.is_none())
+            .then(|| self.remark(ContainerDiagnosis::NoInput, &[]))
     }
 
     fn lost_container(&self, pod: &Pod, (from, to): (SimTime, SimTime), args: Args<'_>) -> Finding {
@@ -147,10 +178,7 @@ impl Explainer<'_> {
         port: i32,
         ran: Span,
     ) -> Option<Span> {
-        let ContainerRun { pod, index, .. } = self.runs(id).pop()?;
-        let catalog = &self.run.plan().cluster.catalog;
-        let behavior =
-            predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true))?;
+        let behavior = self.predicted_behavior(id)?;
         behavior.serves.filter(|needed| {
             *needed > ran && behavior.ports.is_none_or(|ports| ports.contains(&port))
         })
@@ -250,6 +278,11 @@ impl Explainer<'_> {
             ("limit", &limit.unwrap_or_default()),
             ("needed", &needed),
         ];
-        self.problem(text, args).field("resources.limits.memory").caused_by(leak)
+        let field = "resources.limits.memory";
+        let default = self.limit_range_default(pod, Some(&container.name), "memory", "limit");
+        self.problem(text, args)
+            .field(field)
+            .caused_by(leak)
+            .because(default.map(|default| default.field(field)))
     }
 }

@@ -8,6 +8,7 @@ use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::simulation_texts::earlier_problems::EarlierText;
 use crate::story::translate_status;
+use crate::verdict::with_order_hint;
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::quote;
@@ -84,7 +85,18 @@ impl Explainer<'_> {
     pub(crate) fn refused_command(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {
         let (id, command, error) = self.notes(self.end()).find_map(|(id, note)| {
             let Note::Kubectl { command, outcome: Some(Err(error)) } = note else { return None };
-            names_object(error, kind, &key.name).then_some((id, command, error))
+            let lacked_namespace = || {
+                names_object(error, Kind::Namespace, &key.namespace)
+                    && self.observation.facts.newest(kind, key).is_none()
+                    && self
+                        .run
+                        .plan()
+                        .objects
+                        .iter()
+                        .any(|object| object.kind() == kind && object.key() == *key)
+            };
+            (names_object(error, kind, &key.name) || lacked_namespace())
+                .then_some((id, command, error))
         })?;
         let edit = self.latest_change(self.end(), (kind, key), |change| {
             change
@@ -96,7 +108,7 @@ impl Explainer<'_> {
         let args: Args<'_> = &[
             ("at", &self.time(self.time_of(id))),
             ("command", command),
-            ("message", &error.trim().replace('\n', " ")),
+            ("message", &with_order_hint(&error.trim().replace('\n', " "), self.run, self.lang)),
         ];
         (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
     }
@@ -115,7 +127,10 @@ impl Explainer<'_> {
         }
         let args: Args<'_> = &[
             ("command", &quote(command)),
-            ("message", &quote(&translate_status(error, self.lang))),
+            (
+                "message",
+                &with_order_hint(&quote(&translate_status(error, self.lang)), self.run, self.lang),
+            ),
         ];
         let outage =
             self.write_outage().filter(|outage| outage.path().all(|part| part.cause < Some(id)));

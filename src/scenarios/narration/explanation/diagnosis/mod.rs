@@ -17,7 +17,7 @@
 //! | `stored_data` | files and orders that were lost |
 //! | `history` | past problems of an object that is now healthy |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
-//! | `nodes` `control_plane` | machines, etcd and the components |
+//! | `nodes` `control_plane` `etcd_members` | machines, etcd and the components |
 
 mod autoscalers;
 mod claims;
@@ -27,6 +27,7 @@ mod control_plane;
 mod custom_resources;
 mod devices;
 mod drains;
+mod etcd_members;
 mod exits;
 mod further_problems;
 mod history;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::service::dns_service_key;
-use crate::api::{ConfigMap, Kind, ObjectKey, Pod, Service};
+use crate::api::{ConfigMap, Kind, ObjectKey, Pod, Service, Str};
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis, ReferenceDiagnosis};
 use crate::wire::Note;
 use crate::wire::network_policy_table::PolicyDenial;
@@ -50,14 +50,15 @@ impl Explainer<'_> {
         // every search domain, and this domain is the last.
         let short_name = host.strip_suffix(".cluster.local").filter(|name| !name.contains('.'));
         let host = short_name.unwrap_or(host);
-        let mut labels = host.split('.');
-        let (service, namespace) =
-            (labels.next()?, labels.next().unwrap_or(&pod.metadata.namespace));
-        let is_namespace =
-            self.model.get(Kind::Namespace, &ObjectKey::new("", namespace)).is_some();
-        if !is_namespace && labels.next() != Some("svc") {
-            return Some(self.problem(ReferenceDiagnosis::OutsideName, &[("host", &host)]));
-        }
+        let Some((hostname, key)) = self.parse_cluster_name(host, &pod.metadata.namespace) else {
+            let is_inside = host.trim_end_matches('.').ends_with(".cluster.local");
+            let text = if is_inside {
+                ReferenceDiagnosis::MalformedName
+            } else {
+                ReferenceDiagnosis::OutsideName
+            };
+            return Some(self.problem(text, &[("host", &host)]));
+        };
         // Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service, "Pod's DNS Policy".
         let policy = spec["dnsPolicy"].as_str().unwrap_or("ClusterFirst");
         if policy == "Default" || policy == "ClusterFirst" && spec["hostNetwork"] == true {
@@ -68,18 +69,16 @@ impl Explainer<'_> {
             };
             return Some(self.problem(key, &[]).field("spec.dnsPolicy"));
         }
-        let key = ObjectKey::new(namespace, service);
         if short_name.is_some() && self.model.get(Kind::Service, &key).is_some() {
-            return Some(
-                self.problem(
-                    ReferenceDiagnosis::ShortLookup,
-                    &[("host", &host), ("ns", &namespace)],
-                ),
-            );
+            return Some(self.problem(
+                ReferenceDiagnosis::ShortLookup,
+                &[("host", &host), ("ns", &key.namespace)],
+            ));
         }
         let denial = self.denials(pod, &key).into_iter().find(|denial| denial.by_name);
         let reason = denial
             .map(|denial| self.policy_denial(&denial, None, &key))
+            .or_else(|| self.pod_name_problem(host, hostname?, &key))
             .or_else(|| self.service_problem(&key))
             .or_else(|| self.service_problem(&dns_service_key()))?;
         let finding = match self.source_of_value(id, host) {
@@ -88,6 +87,70 @@ impl Explainer<'_> {
             None => self.problem(ReferenceDiagnosis::LooksUp, &[("host", &host)]),
         };
         Some(finding.because([reason]))
+    }
+
+    /// Splits `[POD.]SERVICE[.NAMESPACE[.svc[.cluster.local]]]` into the pod's host name and the Service.
+    fn parse_cluster_name<'h>(
+        &self,
+        host: &'h str,
+        namespace: &Str,
+    ) -> Option<(Option<&'h str>, ObjectKey)> {
+        let host = host.trim_end_matches('.');
+        let (rest, is_qualified) =
+            match host.trim_end_matches(".cluster.local").strip_suffix(".svc") {
+                Some(rest) => (rest, true),
+                None => (host, false),
+            };
+        let exists = |kind, namespace: &str, name: &str| {
+            self.model.get(kind, &ObjectKey::new(namespace, name)).is_some()
+        };
+        let is_namespace = |name| is_qualified || exists(Kind::Namespace, "", name);
+        let is_pod_name = |pod, service| {
+            !exists(Kind::Namespace, "", service)
+                && (exists(Kind::Service, namespace, service) || exists(Kind::Pod, namespace, pod))
+        };
+        let (hostname, service, namespace) = match rest.split('.').collect::<Vec<_>>()[..] {
+            [service] => (None, service, namespace.as_str()),
+            [pod, service] if is_pod_name(pod, service) => (Some(pod), service, namespace.as_str()),
+            [service, namespace] if is_namespace(namespace) => (None, service, namespace),
+            [pod, service, namespace] if is_namespace(namespace) => (Some(pod), service, namespace),
+            _ => return None,
+        };
+        Some((hostname, ObjectKey::new(namespace, service)))
+    }
+
+    /// Explains why the pod with this host name has no record under a Service.
+    ///
+    /// Source: kubernetes.io/docs/concepts/services-networking/dns-pod-service, "Pod's hostname and subdomain
+    /// fields".
+    fn pod_name_problem(&self, host: &str, hostname: &str, key: &ObjectKey) -> Option<Finding> {
+        let service = self.get::<Service>(&key.namespace, &key.name)?;
+        let field = |pod: &Pod, name| Some(pod.spec.rest.get(name)?.as_str()?.to_owned());
+        let mut pods = self.all::<Pod>(&key.namespace);
+        let Some(pod) = pods.find(|pod| {
+            field(pod, "hostname").as_deref().unwrap_or(&pod.metadata.name) == hostname
+        }) else {
+            return Some(self.missing(Kind::Pod, &ObjectKey::new(key.namespace.clone(), hostname)));
+        };
+        let subdomain = field(pod, "subdomain").unwrap_or_default();
+        let args: Args<'_> = &[
+            ("host", &host),
+            ("pod", &name(Kind::Pod, &pod.metadata.key())),
+            ("service", &key.name),
+            ("subdomain", &subdomain),
+        ];
+        if key.name != subdomain {
+            let finding = self.problem(ReferenceDiagnosis::OtherSubdomain, args);
+            Some(finding.about(Kind::Pod, &pod.metadata.key()).field("spec.subdomain"))
+        } else if !service.spec.is_headless() {
+            Some(
+                self.problem(ReferenceDiagnosis::NotHeadless, args)
+                    .about(Kind::Service, key)
+                    .field("spec.clusterIP"),
+            )
+        } else {
+            self.object_problem(Kind::Pod, &pod.metadata.key())
+        }
     }
 
     /// The policies that now keep a pod from reaching the ports of a Service.

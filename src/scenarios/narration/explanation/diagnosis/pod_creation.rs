@@ -4,7 +4,7 @@ use crate::api::quota_usage::QuotaViolation;
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::stateful_set::PodManagementPolicy;
 use crate::api::well_known_constants::REPLICA_FAILURE;
-use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Str};
+use crate::api::{EndpointSlice, Event, Kind, LimitRange, Object, ObjectKey, Pod, Str};
 use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::CreationDiagnosis;
 use crate::wire::decision_reasons::{AdmissionDenial, DecisionReason};
@@ -156,11 +156,49 @@ impl Explainer<'_> {
         }
     }
 
+    /// Reports that a LimitRange, and not the manifest, set the `request` or `limit` of a container, or of any
+    /// container of the pod. Admission lists what it set in an annotation, as in `cpu, memory limit for
+    /// container app; cpu request for container app`.
+    pub(super) fn limit_range_default(
+        &self,
+        pod: &Pod,
+        container: Option<&str>,
+        resource: &str,
+        bound: &str,
+    ) -> Option<Finding> {
+        let annotation = pod.metadata.annotations.get("kubernetes.io/limit-ranger")?;
+        let container = annotation.split("; ").find_map(|entry| {
+            let (resources, rest) = entry.split_once(&format!(" {bound} for "))?;
+            let is_set = resources.split([' ', ',']).any(|word| word == resource);
+            rest.rsplit(' ')
+                .next()
+                .filter(|name| is_set && container.is_none_or(|only| only == *name))
+        })?;
+        let ranges = self.all::<LimitRange>(&pod.metadata.namespace).filter(|range| {
+            let mut items = range.spec.limits.iter();
+            items.any(|item| {
+                if bound == "limit" { &item.default } else { &item.default_request }
+                    .get(resource)
+                    .is_some()
+            })
+        });
+        let ranges = list(ranges.map(|range| name(Kind::LimitRange, &range.metadata.key())));
+        let args: Args<'_> = &[
+            ("name", &container),
+            ("field", &format!("resources.{bound}s.{resource}")),
+            ("ranges", &if ranges.is_empty() { Kind::LimitRange.name() } else { &ranges }),
+        ];
+        Some(self.remark(CreationDiagnosis::Defaulted, args))
+    }
+
     fn quota_rejection(&self, key: &ObjectKey, violation: &QuotaViolation) -> Finding {
         let quota = name(Kind::ResourceQuota, key);
         match violation {
             QuotaViolation::Unspecified(required) => {
-                let args: Args<'_> = &[("quota", &quota), ("required", required)];
+                // Each entry also lists its containers, as in `requests.cpu for: app`.
+                let resources =
+                    list(required.split("; ").filter_map(|entry| entry.split(' ').next()));
+                let args: Args<'_> = &[("quota", &quota), ("required", &resources)];
                 self.problem(CreationDiagnosis::QuotaRequires, args).field("resources")
             }
             QuotaViolation::UsageUnknown(_) => self

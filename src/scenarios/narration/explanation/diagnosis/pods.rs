@@ -293,8 +293,12 @@ impl Explainer<'_> {
                     .map_or_else(|| "-".to_owned(), ToString::to_string);
                 let span = self.span(delay);
                 let args = [args, &[("span", &span), ("limit", &limit)]].concat();
-                let finding =
-                    self.problem(PodDiagnosis::Overloaded, &args).field("resources.limits.cpu");
+                let field = "resources.limits.cpu";
+                let default = self.limit_range_default(pod, None, "cpu", "limit");
+                let finding = self
+                    .problem(PodDiagnosis::Overloaded, &args)
+                    .field(field)
+                    .because(default.map(|default| default.field(field)));
                 Some(finding.classified(Condition::PodOverloaded))
             }
             PodActivity::Fetches(_)
@@ -336,6 +340,9 @@ impl Explainer<'_> {
                 PodDiagnosis::Succeeded,
                 &[("policy", &format!("{:?}", pod.spec.restart_policy))],
             ));
+            remarks.extend(containers_of(pod).find_map(|(container, status)| {
+                self.closed_input((pod, container), status.state.terminated.as_deref()?)
+            }));
         }
         if pod.metadata.controller().is_none()
             && (pod.status.phase == PodPhase::Failed || pod.metadata.is_terminating())

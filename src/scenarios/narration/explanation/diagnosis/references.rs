@@ -1,11 +1,12 @@
 //! Diagnoses what a pod refers to by name: ConfigMaps, Secrets, their keys, and roles.
 
 use crate::api::pod_volumes::Volume;
+use crate::api::service_account::pod_user_name;
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
 use crate::simulation_texts::diagnosis::ReferenceDiagnosis;
 
-use super::containers::PodContainer;
+use super::containers::{PodContainer, quote};
 use super::{Args, Condition, Explainer, Finding, FindingLevel, containers_of, list, name};
 
 /// A ConfigMap or Secret that a pod needs.
@@ -199,6 +200,53 @@ impl Explainer<'_> {
                 Some(remark.caused_by(Some(edit)))
             })
         })
+    }
+
+    /// Explains a 403 that the pod's ServiceAccount got. The API server records no fact for the request of a
+    /// program, so the request is taken from the server's message in the program's log.
+    pub(super) fn missing_permission(&self, pod: &Pod, line: &str) -> Option<Finding> {
+        let user = pod_user_name(&pod.metadata.namespace, &pod.spec);
+        let line = line.replace("\\\"", "\"");
+        let (_, request) = line.split_once(&format!("User \"{user}\" cannot "))?;
+        let mut parts = request.split('"');
+        let verb = parts.next()?.strip_suffix(" resource ")?;
+        let (resource, group) = (parts.next()?, parts.nth(1)?);
+        let namespace = parts.next()?.ends_with("namespace ").then(|| parts.next()).flatten();
+        let account = user.rsplit(':').next()?;
+        let kinds = [Kind::RoleBinding, Kind::ClusterRoleBinding].into_iter();
+        let roles = list(kinds.flat_map(|kind| self.model.all(kind)).filter_map(|binding| {
+            let (json, home) = (binding.to_json(), &binding.meta().namespace);
+            json["subjects"].as_array()?.iter().find(|subject| {
+                subject["kind"] == "ServiceAccount"
+                    && subject["name"] == account
+                    && pod.metadata.namespace == subject["namespace"].as_str().unwrap_or(home)
+            })?;
+            let role = format!(
+                "{} {}",
+                json["roleRef"]["kind"].as_str()?,
+                json["roleRef"]["name"].as_str()?
+            );
+            Some(format!("{role} ({})", name(binding.kind(), &binding.key())))
+        }));
+        let args: Args<'_> = &[
+            ("account", &account),
+            (
+                "rule",
+                &quote(&format!(
+                    "verbs: [{verb}], apiGroups: [\"{group}\"], resources: [{resource}]"
+                )),
+            ),
+            ("namespace", &quote(namespace.unwrap_or_default())),
+            ("roles", &roles),
+        ];
+        let key = if namespace.is_some() {
+            ReferenceDiagnosis::NoPermission
+        } else {
+            ReferenceDiagnosis::NoClusterPermission
+        };
+        let bound =
+            if roles.is_empty() { ReferenceDiagnosis::Unbound } else { ReferenceDiagnosis::Bound };
+        Some(self.problem(key, args).field("rules").because([self.remark(bound, args)]))
     }
 
     /// Remarks on a RoleBinding whose role or ServiceAccount does not exist, and which therefore grants nothing.

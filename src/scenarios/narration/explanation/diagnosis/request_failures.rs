@@ -154,6 +154,10 @@ impl Explainer<'_> {
             .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
         let finding =
             self.problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))]);
-        Some(finding.caused_by(Some(marked)).because(stale_rules.or(hook)))
+        Some(
+            finding
+                .caused_by(Some(marked))
+                .because(stale_rules.or_else(|| self.recreation(pod)).or(hook)),
+        )
     }
 }

@@ -5,6 +5,7 @@ use crate::api::deployment::StrategyType;
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::well_known_constants::READY;
 use crate::api::{Deployment, Kind, Node, Object, ObjectKey, Pod};
+use crate::controllers::deployment::replica_counts::max_unavailable;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::simulation_texts::decisions::{DeletionText, RolloutText};
@@ -98,7 +99,7 @@ impl<'r> Explainer<'r> {
         }
     }
 
-    /// Reports a Recreate rollout that has stopped the pods of a Deployment and has no available one yet.
+    /// Reports an unfinished rollout whose strategy lets it stop all pods of a Deployment at once.
     pub(super) fn recreation(&self, pod: &Pod) -> Option<Finding> {
         let workload = self.controller_of(self.controller_of(&pod.metadata)?.meta())?;
         let Object::Deployment(deployment) = workload else { return None };
@@ -111,10 +112,17 @@ impl<'r> Explainer<'r> {
                 .is_some_and(|(old, new)| old.template() != new.template())
         })?;
         let progress = deployment.status.conditions.get("Progressing")?;
-        let is_recreating = deployment.spec.strategy.kind == StrategyType::Recreate
+        let (text, limit) = match &deployment.spec.strategy.kind {
+            StrategyType::Recreate => (RolloutText::StopsAll, deployment.spec.replicas),
+            StrategyType::RollingUpdate => {
+                (RolloutText::AllUnavailable, max_unavailable(deployment))
+            }
+        };
+        let is_recreating = limit == deployment.spec.replicas
+            && limit > 0
             && progress.reason != "NewReplicaSetAvailable";
-        let finding =
-            self.in_progress(RolloutText::StopsAll, &[("object", &name(Kind::Deployment, &key))]);
+        let args: Args<'_> = &[("object", &name(Kind::Deployment, &key)), ("count", &limit)];
+        let finding = self.in_progress(text, args);
         is_recreating.then(|| {
             finding.about(Kind::Deployment, &key).field("spec.strategy").caused_by(Some(update))
         })

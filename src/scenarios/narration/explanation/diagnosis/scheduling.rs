@@ -1,8 +1,9 @@
 //! Diagnoses an unscheduled pod by comparing its requirements with each node that the scheduler filtered out.
 
 use crate::api::pod::DEFAULT_SCHEDULER;
+use crate::api::pod_affinity::PodAffinityTerm;
 use crate::api::well_known_constants::POD_SCHEDULED;
-use crate::api::{Kind, Labels, Node, Pod, Quantity, Str, Taint};
+use crate::api::{Kind, Labels, Node, ObjectKey, Pod, Quantity, Str, Taint};
 use crate::cluster::ElectionGroup;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
@@ -14,7 +15,10 @@ use crate::wire::observer_notes::SchedulingDecisionNote;
 
 use super::explainer::{format_labels, format_requirement, format_selector, grouped};
 use super::nodes::format_taint;
-use super::{Args, Explainer, Finding, FindingLevel, MachineFault, list, machine_fault};
+use super::{
+    Args, Explainer, Finding, FindingLevel, MAX_EXAMINED_PODS, MachineFault, list, machine_fault,
+    name,
+};
 
 const CONTROL_PLANE_TAINT: &str = "node-role.kubernetes.io/control-plane";
 /// The number of nodes that are compared with the pod for each reason.
@@ -276,7 +280,11 @@ impl<'r> Explainer<'r> {
                 },
                 args,
             )
-            .field("resources.requests"),
+            .field("resources.requests")
+            .because(
+                self.limit_range_default(pod, None, resource, "request")
+                    .map(|default| default.field("resources.requests")),
+            ),
         )
     }
 
@@ -417,6 +425,50 @@ impl<'r> Explainer<'r> {
         );
         let args: Args<'_> =
             &[("names", &names), ("selector", &selector), ("key", &term.topology_key)];
-        Some(self.problem(key, args).field(field))
+        let elsewhere = (!is_anti).then(|| self.match_in_other_namespace(pod, terms)).flatten();
+        Some(
+            self.problem(key, args).field(field).because(elsewhere.map(|other| other.field(field))),
+        )
+    }
+
+    /// Reports a pod that has the labels that the affinity terms ask for, if no such pod is in their namespaces.
+    fn match_in_other_namespace(&self, pod: &Pod, terms: &[PodAffinityTerm]) -> Option<Finding> {
+        let has_labels = |other: &&Pod| {
+            let mut selectors = terms.iter().map(|term| term.label_selector.as_ref());
+            !other.spec.node_name.is_empty()
+                && selectors.all(|selector| {
+                    selector.is_some_and(|selector| selector.matches(&other.metadata.labels))
+                })
+        };
+        let excluding = |other: &Pod| {
+            let namespace = &other.metadata.namespace;
+            let object = self.model.get(Kind::Namespace, &ObjectKey::new("", namespace.clone()));
+            terms.iter().find(|term| match &term.namespace_selector {
+                _ if term.namespaces.contains(namespace) => false,
+                Some(selector) => {
+                    object.is_none_or(|object| !selector.matches(&object.meta().labels))
+                }
+                None => !term.namespaces.is_empty() || *namespace != pod.metadata.namespace,
+            })
+        };
+        let matching = self.model.of::<Pod>().take(MAX_EXAMINED_PODS).filter(has_labels);
+        let excluded: Option<Vec<_>> =
+            matching.map(|other| Some((other, excluding(other)?))).collect();
+        let (other, term) = *excluded.filter(|_| !self.is_crowded())?.first()?;
+        let selector = term.namespace_selector.iter().map(format_selector);
+        let selector = selector.map(|selector| format!("namespaceSelector {selector}"));
+        let scope = list(term.namespaces.iter().map(ToString::to_string).chain(selector));
+        let args: Args<'_> = &[
+            ("pod", &name(Kind::Pod, &other.metadata.key())),
+            ("other", &other.metadata.namespace),
+            ("namespace", &pod.metadata.namespace),
+            ("scope", &scope),
+        ];
+        let key = if scope.is_empty() {
+            SchedulingDiagnosis::OwnNamespace
+        } else {
+            SchedulingDiagnosis::OtherNamespaces
+        };
+        Some(self.problem(key, args))
     }
 }

@@ -97,10 +97,25 @@ impl Explainer<'_> {
                 .or_else(|| self.no_backend(service, pods))
                 .or_else(|| self.controller_outage());
             let level = reason.as_ref().map_or(FindingLevel::InProgress, |reason| reason.level);
+            // The chain of a Service that waits for a replacement begins with that pod, and leads to the loss.
+            let starting = reason
+                .as_ref()
+                .filter(|_| level == FindingLevel::InProgress && recreation.is_none());
+            let replacement = starting.and_then(|reason| {
+                let (kind, pod) = reason.object.as_ref().filter(|(kind, _)| *kind == Kind::Pod)?;
+                self.last_endpoint_loss(&key).and(self.creation(self.end(), (*kind, pod)))
+            });
+            // A pod that cannot start keeps the Service down, whatever strategy began the outage.
+            let reasons = if level == FindingLevel::Problem {
+                [reason, recreation]
+            } else {
+                [recreation, reason]
+            };
             let finding = self
                 .in_progress(ServiceDiagnosis::NoEndpoints, args)
                 .at_level(level)
-                .because(recreation.into_iter().chain(reason));
+                .caused_by(replacement)
+                .because(reasons.into_iter().flatten());
             let condition = if level == FindingLevel::InProgress {
                 Condition::Other
             } else {

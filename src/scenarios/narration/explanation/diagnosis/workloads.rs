@@ -30,6 +30,15 @@ fn is_outdated(pod: &Pod, set: &StatefulSet) -> bool {
 impl Explainer<'_> {
     /// The most severe finding about any of these pods. Unready pods are examined first.
     pub(super) fn worst_pod(&self, mut pods: Vec<&Pod>) -> Option<Finding> {
+        // Only a StatefulSet and a DaemonSet wait for a terminating pod. With any other controller, the pod
+        // that is not ready yet is what holds things up.
+        let is_awaited = |pod: &Pod| {
+            let owner = pod.metadata.controller();
+            owner.is_some_and(|owner| matches!(owner.kind, Kind::StatefulSet | Kind::DaemonSet))
+        };
+        if pods.iter().any(|pod| !pod.metadata.is_terminating() && !pod.is_ready()) {
+            pods.retain(|pod| !pod.metadata.is_terminating() || is_awaited(pod));
+        }
         pods.stable_sort_by_key(|pod| (pod.metadata.is_terminating(), pod.is_ready()));
         let limit = if self.run.is_large() { MAX_PODS_IF_LARGE } else { MAX_PODS_PER_WORKLOAD };
         let pods = pods.into_iter().take(limit);
@@ -141,6 +150,7 @@ impl Explainer<'_> {
             || is_paused && count < wanted
             || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating());
         let identity = self.identity_limit(object, &pods);
+        let stops_all = pods.first().filter(|_| ready == 0).and_then(|pod| self.recreation(pod));
         let (pod, is_only_slow) = self.decisive_pod(pods);
         let creation = (count < wanted || is_rolling_out)
             .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
@@ -162,6 +172,7 @@ impl Explainer<'_> {
             [self.template_change(object), self.rollout_setting(object), hold]
         });
         let rollout = rollout.into_iter().flatten().flatten();
+        let rollout = rollout.chain(stops_all.filter(|_| !is_rolling_out));
         let mut reasons: Vec<Finding> =
             creation.into_iter().chain(pod).chain(rollout).chain(identity).collect();
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));

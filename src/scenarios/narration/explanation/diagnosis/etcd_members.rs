@@ -1,0 +1,161 @@
+//! Diagnoses single etcd members: those that are cut off, slow or shut out, and a leader that was deposed.
+
+use crate::cluster::ElectionGroup;
+use crate::etcd::Member;
+use crate::kernel::{Slot, Span};
+use crate::observe::FactId;
+use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
+use crate::wire::{FaultEffect, Note};
+
+use super::{Args, Condition, Explainer, Finding};
+
+/// A disk whose writes are faster than this cannot make a request miss a deadline of seconds.
+const HARMLESS_FSYNC: Span = Span::millis(100);
+
+impl<'r> Explainer<'r> {
+    fn member(&self, slot: Slot) -> Option<&'r Member> {
+        let index = self.members(ElectionGroup::Etcd).iter().position(|other| *other == slot)?;
+        self.run.sim().world().etcd_member(index)
+    }
+
+    /// A running voter that is cut off from the majority, or slow to write.
+    pub(super) fn impaired_member(&self, slot: Slot) -> Option<Finding> {
+        let (member, links, voters) = (self.member(slot)?, self.run.sim().links(), self.voters());
+        let is_severed = |other: &&Slot| links.severs(slot, **other) || links.severs(**other, slot);
+        let (fsync, usual) = (member.disk().fsync(), member.config().fsync);
+        let args: Args<'_> = &[
+            ("process", &self.observation.directory.name(slot)),
+            ("span", &self.span(fsync.median())),
+            ("usual", &self.span(usual.median())),
+        ];
+        let (key, condition, cause) = if !self.is_running(slot) || !voters.contains(&slot) {
+            return None;
+        } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
+            let cause = self.process_fault(&voters, self.end());
+            (ControlPlaneDiagnosis::MemberIsolated, Condition::MemberIsolated(slot), cause)
+        } else if fsync != usual {
+            (
+                ControlPlaneDiagnosis::SlowDisk,
+                Condition::SlowDisk(slot),
+                self.slow_disk(slot, self.end()),
+            )
+        } else {
+            return None;
+        };
+        Some(self.problem(key, args).classified(condition).caused_by(cause))
+    }
+
+    /// The fault that slowed a member's disk just before `before`.
+    pub(crate) fn slow_disk(&self, slot: Slot, before: FactId) -> Option<FactId> {
+        let latest = |wanted: &str| {
+            self.latest_note(before, |note| {
+                matches!(note, Note::Fault { name, actors, .. } if *name == wanted && actors.contains(&slot))
+            })
+        };
+        latest("slow_disk").filter(|slow| Some(*slow) > latest("fast_disk"))
+    }
+
+    /// Whether the API server of a process waits for this member. It uses the member on its own machine, or
+    /// takes turns among those of an external etcd that answer.
+    pub(crate) fn serves_process(&self, member: Slot, process: Slot, before: FactId) -> bool {
+        if self.run.plan().cluster.external_etcd {
+            return self.slow_disk(member, before).is_some();
+        }
+        self.observation
+            .directory
+            .machine_of(process)
+            .is_some_and(|machine| machine.slots.contains(&member))
+    }
+
+    /// The faulty members that delay the writes of a process: the leader, those that its API server uses, or
+    /// all of them if the others are no quorum.
+    pub(super) fn members_delaying(&self, process: Slot) -> Vec<Finding> {
+        let (voters, leader) = (self.voters(), self.leader(ElectionGroup::Etcd));
+        let faulty = voters.iter().filter_map(|slot| {
+            let (problem, fsync) =
+                (self.process_problem(*slot)?, self.member(*slot)?.disk().fsync());
+            let is_harmless =
+                problem.condition == Condition::SlowDisk(*slot) && fsync.median() < HARMLESS_FSYNC;
+            (!is_harmless).then_some((*slot, problem))
+        });
+        let faulty: Vec<(Slot, Finding)> = faulty.collect();
+        let is_needed = faulty.len() * 2 >= voters.len();
+        let delaying = faulty.into_iter().filter(|(slot, _)| {
+            is_needed || leader == Some(*slot) || self.serves_process(*slot, process, self.end())
+        });
+        delaying.map(|(_, problem)| problem).collect()
+    }
+
+    /// Says how a member returns that a restart does not bring back.
+    pub(super) fn way_to_rejoin(&self, slot: Slot) -> Option<Finding> {
+        let world = self.run.sim().world();
+        if !world.is_shut_out(slot) {
+            return None;
+        }
+        let voters = self.voters();
+        let lost = voters.iter().filter(|voter| world.has_lost_its_disk(**voter)).count();
+        let key = if world.is_awaited(slot) {
+            ControlPlaneDiagnosis::NotStartedYet
+        } else if !voters.contains(&slot) {
+            ControlPlaneDiagnosis::Removed
+        } else if lost * 2 >= voters.len() {
+            ControlPlaneDiagnosis::NeedsRestore
+        } else {
+            ControlPlaneDiagnosis::LostDisk
+        };
+        Some(self.remark(key, &[("process", &self.observation.directory.name(slot))]))
+    }
+
+    /// Reports that the last leader before `before` stepped down for the higher term of a member's campaign.
+    pub(crate) fn deposed_leader(&self, before: FactId) -> Option<Finding> {
+        let roles = || {
+            self.notes(before).filter_map(|(id, note)| {
+                let Note::Raft(RaftNote::Role { role, term, .. }) = note else { return None };
+                Some((id, self.fact(id)?.actor, *role, *term))
+            })
+        };
+        let (won, leader, _, old) = roles().find(|(.., role, _)| *role == RaftRole::Leader)?;
+        let later = || roles().take_while(|(id, ..)| *id > won);
+        let (left, .., term) = later().filter(|(_, member, ..)| *member == leader).last()?;
+        let (_, candidate, ..) = later().find(|(id, _, role, other)| {
+            *id < left && *role == RaftRole::Candidate && *other == term && term > old
+        })?;
+        // A leader that hands over asks for that campaign, and one that was stopped had lost its lead already.
+        let is_transfer =
+            self.observation.votes().any(|vote| vote.note.term == term && vote.note.is_transfer);
+        let was_stopped = self.latest_note(left, |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Silences, actors, .. } if actors.contains(&leader))
+        });
+        let name = |slot| self.observation.directory.name(slot);
+        let args: Args<'_> = &[
+            ("process", &name(candidate)),
+            ("leader", &name(leader)),
+            ("term", &term),
+            ("old", &old),
+            ("at", &self.time(self.time_of(left))),
+        ];
+        let has_pre_vote = self.setting("etcd.pre-vote") == "true";
+        let key = if has_pre_vote {
+            ControlPlaneDiagnosis::Deposed
+        } else {
+            ControlPlaneDiagnosis::DeposedWithoutPreVote
+        };
+        (!is_transfer && was_stopped < Some(won))
+            .then(|| self.remark(key, args).caused_by(Some(left)))
+    }
+
+    /// Reports that an isolated etcd member has missed writes.
+    pub(super) fn stale_copy(&self, slot: Slot) -> Option<Finding> {
+        self.impaired_member(slot)
+            .filter(|problem| problem.condition == Condition::MemberIsolated(slot))?;
+        let revision = self.member(slot)?.store().revision();
+        let latest =
+            Some(self.run.sim().world().etcd_revision()).filter(|latest| *latest > revision)?;
+        let process = self.observation.directory.name(slot);
+        Some(self.remark(
+            ControlPlaneDiagnosis::StaleCopy,
+            &[("process", &process), ("revision", &revision), ("latest", &latest)],
+        ))
+    }
+}

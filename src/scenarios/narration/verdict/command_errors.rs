@@ -1,0 +1,62 @@
+//! Presents the output of a failed command as the reasons of a verdict.
+
+use crate::api::{Kind, ObjectKey};
+use crate::fact_sentence::object_name;
+use crate::observe::FactKind;
+use crate::runner::Run;
+use crate::shorten_messages::truncate_lines;
+use crate::simulation_texts::verdict::VerdictStatusText;
+use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::Note;
+
+use super::fold_repeats::fold_errors;
+
+fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
+    run.seen().into_iter().flat_map(|seen| seen.facts.iter()).map(|(_, fact)| &fact.what)
+}
+
+/// Splits the joined lines of a command's output into its errors. A command that applies files has one for
+/// each refused object. Any other has one, however many lines it prints.
+pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
+    let single = facts(run).find_map(|fact| {
+        let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(output)) }) = fact else {
+            return None;
+        };
+        let has_files = command.split(' ').any(|word| ["apply", "-f", "-k"].contains(&word));
+        let error = output.lines().find_map(|line| line.strip_prefix("error: "));
+        (!has_files && output.lines().collect::<Vec<_>>().join("; ") == joined)
+            .then_some(error.unwrap_or(joined))
+    });
+    let errors =
+        single.map_or_else(|| fold_errors(joined, lang), |error| vec![truncate_lines(error)]);
+    errors.iter().map(|error| with_order_hint(error, run, lang)).collect()
+}
+
+/// Adds to an error that the object whose absence it reports was created only afterwards.
+pub(crate) fn with_order_hint(error: &str, run: &Run, lang: Lang) -> String {
+    let is_named = |kind: Kind, ObjectKey { namespace, name }: &ObjectKey| {
+        error.contains(&if kind == Kind::Namespace {
+            format!("namespaces \"{name}\" not found")
+        } else if kind == Kind::ServiceAccount {
+            format!("looking up service account {namespace}/{name}:")
+        } else {
+            format!("no PriorityClass with name {name} was found")
+        })
+    };
+    let was_deleted = |kind: Kind, key: &ObjectKey| {
+        facts(run).any(|fact| {
+            matches!(fact, FactKind::Changed(change) if change.new.is_none() && change.kind == kind && change.key == *key)
+        })
+    };
+    let late =
+        [Kind::Namespace, Kind::ServiceAccount, Kind::PriorityClass].into_iter().find_map(|kind| {
+            let key = run.seen()?.model.keys(kind).find(|key| is_named(kind, key))?;
+            (!was_deleted(kind, key)).then(|| object_name(kind, key))
+        });
+    late.map_or_else(
+        || error.to_owned(),
+        |object| {
+            VerdictStatusText::CreatedLater.fill(lang, &[("error", error), ("object", &object)])
+        },
+    )
+}
