@@ -1,8 +1,7 @@
 //! Remarks on past events that an object's current state does not show.
 
 use crate::api::well_known_constants::DISRUPTION_TARGET;
-use crate::api::{Kind, Object, ObjectKey, Pod, Service, Str};
-use crate::explanation::Subject;
+use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
 use crate::observe::FactId;
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
@@ -141,35 +140,6 @@ impl Explainer<'_> {
     pub(crate) fn ongoing_loss(&self, client: &Str) -> Option<SimTime> {
         self.client_problem(client)?;
         Some(self.observation.metrics.clients.get(client)?.lost_between?.1)
-    }
-
-    /// A client's latest lost requests, if the subject is that client or is involved in the losses.
-    pub(crate) fn losses_concerning(&self, subject: &Subject, client: &Str) -> Option<Finding> {
-        let may_be_concerned = matches!(subject, Subject::Cluster | Subject::Object(..))
-            || matches!(subject, Subject::Client(name) if name == client);
-        let (id, request) = self.last_loss(client).filter(|_| may_be_concerned)?;
-        let finding = self.client_problem(client).or_else(|| {
-            let finding = self.client_findings(client).into_iter().next()?;
-            Some(finding.at_level(FindingLevel::Problem).caused_by(Some(id)))
-        })?;
-        let Subject::Object(kind, key) = subject else { return Some(finding) };
-        let object = (*kind, key.clone());
-        let parts = || finding.path().filter_map(|part| part.object.as_ref());
-        let services = [&request.service, request.told_of()];
-        let serves = |pod: &&Pod| {
-            self.get::<Service>(&services[1].namespace, &services[1].name).is_some_and(|service| {
-                let selector = &service.spec.selector;
-                pod.metadata.namespace == service.metadata.namespace
-                    && !selector.is_empty()
-                    && pod.metadata.labels.contains_all(selector)
-            })
-        };
-        let is_workload =
-            self.model.get(*kind, key).is_some_and(|object| object.template().is_some());
-        let is_concerned = *kind == Kind::Service && services.contains(&key)
-            || parts().any(|part| *part == object || self.top_controller(part) == object)
-            || is_workload && self.model.pods_of(*kind, key).iter().any(serves);
-        is_concerned.then_some(finding)
     }
 
     /// Why a pod that no longer exists was removed or is not replaced.
