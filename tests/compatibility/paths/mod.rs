@@ -8,6 +8,7 @@
 mod above;
 mod engine;
 mod shapes;
+mod struct_fields;
 
 // A function that has the same name as a module is checked separately, because importing the name would
 // succeed even if only the module existed.
