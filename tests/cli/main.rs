@@ -19,6 +19,7 @@ mod conventions;
 mod dashboard_command;
 mod differential;
 mod etcd_storm;
+mod etcdctl;
 mod explained;
 mod flags;
 mod input;

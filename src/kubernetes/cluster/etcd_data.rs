@@ -62,6 +62,12 @@ impl Cluster {
         self.etcd.newest().newest(&range).cloned().collect()
     }
 
+    /// What the `etcdctl` steps have printed.
+    #[doc(hidden)]
+    pub fn etcdctl_log(&self) -> &crate::user_commands::EtcdctlLog {
+        self.kubectl.etcdctl_log()
+    }
+
     /// The highest revision across all members.
     pub fn etcd_revision(&self) -> Revision {
         self.etcd.iter().map(|member| member.store().revision()).max().unwrap_or(0)

@@ -12,21 +12,38 @@ mod keep_alive;
 mod output;
 mod watch;
 
+use std::sync::Arc;
+
 use crate::api::Str;
-use crate::kernel::{OrderedMap, Slot, Span};
+use crate::kernel::{ChunkedList, OrderedMap, Slot, Span};
 use crate::wire::etcd::{
-    CompareTarget, EtcdError, EtcdIn, EtcdReply, EtcdRequest, EtcdResponse, EtcdResult, LeaseId,
-    RequestOp,
+    CompareTarget, EtcdError, EtcdIn, EtcdReply, EtcdRequest, EtcdResponse, EtcdResult, Event,
+    LeaseId, RequestOp,
 };
 use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Cx, Note};
 
 use keep_alive::LeaseKeepAliveCommand;
+pub use output::format_alarm;
 use watch::WatchCommands;
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.
 const COMMAND_TIMEOUT: Span = Span::secs(5);
+
+/// What a command has printed. A step's answer is one line; the prompt prints the real program's lines.
+#[derive(Clone, Debug)]
+pub enum EtcdctlOutput {
+    Started,
+    Events(Vec<Event>),
+    /// A line of a command that keeps running.
+    Line(Str),
+    /// The command has ended, with this one-line answer and the response that it was made from.
+    Exited(Result<Str, Str>, Option<EtcdResponse>),
+}
+
+/// The output of all commands, oldest first, each with the ID of its command.
+pub type EtcdctlLog = ChunkedList<(u64, Arc<EtcdctlOutput>)>;
 
 /// The running `etcdctl` commands, by ID.
 #[derive(Clone, Debug, Default)]
@@ -36,6 +53,7 @@ pub(super) struct EtcdctlCommandRunner {
     keep_alives: OrderedMap<u64, LeaseKeepAliveCommand>,
     /// The leases granted by earlier commands, oldest first.
     leases: Vec<LeaseId>,
+    pub(super) log: EtcdctlLog,
 }
 
 /// A command that consists of a single request.
@@ -53,6 +71,7 @@ impl EtcdctlCommandRunner {
     pub(super) fn begin(&mut self, cx: &mut Cx<'_>, id: u64, command: KubectlCommand) {
         let text: Str = command.to_string().into();
         record_command_output(cx, &text, None);
+        self.log.push((id, EtcdctlOutput::Started.into()));
         let (endpoints, mut request) = if let KubectlCommand::Etcdctl { to, request, .. } = command
         {
             (vec![(to, Str::new())], EtcdctlRequest::Plain(*request))
@@ -76,6 +95,9 @@ impl EtcdctlCommandRunner {
             return record_command_output(cx, &text, Some(Err(error.into())));
         }
         let slots = endpoints.iter().map(|(slot, _)| *slot).collect();
+        if let Some(running) = text.strip_suffix(" --for=0s") {
+            self.interrupt(cx, running);
+        }
         match request {
             EtcdctlRequest::Plain(request) => {
                 let connected = Vec::new();
@@ -89,12 +111,22 @@ impl EtcdctlCommandRunner {
                 self.watches.start_watch(cx, id, text, slots, watch, duration);
             }
             EtcdctlRequest::KeepAlive(lease, duration) => {
-                let running = LeaseKeepAliveCommand::begin(cx, id, text, slots, lease, duration);
+                let mut running = LeaseKeepAliveCommand::new(cx, id, text, slots, lease, duration);
+                running.on_timer(cx, &mut self.log);
                 self.keep_alives.insert(id, running);
             }
             EtcdctlRequest::CompactAll => {
                 record_command_output(cx, &text, Some(Err("Error: $rev is not set".into())));
             }
+        }
+    }
+
+    /// Ends the newest `watch` or `lease keep-alive` with this command line, as Ctrl-C does.
+    fn interrupt(&mut self, cx: &mut Cx<'_>, text: &str) {
+        self.watches.interrupt(cx, text);
+        let newest = self.keep_alives.iter().rfind(|(_, running)| running.text == text);
+        if let Some((&id, _)) = newest {
+            self.keep_alives.remove(&id);
         }
     }
 
@@ -147,15 +179,17 @@ impl EtcdctlCommandRunner {
                 if self
                     .keep_alives
                     .get_mut(&id)
-                    .is_some_and(|keep_alive| !keep_alive.on_response(cx, &result))
+                    .is_some_and(|keep_alive| !keep_alive.on_response(cx, &result, &mut self.log))
                 {
                     self.keep_alives.remove(&id);
                 }
                 if let Some(outcome) = self.on_response(cx, (from, id), &result) {
-                    self.finish_command(cx, id, outcome);
+                    self.finish_command(cx, id, outcome, result.ok());
                 }
             }
-            EtcdReply::Watch(response) => self.watches.on_response(cx, from, &response),
+            EtcdReply::Watch(response) => {
+                self.watches.on_response(cx, from, &response, &mut self.log)
+            }
             // Other commands retry a refused connection until they time out.
             EtcdReply::Refused => self.watches.on_stream_broken(from),
         }
@@ -195,17 +229,25 @@ impl EtcdctlCommandRunner {
 
     pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>, id: u64) {
         self.watches.on_timer(cx, id);
-        if self.keep_alives.get_mut(&id).is_some_and(|running| !running.on_timer(cx)) {
+        if self.keep_alives.get_mut(&id).is_some_and(|running| !running.on_timer(cx, &mut self.log))
+        {
             self.keep_alives.remove(&id);
         }
         if let Some(command) = self.waiting.get(&id) {
             let error = output::format_error(&command.request, EtcdError::DeadlineExceeded);
-            self.finish_command(cx, id, Err(error));
+            self.finish_command(cx, id, Err(error), None);
         }
     }
 
-    fn finish_command(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, Str>) {
+    fn finish_command(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: u64,
+        outcome: Result<Str, Str>,
+        response: Option<EtcdResponse>,
+    ) {
         if let Some(command) = self.waiting.remove(&id) {
+            self.log.push((id, EtcdctlOutput::Exited(outcome.clone(), response).into()));
             record_command_output(cx, &command.text, Some(outcome));
         }
     }

@@ -32,6 +32,8 @@ pub mod three_way_merge;
 
 #[doc(hidden)]
 pub use crate::aliases::user_commands::*;
+#[doc(hidden)]
+pub use etcdctl::{EtcdctlLog, EtcdctlOutput, format_alarm};
 
 use std::sync::Arc;
 
@@ -106,6 +108,11 @@ impl UserCommands {
     /// The number of running commands.
     pub fn busy(&self) -> usize {
         self.jobs.len() + self.etcdctl.len()
+    }
+
+    #[doc(hidden)]
+    pub fn etcdctl_log(&self) -> &EtcdctlLog {
+        &self.etcdctl.log
     }
 
     /// The credentials of the current context.

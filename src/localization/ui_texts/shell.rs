@@ -14,13 +14,31 @@ crate::texts! {
             en: "The cluster is ready. Try: kubectl get nodes · commands: help · quit: exit",
         },
         Help {
-            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
-            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
+            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  etcdctl         etcd'ye doğrudan bağlanır; komutları için: etcdctl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
+            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  etcdctl         talks to etcd directly; for its commands: etcdctl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
         },
         Usage { tr: "kullanım: {example}", en: "usage: {example}" },
         NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
         UseHelp { tr: "Buradaki komutlar için: help", en: "For the commands here, type: help" },
         UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
+        UseEtcdctlHelp { tr: "Buradaki komutlar ve seçenekler için: etcdctl --help", en: "For the commands and options here, type: etcdctl --help" },
+        EtcdctlHelp {
+            tr: "Komutlar:\n{commands}\nÜyelerin adları etcd-1, etcd-2, …, kimlikleri 1, 2, … biçimindedir. Lideri bulmak için:\n  etcdctl endpoint status --cluster -w table",
+            en: "Commands:\n{commands}\nThe members are etcd-1, etcd-2, …, with the IDs 1, 2, …. To find the leader:\n  etcdctl endpoint status --cluster -w table",
+        },
+        NoEtcdctlInIncident {
+            tr: "etcdctl: vakalarda ve sınavlarda kullanılamaz; kümeyi kubectl ile onarın",
+            en: "etcdctl: not allowed in incidents and exams; repair the cluster with kubectl",
+        },
+        NoEtcd { tr: "etcdctl: bu senaryoda etcd yok", en: "etcdctl: this scenario has no etcd" },
+        NoEtcdMember {
+            tr: "etcdctl: {endpoint} adresinde bir üye yok; üyelerin adresleri: {endpoints}",
+            en: "etcdctl: no member listens at {endpoint}; the members are at: {endpoints}",
+        },
+        RunHasEnded {
+            tr: "etcdctl: senaryo sona erdi; önce zamanı geri alın",
+            en: "etcdctl: the run has ended; go back in time first",
+        },
         UseWorkingFolder { tr: "Dosyalarınız ~ ve /tmp altındadır.", en: "Your files are in ~ and /tmp." },
         UseClusterAddress {
             tr: "Yalnızca kümedeki bilinen sunucular yanıt verir; adresler için: kubectl get nodes,svc,ing -o wide",

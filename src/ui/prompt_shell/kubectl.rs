@@ -48,12 +48,20 @@ fn path_error(name: &str, error: FileError) -> String {
 }
 
 impl Workstation {
-    pub(super) fn start_kubectl(&mut self, job: &mut Job, timeline: &mut Timeline) -> Turn {
+    /// Counts the start of a kubectl or etcdctl command. Returns false if the command has to wait.
+    pub(super) fn admit_command(&mut self) -> bool {
         let (count, last) = self.kubectl_starts;
         if count >= BURST_COMMANDS && (last..last + Span::secs(1)).contains(&self.now) {
-            return Turn::Blocked;
+            return false;
         }
         self.kubectl_starts = (count.saturating_add(1), self.now);
+        true
+    }
+
+    pub(super) fn start_kubectl(&mut self, job: &mut Job, timeline: &mut Timeline) -> Turn {
+        if !self.admit_command() {
+            return Turn::Blocked;
+        }
         let mut session = match KubectlSession::new(job.args()) {
             Ok(session) => session,
             Err(error) => return Turn::Fail(1, self.translate(&error)),

@@ -3,7 +3,7 @@
 //!
 //! A front end calls [`Workstation::poll`], prints the output, and does what the [`Status`] asks for.
 //!
-//! Invariant: the workstation reaches the cluster only through API requests, so a session replays without it.
+//! Invariant: the workstation reaches the cluster only through API requests and journaled steps, so a session replays without it.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -11,6 +11,7 @@
 //! | `programs` | `sleep`, `watch`, the editor, `save` and `rewind` |
 //! | `minikube` | `minikube ip` and `minikube service --url` |
 //! | `kubectl` | the built-in kubectl as a process |
+//! | `etcdctl` | etcdctl as a process |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
@@ -25,8 +26,10 @@ use prova_narration as narration;
 use prova_runner as runner;
 use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
+use prova_wire as wire;
 
 mod command_line;
+mod etcdctl;
 mod files;
 mod host_effect;
 mod kubectl;
@@ -143,10 +146,12 @@ pub struct Workstation {
     exit_code: Option<i32>,
     /// The number of foreground `sleep` calls since the last line of input.
     sleep_count: u32,
-    /// The number of kubectl commands since the last line of input, and when the last one started.
+    /// The number of kubectl and etcdctl commands since the last line of input, and when the last one started.
     kubectl_starts: (u32, SimTime),
     /// The start time of the last `kubectl exec`.
     last_exec_at: Option<SimTime>,
+    /// The etcdctl commands whose process was ended, and whose step still has to be stopped.
+    interrupted_steps: Vec<etcdctl::RunningStep>,
     /// The words of the current command that look like paths with backslashes.
     windows_paths: Vec<String>,
 }
@@ -179,6 +184,7 @@ impl Workstation {
             sleep_count: 0,
             kubectl_starts: (0, SimTime::ZERO),
             last_exec_at: None,
+            interrupted_steps: Vec::new(),
             windows_paths: Vec::new(),
         };
         workstation.restart_shell();
@@ -195,7 +201,8 @@ impl Workstation {
             cwd: self.files.start_directory().to_owned(),
             stdin: if self.is_interactive { Stdin::Terminal } else { Stdin::Open },
         });
-        (self.jobs, self.network, self.recipient, self.effect) = Default::default();
+        std::mem::take(&mut self.jobs).into_values().for_each(|job| self.on_job_cancelled(job));
+        (self.network, self.recipient, self.effect) = Default::default();
         (self.exit_code, self.status) = (None, Status::Ready);
         self.run_processes();
     }
@@ -206,7 +213,9 @@ impl Workstation {
 
     /// Whether no command is running, including background jobs.
     pub fn is_idle(&self) -> bool {
-        self.status == Status::Ready && self.table.process_count() == 1
+        self.status == Status::Ready
+            && self.table.process_count() == 1
+            && self.interrupted_steps.is_empty()
     }
 
     /// The prompt text before the input line, if the shell is waiting for a line.
@@ -266,6 +275,9 @@ impl Workstation {
     pub fn on_rewind(&mut self, is_other_run: bool) {
         self.stop_command();
         self.jobs.keys().for_each(|pid| self.table.signal(*pid, signals::KILL));
+        // Stopping their steps would be an action at the new time, which discards the later actions.
+        self.run_processes();
+        self.interrupted_steps.clear();
         if is_other_run {
             self.files.forget_history();
         }
@@ -338,7 +350,7 @@ impl Workstation {
         self.output.push(Output::Note(format!("[prova] {text}")));
     }
 
-    /// Runs until all processes are blocked. Only API writes, `exec` and `rewind` change the virtual time.
+    /// Runs until all processes are blocked. Only API writes, `etcdctl`, `exec` and `rewind` change the virtual time.
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
@@ -364,6 +376,7 @@ impl Workstation {
         self.now = now;
         self.files.seek(now);
         let mut is_active = self.run_processes();
+        self.stop_interrupted_steps(timeline);
         for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
             is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
         }
@@ -454,9 +467,7 @@ impl Workstation {
             }
             Event::Cancelled { pid } => {
                 self.network.close_ports(pid);
-                if let Some(Job { program: Program::Watch(watch), .. }) = self.jobs.remove(&pid) {
-                    watch.session.into_iter().for_each(|session| self.table.kill_session(session));
-                }
+                self.jobs.remove(&pid).into_iter().for_each(|job| self.on_job_cancelled(job));
             }
             Event::NotSimulated { session, what } => {
                 self.note(&refusals::describe(&what, self.lang));

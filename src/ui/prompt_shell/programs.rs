@@ -15,13 +15,14 @@ use crate::runner::Timeline;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 
+use super::etcdctl::EtcdctlProcess;
 use super::files::host_name;
 use super::kubectl::KubectlProcess;
 use super::{HostFiles, Output, Recipient, Workstation};
 
-pub(super) const PROGRAMS: [&str; 14] = [
+pub(super) const PROGRAMS: [&str; 15] = [
     "kubectl", "k", "sleep", "watch", "vi", "vim", "nano", "save", "rewind", "clear", "help",
-    "yardim", "yardım", "minikube",
+    "yardim", "yardım", "minikube", "etcdctl",
 ];
 
 /// The maximum duration of a `sleep`. It is also used for `sleep infinity`.
@@ -41,6 +42,7 @@ pub(super) enum Program {
     /// The job has not started, and has no state besides its arguments.
     New,
     Kubectl(Box<KubectlProcess>),
+    Etcdctl(Box<EtcdctlProcess>),
     Sleep(SimTime),
     Watch(Watch),
 }
@@ -75,7 +77,7 @@ impl Watch {
 impl Job {
     pub(super) fn wake_at(&self, soon: SimTime) -> Option<SimTime> {
         match &self.program {
-            Program::New => Some(soon),
+            Program::New | Program::Etcdctl(_) => Some(soon),
             Program::Kubectl(process) => (!process.is_listening()).then_some(soon),
             Program::Sleep(until) => Some(*until),
             Program::Watch(watch) => watch.session.is_none().then_some(watch.next),
@@ -98,6 +100,7 @@ impl Workstation {
         let turn = match &mut job.program {
             Program::New => self.start_program(&mut job, timeline),
             Program::Kubectl(process) => self.run_kubectl(process, job.answer.take(), timeline),
+            Program::Etcdctl(process) => self.run_etcdctl(process, timeline),
             Program::Sleep(until) if self.now < *until => Turn::Blocked,
             Program::Sleep(_) => Turn::Exit(0),
             Program::Watch(watch) => self.run_watch(pid, watch, &job.command),
@@ -121,9 +124,21 @@ impl Workstation {
         true
     }
 
+    /// Ends what a killed job has started.
+    pub(super) fn on_job_cancelled(&mut self, job: Job) {
+        match job.program {
+            Program::Watch(watch) => {
+                watch.session.into_iter().for_each(|session| self.table.kill_session(session));
+            }
+            Program::Etcdctl(process) => self.interrupted_steps.extend(process.into_endless_step()),
+            Program::New | Program::Kubectl(_) | Program::Sleep(_) => {}
+        }
+    }
+
     fn start_program(&mut self, job: &mut Job, timeline: &mut Timeline) -> Turn {
         match job.name() {
             "kubectl" | "k" => self.start_kubectl(job, timeline),
+            "etcdctl" => self.start_etcdctl(job, timeline),
             "sleep" => self.start_sleep(job),
             "watch" => self.start_watch(job),
             "vi" | "vim" | "nano" => self.edit(job),

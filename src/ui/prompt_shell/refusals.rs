@@ -14,6 +14,7 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
         NotSimulated::Feature { command, .. } if command == "minikube" => {
             ShellText::UseMinikubeEquivalents
         }
+        NotSimulated::Feature { command, .. } if command == "etcdctl" => ShellText::UseEtcdctlHelp,
         NotSimulated::Feature { .. } | NotSimulated::Output(_) => ShellText::UseCommonOptions,
         NotSimulated::File(_) => ShellText::UseWorkingFolder,
         NotSimulated::Host(_) => ShellText::UseClusterAddress,

@@ -2,7 +2,9 @@
 //!
 //! Source: etcd-io/etcd:client/v3/lease.go, `recvKeepAlive`, `sendKeepAliveLoop`, `deadlineLoop`.
 
-use super::{COMMAND_TIMEOUT, output, record_command_output, send_etcd_request};
+use super::{
+    COMMAND_TIMEOUT, EtcdctlLog, EtcdctlOutput, output, record_command_output, send_etcd_request,
+};
 use crate::api::Str;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -15,7 +17,7 @@ const INTERVAL: Span = Span::millis(500);
 #[derive(Clone, Debug)]
 pub(super) struct LeaseKeepAliveCommand {
     id: u64,
-    text: Str,
+    pub(super) text: Str,
     /// The etcd members to connect to, starting with the one in use.
     endpoints: Vec<Slot>,
     lease: LeaseId,
@@ -27,8 +29,8 @@ pub(super) struct LeaseKeepAliveCommand {
 }
 
 impl LeaseKeepAliveCommand {
-    pub(super) fn begin(
-        cx: &mut Cx<'_>,
+    pub(super) fn new(
+        cx: &Cx<'_>,
         id: u64,
         text: Str,
         endpoints: Vec<Slot>,
@@ -36,7 +38,7 @@ impl LeaseKeepAliveCommand {
         duration: Option<Span>,
     ) -> Self {
         let now = cx.now();
-        let mut keep_alive = LeaseKeepAliveCommand {
+        LeaseKeepAliveCommand {
             id,
             text,
             endpoints,
@@ -45,19 +47,17 @@ impl LeaseKeepAliveCommand {
             is_unanswered: false,
             deadline: now + COMMAND_TIMEOUT,
             interrupted_at: duration.map(|span| now + span),
-        };
-        keep_alive.on_timer(cx);
-        keep_alive
+        }
     }
 
     /// Returns whether the command keeps running.
-    pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>) -> bool {
+    pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>, log: &mut EtcdctlLog) -> bool {
         let now = cx.now();
         if self.interrupted_at.is_some_and(|at| at <= now) {
             return false;
         }
         if self.deadline <= now {
-            return self.report_expired(cx);
+            return self.report_expired(cx, log);
         }
         if self.next_renewal <= now && !self.endpoints.is_empty() {
             self.endpoints.rotate_left(self.is_unanswered.into());
@@ -74,20 +74,28 @@ impl LeaseKeepAliveCommand {
     }
 
     /// Returns whether the command keeps running.
-    pub(super) fn on_response(&mut self, cx: &mut Cx<'_>, result: &EtcdResult) -> bool {
+    pub(super) fn on_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        result: &EtcdResult,
+        log: &mut EtcdctlLog,
+    ) -> bool {
         let Ok(EtcdResponse::LeaseKeepAlive(renewed)) = result else { return true };
         if renewed.ttl <= 0 {
-            return self.report_expired(cx);
+            return self.report_expired(cx, log);
         }
         let ttl = Span::secs(1).saturating_mul(renewed.ttl.unsigned_abs());
         (self.next_renewal, self.deadline) = (cx.now() + ttl.scaled(1, 3), cx.now() + ttl);
         self.is_unanswered = false;
-        record_command_output(cx, &self.text, Some(Ok(output::format_keep_alive(renewed).into())));
+        let line: Str = output::format_keep_alive(renewed).into();
+        log.push((self.id, EtcdctlOutput::Line(line.clone()).into()));
+        record_command_output(cx, &self.text, Some(Ok(line)));
         true
     }
 
-    fn report_expired(&self, cx: &mut Cx<'_>) -> bool {
+    fn report_expired(&self, cx: &mut Cx<'_>, log: &mut EtcdctlLog) -> bool {
         let text = arcstr::format!("lease {:016x} expired or revoked.", self.lease);
+        log.push((self.id, EtcdctlOutput::Exited(Ok(text.clone()), None).into()));
         record_command_output(cx, &self.text, Some(Ok(text)));
         false
     }

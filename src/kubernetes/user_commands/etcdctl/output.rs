@@ -127,7 +127,7 @@ fn format_time_to_live(lease: &LeaseTimeToLiveResponse, with_keys: bool) -> Stri
     if with_keys { format!("{text}, attached keys([{}])", keys.join(" ")) } else { text }
 }
 
-fn format_alarm(alarm: &AlarmMember) -> String {
+pub fn format_alarm(alarm: &AlarmMember) -> String {
     let kind = match alarm.alarm {
         AlarmType::NoSpace => "NOSPACE",
         AlarmType::Corrupt => "CORRUPT",

@@ -2,7 +2,7 @@
 //!
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command/watch_command.go; client/v3/watch.go.
 
-use super::{output, record_command_output};
+use super::{EtcdctlLog, EtcdctlOutput, output, record_command_output};
 use crate::api::Str;
 use crate::kernel::{OrderedMap, SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -62,6 +62,14 @@ impl WatchCommands {
         self.on_timer(cx, id);
     }
 
+    /// Ends the newest watch with this command line.
+    pub(super) fn interrupt(&mut self, cx: &mut Cx<'_>, text: &str) {
+        if let Some((&id, watch)) = self.running.iter().rfind(|(_, watch)| watch.text == text) {
+            watch.send(cx, WatchRequest::Cancel(watch.request.watch_id));
+            self.running.remove(&id);
+        }
+    }
+
     /// Ends the command, reconnects, or sends a ping.
     pub(super) fn on_timer(&mut self, cx: &mut Cx<'_>, id: u64) {
         let Some(watch) = self.running.get_mut(&id) else { return };
@@ -97,12 +105,18 @@ impl WatchCommands {
         affected.for_each(|watch| watch.last_response_at = None);
     }
 
-    pub(super) fn on_response(&mut self, cx: &mut Cx<'_>, from: Slot, response: &WatchResponse) {
+    pub(super) fn on_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        from: Slot,
+        response: &WatchResponse,
+        log: &mut EtcdctlLog,
+    ) {
         if self.next_sequence.get(&from).copied().unwrap_or(0) != response.place {
             self.on_stream_broken(from);
         }
         self.next_sequence.insert(from, response.place.wrapping_add(1));
-        self.running.retain(|_, watch| {
+        self.running.retain(|id, watch| {
             let has_id = response.watch_id == watch.request.watch_id;
             // A watch cannot have missed anything before its first response.
             let is_intact = watch.last_response_at.is_some() || has_id && response.created;
@@ -116,7 +130,8 @@ impl WatchCommands {
             // A rejected watch has no ID.
             let is_refusal = response.created && response.canceled;
             let is_addressed = has_id || is_refusal && watch.is_invalid();
-            !is_addressed || watch.on_response(cx, response)
+            !is_addressed
+                || watch.on_response(cx, response, |output| log.push((*id, output.into())))
         });
     }
 }
@@ -133,17 +148,24 @@ impl WatchCommand {
     }
 
     /// Prints a response. Returns whether the command keeps running.
-    fn on_response(&mut self, cx: &mut Cx<'_>, response: &WatchResponse) -> bool {
+    fn on_response(
+        &mut self,
+        cx: &mut Cx<'_>,
+        response: &WatchResponse,
+        log: impl FnOnce(EtcdctlOutput),
+    ) -> bool {
         if response.canceled {
             let reason = response.cancel_reason.unwrap_or(EtcdError::Compacted);
             let error = arcstr::format!(
                 "watch was canceled ({reason}); Error: watch is canceled by the server"
             );
+            log(EtcdctlOutput::Exited(Err(error.clone()), None));
             record_command_output(cx, &self.text, Some(Err(error)));
             return false;
         }
         if let Some(last) = response.events.last() {
             self.request.start_revision = last.kv.mod_revision + 1;
+            log(EtcdctlOutput::Events(response.events.to_vec()));
             record_command_output(
                 cx,
                 &self.text,
@@ -151,6 +173,7 @@ impl WatchCommand {
             );
         } else if response.is_progress() {
             let text = arcstr::format!("progress notify: {}", response.revision);
+            log(EtcdctlOutput::Line(text.clone()));
             record_command_output(cx, &self.text, Some(Ok(text)));
         } else if self.request.start_revision == 0 {
             self.request.start_revision = response.revision + 1;

@@ -12,6 +12,14 @@ use crate::wire::etcd::Revision;
 
 use super::StepContext;
 
+impl super::ActiveFaults {
+    /// When the etcd snapshot with this name was last saved.
+    #[doc(hidden)]
+    pub fn snapshot_time(&self, name: &str) -> Option<crate::kernel::SimTime> {
+        self.backups.get(name).map(|backup| backup.at)
+    }
+}
+
 impl StepContext<'_> {
     /// Saves a named snapshot from the first available member. Returns `false` if there is none.
     ///
