@@ -37,17 +37,19 @@ pub fn with_kubectl(line: &str) -> String {
     if omits_kubectl(line) { format!("kubectl {}", line.trim_start()) } else { line.to_owned() }
 }
 
+/// Quotes an argument with POSIX shell rules, which the prompt uses on every platform.
+pub fn quote_word(word: &str) -> String {
+    let is_plain = word.chars().all(|ch| ch.is_alphanumeric() || "-_=/.,:@%+".contains(ch));
+    if is_plain && !word.is_empty() {
+        word.to_owned()
+    } else {
+        format!("'{}'", word.replace('\'', r"'\''"))
+    }
+}
+
 /// Quotes words as one command line. `kubectl` may be left out.
 pub fn join_words(words: &[String]) -> String {
-    let quote = |word: &String| {
-        let is_plain = word.chars().all(|ch| ch.is_alphanumeric() || "-_=/.,:@%+".contains(ch));
-        if is_plain && !word.is_empty() {
-            word.clone()
-        } else {
-            format!("'{}'", word.replace('\'', r"'\''"))
-        }
-    };
-    let line = words.iter().map(quote).collect::<Vec<_>>().join(" ");
+    let line = words.iter().map(|word| quote_word(word)).collect::<Vec<_>>().join(" ");
     let is_program =
         |word: &String| PROGRAMS.contains(&word.as_str()) || prova_shell::is_simulated(word);
     if omits_kubectl(&line) || !words.first().is_some_and(is_program) {

@@ -7,7 +7,7 @@ use prova_shell::files::{FileError, absolute_path};
 use prova_shell::{Pid, Stream};
 
 use crate::HostEffect;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::runner::{KubectlProgress, KubectlSession, Timeline};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::text_encoding::decode;
@@ -47,6 +47,16 @@ fn path_error(name: &str, error: FileError) -> String {
     }
 }
 
+/// Moves the clock by a millisecond if the last `exec` started at this instant. An `exec` without side effects
+/// takes no time, so a loop would otherwise always reach the same endpoint of a Service.
+pub fn separate_exec(last_exec_at: &mut Option<SimTime>, timeline: &mut Timeline) {
+    let now = timeline.run().now();
+    if *last_exec_at == Some(now) && now < timeline.end() {
+        timeline.seek((now + Span::millis(1)).min(timeline.end()));
+    }
+    *last_exec_at = Some(timeline.run().now());
+}
+
 impl Workstation {
     /// Counts the start of a kubectl or etcdctl command. Returns false if the command has to wait.
     pub(super) fn admit_command(&mut self) -> bool {
@@ -67,13 +77,7 @@ impl Workstation {
             Err(error) => return Turn::Fail(1, self.translate(&error)),
         };
         if job.args().iter().take_while(|word| *word != "--").any(|word| word == "exec") {
-            // An `exec` without side effects takes no time. Repeated at the same instant, it would always
-            // reach the same endpoint of a Service.
-            let now = timeline.run().now();
-            if self.last_exec_at == Some(now) && now < timeline.end() {
-                timeline.seek((now + Span::millis(1)).min(timeline.end()));
-            }
-            self.last_exec_at = Some(timeline.run().now());
+            separate_exec(&mut self.last_exec_at, timeline);
         }
         session.set_lang(self.lang);
         let kubeconfig = self.files.read(KUBECONFIG).ok().map(|bytes| decode(bytes).text);

@@ -52,9 +52,10 @@ use crate::runner::Timeline;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
-pub use command_line::{join_words, with_kubectl};
+pub use command_line::{join_words, quote_word, with_kubectl};
 use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
+pub use kubectl::separate_exec;
 use programs::{Job, PROGRAMS, Program};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::LineEditor;

@@ -157,3 +157,16 @@ fn deleted_session_file_is_written_again_and_a_replaced_one_is_kept() {
     assert_eq!(read(SESSION), "// edited");
     assert!(["first", "third"].iter().all(|name| read(".prova/serve-2.ron").contains(name)));
 }
+
+/// The endpoint of a Service that a command reaches depends on the time.
+#[test]
+fn repeated_exec_on_a_paused_clock_starts_at_different_times() {
+    let server = ServerProcess::start(empty_dir("serve-exec-loop"), &["first-pod", "--paused"]);
+    let now = || server.run_clock_command(&[])["now_ns"].as_u64().unwrap();
+    let start = now();
+    let elapsed = [(); 3].map(|()| {
+        server.get("/api/v1/namespaces/default/pods/web/exec?stdout=true&command=hostname");
+        now() - start
+    });
+    assert_eq!(elapsed, [0, 1_000_000, 2_000_000]);
+}

@@ -37,6 +37,7 @@ use prova_http_server::{CONTROL_PREFIX, HttpServer, Kubeconfig, ServerEvent};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::kernel::SimTime;
+use crate::prompt_shell::separate_exec;
 use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
 
 use clock_steps::RunningCommand;
@@ -75,6 +76,8 @@ pub(super) struct TimelineServer {
     /// The pending request to fast-forward the clock, and its target time.
     jump: Option<(u64, SimTime)>,
     time_offset: i64,
+    /// The start time of the last `kubectl exec`.
+    last_exec_at: Option<SimTime>,
 }
 
 /// A request that is still awaiting its response, or whose response is still streaming.
@@ -111,6 +114,7 @@ impl TimelineServer {
             open: BTreeMap::new(),
             jump: None,
             time_offset: 0,
+            last_exec_at: None,
         };
         started.update_time_offset(timeline);
         started.sync_listening_state(timeline);
@@ -167,6 +171,10 @@ impl TimelineServer {
     fn accept(&mut self, id: u64, request: Request, timeline: &mut Timeline) {
         if request.target.starts_with(CONTROL_PREFIX) {
             return self.handle_control_request(id, &request, timeline);
+        }
+        let query = request.target.split_once("/exec?").map(|(_, query)| query);
+        if query.is_some_and(|query| query.split('&').any(|pair| pair.starts_with("command="))) {
+            separate_exec(&mut self.last_exec_at, timeline);
         }
         let stream_timeout = stream_timeout(&request.target);
         self.open

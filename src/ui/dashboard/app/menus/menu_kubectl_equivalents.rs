@@ -4,6 +4,7 @@ use serde_json::json;
 
 use crate::api::{Deployment, ObjectKey, Pod, Resource as _};
 use crate::observe::Observation;
+use crate::prompt_shell::quote_word;
 use crate::scenario::steps::Action;
 
 /// Returns `None` if kubectl has no equivalent, for example for a fault.
@@ -29,7 +30,7 @@ pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> 
             format!(
                 "delete {} {}",
                 object.kind.name().to_ascii_lowercase(),
-                shell_quote(&object.name)
+                quote_word(&object.name)
             ),
         )
     } else if let Action::Scale(step) = action {
@@ -47,7 +48,7 @@ pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> 
         let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
         let deployment = Deployment::of(observation.model.get(object.kind, &key)?)?;
         let container = &deployment.spec.template.spec.containers.first()?.name;
-        let assignment = shell_quote(&format!("{container}={}", step.image));
+        let assignment = quote_word(&format!("{container}={}", step.image));
         (Some(object), format!("set image deployment {} {assignment}", object.name))
     } else if let Action::Resize(step) = action {
         let object = &step.of.value;
@@ -60,13 +61,13 @@ pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> 
             .map(|(name, quantity)| (name.clone(), json!(quantity.to_string())));
         let resources = json!({"requests": requests.collect::<serde_json::Map<_, _>>()});
         let containers = json!([{"name": container.as_str(), "resources": resources}]);
-        let patch = shell_quote(&json!({"spec": {"containers": containers}}).to_string());
+        let patch = quote_word(&json!({"spec": {"containers": containers}}).to_string());
         (Some(object), format!("patch pod {} --subresource=resize -p {patch}", object.name))
     } else if let Action::Write(step) = action {
-        let script = shell_quote(&format!(
+        let script = quote_word(&format!(
             "printf %s {} > {}",
-            shell_quote(&step.text.0),
-            shell_quote(&step.path)
+            quote_word(&step.text.0),
+            quote_word(&step.path)
         ));
         (Some(&step.of.value), format!("exec {} -- sh -c {script}", step.of.value.name))
     } else {
@@ -76,13 +77,4 @@ pub(super) fn kubectl_equivalent(action: &Action, observation: &Observation) -> 
         None | Some("" | "default") => format!("kubectl {args}"),
         Some(namespace) => format!("kubectl -n {namespace} {args}"),
     })
-}
-
-/// Quotes an argument with POSIX shell rules, which the prompt uses on every platform.
-fn shell_quote(word: &str) -> String {
-    if word.chars().all(|ch| ch.is_alphanumeric() || "-_./=:@".contains(ch)) {
-        word.to_owned()
-    } else {
-        format!("'{}'", word.replace('\'', r"'\''"))
-    }
 }
