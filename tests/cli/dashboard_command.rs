@@ -227,3 +227,33 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     let progress = std::fs::read_to_string(dir.join(".prova/ilerleme.ron")).expect("the progress");
     assert!(progress.contains("skipped") && progress.contains("hint: 2"), "{progress}");
 }
+
+#[test]
+fn an_empty_line_is_enter_in_plain_mode() {
+    let args = ["dashboard", "--lesson", "2", "--plain", "--lang", "en"];
+    let text = stdout_text(&prova(&args, &test_dir("empty-line"), "\n"));
+    let screens: Vec<&str> = text.split("\n1. ").collect();
+    let typed = stdout_text(&prova(&args, &test_dir("typed-enter"), "enter\n"));
+    assert!(screens.len() == 2 && screens[0].trim_start_matches("1. ") != screens[1], "{text}");
+    assert_eq!(text, typed);
+}
+
+#[test]
+fn plain_mode_reads_on_after_a_line_in_windows_1254() {
+    let dir = test_dir("windows-1254");
+    std::fs::write(dir.join("keys"), b":filter m\xfc\xfeteri\n:go 25s\n").unwrap();
+    let mut command = crate::program::command();
+    command.args(["dashboard", "first-pod", "--plain", "--lang", "en"]).current_dir(&dir);
+    let output = command.stdin(std::fs::File::open(dir.join("keys")).unwrap()).output().unwrap();
+    let text = stdout_text(&output);
+    assert!(text.contains("müşteri") && text.contains("25.0"), "{text}");
+}
+
+#[test]
+fn lesson_progress_that_cannot_be_saved_is_reported_on_exit() {
+    let dir = test_dir("lessons-unsaved");
+    std::fs::create_dir_all(dir.join(".prova/dersler.ron")).unwrap();
+    let output = prova(&["dashboard", "--lesson", "2", "--plain"], &dir, "enter\nenter\nx\n");
+    assert_eq!(output.status.code(), Some(6), "{}", stderr_text(&output));
+    assert!(stderr_text(&output).contains("dersler.ron"), "{}", stderr_text(&output));
+}

@@ -182,8 +182,12 @@ fn console_lines(console: &Console, lang: Lang) -> Vec<String> {
     if !typed.is_empty() || console.is_reading {
         lines.push(format!("{}{typed}", console.label));
     }
-    let hint =
-        (!console.is_reading).then(|| KubectlPromptText::ScreenReaderHint.text(lang).to_owned());
+    let hint = if console.placeholder.is_empty() {
+        KubectlPromptText::ScreenReaderHint
+    } else {
+        KubectlPromptText::ScreenReaderLessonHint
+    };
+    let hint = (!console.is_reading).then(|| hint.text(lang).to_owned());
     lines.extend(console.status.clone().or(hint));
     lines
 }

@@ -45,6 +45,10 @@ crate::texts! {
             tr: "Bir kubectl komutu yazın; boş satır istemi kapatır.",
             en: "Type a kubectl command; an empty line closes the prompt.",
         },
+        ScreenReaderLessonHint {
+            tr: "Enter tuşu yerine enter sözcüğünü yazın ya da kendi komutunuzu girin; boş satır istemi kapatır.",
+            en: "Type the word enter for the Enter key, or your own command; an empty line closes the prompt.",
+        },
         NoEditor {
             tr: "düz kipte düzenleyici açılamaz; patch ya da apply -f kullanın",
             en: "plain mode cannot open an editor; use patch or apply -f",

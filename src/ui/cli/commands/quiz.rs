@@ -2,7 +2,7 @@
 //!
 //! Each input line is one answer, so the command also works in a pipe. An empty line skips a question.
 
-use std::io::{BufRead as _, IsTerminal as _};
+use std::io::IsTerminal as _;
 
 use clap::ArgMatches;
 
@@ -162,14 +162,9 @@ fn print_question((number, total): (usize, usize), question: &Quiz, screen: &mut
 /// Reads the next answer, prompting again on a terminal if it is malformed. Returns `None` at the end of
 /// input.
 fn read_answer(question: &Quiz, screen: &mut CliScreen) -> Option<String> {
-    let stdin = std::io::stdin();
-    let is_interactive = stdin.is_terminal();
+    let is_interactive = std::io::stdin().is_terminal();
     loop {
-        let mut line = String::new();
-        let read = stdin.lock().read_line(&mut line).ok()?;
-        if read == 0 {
-            return None;
-        }
+        let line = crate::cli::read_text_file::read_line()?;
         if !is_interactive {
             // Echo piped input, which the terminal does not show.
             screen.write_line(line.trim());

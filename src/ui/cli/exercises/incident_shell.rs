@@ -235,7 +235,7 @@ pub(crate) fn run_command(
     cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
     let read_input: fn() -> Option<String> = || {
         if stdin().is_terminal() {
-            return stdin().lines().next()?.ok();
+            return Some(read_text_file::read_line()?.trim_end_matches(['\r', '\n']).to_owned());
         }
         read_text_file::read_stdin().ok().map(|input| input.text).filter(|text| !text.is_empty())
     };

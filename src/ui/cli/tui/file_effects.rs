@@ -47,6 +47,8 @@ pub(crate) enum HostAction {
 enum WriteTarget {
     /// The progress record of this exercise.
     Progress(String),
+    /// The place in the lessons.
+    Lessons,
     /// One of the learner's files.
     Work(String),
     /// A saved session file, regardless of its name.
@@ -65,8 +67,6 @@ pub(crate) struct TerminalHost {
     failed: BTreeMap<WriteTarget, FileAccessError>,
     /// The session state, as returned by [`App::done`], when the user last saved it to a named file.
     saved: Option<[usize; 3]>,
-    /// Whether the user was warned that lesson progress cannot be saved.
-    has_warned: bool,
 }
 
 impl TerminalHost {
@@ -78,7 +78,6 @@ impl TerminalHost {
             server: DashboardServer::default(),
             failed,
             saved: None,
-            has_warned: false,
         }
     }
 
@@ -142,16 +141,20 @@ impl TerminalHost {
         next
     }
 
-    /// Saves the lesson progress and the language. A failure is reported only once.
+    /// Saves the lesson progress and the language. A failure is shown once, and again on exit.
     fn save_course_state(&mut self, app: &mut App) {
         if let Some(lang) = app.take_unsaved_language() {
             user_data::save_language(lang);
         }
-        if let Some(Err(error)) =
-            app.take_unsaved_lessons().map(lesson_progress_file::save_lesson_progress)
-            && !std::mem::replace(&mut self.has_warned, true)
-        {
-            app.tell(Role::Warning, error.text(app.look().lang));
+        match app.take_unsaved_lessons().map(lesson_progress_file::save_lesson_progress) {
+            Some(Ok(())) => _ = self.failed.remove(&WriteTarget::Lessons),
+            Some(Err(error)) => {
+                let text = error.text(app.look().lang);
+                if self.failed.insert(WriteTarget::Lessons, error).is_none() {
+                    app.tell(Role::Warning, text);
+                }
+            }
+            None => {}
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! This is another renderer for the same dashboard: it prints the screen, reads a line, and repeats. A line
 //! contains keys (`⇧→` is `shift+right`), a palette command after `:`, or `seç 3` to select the item in the
-//! third sentence. While the kubectl prompt is open, a line is a kubectl command.
+//! third sentence. An empty line is Enter. While the kubectl prompt is open, a line is a kubectl command.
 
 #![expect(clippy::disallowed_types, reason = "a served cluster runs in real time")]
 
@@ -24,6 +24,7 @@ use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::read_text_file::read_line;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
 
 /// The real time that one tick represents, since there is no animation.
@@ -72,10 +73,12 @@ pub(crate) fn run_plain_mode(app: &mut App, screen: &mut CliScreen) -> CliExit {
 
 /// Reads a line, serving API requests while it waits.
 fn next_line(app: &mut App, host: &mut TerminalHost) -> Option<String> {
-    let read = || std::io::stdin().lines().next()?.ok();
+    let read = || Some(read_line()?.trim_end_matches(['\r', '\n']).to_owned());
     if !app.is_served() {
         return read();
     }
+    // Poll at least once, so that a piped line that is already waiting finds the same run as a typed one.
+    host.server.poll(app);
     std::thread::scope(|scope| {
         let (reader, mut last_tick) = (scope.spawn(read), Instant::now());
         while !reader.is_finished() && app.is_served() {
@@ -144,8 +147,9 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
             parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
         } else {
             // Clear any previously rejected input, so that the new line replaces it.
-            let typed = overlay.input.as_ref().map_or(0, |(_, typed)| typed.chars().count());
-            (0..typed).for_each(|_| app.press(KeyPress::of(Key::Backspace)));
+            if overlay.input.is_some_and(|(_, typed)| !typed.is_empty()) {
+                app.press(KeyPress::ctrl('u'));
+            }
             app.paste(line);
             app.press(KeyPress::of(Key::Enter));
         }
@@ -184,6 +188,8 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
     {
         select_item(app, number, screen);
         return;
+    } else if line.is_empty() {
+        return app.press(KeyPress::of(Key::Enter));
     }
     // Input arrives as whole lines, so a single letter is a keyboard shortcut, not the start of an answer.
     // Press Esc first to leave answer input.

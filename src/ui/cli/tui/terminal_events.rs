@@ -17,6 +17,8 @@ use super::terminal_setup::convert_key;
 /// The longest pause between the events of one burst. It is not zero, because with a zero timeout crossterm
 /// stops at the first input record that it ignores, such as a press of Shift.
 const BURST_GAP: Duration = Duration::from_millis(5);
+/// On Unix, crossterm reads nothing once the timeout has passed, so a zero timeout would never see a key.
+const MIN_TIMEOUT: Duration = Duration::from_micros(50);
 /// The minimum length of a paste. A shorter burst may be shortcuts that were typed during a slow frame.
 const MIN_PASTE_CHARS: usize = 8;
 
@@ -33,7 +35,7 @@ impl EventReader {
     ///
     /// Errors: terminal I/O failed.
     pub(super) fn next_event(&mut self, timeout: Duration) -> io::Result<Option<Event>> {
-        if self.pending.is_empty() && poll(timeout)? {
+        if self.pending.is_empty() && poll(timeout.max(MIN_TIMEOUT))? {
             let mut burst = vec![read()?];
             if !cfg!(windows) {
                 return Ok(burst.pop());
