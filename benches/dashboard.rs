@@ -2,7 +2,8 @@
 //!
 //! The target is one frame, 33 ms. Each time is also printed relative to drawing the lesson list. Run with
 //! `cargo bench --bench dashboard`; `cargo test` runs a small version. With `-- --full`, all 150,000 pods are
-//! running before the keys are pressed, which takes a minute.
+//! running before the keys are pressed, which takes a minute. `-- --paste` only measures pasting, where ten
+//! times the text may cost at most 12 times as much.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
@@ -12,7 +13,7 @@ use std::time::Instant;
 use prova::course::LearnerProgress;
 use prova::course::embedded_assets::EmbeddedSources;
 use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
-use prova::dashboard::key_press::{KeyPress, parse_key_sequence};
+use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
 use prova::dashboard::screen_export::cells;
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
@@ -73,6 +74,41 @@ fn print_percentiles(label: &str, mut times: Vec<f64>) {
     );
 }
 
+/// Prints the cost of pasting a text and ten times that text into each kind of input line, with Enter.
+fn print_paste_costs(options: DisplayOptions, line_count: usize) {
+    let file = "scenarios/first-pod.ron";
+    let plan =
+        Arc::new(load(&[file], &Overrides::default(), &EmbeddedSources).value.expect("a plan"));
+    for (label, keys, first_line, line) in [
+        ("go to", "g", "", "kind: Pod name web "),
+        ("filter", "2 /", "", "kind: Pod name web "),
+        ("palette", ":", "", "kind: Pod name web "),
+        ("help", "?", "", "kind: Pod name web "),
+        ("prompt, a line", ":kubectl enter", "echo ", "kind: Pod name web "),
+        ("prompt, lines", ":kubectl enter", "", "echo kind: Pod web\n"),
+        ("here-document", ":kubectl enter", "cat > pod.yaml <<EOF\n", "kind: Pod name web\n"),
+    ] {
+        let time_paste = |count: usize| {
+            let mut app = App::new(options, LearnerProgress::default());
+            let (name, plan) = (file.to_owned(), plan.clone());
+            app.open(LoadedScenario { name, text: None, plan, lesson: None })
+                .expect("a checked plan");
+            parse_key_sequence(keys).into_iter().for_each(|press| app.press(press));
+            let (text, start) = (format!("{first_line}{}", line.repeat(count)), Instant::now());
+            app.paste(&text);
+            draw_frame(&mut app);
+            time_key_press(&mut app, KeyPress::of(Key::Enter));
+            elapsed_ms(start)
+        };
+        let [short, long] = [line_count, 10 * line_count]
+            .map(|count| (0..5).map(|_| time_paste(count)).fold(f64::MAX, f64::min));
+        println!(
+            "paste: {label:<15} {short:>7.2} ms, ten times the text {long:>8.2} ms ({:.1}x)",
+            long / short
+        );
+    }
+}
+
 fn main() {
     let has_flag = |flag: &str| std::env::args().any(|arg| arg == flag);
     let tiny = !has_flag("--bench");
@@ -82,6 +118,10 @@ fn main() {
         ("scenarios/scale/5000-nodes.ron", if has_flag("--full") { "600s" } else { "60s" })
     };
     let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
+    print_paste_costs(options, if tiny && !has_flag("--paste") { 10 } else { 500 });
+    if has_flag("--paste") {
+        return;
+    }
     let mut app = App::new(options, LearnerProgress::default());
     draw_frame(&mut app);
     let start = Instant::now();

@@ -30,6 +30,7 @@ mod notes;
 mod notes_appendix;
 mod picture;
 mod practice;
+mod random_input;
 mod remedies;
 mod seeking;
 mod serving;

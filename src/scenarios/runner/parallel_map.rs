@@ -8,6 +8,20 @@ use std::cell::Cell;
 thread_local! {
     /// Used only in panic reports; it never affects a run.
     static SEED: Cell<Option<u64>> = const { Cell::new(None) };
+    /// Lets tests measure work without a clock; it never affects a run.
+    static STEPS: Cell<u64> = const { Cell::new(0) };
+}
+
+pub(super) fn count_step() {
+    STEPS.set(STEPS.get() + 1);
+}
+
+impl crate::Run {
+    /// The steps that all runs have executed on this thread, including replays.
+    #[doc(hidden)]
+    pub fn steps_on_this_thread() -> u64 {
+        STEPS.get()
+    }
 }
 
 /// The seed that this thread is running, for the panic hook. Release builds do not unwind, so callers cannot

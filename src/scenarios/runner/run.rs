@@ -376,6 +376,7 @@ impl Run {
                 self.advance_requests();
             }
             self.steps += 1;
+            crate::parallel_map::count_step();
             self.final_report.take();
         }
         moved

@@ -104,10 +104,12 @@ impl App {
             self.poll_kubectl();
             return;
         }
-        for ch in text.chars().filter(|ch| !ch.is_control()) {
-            if self.ui.overlay.is_some() {
-                self.handle_overlay_key(KeyPress::letter(ch));
-            }
+        let mut chars = text.chars().filter(|ch| !ch.is_control());
+        let has_input = self.ui.overlay.as_ref().is_some_and(|overlay| overlay.label.is_some());
+        // The first character is a key press, because it may dismiss a prediction.
+        if let Some(first) = chars.next().filter(|_| has_input) {
+            self.handle_overlay_key(KeyPress::letter(first));
+            self.ui.append_to_overlay_input(chars);
         }
     }
 

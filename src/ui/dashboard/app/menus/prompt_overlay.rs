@@ -279,6 +279,14 @@ impl UiState {
         }
     }
 
+    pub(in crate::app) fn append_to_overlay_input(&mut self, text: impl IntoIterator<Item = char>) {
+        if let Some(overlay) = self.overlay.as_mut().filter(|overlay| overlay.label.is_some()) {
+            overlay.typed.extend(text);
+            overlay.selected = None;
+            self.apply_live_filter();
+        }
+    }
+
     pub(super) fn prefill_overlay_input(&mut self, typed: impl Into<String>) {
         if let Some(overlay) = &mut self.overlay {
             overlay.typed = typed.into();
@@ -446,10 +454,7 @@ impl App {
         let Some(overlay) = &mut self.ui.overlay else { return };
         let (typed, labelled) = (press.typed(), overlay.label.is_some());
         if let Some(ch) = typed.filter(|_| labelled) {
-            overlay.typed.push(ch);
-            overlay.selected = None;
-            self.ui.apply_live_filter();
-            return;
+            return self.ui.append_to_overlay_input([ch]);
         }
         if labelled && press.plain() == KeyPress::ctrl('u') {
             (overlay.typed, overlay.selected) = (String::new(), None);

@@ -289,8 +289,9 @@ impl OpenScenario {
     /// Returns the branch that has to catch up, and its target time.
     pub(super) fn lagging_branch(&self) -> Option<(usize, SimTime)> {
         let Some(ComparisonBase::Branch(number)) = self.comparison else { return None };
-        let at = self.branches.get(number)?.timeline.cursor().at;
-        let now = self.now();
+        let timeline = &self.branches.get(number)?.timeline;
+        // The branch may end earlier than this one, which serving has extended.
+        let (at, now) = (timeline.cursor().at, self.now().min(timeline.end()));
         (at != now || self.following == Some((number, now))).then_some((number, now))
     }
 }
