@@ -256,6 +256,7 @@ fn english_hints_suggest_english_commands_and_kubectl_equivalents() {
         ("run first-pod --tohun 1", "did you mean: --seed", "tohum"),
         ("run first-pod -o yaml", "-- get pods -o yaml", "did you mean"),
         ("explain pods", "Unlike kubectl explain", "did you mean"),
+        ("explain first-pod --set typo=1", "typo", "kubectl explain"),
     ] {
         let text = stderr_text(&run_in_english(line, &dir));
         assert!(text.contains(expected) && !text.contains(unwanted), "{line}: {text}");

@@ -26,6 +26,7 @@ use crate::cli::commands::explain_network::NetworkQuery;
 use crate::cli::commands::explain_replays::with_replays;
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
+use crate::cli::input_sources::built_in_path;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::run_playback_loop::advance_run;
@@ -92,8 +93,12 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         screen,
     ) {
         Ok(prepared) => prepared,
-        // If the only argument is not a file, the user probably meant `kubectl explain`, so print a hint.
-        Err(_) if args.object.is_none() && !std::path::Path::new(&args.subject).exists() => {
+        // If the only argument names no file or scenario, the user probably meant `kubectl explain`.
+        Err(CliExit::Io)
+            if args.object.is_none()
+                && !std::path::Path::new(&args.subject).exists()
+                && built_in_path(&args.subject).is_none() =>
+        {
             screen.error(MinorCommandText::ExplainHint.text(screen.lang));
             return CliExit::Usage;
         }
