@@ -224,3 +224,16 @@ fn set_selector_and_a_yaml_patch_change_a_service() {
         );
     }
 }
+
+#[test]
+fn etcdctl_answers_on_a_paused_clock_and_its_steps_rewind_and_replay() {
+    let mut app = open_prompt((80, 24));
+    run(&mut app, "etcdctl put fiyat 15-lira");
+    assert_contains(&run(&mut app, "etcdctl watch fiyat --rev=1"), "PUT\nfiyat\n15-lira");
+    keys(&mut app, "esc esc end");
+    let session = app.session("benim.ron").expect("a session");
+    assert_contains(&session, "etcdctl(\"watch fiyat --rev=1 --for=0s\")");
+    assert_eq!(Some(digest_of(&session)), app.digest(), "{session}");
+    keys(&mut app, "g 20s enter K");
+    assert_contains(&run(&mut app, "etcdctl del fiyat | sed s/^/deleted:/"), "deleted:0");
+}

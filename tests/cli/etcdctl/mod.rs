@@ -61,14 +61,14 @@ price --endpoints=etcd-1 --consistency=s; price --endpoints=etcd-1; price --endp
 #[test]
 fn commands_are_journaled_as_steps_that_rewind_and_replay() {
     let dir = empty_folder("journal");
-    let script = "printf 'a \"b\"\\n\\\\c' | etcdctl put k; etcdctl snapshot save /tmp/night.db
+    let script = "printf 'a txn \"b\"\\n\\\\c' | etcdctl put k; etcdctl snapshot save /tmp/night.db
 sleep 10; etcdctl put k later; rewind 5s";
     output("shell first-pod --save session.ron", script, &dir);
     let session = fs::read_to_string(dir.join("session.ron")).unwrap();
     assert!(session.contains("do: etcdctl(\"put k "), "{session}");
     assert!(session.contains("do: snapshot_save(\"/tmp/night.db\")"), "{session}");
     let value = output("shell --resume session.ron", "etcdctl get k --print-value-only", &dir);
-    assert_eq!(value, "a \"b\"\n\\c\n");
+    assert_eq!(value, "a txn \"b\"\n\\c\n");
 }
 
 #[test]

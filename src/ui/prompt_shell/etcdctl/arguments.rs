@@ -97,13 +97,13 @@ fn parse_number(text: &str, radix: u32, parser: &str) -> Result<i128, String> {
     }
 }
 
-/// Quotes a word for the command line of a step, where `txn` would announce standard input.
+/// Quotes a word for the command line of a step, where an unescaped `txn` would announce standard input.
 fn quote(word: &str) -> String {
     let is_plain = word.chars().all(|ch| ch.is_alphanumeric() || "-_./:,@+".contains(ch));
     if is_plain && !word.is_empty() && word != "txn" {
         return word.to_owned();
     }
-    format!("\"{}\"", word.replace('\\', r"\\").replace('"', "\\\""))
+    format!("\"{}\"", word.replace('\\', r"\\").replace('"', "\\\"").replace("txn", r"t\xn"))
 }
 
 impl Arguments {

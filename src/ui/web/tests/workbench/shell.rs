@@ -104,3 +104,11 @@ fn a_solved_incident_gets_its_review() {
     bench.run("check");
     assert_eq!(bench.state["exercise"]["review"]["commands"][0]["effect"], "needed");
 }
+
+#[test]
+fn etcdctl_reads_back_a_write() {
+    let mut bench = Bench::open(first_pod("1/a"));
+    bench.input("etcdctl put k v; etcdctl get k --print-value-only | sed s/^/got-/\r");
+    bench.rest();
+    assert_has(&bench.terminal.text(), "\nOK\ngot-v\n");
+}
