@@ -1,6 +1,8 @@
 //! Tests the election picture: that its votes, refusals and commit marks match the members' state, the
 //! content of a paused frame, and the playback speed.
 
+mod stops;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -140,7 +142,7 @@ fn check_run(plan: Arc<Plan>) -> (usize, usize) {
     let mut offered = BTreeMap::new();
     let (mut refusals, mut commits) = (0, 0);
     let mut checked: (SimTime, usize) = (SimTime::ZERO, 0);
-    while run.now() < FAULT + Span::secs(3) && run.step() {
+    while run.now() < FAULT + Span::secs(5) && run.step() {
         let members: Vec<&Member> = run.sim().world().etcd().collect();
         for (index, node) in members.iter().map(|member| member.node()).enumerate() {
             let vote = node.vote().map(|id| usize::try_from(id.0 - 1).expect("a small id"));
@@ -189,7 +191,6 @@ fn picture_agrees_with_the_members_in_every_step_of_an_election() {
         ("isolated-leader", 3),
     ];
     let (mut refusals, mut commits) = (0, 0);
-    // With seed 6, the stale candidate is the first to ask.
     for seed in 6..6 + size::cases(2, 100) {
         for (name, members) in scenarios {
             println!("{name} with {members} members, seed {seed}");
@@ -222,9 +223,9 @@ fn paused_frame_tells_who_won_why_and_who_refused() {
         ),
         (
             "stale-candidate",
-            Some(6),
-            "62s",
-            &["etcd-2 wins", "etcd-2 refused etcd-1", "no, log 226 < 280"],
+            None,
+            "64s",
+            &["etcd-2 wins", "etcd-2 refused etcd-1", "no, log 224 < 282"],
         ),
         (
             "isolated-leader",
@@ -262,15 +263,15 @@ fn commit_mark_is_drawn_after_each_members_commit_index() {
 
 #[test]
 fn screen_reader_and_messages_view_tell_the_same_election() {
-    let mut app = open_english("stale-candidate", 3, Some(6));
-    keys(&mut app, "g 62s enter 5");
+    let mut app = open_english("stale-candidate", 3, None);
+    keys(&mut app, "g 64s enter 5");
     let spoken = sentences(&app.screen()).join("\n");
     let steps = ["etcd-3 crashes", "s: etcd-2 refused etcd-1", "s: etcd-2 wins", ": committed."];
     let positions = steps.map(|step| spoken.find(step));
     assert!(positions[0].is_some() && positions.is_sorted(), "{spoken}");
     keys(&mut app, "4");
     let spoken = sentences(&app.screen()).join("\n");
-    assert!(spoken.contains("no, log 226 < 280") && spoken.contains("etcd-2 wins"), "{spoken}");
+    assert!(spoken.contains("no, log 224 < 282") && spoken.contains("etcd-2 wins"), "{spoken}");
 }
 
 #[test]
@@ -303,10 +304,11 @@ fn playback_holds_each_step_through_to_the_first_commit() {
     for _ in 0..300 {
         app.tick(Span::millis(100));
         let text = screen_text(&mut app);
-        frames
-            .iter_mut()
-            .zip(steps)
-            .for_each(|(count, step)| *count += usize::from(text.contains(step)));
+        // A step at which the notes pause stays for as long as the reader likes.
+        let held = if app.is_playing() { 1 } else { 5 };
+        for (count, step) in frames.iter_mut().zip(steps) {
+            *count += held * usize::from(text.contains(step));
+        }
         if frames[5] >= 5 {
             break;
         } else if !app.is_playing() {
@@ -346,6 +348,9 @@ fn playback_continues_past_the_return_of_the_quorum() {
         keys(&mut app, "g 297s enter space");
         let has_passed = (0..2_000).any(|_| {
             app.tick(Span::millis(frame_millis));
+            if !app.is_playing() {
+                keys(&mut app, "space");
+            }
             app.current_branch().expect("a run").timeline.cursor().at > SimTime::from_secs(305)
         });
         assert!(has_passed, "{}", screen_text(&mut app));

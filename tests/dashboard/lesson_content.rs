@@ -53,7 +53,7 @@ fn pod_in_its_init_container_is_not_counted_as_running() {
 #[test]
 fn conflicting_logs_are_visible_above_their_text() {
     let text = &screens("13-uzlasma-gunluk", "Some(\"iki lider\")", 2)[1];
-    assert!(text.contains("▲ conflicts"), "{text}");
+    assert!(text.contains("331, conflicts") && text.contains("332 committed"), "{text}");
 }
 
 #[test]

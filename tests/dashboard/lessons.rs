@@ -91,7 +91,8 @@ fn election_view_opens_and_closes_during_playback() {
     for (name, from) in [("leader-election", "59s"), ("split-vote", "59s")] {
         let mut app = open(name, DisplayOptions::default());
         keys(&mut app, &format!("g {from} enter space"));
-        let mut transitions: Vec<(bool, SimTime)> = Vec::new();
+        let is_election = matches!(main_page(&mut app).picture(), Some(Picture::Ballot(_)));
+        let mut transitions = vec![(is_election, now(&mut app))];
         for _ in 0..600 {
             app.tick(Span::millis(80));
             let is_election = matches!(main_page(&mut app).picture(), Some(Picture::Ballot(_)));

@@ -5,18 +5,21 @@
 
 mod lease;
 mod raft;
+mod replication;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::api::Kind;
 use crate::cluster::{ActorRole, Cluster, Directory, ElectionGroup};
 use crate::kernel::{ActorState, Event, EventId, KernelNote, NoteRecord, Sim, SimTime, Slot, Span};
-use crate::raft::{Index, Term, VoteDecision, VoteKind};
+use crate::raft::{Index, Position, Term, VoteDecision, VoteKind};
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_messages::ApiServerIn;
+use crate::wire::etcd::Key;
 use crate::wire::observer_notes::RaftNote;
 use crate::wire::{Msg, Note};
+
+pub use replication::TracedWrite;
 
 /// The number of events that are kept for each group.
 const MAX_EVENTS: usize = 1_024;
@@ -63,6 +66,10 @@ pub enum ElectionEventKind {
     Committed { entry: Index },
     /// The leader stepped down. `has_newer_term` is false if it did so because it received too few responses.
     SteppedDown { has_newer_term: bool },
+    /// An isolated leader appended its first write, which cannot reach the `unreachable` members.
+    Unreplicated { entry: Position, key: Key, unreachable: Arc<[usize]> },
+    /// The member erased these entries, because the leader's log has others in their place.
+    Erased { entries: Arc<[Position]> },
     /// The holder renewed the Lease.
     LeaseRenewed,
     /// A standby read the Lease. It has seen no change for `waited`, and the Lease expires after `duration`.
@@ -78,8 +85,6 @@ pub enum ElectionEventKind {
 pub struct WaitingRequest {
     /// The time of arrival.
     pub at: SimTime,
-    /// The kind of the object.
-    pub kind: Kind,
     /// Whether the request changes the object.
     pub is_write: bool,
     event: EventId,
@@ -167,6 +172,7 @@ pub struct ElectionLog {
     /// The event that an etcd member is handling.
     delivery: Option<raft::MemberDelivery>,
     requests: VecDeque<WaitingRequest>,
+    write: Option<TracedWrite>,
 }
 
 impl ElectionLog {
@@ -180,6 +186,7 @@ impl ElectionLog {
             leases: [ActorRole::Scheduler(0), ActorRole::Controllers(0)].map(electors),
             delivery: None,
             requests: VecDeque::new(),
+            write: None,
         }
     }
 
@@ -218,12 +225,12 @@ impl ElectionLog {
         } else if let Msg::ApiServer(ApiServerIn::Request(request)) = &event.msg {
             self.leases.iter_mut().for_each(|group| group.record_request(event, request));
             if self.tracks_requests {
-                let (kind, is_write) = (request.call.kind(), request.call.is_mutating());
+                let is_write = request.call.is_mutating();
                 let (at, event, server) = (event.at, event.id, event.to.slot);
                 while self.requests.front().is_some_and(|old| at.since(old.at) > MAX_REQUEST_AGE) {
                     self.requests.pop_front();
                 }
-                self.requests.push_back(WaitingRequest { at, kind, is_write, event, server });
+                self.requests.push_back(WaitingRequest { at, is_write, event, server });
             }
         } else if let Msg::Api(ApiReply::Response(response)) = &event.msg {
             self.leases.iter_mut().for_each(|group| group.record_response(event, response));
@@ -259,6 +266,11 @@ impl ElectionLog {
             && let Some(member) = self.raft.index_of(record.actor)
         {
             self.raft.push(record.at, member, ElectionEventKind::Decided(**vote));
+        } else if let Note::Raft(RaftNote::Appended { truncated_from: Some(from), .. }) =
+            record.note
+            && let Some(member) = self.raft.index_of(record.actor)
+        {
+            self.raft.members[member].truncated_from = Some(from);
         } else if let Note::Leading { leads, .. } = record.note {
             self.leases.iter_mut().for_each(|group| group.record_leading(record, leads));
         }
@@ -271,6 +283,7 @@ impl ElectionLog {
             let state = sim.state(delivery.slot);
             if state == ActorState::Running {
                 self.raft.record_progress(sim, &delivery);
+                self.record_replication(sim, delivery.member, delivery.slot);
             } else if self.raft.health.get(delivery.member).is_some_and(|known| known.0 != state) {
                 // The process has exited by itself.
                 self.record_faults(sim);

@@ -36,10 +36,19 @@ pub(super) fn draw_steps(canvas: &mut SvgCanvas, election: &ElectionPicture, top
     for (row, y) in
         election.main_rows(DIAGRAM_ROWS).into_iter().zip((top + 36..).step_by(ROW_HEIGHT as usize))
     {
+        if row.is_current {
+            canvas.draw_rect(
+                "mark",
+                Rect::new(page.x - 4, y - ROW_HEIGHT / 2, page.w + 4, ROW_HEIGHT),
+            );
+        }
         draw_time(canvas, row, y + 4);
         draw_row(canvas, row, &lanes, y);
     }
     let Some((is_waiting, text)) = &election.waiting else { return bottom };
+    if election.marks_waiting() {
+        canvas.draw_rect("mark", Rect::new(page.x - 4, bottom + 1, page.w + 4, ROW_HEIGHT - 2));
+    }
     canvas.open_group(if *is_waiting { StatusColor::Warning } else { StatusColor::Plain }, None);
     canvas.draw_text("c", (page.x, bottom + 16), page.w, &format!("Kubernetes · {text}"));
     canvas.close_group();
@@ -60,7 +69,8 @@ fn tone_of(row: &ElectionRow) -> StatusColor {
 
 fn draw_time(canvas: &mut SvgCanvas, row: &ElectionRow, y: i32) {
     let time = format_timestamp(canvas.lang, row.at);
-    canvas.draw_text("q", (canvas.page.x, y), TIME_WIDTH - 4, time.trim_end_matches(" s"));
+    let class = if row.is_current { "s" } else { "q" };
+    canvas.draw_text(class, (canvas.page.x, y), TIME_WIDTH - 4, time.trim_end_matches(" s"));
 }
 
 fn draw_list_item(canvas: &mut SvgCanvas, election: &ElectionPicture, row: &ElectionRow, y: i32) {
@@ -72,11 +82,18 @@ fn draw_list_item(canvas: &mut SvgCanvas, election: &ElectionPicture, row: &Elec
         (false, true) => format!("etcd-{} → {}: {}", numbers.join(","), row.lane + 1, row.label),
         (false, false) => format!("{name} → {}: {}", numbers.join(","), row.label),
     };
-    draw_time(canvas, row, y);
     let (tone, page) = (tone_of(row), canvas.page);
+    if row.is_current {
+        canvas.draw_rect("mark", Rect::new(page.x - 2, y - 13, page.w + 2, LINE_HEIGHT));
+    }
+    draw_time(canvas, row, y);
     canvas.open_group(tone, None);
     let class = if tone == StatusColor::Plain { "" } else { "c" };
     canvas.draw_text(class, (page.x + TIME_WIDTH, y), page.w - TIME_WIDTH, &text);
+    if row.is_struck_out {
+        let (left, width) = (page.x + TIME_WIDTH, text_width(&text, false));
+        canvas.draw_line("wire", (left, y - 4), ((left + width).min(page.right()), y - 4));
+    }
     canvas.close_group();
 }
 
@@ -85,6 +102,11 @@ fn draw_row(canvas: &mut SvgCanvas, row: &ElectionRow, lanes: &[i32], y: i32) {
     let peers = row.peers.iter().filter_map(|(peer, state)| Some((*lanes.get(*peer)?, *state)));
     let width = text_width(&row.label, false) + 10;
     canvas.open_group(tone, None);
+    // A cross on the way to another member would make that message look blocked.
+    let is_passed = |lane: i32| {
+        let mut delivered = peers.clone().filter(|(_, state)| *state != ArrowState::Lost);
+        delivered.any(|(other, _)| (x.min(other)..=x.max(other)).contains(&lane))
+    };
     for (peer, state) in peers.clone() {
         let (from, to) = if row.is_answer { (peer, x) } else { (x, peer) };
         let direction = (to - from).signum();
@@ -94,7 +116,7 @@ fn draw_row(canvas: &mut SvgCanvas, row: &ElectionRow, lanes: &[i32], y: i32) {
         canvas.draw_circle("ink", (from, y), 3);
         if is_delivered {
             canvas.draw_path("ink", &format!("M{end} {y}l{} -5v10z", -9 * direction));
-        } else if state == ArrowState::Lost {
+        } else if state == ArrowState::Lost && !is_passed(peer) {
             canvas.draw_cross("pen", (end, y), 4);
         }
     }
@@ -117,6 +139,9 @@ fn draw_row(canvas: &mut SvgCanvas, row: &ElectionRow, lanes: &[i32], y: i32) {
     }
     canvas.draw_rect("box", Rect::new(left, y - 9, width, 18));
     canvas.draw_text("m", (left + width / 2, y + 4), width, &row.label);
+    if row.is_struck_out {
+        canvas.draw_line("wire", (left + 3, y), (left + width - 3, y));
+    }
     for (lane, ticks) in &row.timers {
         if let Some(x) = lanes.get(*lane).filter(|x| !(left - 44..left + width).contains(x)) {
             canvas.draw_text("q", (x + 6, y + 4), 60, ticks);

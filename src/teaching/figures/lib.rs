@@ -18,7 +18,7 @@
 //! | `service_traffic` | past requests and removed endpoints in the Services layer |
 //! | `architecture` `runtime` `store` | the components; a node's runtime stack; etcd's keys |
 //! | `raft` `chart` `request` | an election and the logs; an autoscaler; an API request's three checks |
-//! | `election_steps` | the steps of an election |
+//! | `election_steps` `raft_logs` | the steps of an election; the members' logs |
 //! | `distribution` | cumulative curves and histograms, for `prova sweep --plot` |
 
 extern crate self as figures;
@@ -46,6 +46,7 @@ mod map_chains;
 mod parts;
 mod player;
 mod raft;
+mod raft_logs;
 mod request;
 mod runtime;
 mod service_traffic;

@@ -10,13 +10,13 @@ use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::ui_texts::dashboard::views::election::ElectionText;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 use crate::ui_texts::figures::{FigureControlLabel, FigureLabel};
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
 use super::fault_controls::{self, FaultToggle};
 use super::text_fit::{LINE_HEIGHT, text_width};
-use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts};
+use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts, raft_logs};
 
 pub(super) const KIND: FigureKind =
     FigureKind { name: "raft", view: "raft", fits: supports_scenario, draw };
@@ -74,10 +74,13 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     }
     let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
     // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
-    let is_compact = canvas.narrow && election.is_takeover;
+    let has_steps = election.is_takeover
+        || (election.rows.iter())
+            .any(|row| matches!(row.step, ElectionStep::Isolated | ElectionStep::Replicates));
+    let is_compact = canvas.narrow && has_steps;
     if is_compact {
         ring_bottom -= 13;
-    } else if is_raft && !election.is_takeover {
+    } else if is_raft && !has_steps {
         canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     }
     let area = if canvas.narrow {
@@ -87,10 +90,10 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     };
     let mut height = match &election.lease {
         Some(lease) => draw_lease(canvas, lease, area),
-        None => draw_logs(canvas, &election, area, is_compact),
+        None => raft_logs::draw_logs(canvas, &election, area, is_compact),
     }
     .max(ring_bottom + 4);
-    if election.is_takeover {
+    if has_steps {
         height = election_steps::draw_steps(canvas, &election, height);
     }
     parts::describe_picture(Picture::Ballot(Box::new(election)), height, canvas.lang)
@@ -174,6 +177,9 @@ fn draw_member(
     let is_deposed = member.led && !member.standing.is_down();
     let tone = if is_deposed { StatusColor::Warning } else { role_style(member.standing).0 };
     canvas.open_group(tone, Some(member_toggle(canvas, member, index)));
+    if election.marks_timers() && member.timer.is_some() {
+        canvas.draw_circle("mark", (x, y), RADIUS + 10);
+    }
     canvas.draw_circle("box", (x, y), RADIUS);
     if let Some(timer) = member.timer {
         canvas.draw_arc((x, y), RADIUS + 5, timer.permille());
@@ -201,6 +207,12 @@ fn draw_member(
         PictureLabel::Cut.text(lang).to_owned()
     } else if !member.ballots.is_empty() {
         format!("{} {}/{}", PictureLabel::Votes.text(lang), member.votes(), member.ballots.len())
+    } else if let Some(ticks) = member.timer.and_then(ElectionTimer::ticks)
+        && election.lease.is_none()
+        && election.seats.iter().all(|other| other.standing != EtcdMemberState::Leader)
+        && member.note.is_empty()
+    {
+        format!("{} {ticks}", PictureLabel::Timer.text(lang))
     } else {
         member.note.clone()
     };
@@ -292,83 +304,4 @@ fn draw_lease(canvas: &mut SvgCanvas, lease: &str, area: Rect) -> i32 {
         card.w,
         ElectionText::LeaseRule.text(canvas.lang),
     )
-}
-
-/// Draws the last entries of each member's log and returns the y coordinate of the bottom edge. A compact
-/// drawing has no title and no legend.
-fn draw_logs(
-    canvas: &mut SvgCanvas,
-    election: &ElectionPicture,
-    area: Rect,
-    is_compact: bool,
-) -> i32 {
-    const CELL: i32 = 30;
-    let (lang, left) = (canvas.lang, area.x + 54);
-    let top = if is_compact { area.y + 10 } else { area.y + 31 };
-    if !is_compact {
-        canvas.draw_text("", (area.x, area.y + 14), area.w, FigureLabel::Logs.text(lang));
-    }
-    let leader = election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader);
-    // Longer indexes would overlap, so only every second one is shown.
-    let step = if election.columns.iter().flatten().any(|index| *index > 999) { 2 } else { 1 };
-    for (column, index) in election.columns.iter().enumerate().rev().step_by(step) {
-        let text = index.map_or("…".to_owned(), |index| index.to_string());
-        canvas.draw_text("m q", (left + to_i32(column) * CELL + 14, top), 44, &text);
-    }
-    canvas.draw_text("q", (area.x, top), 46, FigureLabel::Index.text(lang));
-    let (mut y, row) = (
-        top + 5,
-        if is_compact {
-            15
-        } else if canvas.narrow {
-            20
-        } else {
-            26
-        },
-    );
-    let mut entries = Vec::new();
-    for member in &election.seats {
-        canvas.draw_text("", (area.x, y + row / 2 + 5), 50, &member.name);
-        for ((column, term), index) in member.column_terms.iter().enumerate().zip(&election.columns)
-        {
-            let Some((term, index)) = term.zip(*index) else { continue };
-            let leader_term = leader.and_then(|member| *member.column_terms.get(column)?);
-            let tone = match leader_term {
-                Some(leader_term) if leader_term != term => StatusColor::Lost,
-                Some(_) | None if index <= member.commit => StatusColor::Healthy,
-                Some(_) | None => StatusColor::Off,
-            };
-            let rect = Rect::new(left + to_i32(column) * CELL, y, CELL - 3, row);
-            entries.push((tone, rect, term.to_string()));
-        }
-        y += row + if is_compact { 2 } else { 3 };
-    }
-    let legend = [
-        (StatusColor::Healthy, FigureLabel::Committed),
-        (StatusColor::Off, FigureLabel::Uncommitted),
-        (StatusColor::Lost, FigureLabel::Conflicts),
-    ];
-    let mut x = area.x;
-    for (tone, label) in legend.into_iter().filter(|_| !is_compact) {
-        entries.push((tone, Rect::new(x, y + 5, 14, 14), String::new()));
-        canvas.draw_text("q", (x + 18, y + 17), 100, label.text(lang));
-        x += 25 + text_width(label.text(lang), false);
-    }
-    // Use one SVG group per colour rather than per entry, to reduce the size of the page.
-    for (tone, _) in legend {
-        canvas.open_group(tone, None);
-        for (_, rect, term) in entries.iter().filter(|entry| entry.0 == tone) {
-            draw_log_entry(canvas, tone, *rect, term);
-        }
-        canvas.close_group();
-    }
-    if is_compact { y } else { y + 20 }
-}
-
-fn draw_log_entry(canvas: &mut SvgCanvas, tone: StatusColor, rect: Rect, term: &str) {
-    canvas.draw_rect("box", rect);
-    if tone == StatusColor::Lost {
-        canvas.draw_path("ink", &format!("M{} {}h-10l10 10z", rect.right(), rect.y));
-    }
-    canvas.draw_text("m", (rect.center_x(), rect.y + rect.h / 2 + 5), rect.w, term);
 }

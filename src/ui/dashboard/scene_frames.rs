@@ -2,6 +2,7 @@
 //!
 //! The guided lesson, the notes beside a run, the browser and the book's transcripts all stop at this frame.
 
+use crate::cluster::ElectionGroup;
 use crate::course::scene_marks::{Condition, SceneMarks, parse_conditions};
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
@@ -14,10 +15,12 @@ use super::page_model::SizeTier;
 use super::scene_items::page_items;
 use super::view_context::{TextFilter, ViewContext};
 use super::views::VIEWS;
+use super::views::elections::{GROUP_PAGES, result_times};
 
 /// How far past the bookmark to search for a frame.
 const SEARCH_SPAN: Span = Span::mins(10);
-/// The longest time between two frames. There is also a frame after each recorded fact.
+/// The longest time between two frames. There is also a frame after each recorded fact and, in the Raft view,
+/// at each step of an election.
 const FRAME_INTERVAL: Span = Span::millis(500);
 /// How long after each fact the Raft view has one frame per millisecond. The frames are this close together
 /// because a vote arrives within milliseconds.
@@ -53,9 +56,11 @@ pub fn find_first_frame(
         if unmet < closest.0 {
             closest = (unmet, at, items);
         }
-        let next = at + if at < dense_until { Span::millis(1) } else { FRAME_INTERVAL };
+        let next = round_up(at) + if at < dense_until { Span::millis(1) } else { FRAME_INTERVAL };
         let fact = next_fact_time(timeline, next).map(round_up);
-        at = fact.unwrap_or(next);
+        // Several steps of an election fall into one millisecond, so their frames are not rounded.
+        let step = next_election_step_time(timeline, at).filter(|_| is_raft);
+        at = step.into_iter().fold(fact.unwrap_or(next), SimTime::min);
         dense_until = fact.filter(|_| is_raft).map_or(dense_until, |fact| fact + VOTING_SPAN);
     }
     while !timeline.go_on(SeekTarget::Back(origin), u64::MAX) {}
@@ -102,6 +107,14 @@ fn next_fact_time(timeline: &mut Timeline, limit: SimTime) -> Option<SimTime> {
     while timeline.frontier().at <= limit && timeline.explore(500) {}
     let next = FactId(u32::try_from(timeline.run().seen()?.facts.len()).ok()?);
     Some(timeline.known().seen()?.facts.get(next)?.at).filter(|at| *at <= limit)
+}
+
+/// The time of the next step of a Raft election, or of the next update that wins a Lease.
+fn next_election_step_time(timeline: &Timeline, after: SimTime) -> Option<SimTime> {
+    let seen = timeline.known().seen()?;
+    let steps = seen.elections.events(ElectionGroup::Etcd).iter().map(|event| event.at);
+    let results = GROUP_PAGES.into_iter().flat_map(|(group, _)| result_times(seen, group));
+    steps.chain(results).filter(|at| *at > after).min()
 }
 
 fn describe_failure(

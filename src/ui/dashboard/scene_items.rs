@@ -10,7 +10,7 @@ use crate::kernel::SimTime;
 use super::page_model::{Block, Page, Target, Text};
 use super::picture::{
     ClusterPicture, ElectionPicture, Layer, ObjectCard, Picture, PodDisplayState, PodOrClientTile,
-    PodView, StepCurve,
+    PodView, StepCurve, VoteMark,
 };
 
 /// The items of a page at the time `now`, in lowercase.
@@ -149,13 +149,15 @@ fn add_election(election: &ElectionPicture, items: &mut Vec<String>) {
     items.extend(election.seats.iter().map(|member| {
         let states = flag(member.is_cut, "cut")
             + &flag(member.asks_first, "prevote")
-            + &flag(member.led, "former");
+            + &flag(member.led, "former")
+            + &flag(member.ballots.contains(&VoteMark::Refused), "refused");
         format!(
-            "member {} {:?}{states} term={} votes={}",
+            "member {} {:?}{states} term={} votes={} ticks={}",
             member.name,
             member.standing,
             member.term,
-            member.votes()
+            member.votes(),
+            member.timer.map_or(0, |timer| timer.elapsed)
         )
     }));
     let name = |index: usize| election.seats.get(index).map_or("", |member| member.name.as_str());

@@ -59,9 +59,12 @@ pub fn export_ansi_text(buffer: &Buffer) -> String {
 
 fn ansi_style_sequence(cell: &Cell) -> String {
     let mut codes: Vec<String> = Vec::new();
-    for (modifier, code) in
-        [(Modifier::BOLD, "1"), (Modifier::UNDERLINED, "4"), (Modifier::REVERSED, "7")]
-    {
+    for (modifier, code) in [
+        (Modifier::BOLD, "1"),
+        (Modifier::UNDERLINED, "4"),
+        (Modifier::REVERSED, "7"),
+        (Modifier::CROSSED_OUT, "9"),
+    ] {
         if cell.modifier.contains(modifier) {
             codes.push(code.to_owned());
         }
@@ -234,10 +237,12 @@ fn write_styled_run(
         return;
     }
     let weight = if first.modifier.contains(Modifier::BOLD) { " font-weight=\"bold\"" } else { "" };
+    let is_struck = first.modifier.contains(Modifier::CROSSED_OUT);
+    let strike = if is_struck { " text-decoration=\"line-through\"" } else { "" };
     let _ = writeln!(
         out,
         "<text x=\"{x}\" y=\"{}\" textLength=\"{width}\" lengthAdjust=\"spacingAndGlyphs\" \
-         xml:space=\"preserve\" fill=\"{}\"{weight}>{}</text>",
+         xml:space=\"preserve\" fill=\"{}\"{weight}{strike}>{}</text>",
         y + 14,
         format_hex_color(fg),
         escape_xml(&text)

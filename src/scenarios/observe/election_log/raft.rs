@@ -27,6 +27,11 @@ pub(super) struct MemberProgress {
     lost: u64,
     /// When a heartbeat or a log entry sent by this member last reached a peer.
     pub(super) last_heartbeat: Option<SimTime>,
+    pub(super) last_index: Index,
+    /// The index from which the member has erased entries while it handled its current event.
+    pub(super) truncated_from: Option<Index>,
+    /// Whether a write that the member could not replicate is already recorded for its current leadership.
+    pub(super) has_unreplicated: bool,
 }
 
 /// An event for an etcd member.

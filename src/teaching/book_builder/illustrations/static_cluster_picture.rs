@@ -11,7 +11,7 @@ use serde::Deserialize;
 
 use crate::api::{Kind, Object, ObjectKey, Pod, Time};
 use crate::cluster::{ActorRole, ClusterMachine};
-use crate::course::scenario_translations::bookmark_names;
+pub(crate) use crate::course::scenario_translations::bookmark_name;
 use crate::kernel::{ActorState, SimTime, Slot, Span};
 use crate::observe::is_system_pod;
 use crate::runner::{Run, host_containers};
@@ -139,12 +139,6 @@ fn render_body(lang: Lang, drawing: &DrawingSpec, picture: &RecordedDrawing) -> 
         }
         (RecordedDrawing::Arrows(_), _) => String::new(),
     }
-}
-
-/// The localized name of a bookmark.
-pub(crate) fn bookmark_name(lang: Lang, name: &str) -> String {
-    let english = (lang == Lang::En).then(|| bookmark_names().get(name).cloned());
-    english.flatten().unwrap_or_else(|| name.to_owned())
 }
 
 /// Renders a drawing as a figure. The drawing's texts must be in `lang`.

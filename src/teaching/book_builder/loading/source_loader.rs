@@ -407,7 +407,10 @@ impl BookSources {
                 (!specs.any(|spec| spec.id == first))
                     .then(|| FigureErrorText::Unknown.fill(self.lang, &[("name", first)]))
             }
-            "an" => self.check_bookmark(first, args.get(1).map_or("", String::as_str)),
+            "an" => {
+                let after = args.iter().find_map(|arg| arg.strip_prefix("after="));
+                self.check_bookmark(first, after.unwrap_or(args.get(1).map_or("", String::as_str)))
+            }
             "duzeltme" | "duzeltmeler" => {
                 let is_known =
                     |id: &&String| self.corrections.iter().any(|correction| correction.id == **id);

@@ -1,6 +1,8 @@
 //! English translations of the built-in scenarios (`scenarios/en/texts.ron`) and of their bookmark
 //! names (`scenarios/en/bookmarks.ron`).
 
+use std::sync::OnceLock;
+
 use crate::kernel::OrderedMap;
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::Lang;
@@ -26,6 +28,13 @@ fn load_table(path: &str) -> OrderedMap<String, String> {
 /// English bookmark names, keyed by the Turkish name.
 pub fn bookmark_names() -> OrderedMap<String, String> {
     load_table("scenarios/en/bookmarks.ron")
+}
+
+/// The name of a built-in bookmark or scene in `lang`.
+pub fn bookmark_name(lang: Lang, name: &str) -> String {
+    static NAMES: OnceLock<OrderedMap<String, String>> = OnceLock::new();
+    let english = (lang == Lang::En).then(|| NAMES.get_or_init(bookmark_names).get(name));
+    english.flatten().map_or(name, String::as_str).to_owned()
 }
 
 impl ScenarioTranslations {

@@ -57,7 +57,7 @@ impl LessonStep {
             return Some((&moment.scenario, Some(&moment.bookmark), marks));
         }
         let LessonStep::Watch(watch) = self else { return None };
-        Some((&watch.scenario, watch.to.as_deref(), &watch.marks))
+        Some((&watch.scenario, watch.marks.after.as_deref().or(watch.to.as_deref()), &watch.marks))
     }
 }
 

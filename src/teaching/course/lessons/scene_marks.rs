@@ -18,6 +18,9 @@ pub struct SceneMarks {
     pub rewinds: bool,
     /// Overrides the scenario's random seed. Only the `{{#an}}` directive accepts this option.
     pub seed: Option<u64>,
+    /// The bookmark at which the search for the frame starts, if the scene has a name of its own instead.
+    /// Only the `{{#an}}` directive accepts this option.
+    pub after: Option<String>,
     /// The line of the directive in its file.
     pub line: usize,
 }
@@ -38,6 +41,9 @@ impl SceneMarks {
                 }
                 Some(("seed", seed)) if directive.word == "an" => {
                     marks.seed = Some(seed.parse().map_err(|_| arg.clone())?);
+                }
+                Some(("after", bookmark)) if directive.word == "an" => {
+                    marks.after = Some(bookmark.to_owned());
                 }
                 None if arg == "rewind" && (index > 1 || directive.word == "sahne") => {
                     marks.rewinds = true;

@@ -40,9 +40,10 @@ pub(super) enum PauseAction {
 }
 
 impl OpenScenario {
-    /// Records that the user has seen the current time.
+    /// Records that the user has seen the current time, and finds the passages that it has reached.
     pub(super) fn mark_time_reached(&mut self) {
         self.reached = self.reached.max(self.now());
+        self.find_frames_of_named_scenes();
     }
 
     /// The time to fast-forward to when playback starts at zero and the lesson skips cluster startup.
@@ -62,13 +63,16 @@ impl OpenScenario {
         read: impl FnOnce(LessonPanel<'_>) -> T,
     ) -> Option<T> {
         let lesson = self.lesson.as_ref()?;
-        let marks = self.marks();
+        let (mut bookmarks, mut marks): (Vec<_>, Vec<_>) =
+            self.bookmarks_of_scenes(words.lang).into_iter().unzip();
+        bookmarks.extend_from_slice(&self.timeline().run().plan().bookmarks);
+        marks.extend(self.marks());
         let forked = self.current > 0 && self.branches[self.current].origin.is_none();
         let original = self.branches[0].timeline.marks();
         Some(read(LessonPanel {
             lesson,
             scenario: short_name(&self.name),
-            bookmarks: &self.timeline().run().plan().bookmarks,
+            bookmarks: &bookmarks,
             marks: &marks,
             original: forked.then_some(original.as_slice()),
             now: self.now(),
@@ -321,8 +325,11 @@ impl App {
         if !session.animation.stepped {
             session.open_view_of_notes();
         }
+        // While this is set, the map shows the diagram of the election that has just ended.
+        session.animation.stepped |= session.is_at_election_result();
         // The lesson panel already shows the question and the passage.
         let is_reading = session.focus == Focus::Lesson;
+        self.announce_current_scripted_fault();
         if in_exercise
             || is_reading
             || self.ui.overlay.is_some()

@@ -3,15 +3,17 @@
 
 use crate::course::chapter::{ChapterPassage, chapter_source};
 use crate::course::lesson_steps::{LessonStep, load_lesson};
+use crate::course::scenario_translations::bookmark_name;
 use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::LayerKind;
 use crate::dashboard::scene_frames::{find_first_frame, is_shown};
 use crate::dashboard::views::{VIEWS, find_view, is_autoscaling_scenario};
 use crate::kernel::{OrderedMap, SimTime};
-use crate::runner::MarkKind;
+use crate::runner::{MarkKind, TimeMarker};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::plan::Plan;
+use crate::scenario::schema::Bookmark;
 use crate::ui_texts::Lang;
 
 use super::open_scenario_state::{LoadedScenario, OpenScenario, load_builtin_scenario, short_name};
@@ -132,17 +134,59 @@ impl OpenScenario {
             .clone()
     }
 
+    /// The bookmark, time or own name of a passage's scene, if it is about the open scenario.
+    fn scene_name<'p>(&self, passage: &'p ChapterPassage) -> Option<&'p str> {
+        let moment = passage.moment.as_ref()?;
+        (moment.scenario == short_name(&self.name)).then_some(&moment.bookmark)
+    }
+
+    /// Finds the frames of the scenes with an `after` mark whose bookmark the cursor has passed. It searches a
+    /// copy of the timeline, because a search cannot restore a cursor between two events of the same time.
+    pub(super) fn find_frames_of_named_scenes(&mut self) {
+        let key_of = |passage: &ChapterPassage| {
+            let after =
+                passage.marks.after.as_deref().filter(|_| self.scene_name(passage).is_some())?;
+            let at = self.resolve_time(Some(after)).filter(|at| *at <= self.now())?;
+            let key = (at, passage.marks.view.clone(), passage.marks.shows.clone());
+            (!self.scenes.frames.contains_key(&key)).then(|| (key, passage.marks.clone()))
+        };
+        let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
+        let missing: Vec<_> =
+            lesson.flat_map(|lesson| &lesson.passages).filter_map(key_of).collect();
+        for (key, marks) in missing {
+            let frame = find_first_frame(&mut self.timeline().clone(), key.0, &marks, Lang::En);
+            self.scenes.frames.insert(key, frame);
+        }
+    }
+
+    /// A bookmark and a marker for each scene with an `after` mark, so that the notes turn to its passage at
+    /// its frame. If the run has no such frame, the marker stands at the scene's bookmark.
+    pub(super) fn bookmarks_of_scenes(&self, lang: Lang) -> Vec<(Bookmark, TimeMarker)> {
+        let (plan, markers) = (self.timeline().run().plan(), self.marks());
+        let bookmark_of = |passage: &ChapterPassage| {
+            let (alias, marks) = (self.scene_name(passage)?.to_owned(), &passage.marks);
+            let after = marks.after.as_deref()?;
+            let mut bookmark = plan.bookmarks.iter().find(|own| own.is_called(after))?.clone();
+            let marker = markers.iter().find(|marker| marker.is_called(after))?.clone();
+            let frame =
+                self.scenes.frames.get(&(marker.at, marks.view.clone(), marks.shows.clone()));
+            let at = frame.and_then(|frame| frame.as_ref().ok().copied()).unwrap_or(marker.at);
+            let name = bookmark_name(lang, &alias);
+            (bookmark.name.value, bookmark.alias, bookmark.first) = (name.clone(), alias, None);
+            Some((bookmark, TimeMarker { at, name, ..marker }))
+        };
+        self.lesson.iter().flat_map(|lesson| &lesson.passages).filter_map(bookmark_of).collect()
+    }
+
     /// Lists the scenes in the notes as (bookmark time, stop time, marks), omitting scenes with a bookmark
     /// after `to`. The list is empty for a forked or changed run, because the notes describe only the
     /// original run.
     fn scenes_of_notes(&mut self, to: SimTime) -> Vec<(SimTime, SimTime, SceneMarks)> {
         let lesson = self.lesson.iter().filter(|_| self.current == 0 && !self.is_changed());
         let begun = |passage: &ChapterPassage| {
-            let moment = passage
-                .moment
-                .as_ref()
-                .filter(|moment| moment.scenario == short_name(&self.name))?;
-            let at = self.resolve_time(Some(&moment.bookmark)).filter(|at| *at <= to)?;
+            let name = self.scene_name(passage)?;
+            let bookmark = passage.marks.after.as_deref().unwrap_or(name);
+            let at = self.resolve_time(Some(bookmark)).filter(|at| *at <= to)?;
             (!passage.marks.shows.is_empty()).then(|| (at, passage.marks.clone()))
         };
         let scenes: Vec<_> = lesson.flat_map(|lesson| &lesson.passages).filter_map(begun).collect();
@@ -156,8 +200,12 @@ impl OpenScenario {
     pub(super) fn next_pause_of_notes(&mut self, after: SimTime, to: SimTime) -> Option<SimTime> {
         self.lesson.as_ref()?;
         let (scenes, marks) = (self.scenes_of_notes(to), self.marks());
+        // A scene that borrows the name of a bookmark replaces that bookmark's pause.
+        let own = self.bookmarks_of_scenes(Lang::Tr);
+        let is_replaced = |mark: &TimeMarker| own.iter().any(|(_, own)| mark.is_called(&own.name));
         let bookmarks =
-            marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark).map(|mark| mark.at);
+            marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark && !is_replaced(mark));
+        let bookmarks = bookmarks.map(|mark| mark.at);
         // Do not pause at bookmarks between a scene's bookmark and its frame.
         let bookmarks =
             bookmarks.filter(|at| !scenes.iter().any(|(from, frame, _)| from <= at && at <= frame));

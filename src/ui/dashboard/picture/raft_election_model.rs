@@ -4,7 +4,7 @@ use crate::api::Str;
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::Target;
 use crate::kernel::{SimTime, StableSort as _};
-use crate::raft::{Index, Term};
+use crate::raft::{Index, Position, Term};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::ElectionStep;
 
@@ -54,6 +54,47 @@ impl ElectionPicture {
             .or_else(|| find(EtcdMemberState::Candidate))
             .or(leader)
             .or_else(|| self.seats.iter().find(|seat| seat.standing.is_down()))
+    }
+
+    /// Whether the latest event is about the log entry with this index.
+    pub fn is_marked(&self, index: Index) -> bool {
+        let rows = self.rows.iter().filter(|row| row.is_current);
+        rows.flat_map(|row| &row.entries).any(|entry| entry.index == index)
+    }
+
+    /// Whether the diagram marks the timers, because all members wait for one of them to expire.
+    pub fn marks_timers(&self) -> bool {
+        let is_passive = |member: &ElectionMember| {
+            !matches!(member.standing, EtcdMemberState::Leader | EtcdMemberState::Candidate)
+        };
+        self.marks_no_step() && self.seats.iter().all(is_passive)
+    }
+
+    /// Whether the diagram marks what still waits after an election.
+    pub fn marks_waiting(&self) -> bool {
+        let is_waiting = self.waiting.as_ref().is_some_and(|(is_waiting, _)| *is_waiting);
+        is_waiting && self.marks_no_step() && !self.marks_timers()
+    }
+
+    fn marks_no_step(&self) -> bool {
+        self.is_takeover && self.is_recent && self.rows.iter().all(|row| !row.is_current)
+    }
+
+    /// Whether a member with a slow disk has received the entry with this index, but not saved it yet.
+    pub fn is_unsaved(&self, member: &ElectionMember, index: Index) -> bool {
+        let is_own = |row: &&ElectionRow| {
+            row.step == ElectionStep::SavingEntry && self.seats.get(row.lane) == Some(member)
+        };
+        self.rows
+            .iter()
+            .filter(is_own)
+            .flat_map(|row| &row.entries)
+            .any(|entry| entry.index == index)
+    }
+
+    /// The step in which a member has recently erased entries.
+    pub fn erasure(&self) -> Option<&ElectionRow> {
+        self.rows.iter().rfind(|row| row.step == ElectionStep::Erased && !row.entries.is_empty())
     }
 
     /// The `max` most important rows, oldest first.
@@ -199,6 +240,12 @@ pub struct ElectionRow {
     pub count: usize,
     /// The other members' timers at the moment when this member's timer expired.
     pub timers: Vec<(usize, String)>,
+    /// The log entries that the step writes, commits, has yet to save, or has recently erased.
+    pub entries: Vec<Position>,
+    /// Whether the step belongs to the latest event, which the diagram marks.
+    pub is_current: bool,
+    /// Whether the step is a write that was erased later.
+    pub is_struck_out: bool,
     /// The symbol of a step that is not a message.
     pub sign: &'static str,
     /// The colour of the row.
@@ -212,6 +259,11 @@ pub struct ElectionRow {
 }
 
 impl ElectionRow {
+    /// The term of the row's entry with this index.
+    pub fn term_at(&self, index: Index) -> Option<Term> {
+        self.entries.iter().find(|entry| entry.index == index).map(|entry| entry.term)
+    }
+
     /// Whether the peer refuses a vote or pre-vote.
     pub fn is_refusal(&self) -> bool {
         (ElectionStep::RefusesShortLog..=ElectionStep::RefusesStaleTerm).contains(&self.step)

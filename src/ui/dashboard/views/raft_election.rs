@@ -19,7 +19,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, Pictur
 use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 
 use super::elections::rows::{build_rows, index_of};
-use super::elections::{Election, lease, logs, waiting};
+use super::elections::{Election, lease, logs, waiting, writes};
 use super::headline;
 use super::map::{current_leader, is_partitioned, last_step_sentence, member_role, recent_events};
 
@@ -102,13 +102,15 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
     let voters: Vec<usize> =
         roles.enumerate().filter(|(_, role)| is_voter(*role)).map(|(index, _)| index).collect();
     let is_recent = election.is_recent(cx.run.now());
+    let rows = build_rows(cx, election, &voters);
+    let shows_messages = !is_recent && rows.iter().all(|row| !row.is_current);
     let mut picture = ElectionPicture {
         majority: world.etcd().next().map_or(0, |member| member.node().voters().majority()),
-        columns: logs::log_columns(cx),
-        rows: build_rows(cx, election, &voters),
+        columns: logs::log_columns(cx, &rows),
+        rows,
         is_recent,
         is_takeover: election.is_takeover(),
-        messages: if is_recent { Vec::new() } else { in_flight_messages(cx, &election.slots) },
+        messages: if shows_messages { in_flight_messages(cx, &election.slots) } else { Vec::new() },
         waiting: waiting::describe_waiting(cx, election),
         first: *visible_log_index_range(cx, LOG_ENTRIES).start(),
         events: recent_events::recent_entries(cx),
@@ -236,17 +238,18 @@ fn build_headline(
             let args = [("all", all.to_string()), ("majority", picture.majority.to_string())];
             (describe_candidates(cx, picture), PictureHeadline::AsksMore.fill(lang, &args))
         }
-        None => (
-            PictureHeadline::Leaderless.text(lang).to_owned(),
-            PictureHeadline::NoLeaderMore.text(lang).to_owned(),
-        ),
+        None => (PictureHeadline::Leaderless.text(lang).to_owned(), describe_timers(cx, picture)),
     };
     let isolated = join_names(picture.seats.iter().filter(|member| member.is_cut));
     let stale = picture.seats.iter().find(|member| member.led && member.is_cut);
     let is_open = election.phase.ended.is_none();
     let step = picture.rows.last().filter(|row| is_open && row.step >= ElectionStep::TimedOut);
-    let detail = if let Some(row) = step {
+    let stepped_down =
+        picture.rows.last().filter(|row| row.is_current && row.step == ElectionStep::LosesQuorum);
+    let detail = if let Some(row) = step.or(picture.erasure()).or(stepped_down) {
         row.sentence.clone()
+    } else if let Some(write) = writes::shown_write(cx, election) {
+        writes::describe_write(cx, write)
     } else if let Some(member) = stale {
         ElectionText::StaleLeader.fill(lang, &[("name", member.name.as_str())])
     } else if isolated.is_empty() {
@@ -255,6 +258,17 @@ fn build_headline(
         PictureHeadline::MemberCut.fill(lang, &[("names", isolated)])
     };
     headline::new(summary, detail)
+}
+
+/// Lists the followers' timers while they wait for a leader.
+fn describe_timers(cx: &ViewContext<'_>, picture: &ElectionPicture) -> String {
+    let timer =
+        |member: &ElectionMember| Some(format!("{} {}", member.name, member.timer?.ticks()?));
+    let timers: Vec<String> = picture.seats.iter().filter_map(timer).collect();
+    if timers.is_empty() || !picture.is_takeover {
+        return PictureHeadline::NoLeaderMore.text(cx.lang).to_owned();
+    }
+    ElectionText::Timers.fill(cx.lang, &[("timers", timers.join(", "))])
 }
 
 /// Names the candidates that can reach a majority, or else the member that campaigned last.

@@ -33,10 +33,14 @@ impl Workbench {
             self.load_files();
             return Ok(());
         }
-        self.open_scene(requested)
+        let is_same_run = matches!(&self.open.source, Source::Scene(current) if current.scenario == requested.scenario);
+        let previous = is_same_run.then(|| self.now());
+        self.open_scene(requested, previous)
     }
 
-    fn open_scene(&mut self, requested: Scene) -> Result<(), String> {
+    /// Opens a scene. If `previous`, the time of the scene before, lies between this scene's bookmark and its
+    /// frame, playback continues from there.
+    fn open_scene(&mut self, requested: Scene, previous: Option<SimTime>) -> Result<(), String> {
         // Scenarios in subfolders are not opened, because they are the large scenarios and the solutions.
         if requested.scenario.contains('/') {
             return Err(unknown_name_message(&requested.scenario, self.host.lang()));
@@ -53,6 +57,7 @@ impl Workbench {
             (self.resolve(requested.at.as_ref())?, self.resolve(requested.until.as_ref())?);
         let mut lead_in =
             until.or(at).map_or(0, |until| millis_of(until).saturating_sub(LEAD_IN_MILLIS));
+        let mut resume = None;
         // Find the frame that meets the `shows` conditions. A scene with `at` and `until` pauses at that
         // frame, a scene with only `at` runs its commands there, and any other scene ends there.
         match (requested.shows.as_ref().map(|goal| self.find_frame(goal)).transpose()?, at, until) {
@@ -61,7 +66,9 @@ impl Workbench {
             (Some(frame), Some(_), None) => at = Some(frame),
             (Some(frame), None, bookmark) => {
                 lead_in = millis_of(bookmark.unwrap_or(frame)).saturating_sub(SHORT_LEAD_IN_MILLIS);
-                until = Some(frame);
+                // `until` is rounded to milliseconds, and several steps of an election fit into one.
+                (until, self.open.result_at) = (Some(frame), Some(frame));
+                resume = previous.filter(|at| Some(*at) >= bookmark && *at < frame);
             }
         }
         let until = until.or(at).max(self.open.result_at).unwrap_or(end);
@@ -93,9 +100,11 @@ impl Workbench {
             self.replace_steps(&self.open.given_steps.clone(), end)?;
             self.open.spec.whole_chart = whole.and_then(|period| self.whole_chart(period));
             self.open.is_playing = at.is_none() && !self.host.app.look().still;
-            self.host
-                .app
-                .seek(at.unwrap_or(time_of(if self.open.is_playing { from } else { until })), None);
+            let start = match self.open.is_playing {
+                true => resume.unwrap_or(time_of(from)),
+                false => at.or(self.open.result_at).unwrap_or(time_of(until)),
+            };
+            self.host.app.seek(start, None);
             self.greet();
         }
         Ok(())
@@ -234,7 +243,7 @@ impl Workbench {
             Source::Scene(requested) => {
                 self.save_files(&requested.files)?;
                 self.store_files();
-                self.open_scene(*requested)
+                self.open_scene(*requested, None)
             }
             Source::Link(fragment) => self.open_link(&fragment, true),
             Source::Exercise => {

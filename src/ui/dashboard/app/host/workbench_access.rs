@@ -94,6 +94,11 @@ impl App {
         hold
     }
 
+    /// Whether an election that replaced a leader has ended at the cursor's time.
+    pub fn is_at_election_result(&self) -> bool {
+        self.ui.session.as_ref().is_some_and(|session| session.is_at_election_result())
+    }
+
     /// Extends a run that is about to end. Returns whether it was extended.
     pub fn extend_run(&mut self) -> bool {
         let Some(session) = &mut self.ui.session else { return false };

@@ -5,6 +5,7 @@ use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::course::recaps::recap;
+use crate::course::scenario_translations::bookmark_name;
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::ui_state::UiState;
@@ -119,7 +120,9 @@ impl LessonNavigator {
                 session.iter().flat_map(|session| &session.timeline().run().plan().bookmarks);
             let name = bookmarks.find(|bookmark| bookmark.is_called(word));
             let state = |name: &str| Text::state(Role::Mark, name, ui.display.ascii);
-            let name = name.map(|bookmark| bookmark.name.value.as_str());
+            let is_named = watch.marks.after.is_some() && !word.starts_with(char::is_numeric);
+            let own_name = is_named.then(|| bookmark_name(lang, word));
+            let name = name.map(|bookmark| bookmark.name.value.as_str()).or(own_name.as_deref());
             let rewound = watch.marks.rewinds.then(|| GuidedPathText::Rewound.text(lang));
             let parts: Vec<&str> = name.into_iter().chain(rewound).collect();
             return if parts.is_empty() { Text::default() } else { state(&parts.join(" · ")) };

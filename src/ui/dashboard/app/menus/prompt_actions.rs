@@ -421,12 +421,20 @@ impl App {
         let (at, source) = (session.now(), action.words.clone());
         self.exercises.offer_to_save_action(&mut self.ui, at, &action);
         let Some(session) = &mut self.ui.session else { return Ok(()) };
+        let is_fault = super::action_menu::is_fault(action.action.word());
         if session.branches[session.current].origin.is_some() {
-            return self.ui.fork(source, ForkChange::Act(Box::new(action)));
+            self.ui.fork(source, ForkChange::Act(Box::new(action)))?;
+        } else {
+            session.saved = false;
+            session.timeline_mut().act(action);
+            self.tell(
+                Role::Act,
+                DashboardText::Did.fill(self.ui.display.lang, &[("words", source)]),
+            );
         }
-        session.saved = false;
-        session.timeline_mut().act(action);
-        self.tell(Role::Act, DashboardText::Did.fill(self.ui.display.lang, &[("words", source)]));
+        if is_fault {
+            self.announce_next_scripted_fault();
+        }
         Ok(())
     }
 

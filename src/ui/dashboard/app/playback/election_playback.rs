@@ -1,9 +1,9 @@
-//! Plays back an election step by step: opens its picture when the leader is lost, pauses at each new step,
-//! and ends after the first commit.
+//! Plays back an election step by step: opens its picture when the leader is lost, holds each new step,
+//! and stops on the finished diagram.
 
 use crate::cluster::ElectionGroup;
 use crate::dashboard::views::VIEWS;
-use crate::dashboard::views::elections::{Election, GROUP_PAGES};
+use crate::dashboard::views::elections::{Election, GROUP_PAGES, result_times};
 use crate::kernel::{SimTime, Span};
 use crate::runner::SeekTarget;
 
@@ -37,6 +37,44 @@ impl OpenScenario {
         (self.view == 0 || VIEWS[self.view].id == "raft")
             && self.comparison.is_none()
             && self.panes[self.view].open_targets.is_empty()
+    }
+
+    /// The first time after `after`, and up to `to`, at which playback stops on a finished election. A cluster's
+    /// first election counts only in the Raft view. The clock of an incident or of API clients never stops.
+    pub(super) fn next_election_result(&self, after: SimTime, to: SimTime) -> Option<SimTime> {
+        let is_steady = self.is_large_cluster() || self.is_served || self.is_unsolved;
+        if is_steady || self.stop_at.is_some() || !self.is_picture_visible() {
+            return None;
+        }
+        // The election log of the frontier may have dropped events that the cursor has yet to reach.
+        let results =
+            [self.observation(), self.frontier_observation()].into_iter().flat_map(|seen| {
+                GROUP_PAGES.into_iter().flat_map(move |(group, _)| {
+                    let shows_first = self.view != 0 && group == ElectionGroup::Etcd;
+                    result_times(seen, group).skip(usize::from(!shows_first))
+                })
+            });
+        results.filter(|at| after < *at && *at <= to).min()
+    }
+
+    pub(in crate::app) fn is_at_election_result(&self) -> bool {
+        let election = Election::shown(self.observation());
+        election.is_takeover() && election.phase.ended == Some(self.now())
+    }
+
+    /// Returns to the first election that has ended since `before`, and pauses there. Playback can pass one
+    /// only where the run was not simulated ahead.
+    pub(super) fn pause_if_election_ended(&mut self, before: SimTime) {
+        if let Some(at) = self.next_election_result(before, self.now()) {
+            (self.playing, self.election, self.seek) = (false, None, None);
+            self.timeline_mut().seek(at);
+        }
+    }
+
+    /// Continues an election in which playback has paused, without holding the step that is already shown.
+    pub(super) fn resume_election_playback(&mut self) {
+        self.start_election_playback(self.now());
+        self.election.iter_mut().for_each(|playback| playback.hold = Span::ZERO);
     }
 
     /// Starts to play an election that was undecided at any time since `before`, and rewinds to its start if
@@ -135,7 +173,7 @@ impl OpenScenario {
             self.election = None;
         } else {
             let to = (self.now() + span).min(self.timeline().end());
-            let pause = self.next_pause_time(to);
+            let (before, pause) = (self.now(), self.next_pause_time(to));
             playback.hold = self.advance_to_election_step(pause.unwrap_or(to));
             self.election = Some(playback);
             if pause.is_some_and(|pause| self.now() >= pause) {
@@ -145,6 +183,7 @@ impl OpenScenario {
                     self.stop_at.is_none() && self.current_scene_of_notes().is_none();
                 (self.playing, self.election) = (false, None);
             }
+            self.pause_if_election_ended(before);
         }
         PlaybackUpdate { needs_redraw: true, ..PlaybackUpdate::default() }
     }

@@ -21,6 +21,9 @@ pub(super) const BATCH_STEPS: u64 = 4_000;
 const LARGE_CLUSTER_BATCH_STEPS: u64 = 500;
 /// The wall-clock delay between recorded facts when they are played back one at a time.
 const FACT_INTERVAL: Span = Span::millis(1_500);
+/// Playback passes over the facts that follow the current one this closely, because holding each of them would
+/// look as if the clock were stuck.
+const MIN_FACT_GAP: Span = Span::secs(1);
 /// Idle periods longer than this are fast-forwarded during playback. Shorter ones are skipped.
 const IDLE_THRESHOLD: Span = Span::secs(3);
 /// The real time that playback spends on an idle period, whatever its length.
@@ -156,12 +159,14 @@ impl OpenScenario {
         }
         let steps =
             if self.is_large_cluster() { LARGE_CLUSTER_BATCH_STEPS } else { 4 * BATCH_STEPS };
+        let before = self.now();
         let arrived = self.timeline_mut().go_on(SeekTarget::Time(to), steps);
         self.behind = !arrived;
         if !arrived && !self.playing {
             // Stop exactly at the bookmark.
             self.seek = Some(PendingSeek::To(SeekTarget::Time(to), None));
         }
+        self.pause_if_election_ended(before);
         let mut update =
             PlaybackUpdate { needs_redraw: moved || !self.playing, ..PlaybackUpdate::default() };
         if arrived && self.now() >= end && !self.can_extend() {
@@ -192,6 +197,11 @@ impl OpenScenario {
             self.pause_if_bookmark_passed(fast_forward.from);
             return true;
         }
+        // Holding a fact just before a stop would show the same moment twice.
+        if let Some(at) = self.next_stop(self.now(), self.now() + MIN_FACT_GAP) {
+            self.seek_to(SeekTarget::Time(at));
+            return true;
+        }
         if self.pending_time < FACT_INTERVAL {
             return false;
         }
@@ -201,18 +211,21 @@ impl OpenScenario {
             self.fast_forward = Some(FastForward { from: self.now(), to, fact: None });
             return true;
         }
-        let next = self.next_known_fact();
-        if next.is_none() && self.should_simulate_ahead() {
+        let next = self.next_known_fact(self.now() + MIN_FACT_GAP);
+        let next =
+            next.and_then(|fact| Some((fact, self.frontier_observation().facts.get(fact)?.at)));
+        let is_unknown = next.is_none() && self.should_simulate_ahead();
+        let end = if is_unknown { self.timeline().frontier().at } else { self.timeline().end() };
+        let (from, to) = (self.now(), next.map_or(end, |(_, at)| at));
+        let stop = self.next_stop(from, to).filter(|at| *at < to);
+        if is_unknown && stop.is_none() {
             // Simulate ahead to find the end of the idle period.
             let steps = self.batch_size();
             self.timeline_mut().explore(steps);
             return true;
         }
         self.pending_time = Span::ZERO;
-        let next =
-            next.and_then(|fact| Some((fact, self.frontier_observation().facts.get(fact)?.at)));
-        let (from, to) = (self.now(), next.map_or(self.timeline().end(), |(_, at)| at));
-        if let Some(to) = self.next_pause_of_notes(from, to).filter(|at| *at < to) {
+        if let Some(to) = stop {
             self.fast_forward = Some(FastForward { from, to, fact: None });
             return true;
         }
@@ -221,7 +234,11 @@ impl OpenScenario {
             Some((fact, to)) if to.since(from) > IDLE_THRESHOLD => {
                 self.fast_forward = Some(FastForward { from, to, fact: Some(fact) });
             }
-            Some(_) | None => self.seek_to_next_fact(),
+            Some((fact, _)) => self.seek_to(SeekTarget::Fact(fact)),
+            None if self.timeline().is_explored() => {
+                self.fast_forward = Some(FastForward { from, to, fact: None });
+            }
+            None => self.seek_to_next_fact(),
         }
         true
     }
@@ -232,7 +249,15 @@ impl OpenScenario {
         if let Some(at) = self.stop_at {
             return (at <= to).then_some(at);
         }
-        if self.is_served { None } else { self.next_pause_of_notes(self.now(), to) }
+        if self.is_served { None } else { self.next_stop(self.now(), to) }
+    }
+
+    /// The first time after `after`, and up to `to`, at which the notes pause playback, an election ends, or
+    /// the scenario adds a fault to one of the user's.
+    fn next_stop(&mut self, after: SimTime, to: SimTime) -> Option<SimTime> {
+        let stops = [self.next_pause_of_notes(after, to), self.next_election_result(after, to)];
+        let faults = self.later_scripted_faults().map(|step| step.at);
+        stops.into_iter().flatten().chain(faults.filter(|at| after < *at && *at <= to)).min()
     }
 
     /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run.
@@ -245,7 +270,7 @@ impl OpenScenario {
             return;
         }
         let now = self.now();
-        if let Some(at) = self.next_pause_of_notes(before, now) {
+        if let Some(at) = self.next_stop(before, now) {
             self.playing = false;
             self.seek_to(SeekTarget::Time(at));
         }
@@ -272,6 +297,7 @@ impl OpenScenario {
         // Show the first fact immediately, as feedback that playback has started.
         self.pending_time =
             if self.pace == PlaybackSpeed::Facts { FACT_INTERVAL } else { Span::ZERO };
+        self.resume_election_playback();
     }
 
     pub(in crate::app) fn step_forward(&mut self) {
@@ -295,7 +321,7 @@ impl OpenScenario {
 
     /// Seeks to the next notable fact, simulating further if none is known yet.
     fn seek_to_next_fact(&mut self) {
-        match self.next_known_fact() {
+        match self.next_known_fact(SimTime::ZERO) {
             Some(fact) => self.seek_to(SeekTarget::Fact(fact)),
             None if self.timeline().is_explored() => self.go_to_end(),
             None => {
@@ -305,8 +331,8 @@ impl OpenScenario {
         }
     }
 
-    /// The next notable fact in the part of the run simulated so far.
-    fn next_known_fact(&self) -> Option<FactId> {
+    /// The next notable fact, not before `earliest`, in the part of the run simulated so far.
+    fn next_known_fact(&self, earliest: SimTime) -> Option<FactId> {
         let observation = self.frontier_observation();
         let (mut from, total) = (
             saturating_u32(self.observation().facts.len()),
@@ -315,7 +341,9 @@ impl OpenScenario {
         let mut fact = None;
         while fact.is_none() && from < total {
             let to = from.saturating_add(self.fact_batch_size()).min(total);
-            fact = notable_facts(observation, from, to).into_iter().next();
+            fact = notable_facts(observation, from, to)
+                .into_iter()
+                .find(|id| observation.facts.get(*id).is_some_and(|fact| fact.at >= earliest));
             from = to;
         }
         fact

@@ -132,6 +132,13 @@ impl PictureCanvas<'_> {
         background.map_or(style, |background| style.bg(palette.colour(background)))
     }
 
+    /// Strikes out the text in `width` cells.
+    pub(super) fn strike_out(&mut self, (x, y): Point, width: usize) {
+        let number = |value: usize| u16::try_from(value).unwrap_or(0);
+        let area = Rect::new(self.area.x + number(x), self.area.y + number(y), number(width), 1);
+        self.buffer.set_style(area.intersection(self.area), Modifier::CROSSED_OUT);
+    }
+
     /// Fills a rectangle with a background colour.
     pub(super) fn fill_background(
         &mut self,

@@ -25,10 +25,15 @@ pub(super) fn draw_diagram(
     election: &ElectionPicture,
 ) -> usize {
     let room = frame.bottom.saturating_sub(frame.top);
-    let reserved = if election.is_recent || election.lease.is_some() { 0 } else { MESSAGE_ROWS };
+    let has_mark = election.rows.iter().any(|row| row.is_current);
+    let reserved =
+        if election.is_recent || has_mark || election.lease.is_some() { 0 } else { MESSAGE_ROWS };
     let rows = election.main_rows(room.saturating_sub(reserved));
     for (y, offset) in (frame.top..frame.bottom).zip(0..) {
         let row = rows.get(offset);
+        if row.is_some_and(|row| row.is_current) {
+            mark_row(canvas, y);
+        }
         for (index, (x, member)) in lanes.iter().zip(&election.seats).enumerate() {
             // A member's lane is drawn as a broken line from the member's last fault until its recovery.
             let mut earlier =
@@ -47,7 +52,8 @@ pub(super) fn draw_diagram(
         let time = format_timestamp(canvas.lang, row.at);
         if lanes.first().is_some_and(|first| *first >= TIME_END) {
             let time = time.trim_end_matches(" s");
-            canvas.draw_right_aligned(TIME_END.max(time.len()), y, time, Tint::Quiet);
+            let tint = if row.is_current { Tint::Loud } else { Tint::Quiet };
+            canvas.draw_right_aligned(TIME_END.max(time.len()), y, time, tint);
         }
         match lanes.get(row.lane) {
             Some(x) if row.peers.is_empty() => draw_local_step(canvas, (*x, y), lanes, row),
@@ -59,6 +65,12 @@ pub(super) fn draw_diagram(
         draw_replication_message(canvas, y, lanes, message);
     }
     election.rows.len() - rows.len()
+}
+
+/// Marks a row as the latest event. The pointer shows where there are no colours.
+pub(super) fn mark_row(canvas: &mut PictureCanvas<'_>, y: usize) {
+    canvas.fill_background((0, y), (canvas.width(), 1), Tint::Band);
+    canvas.draw_text(0, y, "▶", Tint::Loud);
 }
 
 fn draw_local_step(
@@ -91,12 +103,12 @@ fn draw_messages(
     // Draw the farthest peers first, so that the lines to nearer peers are drawn on top.
     peers.sort_unstable_by_key(|(peer, _)| (std::cmp::Reverse(peer.abs_diff(x)), *peer));
     let is_delivered = |state| matches!(state, ArrowState::Arrived | ArrowState::InFlight);
-    for (peer, state) in &peers {
-        let passes = |(other, state): &(usize, ArrowState)| {
-            is_delivered(*state) && (x.min(*other)..=x.max(*other)).contains(peer)
-        };
-        let is_solid = is_delivered(*state) || peers.iter().any(passes);
-        let (line, tint) = if is_solid { ("─", row.tint) } else { ("╌", Tint::Quiet) };
+    let is_passed = |lane: &usize| {
+        let mut delivered = peers.iter().filter(|(_, state)| is_delivered(*state));
+        delivered.any(|(other, _)| (x.min(*other)..=x.max(*other)).contains(lane))
+    };
+    for (peer, _) in &peers {
+        let (line, tint) = if is_passed(peer) { ("─", row.tint) } else { ("╌", Tint::Quiet) };
         canvas.draw_text(x.min(*peer), y, &line.repeat(x.abs_diff(*peer)), tint);
     }
     canvas.draw_text(
@@ -117,8 +129,9 @@ fn draw_messages(
                 }
                 canvas.draw_text(before, y, head, Tint::Loud)
             }
-            ArrowState::Lost => canvas.draw_text(to, y, "✖", Tint::Quiet),
-            ArrowState::Unsent => 0,
+            // A cross on the way to another member would make that message look blocked.
+            ArrowState::Lost if !is_passed(peer) => canvas.draw_text(to, y, "✖", Tint::Quiet),
+            ArrowState::Lost | ArrowState::Unsent => 0,
         };
     }
     let mut ends: Vec<usize> = peers.iter().map(|(peer, _)| *peer).chain([x]).collect();
@@ -154,6 +167,7 @@ fn draw_label(
         let left = line.start.checked_sub(width).filter(|start| *start >= TIME_END);
         if let Some(x) = inside.or(right).or(left) {
             canvas.draw_text(x, y, &format!(" {label} "), row.tint);
+            canvas.strike_out((x + 1, y), if row.is_struck_out { width - 2 } else { 0 });
             return;
         }
     }

@@ -5,12 +5,13 @@ use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{
     ElectionMember, ElectionPicture, ElectionTimer, EtcdMemberState, VoteMark,
 };
+use crate::raft::Index;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::ElectionText;
 
 use super::canvas::{PictureCanvas, Point};
-use super::election_diagram::draw_diagram;
+use super::election_diagram::{draw_diagram, mark_row};
 use super::reported_node_status::member_icon;
 use super::view_frame::PictureBounds;
 
@@ -33,12 +34,18 @@ pub(super) fn draw_election(
     let first = canvas.width().saturating_sub(pitch * (count - 1) + width).div_ceil(2);
     let lefts = (0..election.seats.len()).map(|index| first + index * pitch);
     for (member, left) in election.seats.iter().zip(lefts.clone()) {
+        if election.marks_timers() && member.timer.is_some() {
+            canvas.fill_background((left + 1, frame.top + 1), (width - 2, 2), Tint::Band);
+            canvas.draw_text(left.saturating_sub(1), frame.top + 2, "▶", Tint::Loud);
+        }
         draw_member(canvas, (left, frame.top), width, member, election.lease.is_none());
     }
     let top = frame.top + MEMBER_HEIGHT;
     let room = frame.bottom.saturating_sub(top);
     let mut logs = log_rows(election, false);
-    let summary_rows = |logs: usize| logs + 1 + usize::from(election.waiting.is_some());
+    let erased_rows = usize::from(election.erasure().is_some());
+    let summary_rows =
+        |logs: usize| logs + 1 + erased_rows + usize::from(election.waiting.is_some());
     if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS.min(election.rows.len()) {
         logs = log_rows(election, true);
     }
@@ -71,13 +78,16 @@ pub(super) fn draw_election(
     if is_tall && !logs.is_empty() {
         draw_summary(
             canvas,
-            y + logs.len() + 1,
+            y + logs.len() + erased_rows + 1,
             "",
             (ElectionText::Legend.text(canvas.lang), Tint::Quiet),
         );
     }
     if let Some((is_waiting, text)) = &election.waiting {
         let tint = if *is_waiting { Tint::Wait } else { Tint::Quiet };
+        if election.marks_waiting() {
+            mark_row(canvas, frame.bottom - 1);
+        }
         draw_summary(canvas, frame.bottom - 1, "Kubernetes", (text, tint));
     }
 }
@@ -207,7 +217,9 @@ fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionM
     };
     for member in election.seats.iter().filter(has_log) {
         let is_equal = |other: &ElectionMember| {
-            (&other.column_terms, &other.log_note) == (&member.column_terms, &member.log_note)
+            let unsaved = |member| election.is_unsaved(member, member.last);
+            (&other.column_terms, &other.log_note, unsaved(other))
+                == (&member.column_terms, &member.log_note, unsaved(member))
         };
         match rows.iter_mut().find(|(_, other)| merges && is_equal(other)) {
             Some((label, _)) => {
@@ -217,6 +229,29 @@ fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionM
         }
     }
     rows
+}
+
+/// Draws the entries that a member has just erased, struck out below those that replaced them. `cells` has the
+/// last column and the log index of each cell.
+fn draw_erased_entries(
+    canvas: &mut PictureCanvas<'_>,
+    y: usize,
+    election: &ElectionPicture,
+    cells: impl Iterator<Item = (usize, Index)>,
+) {
+    let Some(row) = election.erasure() else { return };
+    let mut right = canvas.draw_text(2, y, ElectionText::ErasedRow.text(canvas.lang), Tint::Lost);
+    for (end, term) in cells.filter_map(|(end, index)| Some((end, row.term_at(index)?))) {
+        // The dashes strike the entry out in terminals that cannot cross out text.
+        let text = format!("─{term}─");
+        canvas.draw_right_aligned(end, y, &text, Tint::Lost);
+        canvas.strike_out((end + 1 - display_width(&text), y), display_width(&text) - 2);
+        right = end;
+    }
+    if let Some(member) = election.seats.get(row.lane) {
+        let text = ElectionText::ErasedBy.fill(canvas.lang, &[("name", member.name.as_str())]);
+        canvas.draw_text(right + 2, y, &text, Tint::Quiet);
+    }
 }
 
 /// Draws the indexes, and below them the term of each member's entries. Returns the column after the indexes.
@@ -235,12 +270,13 @@ fn draw_logs(
         || (left + cell - 1..).step_by(cell).zip(election.columns.iter().enumerate().skip(skipped));
     canvas.draw_text(2, y, PictureLabel::Log.text(canvas.lang), Tint::Quiet);
     for (end, (_, index)) in columns() {
-        canvas.draw_right_aligned(
-            end,
-            y,
-            &index.map_or("… ".to_owned(), |index| index.to_string()),
-            Tint::Quiet,
-        );
+        let is_marked = index.is_some_and(|index| election.is_marked(index));
+        if is_marked {
+            let height = rows.len() + 1 + usize::from(election.erasure().is_some());
+            canvas.fill_background((end + 1 - cell, y), (cell - 1, height), Tint::Band);
+        }
+        let text = index.map_or("… ".to_owned(), |index| index.to_string());
+        canvas.draw_right_aligned(end, y, &text, if is_marked { Tint::Loud } else { Tint::Quiet });
     }
     let right = left + cell * columns().count();
     for (y, (label, member)) in (y + 1..).zip(rows) {
@@ -248,6 +284,9 @@ fn draw_logs(
         canvas.draw_text(2, y, label, tint);
         for (end, (column, index)) in columns() {
             let (text, tint) = match (*index, member.column_terms.get(column).copied().flatten()) {
+                (Some(index), _) if election.is_unsaved(member, index) => {
+                    ("◐ ".to_owned(), Tint::Wait)
+                }
                 (Some(index), Some(term)) if index <= member.commit => (format!("{term} "), tint),
                 (_, Some(term)) => (format!("({term})"), Tint::Wait),
                 (Some(index), None) if index > member.last => ("· ".to_owned(), Tint::Quiet),
@@ -259,12 +298,15 @@ fn draw_logs(
             columns().filter(|(_, (_, index))| index.is_some_and(|index| index <= member.commit));
         canvas.draw_text(committed.last().map_or(left - 1, |(end, _)| end), y, "┃", Tint::Live);
         let room = canvas.width().saturating_sub(right + 1);
-        let short = member.log_note.rsplit(", ").next().unwrap_or_default();
-        if let Some(note) =
-            [&member.log_note, short].into_iter().find(|note| display_width(note) < room)
-        {
+        let unsaved = format!("◐ {}", ElectionText::Unsaved.text(canvas.lang));
+        let note =
+            if election.is_unsaved(member, member.last) { &unsaved } else { &member.log_note };
+        let short = note.rsplit(", ").next().unwrap_or_default();
+        if let Some(note) = [note, short].into_iter().find(|note| display_width(note) < room) {
             canvas.draw_text(right + 1, y, note, Tint::Quiet);
         }
     }
+    let cells = columns().filter_map(|(end, (_, index))| Some((end, (*index)?)));
+    draw_erased_entries(canvas, y + rows.len() + 1, election, cells);
     right
 }

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::headline;
-use crate::kernel::ActorState;
+use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format::rounded_duration;
 use crate::observe::election_log::ElectionEventKind;
 use crate::ui_texts::Key as _;
@@ -73,12 +73,17 @@ fn build_candidate(cx: &ViewContext<'_>, election: &Election<'_>, index: usize) 
     }
 }
 
-/// The Lease as etcd stores it. A holder's identity is its machine's name and a random suffix.
+/// The Lease as etcd stores it. A holder's identity is its machine's name and a random suffix, and is shown as
+/// the name that the diagram gives that process.
 fn describe_lease(cx: &ViewContext<'_>, election: &Election<'_>) -> Option<String> {
     let (_, name) = GROUP_PAGES.into_iter().find(|(group, _)| *group == election.group)?;
     let object = cx.seen.model.named(Kind::Lease, KeyRef { namespace: &NS_KUBE_SYSTEM, name })?;
     let spec = &Lease::of(object)?.spec;
-    let holder = spec.holder_identity.split('_').next()?;
+    let (directory, machine) = (&cx.seen.directory, spec.holder_identity.split('_').next()?);
+    let is_holder =
+        |slot: &&Slot| directory.machine_of(**slot).is_some_and(|own| own.name == machine);
+    let holder = election.slots.iter().find(is_holder).map(|slot| directory.name(*slot));
+    let holder = holder.as_deref().unwrap_or(machine);
     let count = spec.lease_transitions.to_string();
     Some(
         ElectionText::LeaseHolder

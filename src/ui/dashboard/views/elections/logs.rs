@@ -1,23 +1,32 @@
 //! Aligns the members' Raft logs, and omits the entries that are far from every log's end and commit index.
 
+use crate::dashboard::picture::ElectionRow;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::raft_election::visible_log_index_range;
 use crate::etcd::Member;
 use crate::kernel::OrderedSet;
 use crate::raft::Index;
 use crate::ui_texts::Key as _;
-use crate::ui_texts::dashboard::views::election::ElectionText;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 
 /// The number of columns, including the gaps.
 const COLUMNS: usize = 9;
 
 /// The index in each column. `None` stands for omitted entries.
-pub(in crate::dashboard::views) fn log_columns(cx: &ViewContext<'_>) -> Vec<Option<Index>> {
+pub(in crate::dashboard::views) fn log_columns(
+    cx: &ViewContext<'_>,
+    rows: &[ElectionRow],
+) -> Vec<Option<Index>> {
     let nodes = || cx.run.sim().world().etcd().map(Member::node);
     let end = nodes().map(|node| node.last().index).max().unwrap_or(0);
-    // In priority order: the entry that violates a property, the last indexes, then the commit indexes.
+    // In priority order: the entry that violates a property, the last indexes, the first entry that was
+    // erased or is being followed, then the commit indexes.
     let anchors = visible_log_index_range(cx, 2).rev();
     let anchors = anchors.chain(nodes().map(|node| node.last().index));
+    let writes = rows
+        .iter()
+        .filter(|row| matches!(row.step, ElectionStep::Erased | ElectionStep::Replicates));
+    let anchors = anchors.chain(writes.filter_map(|row| Some(row.entries.first()?.index)));
     let anchors: Vec<Index> = anchors.chain(nodes().map(|node| node.commit())).collect();
     let neighbours = (0..COLUMNS as u64).flat_map(|distance| {
         anchors

@@ -4,15 +4,19 @@
 //! |---|---|
 //! | `rows` | the rows of the sequence diagram |
 //! | `row_texts` | their symbols, priorities and sentences |
+//! | `writes` | the rows that follow a write |
+//! | `emphasis` | which rows are marked, and which are kept on a small screen |
 //! | `logs` | the aligned Raft logs |
 //! | `lease` | the picture of an election by Lease |
 //! | `waiting` | the requests and pods that wait for a leader |
 
+mod emphasis;
 pub(super) mod lease;
 pub(super) mod logs;
 mod row_texts;
 pub(super) mod rows;
 pub(super) mod waiting;
+pub(super) mod writes;
 
 use std::mem::discriminant;
 
@@ -80,21 +84,21 @@ impl<'a> Election<'a> {
         Election { group, phase, events: log[phase.first..].to_vec(), slots }
     }
 
-    /// The election that the Raft view shows: etcd's, unless a Lease lost its holder after etcd settled.
+    /// The election that the Raft view shows: etcd's, unless a Lease was lost or won after etcd's last step.
     pub(crate) fn shown(seen: &'a Observation) -> Self {
         let raft = Election::latest(seen, ElectionGroup::Etcd);
         // A machine crash can stop an etcd follower and a Lease holder at the same instant.
-        let is_later = |opened: SimTime| {
+        let is_later = |at: SimTime| {
             raft.events.last().is_none_or(|last| {
-                last.at < opened
-                    || last.at == opened && matches!(last.kind, Kind::StateChanged { .. })
+                last.at < at || last.at == at && matches!(last.kind, Kind::StateChanged { .. })
             })
         };
+        let changed = |lease: &Election<'_>| lease.phase.ended.unwrap_or(lease.phase.opened);
         let leases = [ElectionGroup::Controllers, ElectionGroup::Scheduler].into_iter();
         leases
             .map(|group| Election::latest(seen, group))
-            .filter(|lease| lease.is_takeover() && is_later(lease.phase.opened))
-            .max_by_key(|lease| lease.phase.opened)
+            .filter(|lease| lease.is_takeover() && is_later(changed(lease)))
+            .max_by_key(changed)
             .filter(|_| raft.phase.ended.is_some())
             .unwrap_or(raft)
     }
@@ -150,6 +154,22 @@ impl<'a> Election<'a> {
         };
         current.iter().map(hold).max().unwrap_or(Span::ZERO)
     }
+}
+
+/// The times at which the elections of a group ended: with a first commit, or with the update that won a Lease.
+pub(crate) fn result_times(
+    seen: &Observation,
+    group: ElectionGroup,
+) -> impl Iterator<Item = SimTime> {
+    let counts = seen.directory.counts();
+    let is_raft = group == ElectionGroup::Etcd;
+    let has_rivals = 1 < if is_raft { counts.etcd_members } else { counts.control_planes };
+    let is_result = move |event: &&ElectionEvent| {
+        matches!(event.kind, Kind::Committed { .. })
+            || !is_raft && matches!(event.kind, Kind::Won { .. })
+    };
+    let results = seen.elections.events(group).iter().filter(is_result);
+    results.filter(move |_| has_rivals).map(|event| event.at)
 }
 
 /// Finds the last election in a log. A campaign while the leader is healthy, such as that of an isolated

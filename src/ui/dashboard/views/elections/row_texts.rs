@@ -1,6 +1,8 @@
 //! The symbol, priority and sentence of each step of an election.
 
 use crate::dashboard::color_palette::Tint;
+use crate::dashboard::picture::ElectionRow;
+use crate::kernel::SimTime;
 use crate::ui_texts::dashboard::views::election::{ElectionSentence as S, ElectionStep as Step};
 
 /// How an election step is drawn. A step with an empty `sign` is a message, drawn as an arrow.
@@ -10,6 +12,29 @@ pub(super) struct StepStyle {
     /// If not all rows fit, those with the highest priority are shown.
     pub(super) priority: u8,
     pub(super) sentence: S,
+}
+
+/// A row in the style of its step, without peers or texts.
+pub(super) fn new_row(at: SimTime, lane: usize, step: Step) -> ElectionRow {
+    let StepStyle { sign, tint, priority, .. } = style_of(step);
+    ElectionRow {
+        at,
+        lane,
+        step,
+        sign,
+        tint,
+        priority,
+        peers: Vec::new(),
+        is_answer: false,
+        ballots: Vec::new(),
+        count: 1,
+        timers: Vec::new(),
+        entries: Vec::new(),
+        is_current: false,
+        is_struck_out: false,
+        label: String::new(),
+        sentence: String::new(),
+    }
 }
 
 pub(super) const fn style_of(step: Step) -> StepStyle {
@@ -42,6 +67,11 @@ pub(super) const fn style_of(step: Step) -> StepStyle {
         Step::Committed => ("✔", Tint::Live, 7, S::Committed),
         Step::SeesNewerTerm => ("●", Tint::Text, 6, S::SeesNewerTerm),
         Step::LosesQuorum => ("●", Tint::Wait, 6, S::LosesQuorum),
+        Step::Replicates => ("", Tint::Text, 12, S::Replicates),
+        Step::Unreplicated => ("", Tint::Wait, 12, S::Unreplicated),
+        Step::SavingEntry => ("◐", Tint::Wait, 8, S::SavingEntry),
+        Step::EntrySaved => ("■", Tint::Text, 6, S::EntrySaved),
+        Step::Erased => ("✖", Tint::Lost, 12, S::Erased),
         Step::Renews => ("■", Tint::Quiet, 4, S::Renews),
         Step::SeesRenewal => ("○", Tint::Text, 6, S::SeesRenewal),
         Step::Waits => ("○", Tint::Text, 5, S::Waits),

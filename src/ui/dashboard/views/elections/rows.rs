@@ -12,16 +12,14 @@ use crate::ui_texts::dashboard::views::election::{ElectionStep as Step, Election
 use crate::wire::etcd::member_number;
 
 use super::Election;
-use super::row_texts::style_of;
+use super::emphasis::emphasize;
+use super::row_texts::{new_row, style_of};
+use super::writes::shown_write;
 
 /// The index of a member, and the state of the arrow from it.
 type PeerArrow = (usize, ArrowState);
 /// A message that has not arrived after this long is shown as lost.
 const MAX_TRANSIT: Span = Span::secs(2);
-/// If not all rows of the diagram fit, this many of the latest vote refusals take priority over older ones.
-const MAIN_REFUSALS: usize = 3;
-/// A priority increment that exceeds every default priority except that of the winner's row.
-const PROMOTION: u8 = 9;
 
 /// The zero-based index of an etcd member.
 pub(in crate::dashboard::views) fn index_of(id: NodeId) -> usize {
@@ -30,32 +28,32 @@ pub(in crate::dashboard::views) fn index_of(id: NodeId) -> usize {
 
 /// A candidate's pre-vote or vote request in one term or, if `kind` is `None`, its first entry as leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Round {
+pub(super) struct Round {
     candidate: usize,
     kind: Option<VoteKind>,
-    term: Term,
+    pub(super) term: Term,
 }
 
 /// A row whose texts are not yet filled in.
-struct Draft {
-    row: ElectionRow,
+pub(super) struct Draft {
+    pub(super) row: ElectionRow,
     round: Option<Round>,
     args: Vec<(&'static str, String)>,
 }
 
 impl Draft {
-    fn with(&mut self, name: &'static str, value: impl ToString) -> &mut Self {
+    pub(super) fn with(&mut self, name: &'static str, value: impl ToString) -> &mut Self {
         self.args.push((name, value.to_string()));
         self
     }
 }
 
-struct RowBuilder<'a, 'c> {
-    cx: &'a ViewContext<'c>,
+pub(super) struct RowBuilder<'a, 'c> {
+    pub(super) cx: &'a ViewContext<'c>,
     election: &'a Election<'c>,
     /// The members that may vote.
     voters: &'a [usize],
-    drafts: Vec<Draft>,
+    pub(super) drafts: Vec<Draft>,
     /// Each round, with the last index of its candidate's log.
     rounds: Vec<(Round, Index)>,
     /// The delivery state of each round's message to each member. It may be known before the row exists.
@@ -69,18 +67,22 @@ pub(in crate::dashboard::views) fn build_rows<'c>(
 ) -> Vec<ElectionRow> {
     let (drafts, rounds, deliveries) = Default::default();
     let mut builder = RowBuilder { cx, election, voters, drafts, rounds, deliveries };
-    election.events.iter().for_each(|event| builder.add_event(event));
+    if let Some(write) = shown_write(cx, election).filter(|_| election.group == ElectionGroup::Etcd)
+    {
+        builder.add_traced_write(write);
+    } else {
+        // Once a member has failed or was cut off, the cluster's first election only distracts.
+        let ended = election.phase.ended.filter(|_| !election.is_takeover());
+        let is_fault = |event: &&ElectionEvent| {
+            Some(event.at) > ended
+                && matches!(event.kind, Kind::StateChanged { .. } | Kind::ConnectionChanged { .. })
+        };
+        let first = ended.and_then(|_| election.events.iter().position(is_fault)).unwrap_or(0);
+        election.events[first..].iter().for_each(|event| builder.add_event(event));
+    }
     let mut rows: Vec<ElectionRow> =
         builder.fold_rounds().into_iter().map(|draft| builder.finish(draft)).collect();
-    // Repeated split votes produce more refusals than fit on the screen.
-    let refusals = rows.iter_mut().rev().filter(|row| row.is_refusal());
-    refusals.skip(MAIN_REFUSALS).for_each(|row| row.priority = row.priority.min(4));
-    let (ended, is_recent) = (election.phase.ended, election.is_recent(cx.run.now()));
-    // Prioritize the newest steps, unless an election has just ended.
-    if ended.is_none() || !is_recent {
-        let newest = rows.iter_mut().rev().take(if ended.is_none() { 2 } else { 4 });
-        newest.filter(|row| Some(row.at) > ended).for_each(|row| row.priority += PROMOTION);
-    }
+    emphasize(&mut rows, election, cx.run.now());
     rows
 }
 
@@ -94,28 +96,13 @@ impl RowBuilder<'_, '_> {
         members.map(|member| self.name(member)).collect::<Vec<_>>().join(", ")
     }
 
-    fn push(
+    pub(super) fn push(
         &mut self,
         (at, lane): (SimTime, usize),
         step: Step,
         round: Option<Round>,
     ) -> &mut Draft {
-        let style = style_of(step);
-        let row = ElectionRow {
-            at,
-            lane,
-            step,
-            sign: style.sign,
-            tint: style.tint,
-            priority: style.priority,
-            peers: Vec::new(),
-            is_answer: false,
-            ballots: Vec::new(),
-            count: 1,
-            timers: Vec::new(),
-            label: String::new(),
-            sentence: String::new(),
-        };
+        let row = new_row(at, lane, step);
         let index = self.drafts.len();
         self.drafts.push(Draft { row, round, args: Vec::new() });
         &mut self.drafts[index]
@@ -159,17 +146,16 @@ impl RowBuilder<'_, '_> {
             Kind::Won { .. } => Step::HoldsLease,
             Kind::Acknowledged { follower } => {
                 let Some(round) = self.latest_round(member) else { return };
-                return self.add_answer(
-                    at,
-                    Step::Acknowledged,
-                    round,
-                    (follower, ArrowState::Arrived),
-                );
+                let peer = (follower, ArrowState::Arrived);
+                return self.add_answer(at, Step::Acknowledged, round, peer);
             }
-            Kind::Committed { entry } => {
-                self.push((at, member), Step::Committed, None).with("index", entry);
+            Kind::Committed { entry } => return self.add_commit(event, entry),
+            Kind::Unreplicated { entry, ref key, ref unreachable } => {
+                let peers = unreachable.iter().map(|peer| (*peer, ArrowState::Lost)).collect();
+                self.add_write((at, member), Step::Unreplicated, entry, key).peers = peers;
                 return;
             }
+            Kind::Erased { ref entries } => return self.add_erasure(event, entries),
             Kind::SteppedDown { .. } if !is_raft => Step::LosesLease,
             Kind::SteppedDown { has_newer_term: true } => Step::SeesNewerTerm,
             Kind::SteppedDown { has_newer_term: false } => Step::LosesQuorum,
@@ -188,7 +174,7 @@ impl RowBuilder<'_, '_> {
         self.push((at, member), step, None);
     }
 
-    fn latest_round(&self, member: usize) -> Option<Round> {
+    pub(super) fn latest_round(&self, member: usize) -> Option<Round> {
         self.rounds.iter().map(|(round, _)| *round).rfind(|round| round.candidate == member)
     }
 
@@ -461,7 +447,11 @@ impl RowBuilder<'_, '_> {
             {
                 *state = self.request_state(round, *peer);
             }
-            if *state == ArrowState::InFlight && self.cx.run.now().since(row.at) > MAX_TRANSIT {
+            let slot = self.election.slots.get(*peer).filter(|_| !row.is_answer);
+            let is_dead =
+                slot.is_some_and(|slot| self.cx.run.sim().state(*slot) == ActorState::Crashed);
+            let is_overdue = self.cx.run.now().since(row.at) > MAX_TRANSIT;
+            if *state == ArrowState::InFlight && (is_dead || is_overdue) {
                 *state = ArrowState::Lost;
             }
         }
@@ -477,7 +467,7 @@ impl RowBuilder<'_, '_> {
         }
         let lost = row.peers.iter().filter(|(_, state)| *state == ArrowState::Lost);
         let lost = self.names(lost.map(|(peer, _)| *peer));
-        if !lost.is_empty() && !row.is_answer {
+        if !lost.is_empty() && !row.is_answer && row.step != Step::Unreplicated {
             sentences.push(ElectionText::Unreached.fill(lang, &[("names", lost)]));
         }
         if let Some((_, ticks)) = row.timers.extract_if(.., |(lane, _)| *lane == row.lane).next() {

@@ -1,6 +1,5 @@
 //! Describes what Kubernetes waits for while it has no leader.
 
-use crate::api::Kind;
 use crate::cluster::ElectionGroup;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
@@ -37,14 +36,7 @@ pub(in crate::dashboard::views) fn describe_waiting(
     };
     let requests = [
         fill(ElectionText::Reads, count(&|request| !request.is_write)),
-        fill(
-            ElectionText::Renewals,
-            count(&|request| request.is_write && request.kind == Kind::Lease),
-        ),
-        fill(
-            ElectionText::Writes,
-            count(&|request| request.is_write && request.kind != Kind::Lease),
-        ),
+        fill(ElectionText::Writes, count(&|request| request.is_write)),
     ];
     let requests = requests.into_iter().flatten().collect::<Vec<_>>().join(", ");
     if requests.is_empty() {

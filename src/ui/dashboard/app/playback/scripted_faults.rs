@@ -1,0 +1,69 @@
+//! Announces the scenario's own faults once the user has injected one, because the two add up.
+
+use crate::dashboard::app::App;
+use crate::dashboard::app::menus::action_menu::is_fault;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::page_model::Role;
+use crate::narration::number_format::compact_timestamp;
+use crate::scenario::plan::PlannedStep;
+use crate::scenario::steps::action_label;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::election::ScriptedFaultText;
+
+impl OpenScenario {
+    /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
+    pub(in crate::app) fn later_scripted_faults(&self) -> impl Iterator<Item = &PlannedStep> {
+        let mut actions = self.timeline().actions().iter().filter(|_| !self.is_unsolved);
+        let own = actions.find(|(_, action)| is_fault(action.action.word())).map(|(at, _)| at);
+        let steps = self.timeline().run().plan().steps.iter();
+        steps.filter(move |step| {
+            own.is_some_and(|own| own < step.at) && is_fault(step.action.value.word())
+        })
+    }
+}
+
+impl App {
+    /// Names the latest fault that the scenario has added to the user's, or else the next one.
+    #[doc(hidden)]
+    pub fn scripted_fault_notice(&self) -> Option<String> {
+        let session = self.ui.session.as_ref()?;
+        let past = session.later_scripted_faults().filter(|step| step.at <= session.now());
+        match past.max_by_key(|step| step.at) {
+            Some(step) => Some(self.describe_scripted_fault(ScriptedFaultText::Added, step)),
+            None => self.next_scripted_fault_notice(),
+        }
+    }
+
+    fn next_scripted_fault_notice(&self) -> Option<String> {
+        let session = self.ui.session.as_ref()?;
+        let ahead = session.later_scripted_faults().filter(|step| step.at > session.now());
+        let step = ahead.min_by_key(|step| step.at)?;
+        Some(self.describe_scripted_fault(ScriptedFaultText::Ahead, step))
+    }
+
+    fn describe_scripted_fault(&self, key: ScriptedFaultText, step: &PlannedStep) -> String {
+        let (lang, action) = (self.ui.display.lang, &step.action.value);
+        let fault = match step.note.is_empty() {
+            true => format!("{} {}", action_label(action.word(), lang), action.whom()),
+            false => step.note.clone(),
+        };
+        key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", fault)])
+    }
+
+    /// Warns of the next scripted fault. Called after the user has injected a fault.
+    pub(in crate::app) fn announce_next_scripted_fault(&mut self) {
+        if let Some(text) = self.next_scripted_fault_notice() {
+            self.ui.notify(Role::Warning, text);
+        }
+    }
+
+    /// Names the scripted fault at which playback has paused, if there is one.
+    pub(in crate::app) fn announce_current_scripted_fault(&mut self) {
+        let Some(session) = &self.ui.session else { return };
+        if session.later_scripted_faults().any(|step| step.at == session.now())
+            && let Some(text) = self.scripted_fault_notice()
+        {
+            self.ui.notify(Role::Warning, text);
+        }
+    }
+}
