@@ -67,6 +67,7 @@ function restoreScroll() {
   for (const index of open ?? []) folds[index]?.setAttribute("open", "");
   if (blocks[block]) scrollBy(0, boxOf(blocks[block]).top - offset);
   else if (location.hash === "#after-exercises") all(".alistirma").at(-1)?.nextElementSibling?.scrollIntoView();
+  else if (location.hash.startsWith("#after-")) document.getElementById(location.hash.replace("#after", "alistirma"))?.nextElementSibling?.scrollIntoView();
   // Links of release 0.2.0 name a heading above the exercises.
   else if (location.hash === encodeURI("#{{alıştırmalar|exercises}}")) all(".alistirma")[0]?.scrollIntoView();
   else document.querySelector(":target")?.scrollIntoView();

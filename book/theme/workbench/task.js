@@ -44,6 +44,7 @@ async function loadSiblings(exercise) {
 function onward(exercise) {
   const [{ id, next }, chapter] = [exercise, chapterLink(exercise)?.getAttribute("href")];
   if (!chapter) return { label: "{{Yeni arıza|Another incident}} →", href: "practice.html" };
+  if (chapterLink(exercise)?.dataset.early?.split(" ").includes(id)) return { label: "{{Bölüme devam|Continue the chapter}} →", href: `${chapter}#after-${id}` };
   const ids = siblings(exercise);
   if (next && next > id && (ids.length ? ids.includes(next) : parseInt(next) === parseInt(id))) return { label: "{{Sonraki alıştırma|Next exercise}} →", href: `#exercise=${next}` };
   return { label: "{{Bölüme devam|Continue the chapter}} →", href: `${chapter}#after-exercises` };

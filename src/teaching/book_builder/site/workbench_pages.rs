@@ -15,6 +15,7 @@ use crate::ui_texts::Lang;
 
 use super::dashboard_page::select_language;
 use crate::loading::source_loader::BookSources;
+use crate::page_html::directive_expansion::escape;
 
 /// The pages in which the workbench opens an exercise, a practice incident or an exam.
 const TASK_PAGES: [&str; 3] = ["practice.html", "exam.html", "workbench.html"];
@@ -54,11 +55,24 @@ pub(super) fn write_tasks(theme: &Path, lang: Lang) -> std::io::Result<()> {
     })
 }
 
+/// An attribute that lists the exercises after which the chapter's text continues before the next exercise.
+fn early_exercises(chapter: &str) -> String {
+    let parts: Vec<&str> = chapter.split("{{#alistirma ").skip(1).collect();
+    let early = parts.iter().rev().skip(1).filter(|part| part.contains("\n## "));
+    let ids: Vec<&str> = early.filter_map(|part| part.split("}}").next()).collect();
+    if ids.is_empty() {
+        String::new()
+    } else {
+        format!(" data-early=\"{}\"", escape(&ids.join(" ")))
+    }
+}
+
 /// Adds the scripts that a page needs, and also the workbench panel if the page has something to run.
 pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bool) -> String {
     let page = book.chapters.iter().fold(page, |page, chapter| {
         let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
-        page.replace(&link, &format!("{link} data-exercises=\"{}\"", chapter.front.exercises.len()))
+        let (count, early) = (chapter.front.exercises.len(), early_exercises(&chapter.text));
+        page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}"))
     });
     // An appendix needs the workbench only if it has commands.
     let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
