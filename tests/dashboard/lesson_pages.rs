@@ -6,14 +6,16 @@
 use prova::course::LearnerProgress;
 use prova::course::chapter::{ChapterPassage, ProseBlock, chapter_source};
 use prova::course::lesson_steps::{Lesson, LessonStep, load_lesson};
+use prova::course::notes_appendix::{NOTES_APPENDIX, notes_sections};
 use prova::course::scene_marks::parse_conditions;
 use prova::dashboard::app::{App, DisplayOptions};
 use prova::dashboard::hosting::chapter_ids;
 use prova::dashboard::key_press::parse_key_sequence;
-use prova::dashboard::page_model::Block;
+use prova::dashboard::page_model::{Block, Target};
 use prova::dashboard::scene_items::page_items;
 use prova::dashboard::screen_export::{cells, text};
 use prova::dashboard::screen_model::{Focus, Screen};
+use prova::dashboard::selectable_lines::LineSelection;
 use prova::kernel::{OrderedSet, SimTime, Span};
 use prova::texts::Lang;
 
@@ -266,6 +268,42 @@ fn every_page_of_the_course_shows_what_its_text_states() {
     let watched = crate::size::sample(&ids, 3);
     ids.iter().for_each(|id| walk_chapter(id, watched.contains(&id), &mut problems));
     assert!(problems.is_empty(), "\n{}", problems.into_iter().collect::<Vec<_>>().join("\n"));
+}
+
+#[test]
+fn every_link_of_the_appendix_shows_what_its_passage_states() {
+    let (mut problems, mut seen) = (Vec::new(), Vec::new());
+    for (number, section) in notes_sections(Lang::En).iter().enumerate() {
+        for (index, replay) in section.replays.iter().enumerate() {
+            if replay.marks.shows.is_empty() || seen.contains(&replay) {
+                continue;
+            }
+            seen.push(replay);
+            let options =
+                DisplayOptions { lang: Lang::En, size: SIZES[1], ..DisplayOptions::default() };
+            let mut app = App::new(options, LearnerProgress::default());
+            app.resume_course(Some(NOTES_APPENDIX));
+            for path in [format!("{number}"), format!("{number}/{index}")] {
+                let link = Target::Named(format!("{NOTES_APPENDIX}/{path}"));
+                app.stand(Focus::Main, &LineSelection::On(link));
+                keys(&mut app, "enter");
+            }
+            let name = format!("{}: {} {}", section.heading, replay.scenario, replay.at);
+            for (columns, rows) in SIZES {
+                app.resize(columns, rows);
+                let unmet = unmet_conditions(&app.screen(), &replay.marks.shows);
+                problems.extend(unmet.iter().map(|problem| format!("{name}: {problem}")));
+            }
+            let page = format!("notes-{number:02}-{index}");
+            write_page(&page, &app.screen(), &[]);
+        }
+    }
+    assert!(
+        seen.len() > 30 && problems.is_empty(),
+        "{} links\n{}",
+        seen.len(),
+        problems.join("\n")
+    );
 }
 
 /// The text of the highlighted passage in the lesson notes.

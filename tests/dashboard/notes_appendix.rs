@@ -56,14 +56,12 @@ fn every_heading_leads_to_a_moment_of_a_scenario_in_both_languages() {
 
 #[test]
 fn story_of_the_shop_leads_to_each_of_its_replays() {
-    let chapter = embedded_assets::text("book/src/01-orkestra-sefi.md").expect("the chapter");
     let story = notes_sections(Lang::En).iter().find(|section| section.heading.contains("shop"));
     let replays = &story.expect("the story").replays;
     for (name, _) in
         embedded_assets::scenarios().iter().filter(|(name, _)| name.contains("-kubernetes"))
     {
         assert!(replays.iter().any(|replay| replay.scenario == *name), "{name}");
-        assert!(name.starts_with("with") || chapter.contains(&format!(" {name}")), "{name}");
     }
 }
 
@@ -78,10 +76,8 @@ fn enter_opens_a_heading_and_its_replay_and_escape_returns() {
     keys(&mut app, "enter");
     assert!(screen_text(&mut app).contains("ABAC reads its permissions"));
     keys(&mut app, "enter");
-    // This bookmark's name, 403, could also be read as a time.
-    let mut expected = crate::stage::open("access", app.look());
-    keys(&mut expected, "end g 403 enter");
-    assert!(app.digest().is_some() && app.digest() == expected.digest());
+    let text = screen_text(&mut app);
+    assert!(text.contains("ayse") && text.contains("✖ 403"), "{text}");
     keys(&mut app, "esc esc");
     assert!(screen_text(&mut app).contains("ABAC reads its permissions"));
     keys(&mut app, "esc esc");

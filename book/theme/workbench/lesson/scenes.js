@@ -70,6 +70,9 @@ function describe(node) {
     const { spec, at, actions } = figureOf(node);
     return { ...spec, at, actions };
   }
+  // A correction shows the chapter's first moment of its run, or else the whole run.
+  const moment = node.matches(".duzeltme") && scenes.find((own) => own.matches(".an") && own.dataset.run === node.dataset.run);
+  if (moment) return describe(moment);
   const { run: scenario = "", at, view, shows: conditions, a, adim, son } = node.dataset;
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
   const seed = node.dataset.seed ? Number(node.dataset.seed) : undefined;

@@ -4,12 +4,13 @@ use std::fmt::Write as _;
 
 use crate::course::course_note_corrections::{ClaimAccuracy, Correction};
 use crate::course::exercise_schema::parse;
+use crate::course::notes_appendix::passage_anchor;
 use crate::dashboard::default_key_bindings::BINDINGS;
 use crate::dashboard::views::VIEWS;
 use crate::ui_texts::book_listings::ListingText;
 use crate::ui_texts::book_pages::BookPageText;
 pub use crate::ui_texts::escaping::escape_xml as escape;
-use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
+use crate::ui_texts::{Key as _, Lang};
 
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
 use super::quiz_html::render_localized_question;
@@ -195,7 +196,7 @@ pub fn add_glossary_anchors(glossary: &str) -> String {
 fn render_bookmark_badge(args: &[String], book: &BookSources) -> String {
     let [scenario, bookmark, ..] = args else { return String::new() };
     // Other pages link to this anchor.
-    let anchor = fold_case_and_diacritics(&format!("{scenario}-{bookmark}")).replace(' ', "-");
+    let anchor = passage_anchor(scenario, bookmark);
     let target = book.played.moments.get(&(scenario.clone(), bookmark.clone()));
     let (lang, bookmark) = (book.lang, escape(&bookmark_name(book.lang, bookmark)));
     let label = if let Some((stage, sample)) = target {
@@ -245,13 +246,15 @@ fn render_correction(id: &str, book: &BookSources) -> String {
             [BookPageText::Noted, BookPageText::WhyPlausible, BookPageText::Truth]
         }
     };
-    let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\">");
+    let run = Some(&correction.scenario).filter(|name| !name.is_empty());
+    // The workbench shows this run beside the correction.
+    let scene = run.map(|name| format!(" data-run=\"{}\"", escape(name))).unwrap_or_default();
+    let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\"{scene}>");
     for (head, text) in
         [(note_label, &correction.claim), (reason, &correction.natural), (truth, &correction.truth)]
     {
         let _ = write!(out, "<p><b>{}</b> {}</p>", localize(head), escape(text));
     }
-    let run = Some(&correction.scenario).filter(|name| !name.is_empty());
     let run = run.map(|name| {
         format!("{} <code>prova run {}</code>", localize(BookPageText::TryIt), escape(name))
     });

@@ -3,14 +3,19 @@
 use std::sync::{LazyLock, OnceLock};
 
 use prova_book::{CORRECTIONS, STAGES};
+use pulldown_cmark::{Event, Parser, Tag};
 
+use crate::kernel::OrderedMap;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::simulation_texts::{Lang, fold_case_and_diacritics};
 
 use super::course_note_corrections::{self, Correction};
 use super::embedded_assets;
 use super::ron_loader::RonLoader;
+use crate::lessons::directive_parser::parse_all_directives;
+use crate::lessons::lesson_steps::{LessonStep, WatchStep, load_lesson};
 use crate::lessons::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks};
+use crate::lessons::scene_marks::SceneMarks;
 
 /// The appendix's file name, which `--lesson` takes.
 pub const NOTES_APPENDIX: &str = "ek-notlar";
@@ -32,8 +37,8 @@ pub struct Replay {
     pub scenario: String,
     /// A bookmark or a time. Empty for the beginning.
     pub at: String,
-    /// The dashboard view that the chapter specifies for this moment.
-    pub view: Option<String>,
+    /// The view, seed and frame that the chapter specifies for this moment.
+    pub marks: SceneMarks,
 }
 
 /// The sections of the appendix, in order.
@@ -52,20 +57,29 @@ pub fn notes_sections(lang: Lang) -> &'static [NotesSection] {
 fn parse_section(text: &str, corrections: &[Correction]) -> NotesSection {
     let (heading, body) = text.split_once('\n').unwrap_or((text, ""));
     let (marks, heading) = heading.split_once(' ').unwrap_or_default();
-    let between = |open: &'static str, close: char| {
-        body.split(open).skip(1).filter_map(move |rest| rest.split(close).next())
-    };
-    let ids = between("{{#duzeltmeler ", '}').flat_map(str::split_whitespace);
+    let (mut ids, mut figures) = (Vec::new(), Vec::new());
+    for directive in parse_all_directives(body) {
+        match directive.word {
+            "duzeltmeler" => ids.extend(directive.args.split_whitespace()),
+            "cizim" | "sekil" => figures.push(format!("#{}-{}", directive.word, directive.args)),
+            _ => {}
+        }
+    }
+    let find_correction = |id: &str| corrections.iter().find(|entry| entry.id == id);
     let corrections: Vec<Correction> =
-        ids.filter_map(|id| corrections.iter().find(|entry| entry.id == id)).cloned().collect();
-    let figures = between("{{#cizim ", '}').map(|id| format!("#cizim-{id}"));
-    let figures = figures.chain(between("{{#sekil ", '}').map(|id| format!("#sekil-{id}")));
+        ids.into_iter().filter_map(find_correction).cloned().collect();
     let from_start = |name: &str| Replay { scenario: name.to_owned(), ..Replay::default() };
-    let mut replays: Vec<Replay> = between("](", ')').filter_map(resolve_link).collect();
-    let others = between("`prova run ", '`')
-        .map(from_start)
-        .chain(figures.filter_map(|link| resolve_link(&link)));
-    for replay in others.chain(corrections.iter().map(|entry| from_start(&entry.scenario))) {
+    let (mut replays, mut others) = (Vec::<Replay>::new(), Vec::new());
+    for event in Parser::new(body) {
+        if let Event::Start(Tag::Link { dest_url, .. }) = &event {
+            replays.extend(resolve_link(dest_url));
+        } else if let Event::Code(command) = &event {
+            others.extend(command.strip_prefix("prova run ").map(from_start));
+        }
+    }
+    others.extend(figures.iter().filter_map(|link| resolve_link(link)));
+    others.extend(corrections.iter().map(|entry| from_start(&entry.scenario)));
+    for replay in others {
         if !replay.scenario.is_empty()
             && replays.iter().all(|other| other.scenario != replay.scenario)
         {
@@ -86,47 +100,54 @@ pub fn resolve_link(link: &str) -> Option<Replay> {
     static SPECS: LazyLock<Vec<(String, SyntaxNode)>> = LazyLock::new(|| parse_ron_files(&STAGES));
     let (page, anchor) = link.split_once('#')?;
     let (kind, id) = anchor.split_once('-')?;
-    let chapter = embedded_assets::text(&format!("book/src/{page}")).unwrap_or_default();
-    let directives =
-        |name: &'static str| chapter.split(name).skip(1).filter_map(|rest| rest.split("}}").next());
-    let view_of = |args: &str| Some(args.split_once("view=")?.1.split(' ').next()?.to_owned());
-    let field = |spec: &SyntaxNode, key: &str| Some(spec.get(key)?.text()?.to_owned());
-    let find_spec = |list: &str, id: &str| {
-        // Ids are unique only within a chapter, whose number also names its stage file.
-        let files =
-            SPECS.iter().filter(|(name, _)| name.starts_with(page.get(..2).unwrap_or_default()));
-        let mut specs = files.filter_map(|(_, file)| file.get(list)).flat_map(SyntaxNode::items);
-        specs.find(|spec| field(spec, "id").as_deref() == Some(id))
-    };
-    let scene_view = |scenario: &str| {
-        directives("{{#sahne ").find_map(|args| {
-            let spec = find_spec("stages", args.split(' ').next()?)?;
-            view_of(args).filter(|_| field(spec, "run").as_deref() == Some(scenario))
-        })
-    };
-    let (spec, time) = match kind {
-        "sahne" => (find_spec("stages", id)?, "from"),
-        "sekil" => (find_spec("figures", id)?, "from"),
-        "cizim" => (find_spec("drawings", id)?, "at"),
+    let (list, time) = match kind {
+        "sahne" => ("stages", "from"),
+        "sekil" => ("figures", "from"),
+        "cizim" => ("drawings", "at"),
         "an" => {
-            return directives("{{#an ").find_map(|args| {
-                let (scenario, rest) = args.split_once(" \"")?;
-                let (at, rest) = rest.split_once('"')?;
-                let name = fold_case_and_diacritics(&format!("{scenario}-{at}")).replace(' ', "-");
-                (name == id).then(|| Replay {
-                    view: view_of(rest).or_else(|| scene_view(scenario)),
-                    scenario: scenario.to_owned(),
-                    at: at.to_owned(),
+            let mut passages = scenes_of(page).iter().filter(|scene| scene.from.is_none());
+            return passages.find_map(|WatchStep { scenario, to, marks, .. }| {
+                let at = to.clone()?;
+                (passage_anchor(scenario, &at) == id).then(|| Replay {
+                    scenario: scenario.clone(),
+                    at,
+                    marks: marks.clone(),
                 })
             });
         }
         _ => return None,
     };
+    let field = |spec: &SyntaxNode, key: &str| Some(spec.get(key)?.text()?.to_owned());
+    // Ids are unique only within a chapter, whose number also names its stage file.
+    let files =
+        SPECS.iter().filter(|(name, _)| name.starts_with(page.get(..2).unwrap_or_default()));
+    let mut specs = files.filter_map(|(_, file)| file.get(list)).flat_map(SyntaxNode::items);
+    let spec = specs.find(|spec| field(spec, "id").as_deref() == Some(id))?;
     let scenario = field(spec, "run")?;
-    Some(Replay {
-        view: scene_view(&scenario),
-        at: field(spec, time).unwrap_or_default(),
-        scenario,
+    let stage =
+        scenes_of(page).iter().find(|scene| scene.scenario == scenario && scene.from.is_some());
+    let view = stage.and_then(|stage| stage.marks.view.clone());
+    let at = field(spec, time).unwrap_or_default();
+    Some(Replay { scenario, at, marks: SceneMarks { view, ..SceneMarks::default() } })
+}
+
+/// The part of a passage's anchor on the site that follows `an-`.
+pub fn passage_anchor(scenario: &str, bookmark: &str) -> String {
+    fold_case_and_diacritics(&format!("{scenario}-{bookmark}")).replace(' ', "-")
+}
+
+/// The scenes of a chapter as its lesson plays them. They are cached, because many links share a chapter.
+fn scenes_of(page: &str) -> &'static [WatchStep] {
+    static SCENES: LazyLock<OrderedMap<String, OnceLock<Vec<WatchStep>>>> = LazyLock::new(|| {
+        embedded_assets::chapter_paths().into_iter().map(|path| (path, OnceLock::new())).collect()
+    });
+    let Some(scenes) = SCENES.get(&format!("book/src/{page}")) else { return &[] };
+    scenes.get_or_init(|| {
+        let lesson = load_lesson(page.trim_end_matches(".md"), Lang::Tr).and_then(Result::ok);
+        let steps = lesson.into_iter().flat_map(|lesson| lesson.steps);
+        steps
+            .filter_map(|step| if let LessonStep::Watch(scene) = step { Some(scene) } else { None })
+            .collect()
     })
 }
 

@@ -119,16 +119,19 @@ impl App {
         }
     }
 
-    fn open_replay(&mut self, replay: &Replay) -> Result<(), String> {
-        self.open(load_builtin_scenario(&replay.scenario, self.ui.display.lang)?)?;
-        self.ui
-            .session
-            .iter_mut()
-            .for_each(|session| session.show_scene_view(replay.view.as_deref()));
-        if replay.at.is_empty() {
+    /// Opens the run at the frame at which the lesson stops for the same passage.
+    fn open_replay(&mut self, Replay { scenario, at, marks }: &Replay) -> Result<(), String> {
+        let lang = self.ui.display.lang;
+        self.open(load_builtin_scenario(scenario, lang)?.with_seed(marks.seed))?;
+        let Some(session) = &mut self.ui.session else { return Ok(()) };
+        session.show_scene_view(marks.view.as_deref());
+        if at.is_empty() {
             self.go_to_start_of_notes();
             return Ok(());
         }
-        self.go(&replay.at)
+        let bookmark = session.explore_to_time(Some(at));
+        let frame = session.find_frame(bookmark, marks, lang)?;
+        session.go_to_time(frame);
+        Ok(())
     }
 }
