@@ -153,24 +153,83 @@ fn stored_position_follows_its_anchor() {
     }
 }
 
+/// What a stored anchor calls this step, if it is a scene.
+fn scene_key(step: &LessonStep) -> Option<String> {
+    let key = if let LessonStep::Watch(watch) = step {
+        format!("watch:{}:{}", watch.scenario, watch.to.as_ref()?)
+    } else {
+        let (scenario, bookmark, _) = step.scene()?;
+        format!("kubectl:{scenario}:{}", bookmark?)
+    };
+    Some(key.replace(' ', "_"))
+}
+
 #[test]
-fn position_of_release_0_4_0_leads_to_its_passage() {
+fn stored_position_of_every_release_leads_to_its_passage() {
     const NO_STEP: usize = 999;
-    let (table, mut lost) = (include_str!("../compatibility/0.4.0/lesson-anchors.txt"), Vec::new());
-    for (id, anchors) in table.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
-        let lesson = load_lesson(id, Lang::En).expect(id).expect(id);
-        for anchor in anchors.lines() {
-            let index = stored_step(id, &format!("step: {NO_STEP}, step_anchor: \"{anchor}\""));
-            let step = format!("{:?} {:?}", lesson.headings.get(&index), lesson.steps.get(index));
-            let (key, stems) = anchor.split_once(' ').unwrap_or((anchor, ""));
-            let has_name = key.split(':').skip(1).all(|name| step.replace(' ', "_").contains(name));
-            let found = stems.split(' ').filter(|stem| step.to_lowercase().contains(stem)).count();
-            let has_words = !stems.is_empty() && found * 2 >= stems.split(' ').count();
-            // The text of a scene may have moved to a page with another bookmark.
-            if index == NO_STEP || !(has_words || key != "read" && has_name) {
-                lost.push(format!("{id}: {anchor} leads to {index}"));
+    const NO_LONGER_IN_THE_CHAPTER: [&str; 3] = [
+        "exercise:02-a-kendi-kumen",
+        "exercise:03-b-suc-ortagi-yok",
+        "exercise:10-d-diskteki-parola",
+    ];
+    // The few passages that really moved. Every other scene must keep its scenario and its bookmark.
+    let moved = include_str!("../../src/teaching/course/lessons/moved-passages.txt");
+    let moved: Vec<(&str, &str)> =
+        moved.lines().filter_map(|line| line.split_once(" -> ")).collect();
+    let tables = [
+        ("0.2.0", include_str!("../../src/teaching/course/lessons/lesson-steps-0.2.0.txt")),
+        ("0.4.0", include_str!("../compatibility/0.4.0/lesson-anchors.txt")),
+        ("0.5.0", include_str!("../compatibility/0.5.0/lesson-anchors.txt")),
+    ];
+    let mut lost = Vec::new();
+    for (release, table) in tables {
+        for (id, anchors) in table.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
+            let lesson = load_lesson(id, Lang::En).expect(id).expect(id);
+            for (number, stored) in anchors.lines().enumerate() {
+                let index = match release {
+                    // This release stored only the number. What is gone leads to its successor.
+                    "0.2.0"
+                        if stored.starts_with("read")
+                            || NO_LONGER_IN_THE_CHAPTER.contains(&stored) =>
+                    {
+                        continue;
+                    }
+                    "0.2.0" => stored_step(id, &format!("step: {number}")),
+                    _ => stored_step(id, &format!("step: {NO_STEP}, step_anchor: \"{stored}\"")),
+                };
+                let listed = moved
+                    .iter()
+                    .find(|(old, _)| format!("{stored} ").starts_with(&format!("{old} ")));
+                let anchor = listed.map_or(stored, |(_, new)| new);
+                let (key, stems) = anchor.split_once(' ').unwrap_or((anchor, ""));
+                let step = lesson.steps.get(index);
+                let text = format!("{:?} {step:?}", lesson.headings.get(&index));
+                let found =
+                    stems.split(' ').filter(|stem| text.to_lowercase().contains(stem)).count();
+                let is_right = match key.split(':').next() {
+                    Some("watch" | "kubectl") => step.and_then(scene_key).as_deref() == Some(key),
+                    Some("read") => found * 2 >= stems.split(' ').count(),
+                    _ => key.split(':').skip(1).all(|name| text.contains(name)),
+                };
+                if step.is_none() || !is_right {
+                    lost.push(format!("{release} {id}: {stored} leads to {index}"));
+                }
             }
         }
     }
     assert!(lost.is_empty(), "\n{}", lost.join("\n"));
+}
+
+#[test]
+fn first_chapter_plays_the_shop_after_its_first_exercise() {
+    let steps = steps("01-orkestra-sefi", Lang::Tr);
+    let exercise =
+        steps.iter().position(|step| matches!(step, LessonStep::Exercise(_))).expect("one");
+    assert!(format!("{:?}", steps[exercise - 1]).contains("kubectl apply -f web.yaml"));
+    let story: Vec<&str> =
+        steps[exercise + 1..].iter().map_while(|step| Some(step.scene()?.0)).collect();
+    assert_eq!(
+        story,
+        ["before-kubernetes", "before-kubernetes", "with-kubernetes", "before-kubernetes-two"]
+    );
 }

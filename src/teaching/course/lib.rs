@@ -55,6 +55,8 @@ pub use exercises::{exercise_revision, incident_journal, typed_answers};
 pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 #[doc(hidden)]
 pub use grader::{grading_seeds, grading_texts};
+#[doc(hidden)]
+pub use lessons::lesson_positions::former_bookmarks;
 pub use lessons::{chapter, quiz};
 #[doc(hidden)]
 pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};

@@ -1,5 +1,7 @@
 //! The HTML attributes that the workbench uses to find the scenes, exercises and questions on a page.
 
+use crate::course::former_bookmarks;
+use crate::course::notes_appendix::passage_anchor;
 use crate::course::quiz::QuizKind;
 use crate::course::scene_marks::SceneMarks;
 
@@ -37,6 +39,15 @@ pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookS
         if let Some(end) = html.find('>') {
             html.insert_str(end, &format!(" {name}=\"{}\"", escape(value)));
         }
+    }
+    // Links of earlier releases name the bookmark that a passage had then.
+    for (scenario, bookmark) in
+        former_bookmarks(arg(0), arg(1)).iter().filter(|_| directive.word == "an")
+    {
+        html.insert_str(
+            0,
+            &format!("<div id=\"an-{}\"></div>", passage_anchor(scenario, bookmark)),
+        );
     }
     html
 }

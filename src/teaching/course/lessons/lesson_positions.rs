@@ -2,7 +2,8 @@
 //!
 //! A step's number is saved with an anchor that identifies the step by content: its kind and name, and the
 //! longest words at the start of its English text. Release 0.2.0 saved only the number, so the anchors for
-//! its steps are looked up in a table. Release 0.1.0 saved no step numbers.
+//! its steps are looked up in a table. Release 0.1.0 saved no step numbers. A passage that was rewritten or
+//! moved to another bookmark is listed in `moved-passages.txt`.
 
 use std::cmp::Reverse;
 use std::sync::OnceLock;
@@ -15,6 +16,7 @@ use super::markdown_to_blocks::TextBlock;
 use crate::assets::embedded_assets::{chapter_paths, is_by_teacher};
 
 const RELEASED_ANCHORS: &str = include_str!("lesson-steps-0.2.0.txt");
+const MOVED_PASSAGES: &str = include_str!("moved-passages.txt");
 const OPENING_WORDS: usize = 30;
 const ANCHOR_WORDS: usize = 10;
 const STEM_BYTES: usize = 6;
@@ -71,7 +73,8 @@ impl StepWords {
 
     fn score(&self, anchor: &str) -> usize {
         let mut parts = anchor.split(' ');
-        let weight = if self.key == "read" { 1 } else { MIN_SCORE };
+        // A step with the anchor's name wins even against one that took over all its words.
+        let weight = if self.key == "read" { 1 } else { ANCHOR_WORDS + 1 };
         usize::from(parts.next() == Some(&self.key)) * weight
             + parts.filter(|stem| self.words.iter().any(|word| word.starts_with(stem))).count()
     }
@@ -108,10 +111,26 @@ pub(crate) fn anchor(chapter: &str, step: usize) -> Option<String> {
     (step > 0).then(|| steps_of(chapter))??.get(step).map(StepWords::anchor)
 }
 
+/// Pairs of the start of an earlier anchor and the anchor that replaces it.
+fn moved_passages() -> impl Iterator<Item = (&'static str, &'static str)> {
+    MOVED_PASSAGES.lines().filter_map(|line| line.split_once(" -> "))
+}
+
+/// The scenarios and bookmarks under which earlier releases showed the scene at this bookmark.
+pub fn former_bookmarks(scenario: &str, bookmark: &str) -> Vec<(&'static str, String)> {
+    let key = format!("watch:{scenario}:{}", bookmark.replace(' ', "_"));
+    let former = moved_passages().filter(|(_, new)| *new == key);
+    let former = former.filter_map(|(old, _)| old.strip_prefix("watch:")?.split_once(':'));
+    former.map(|(scenario, bookmark)| (scenario, bookmark.replace('_', " "))).collect()
+}
+
 /// The current number of a step that was stored with an earlier version of the chapter.
 pub(crate) fn locate(chapter: &str, step: usize, anchor: Option<&str>) -> usize {
     let Some(steps) = (step > 0).then(|| steps_of(chapter)).flatten() else { return step };
     let find = |anchor: &str| {
+        let is_moved =
+            |(old, _): &(&str, &str)| format!("{anchor} ").starts_with(&format!("{old} "));
+        let anchor = moved_passages().find(is_moved).map_or(anchor, |(_, new)| new);
         let scores = steps.iter().map(|words| words.score(anchor)).enumerate();
         let (index, score) =
             scores.max_by_key(|(index, score)| (*score, Reverse(index.abs_diff(step))))?;
