@@ -3,7 +3,7 @@
 use prova::api::Kind;
 use prova::dashboard::app::{App, DisplayOptions};
 use prova::dashboard::page_model::{SizeTier, Target};
-use prova::dashboard::picture::LayerKind;
+use prova::dashboard::picture::{LayerKind, NodeView, ReportedStatus};
 use prova::dashboard::view_context::{TextFilter, ViewContext};
 use prova::dashboard::views::figure_models::cluster_model;
 use prova::kernel::SimTime;
@@ -220,4 +220,44 @@ fn screens_state_only_what_holds_in_the_run() {
     }
     let text = screen_after(&mut open("leader-election", wide()), "g 70s enter down enter");
     assert!(text.contains("etcd-3") && !text.contains("Latest Events"), "{text}");
+}
+
+/// The map's model of a node at the dashboard's cursor.
+fn drawn_node(app: &App, name: &str) -> NodeView {
+    let cluster =
+        cluster_model(&app.visible_state().expect("a run"), LayerKind::Machines).expect("a map");
+    cluster.nodes().find(|node| node.name == name).expect(name).clone()
+}
+
+#[test]
+fn countdown_to_unknown_ends_when_the_node_is_marked() {
+    for (seed, grace) in [(1, "50s"), (2, "50s"), (3, "22s")] {
+        let scenario = format!(
+            r#"(title: "t", seed: {seed}, until: "3m", steps: [(at: "60s", do: crash(node("n2")))],
+                cluster: (nodes: [(name: "n", count: 2)], settings: {{"node-monitor-grace-period": "{grace}"}}))"#
+        );
+        let mut app = open_text(&scenario, wide());
+        keys(&mut app, "g 61s enter");
+        let due =
+            61_000 + drawn_node(&app, "n2").time_until_unknown().expect("a countdown").as_millis();
+        for (at, status) in
+            [(due - 100, ReportedStatus::Ready), (due + 100, ReportedStatus::Unknown)]
+        {
+            keys(&mut app, &format!("g {at}ms enter"));
+            assert_eq!(drawn_node(&app, "n2").belief, status, "seed {seed} at {at} ms");
+        }
+    }
+}
+
+#[test]
+fn drained_machine_that_goes_off_is_not_drawn_as_a_failure() {
+    let text = screen_after(&mut open("maintenance", wide()), "g 140s enter");
+    assert!(
+        text.contains("n2 was shut down") && !text.contains("→ Unknown") && !text.contains("▀▄ ▄▀"),
+        "{text}"
+    );
+    let cordoned_later = r#"(title: "t", until: "3m", cluster: (nodes: [(name: "n", count: 2)]),
+        steps: [(at: "60s", do: crash(node("n2"))), (at: "70s", do: cordon("n2"))])"#;
+    let text = screen_after(&mut open_text(cordoned_later, wide()), "g 80s enter");
+    assert!(text.contains("n2 is dead"), "{text}");
 }

@@ -83,3 +83,18 @@ fn the_review_of_four_commands_fits_a_small_terminal() {
         assert!(screen.contains(expected), "{expected}:\n{screen}");
     }
 }
+
+#[test]
+fn route_through_an_ingress_includes_its_backend() {
+    use prova::dashboard::picture::LayerKind;
+    use prova::dashboard::views::figure_models::cluster_model;
+
+    let request = Request::new(Some("config"), 2, 7);
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+    app.sit(&request.id()).expect("an incident");
+    save(&mut app, &request.id(), &practice::repair_script(&request).expect("a repair"), 0);
+    let cx = app.visible_state().expect("a run");
+    let cluster = cluster_model(&cx, LayerKind::Machines).expect("a map");
+    let hops = &cluster.routes[0].hops;
+    assert!(hops.len() == 4 && hops[1].0.ends_with("storefront"), "{hops:?}");
+}

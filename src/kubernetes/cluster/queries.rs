@@ -170,6 +170,14 @@ impl Cluster {
         Some(manager.config().node_lifecycle.monitor_grace_period)
     }
 
+    /// The time of the node lifecycle controller's next check and its period, if a controller manager is
+    /// active.
+    #[doc(hidden)]
+    pub fn next_node_check(&self) -> Option<(SimTime, Span)> {
+        let working = self.controllers.iter().find(|manager| manager.works())?;
+        working.next_tick("node-lifecycle-controller")
+    }
+
     /// The time of the next HorizontalPodAutoscaler sync, if a controller manager is active.
     pub fn next_scaling(&self, now: SimTime) -> Option<SimTime> {
         let working = self.controllers.iter().find(|manager| manager.works())?;

@@ -52,6 +52,8 @@ pub struct ControllerManager {
     /// For each built-in kind, a bitmask of the controllers that watch it.
     listeners: Arc<[u64]>,
     ticks: Vec<Timer>,
+    /// When each timer in `ticks` is due.
+    tick_times: Vec<Option<SimTime>>,
     wake: DeadlineTimer,
     restart: Timer,
     running: bool,
@@ -96,6 +98,7 @@ impl ControllerManager {
             listeners: Kind::ALL.into_iter().map(listeners).collect(),
             runners,
             ticks: vec![Timer::default(); CONTROLLERS.len()],
+            tick_times: vec![None; CONTROLLERS.len()],
             wake: DeadlineTimer::default(),
             restart: Timer::default(),
             running: false,
@@ -183,6 +186,13 @@ impl ControllerManager {
     /// Returns the time at which the given controller next has work to do, if that time is known.
     pub fn next_look(&self, name: &str, now: SimTime) -> Option<SimTime> {
         self.runners.iter().find(|runner| runner.name() == name)?.next_due(now)
+    }
+
+    /// The time of a periodic controller's next check, and its period.
+    #[doc(hidden)]
+    pub fn next_tick(&self, name: &str) -> Option<(SimTime, Span)> {
+        let controller = self.runners.iter().position(|runner| runner.name() == name)?;
+        self.tick_times[controller].zip(self.runners[controller].period(&self.config))
     }
 
     pub const fn config(&self) -> &Config {
@@ -284,6 +294,7 @@ impl ControllerManager {
     fn schedule_tick(&mut self, cx: &mut Cx<'_>, controller: usize) {
         let Some(period) = self.runners[controller].period(&self.config) else { return };
         let number = to_controller_id(controller);
+        self.tick_times[controller] = Some(cx.now() + period);
         self.ticks[controller].arm(cx, period, |ticket| {
             timer_msg(ControllersTimer::Tick { controller: number, ticket })
         });

@@ -11,9 +11,9 @@ crate::texts! {
 
 crate::texts! {
     pub enum ScalingHeadline {
-        Grows { tr: "{metric} hedefi aştı: ölçekleyici {from} yerine {to} pod istiyor.", en: "{metric} is above target: the autoscaler wants {to} pod(s), not {from}." },
-        Shrinks { tr: "{metric} hedefin altında: ölçekleyici {from} yerine {to} pod istiyor.", en: "{metric} is below target: the autoscaler wants {to} pod(s), not {from}." },
-        Rescaled { tr: "Ölçekleyici {from} yerine {to} pod istiyor.", en: "The autoscaler wants {to} pod(s), not {from}." },
+        Grows { tr: "{metric} hedefi aştı: ölçekleyici pod sayısını artırdı ({from} → {to}).", en: "{metric} rose above target: scaled up from {from} to {to} pod(s)." },
+        Shrinks { tr: "{metric} hedefin altında: ölçekleyici pod sayısını azalttı ({from} → {to}).", en: "{metric} fell below target: scaled down from {from} to {to} pod(s)." },
+        Rescaled { tr: "Ölçekleyici pod sayısını değiştirdi ({from} → {to}).", en: "The autoscaler scaled from {from} to {to} pod(s)." },
         Enough { tr: "Bu yük için {to} pod yetiyor.", en: "{to} pod(s) (is|are) enough for this load." },
         WaitsToShrink { tr: "Daha az pod yeterli, ama ölçekleyici küçültmeden önce bekliyor.", en: "Fewer pods would do, but the autoscaler waits to scale down." },
         WaitsToGrow { tr: "Daha çok pod gerekiyor, ama ölçekleyici büyütmeden önce bekliyor.", en: "More pods are needed, but the autoscaler waits to scale up." },

@@ -54,7 +54,8 @@ pub(super) fn draw_reported_status(
     node: &NodeView,
     rect: Rect,
 ) {
-    let is_healthy = node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
+    let is_healthy = node.is_retired()
+        || node.belief == ReportedStatus::Ready && !node.is_late() && !is_down(node);
     let (lang, is_slim, rect) = (canvas.lang, rect.is_slim(), rect.inset(8));
     canvas.open_group(if is_healthy { StatusColor::Plain } else { StatusColor::Warning }, None);
     let (status, at) = (status_text(canvas, node), (rect.center_x(), rect.y + 13));
@@ -108,7 +109,11 @@ pub(super) fn draw_uplink(
     let is_silent = is_down(node)
         || matches!(node.fault, Some(MachineFault::KubeletDead | MachineFault::KubeletFrozen));
     let is_cut = node.fault == Some(MachineFault::Cut);
-    let tone = if is_cut || is_silent { StatusColor::Warning } else { StatusColor::Plain };
+    let tone = match is_cut || is_silent {
+        _ if node.is_retired() => StatusColor::Off,
+        true => StatusColor::Warning,
+        false => StatusColor::Plain,
+    };
     canvas.open_group(
         tone,
         (!is_down(node)).then(|| fault_controls::uplink_toggle(canvas, cx, node)),
@@ -144,12 +149,13 @@ pub(super) fn footer_height(note: &str, machine: Rect) -> i32 {
 /// not fit.
 pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, note: &str) {
     let tone = match node.fault {
+        _ if node.is_retired() => StatusColor::Off,
         _ if is_down(node) => StatusColor::Lost,
         _ if note.is_empty() => StatusColor::Plain,
         Some(_) | None => StatusColor::Warning,
     };
     canvas.open_group(tone, Some(fault_controls::node_toggle(canvas, node)));
-    canvas.draw_rect(if tone == StatusColor::Lost { "box" } else { "card" }, rect);
+    canvas.draw_rect(if is_down(node) { "box" } else { "card" }, rect);
     let (x, y) = (rect.right() - 19, rect.y + 15);
     if rect.is_slim() {
         canvas.draw_text("m s", (rect.center_x(), rect.y + 19), rect.w - 4, &node.name);
@@ -176,7 +182,7 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
 
 /// Crosses out a machine that is down, if there is room. `rect` must contain no text.
 pub(super) fn draw_down_marker(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect) {
-    if is_down(node) && rect.h >= 20 {
+    if is_down(node) && !node.is_retired() && rect.h >= 20 {
         canvas.open_group(StatusColor::Lost, None);
         canvas.draw_cross("strike", (rect.center_x(), rect.y + rect.h / 2), rect.h / 2 - 3);
         canvas.close_group();

@@ -216,7 +216,8 @@ pub struct NodeView {
     /// The time since the last heartbeat. `None` before the first one, and for healthy nodes in a large
     /// cluster.
     pub beat: Option<Span>,
-    /// The node monitor grace period.
+    /// How long after the last heartbeat the node is marked `Unknown`: the node monitor grace period, and
+    /// the waits for the controller's periodic checks.
     pub grace: Span,
     /// Whether the node lifecycle controller runs and can write the node's status.
     #[doc(hidden)]
@@ -249,25 +250,31 @@ impl NodeView {
             .map(|fault| if self.was_shut_down { PictureLabel::ShutDown } else { fault.label() })
     }
 
+    /// Whether the machine was shut down on purpose and took no pod with it, which is not a failure.
+    #[doc(hidden)]
+    pub fn is_retired(&self) -> bool {
+        self.was_shut_down && self.pods.is_empty()
+    }
+
     /// Whether a heartbeat is overdue or the node is `Unknown`.
     pub fn is_late(&self) -> bool {
         self.belief == ReportedStatus::Unknown
             || self.beat.is_some_and(|beat| beat > HEARTBEAT_OVERDUE_AFTER)
     }
 
-    /// The remaining grace period, or `None` if it has expired or its expiry would have no effect.
+    /// The time until the node is marked `Unknown`, or `None` if that has happened or would have no effect.
     #[doc(hidden)]
     pub fn time_until_unknown(&self) -> Option<Span> {
-        let rest = self.grace.saturating_sub(self.beat?);
+        let rest = self.grace.saturating_sub(self.beat.filter(|_| !self.is_retired())?);
         (self.is_monitored && self.belief != ReportedStatus::Unknown && !rest.is_zero())
             .then_some(rest)
     }
 
-    /// The remaining fraction of the grace period, in thousandths.
+    /// The remaining fraction of the time until `Unknown`, in thousandths.
     pub fn left(&self) -> u64 {
-        let grace = self.grace.as_nanos().max(1);
-        let beat = self.beat.map_or(grace, Span::as_nanos).min(grace);
-        (grace - beat).saturating_mul(1_000) / grace
+        let total = self.grace.as_nanos().max(1);
+        let beat = self.beat.map_or(total, Span::as_nanos).min(total);
+        (total - beat).saturating_mul(1_000) / total
     }
 }
 

@@ -59,6 +59,7 @@ fn render_word(word: &str) -> Option<[String; 3]> {
 pub(super) fn draw_large_status(canvas: &mut PictureCanvas<'_>, rect: CellRect, node: &NodeView) {
     let has_pod_in = |state: PodDisplayState| node.pods.iter().any(|pod| pod.look == state);
     let (key, tint) = match (node.fault, node.belief) {
+        _ if node.is_retired() => (LargeStatusLabel::Off, Tint::Quiet),
         (Some(MachineFault::Dead), _) if node.was_shut_down => (LargeStatusLabel::Off, Tint::Lost),
         (Some(MachineFault::Dead), _) => (LargeStatusLabel::Dead, Tint::Lost),
         (Some(MachineFault::Frozen), _) => (LargeStatusLabel::Frozen, Tint::Wait),

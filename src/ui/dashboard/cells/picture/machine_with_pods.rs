@@ -40,6 +40,7 @@ pub(super) fn draw_machine(
     reserved: usize,
 ) {
     let tint = match node.fault {
+        _ if node.is_retired() => Tint::Quiet,
         Some(MachineFault::Dead) => Tint::Lost,
         Some(MachineFault::Frozen) => Tint::Wait,
         _ => Tint::Text,
@@ -77,7 +78,7 @@ pub(super) fn draw_machine(
         draw_pods(canvas, below, &node.pods, cluster);
     }
     match node.fault {
-        Some(MachineFault::Dead) => draw_cross(canvas, rect),
+        Some(MachineFault::Dead) if !node.is_retired() => draw_cross(canvas, rect),
         Some(MachineFault::Frozen) => draw_pause_icon(canvas, rect),
         _ => {}
     }

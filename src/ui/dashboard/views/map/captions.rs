@@ -49,7 +49,7 @@ pub(super) fn describe_finding(
     let is_about_application = finding.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::Node)
         || finding.condition == Condition::RequestsLost;
     let caption = control_plane_caption(cx, (finding, findings))
-        .or_else(|| node_caption(cluster, finding, cx.lang))
+        .or_else(|| node_caption(cx, cluster, finding))
         .or_else(|| pod_caption(cx, cluster, finding))
         .or_else(|| application_caption(cx, cluster, finding));
     match caption {
@@ -136,7 +136,12 @@ fn control_plane_caption(
 /// The caption of a finding about nodes. The affected nodes are counted in `cluster`, because the diagnosis
 /// lists only some of them.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
-fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Option<HeadlineText> {
+fn node_caption(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    finding: &Finding,
+) -> Option<HeadlineText> {
+    let lang = cx.lang;
     let alike = |is_alike: fn(&NodeView) -> bool| {
         let nodes: Vec<&NodeView> = cluster.nodes().filter(|node| is_alike(node)).collect();
         vec![("names", format_node_names(&nodes)), ("count", format_size(lang, nodes.len()))]
@@ -157,7 +162,7 @@ fn node_caption(cluster: &ClusterPicture, finding: &Finding, lang: Lang) -> Opti
                 [("nodes", cluster.nodes().count().to_string()), ("ready", ready.to_string())];
             fill(PictureHeadline::NotAllReady, PictureHeadline::BuildingNodes, lang, &args)
         }
-        Condition::Machine(_) => machine_caption(cluster, node()?, lang)?,
+        Condition::Machine(_) => machine_caption(cx, cluster, node()?)?,
         Condition::NodePressure => {
             let mut args = alike(|node| node.pressure.is_some());
             args.push(("word", node()?.pressure.as_ref()?.to_string()));

@@ -3,6 +3,7 @@
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
 };
+use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
@@ -11,10 +12,11 @@ use crate::ui_texts::{Key as _, Lang};
 use super::captions::HeadlineText;
 
 pub(super) fn machine_caption(
+    cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
     node: &NodeView,
-    lang: Lang,
 ) -> Option<HeadlineText> {
+    let lang = cx.lang;
     let kubelet_detail = match node.belief {
         _ if node.pods.iter().any(|pod| {
             matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Starts(_))
@@ -28,7 +30,7 @@ pub(super) fn machine_caption(
         }
     };
     let (summary, detail) = match node.fault? {
-        MachineFault::Dead | MachineFault::Frozen => return describe_down_nodes(cluster, lang),
+        MachineFault::Dead | MachineFault::Frozen => return describe_down_nodes(cx, cluster),
         MachineFault::Cut => return describe_partitioned_nodes(cluster, lang),
         MachineFault::KubeletFrozen => (PictureHeadline::KubeletFrozen, kubelet_detail),
         MachineFault::KubeletDead => (PictureHeadline::KubeletDead, kubelet_detail),
@@ -95,7 +97,8 @@ fn describe_pod_impact(cluster: &ClusterPicture, node: &NodeView, lang: Lang) ->
 }
 
 /// Describes crashed or frozen nodes.
-fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineText> {
+fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option<HeadlineText> {
+    let lang = cx.lang;
     let down =
         |node: &&NodeView| matches!(node.fault, Some(MachineFault::Dead | MachineFault::Frozen));
     let down: Vec<&NodeView> = cluster.nodes().filter(down).collect();
@@ -128,7 +131,9 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
         (_, 0) => PictureHeadline::Unheard,
         (_, _) => PictureHeadline::Heard,
     };
-    let detail = if detected > 0 {
+    let detail = if node.is_retired() && node.answers.lost == 0 && !cluster.is_crowded() {
+        PictureHeadline::HeardEmpty.text(lang).to_owned()
+    } else if detected > 0 {
         // In a large cluster, the map model does not include individual pods.
         if cluster.is_crowded() {
             PictureHeadline::HeardMore.text(lang).to_owned()
@@ -143,7 +148,10 @@ fn describe_down_nodes(cluster: &ClusterPicture, lang: Lang) -> Option<HeadlineT
             false => PictureHeadline::UnheardLostHere.fill(lang, &name),
         }
     } else {
-        let args = [("secs", format_secs(node.beat)), ("grace", node.grace.as_secs().to_string())];
+        let args = [
+            ("secs", format_secs(node.beat)),
+            ("grace", format_secs(cx.run.sim().world().silence_allowed())),
+        ];
         PictureHeadline::UnheardMore.fill(lang, &args)
     };
     let is_due = |countdown: &Countdown| {

@@ -11,7 +11,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::details::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
-use crate::kernel::{ActorState, OrderedMap, OrderedSet, Span, StableSort as _};
+use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::narration::explanation::{self, machine_fault};
 use crate::observe::{FactKind, PodStateGroup, ResponseCounts};
 use crate::scenario::plan::NodePlan;
@@ -204,6 +204,11 @@ fn build_registered_node_view(
     } else {
         pod_states::pods_on_node(cx, name, fault, versions)
     };
+    // Maintenance ends a drain by switching the machine off, which a scenario writes as a crash.
+    let is_drained = object.spec.unschedulable
+        && pods.is_empty()
+        && !shared.is_large
+        && was_cordoned_before_fault(cx, object);
     // In a large cluster, read heartbeats only for unhealthy nodes, and skip allocatable CPU.
     let needs_heartbeat = !shared.is_large || fault.is_some() || reported != ReportedStatus::Ready;
     let heartbeat = needs_heartbeat.then(|| last_heartbeat(cx, name)).flatten();
@@ -222,10 +227,12 @@ fn build_registered_node_view(
         place: index,
         belief: reported,
         beat: heartbeat.map(|at| cx.run.now().since(at)),
-        grace: shared.grace,
+        grace: heartbeat
+            .and_then(|at| detection_delay(cx, at, shared.grace))
+            .unwrap_or(shared.grace),
         is_monitored: true,
         fault,
-        was_shut_down: fault == Some(MachineFault::Dead) && was_shut_down(cx, name),
+        was_shut_down: fault == Some(MachineFault::Dead) && (is_drained || was_shut_down(cx, name)),
         cordoned: object.spec.unschedulable,
         pressure: pressure_condition(object),
         pods,
@@ -233,6 +240,22 @@ fn build_registered_node_view(
         taken: if shared.is_large { 0 } else { requested_cpu(cx, name) },
         answers,
     }
+}
+
+/// The time from a node's last heartbeat to the check that marks the node `Unknown`. The grace period starts
+/// at the check that sees the heartbeat, and the first check after its end detects the failure.
+fn detection_delay(cx: &ViewContext<'_>, heartbeat: SimTime, grace: Span) -> Option<Span> {
+    let (next_check, period) = cx.run.sim().world().next_node_check()?;
+    let until_seen =
+        next_check.since(heartbeat.min(next_check)).as_nanos().checked_rem(period.as_nanos())?;
+    Some(Span::nanos(until_seen) + period.saturating_mul(grace.as_nanos() / period.as_nanos() + 1))
+}
+
+fn was_cordoned_before_fault(cx: &ViewContext<'_>, node: &Node) -> bool {
+    let fault = cx.seen.facts.fault_on(&node.metadata.name).and_then(|id| cx.seen.facts.get(id));
+    let mut taints = node.spec.taints.iter();
+    let cordon = taints.find(|taint| taint.key == well_known_constants::TAINT_UNSCHEDULABLE);
+    cordon.and_then(|taint| taint.time_added).zip(fault).is_some_and(|(at, fault)| at.0 < fault.at)
 }
 
 /// Whether the machine's latest fault was a graceful shutdown.

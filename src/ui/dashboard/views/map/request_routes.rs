@@ -73,8 +73,18 @@ fn client_route(
     down: &OrderedSet<&Str>,
 ) -> ClientRoute {
     let client = traffic.client();
-    let services: Vec<&ObjectKey> =
+    let mut services: Vec<&ObjectKey> =
         std::iter::once(&client.service).chain(client.through.iter()).collect();
+    // An ingress controller forwards to a Service that the client does not name, so take it from the latest
+    // request that matched a rule.
+    let paths = cx.seen.ways.of(&client.name).into_iter();
+    let paths = paths.flat_map(|paths| paths.served.iter().chain(&paths.lost));
+    let matched = paths.filter_map(|path| Some((path.at, &path.end.led.as_ref()?.service))).max();
+    if let Some((_, backend)) =
+        matched.filter(|(_, backend)| services.len() > 1 && !services.contains(backend))
+    {
+        services.insert(1, backend);
+    }
     let is_up = |key: &ObjectKey| {
         let slices = cx.seen.model.slices_of(key);
         let mut endpoints = slices.iter().flat_map(|slice| &slice.endpoints);
