@@ -468,6 +468,20 @@ fn power_loss_scenario(deployment: &str) -> String {
 }
 
 #[test]
+fn compare_names_the_databases_and_the_seed_as_reasons_for_a_difference() {
+    let names = ["before-kubernetes-two", "with-kubernetes-two"];
+    let dir = dir_with_file("compare-limits", "empty", "");
+    let output = prova(&["compare", names[0], names[1], "--until", "10m", "--lang", "en"], &dir);
+    let text = stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        text.contains("2 databases on the left and 1 on the right"),
+        "{text}{}",
+        stderr_text(&output)
+    );
+    assert!(text.contains("one seed (1)") && !text.contains("only difference"), "{text}");
+}
+
+#[test]
 fn compare_reports_higher_downtime_for_non_kubernetes_baseline() {
     let service = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\n\
                    spec: {selector: {app: web}, ports: [{port: 80}]}";

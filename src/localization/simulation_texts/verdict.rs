@@ -459,8 +459,8 @@ crate::texts! {
         Minutes { tr: "{min} dk {s} s", en: "{min} min {s} s" },
         Seconds { tr: "{s} s", en: "{s} s" },
         Same {
-            tr: "Makineler, programlar, müşteriler, arızalar ve tohum aynı: tek fark, sistemi kimin işlettiği.",
-            en: "Machines, programs, customers, faults and seed are the same: the only difference is who looks after them.",
+            tr: "Makineler, programlar, müşteriler, arızalar ve tohum aynı. Bir yanda bir nöbetçi var; öteki yanda Kubernetes, kendi kontrol düzlemiyle birlikte.",
+            en: "Machines, programs, customers, faults and seed are the same. One side has a person on duty; the other has Kubernetes, with a control plane of its own.",
         },
         Differs {
             tr: "Dikkat: iki senaryo şu yönlerden de farklı: {what}. Tablodaki farklar yalnızca yönetimden kaynaklanmıyor.",

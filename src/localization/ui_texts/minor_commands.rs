@@ -37,6 +37,14 @@ crate::texts! {
             tr: "kubectl explain alanları açıklar; bu komut ise bir koşudaki nesneyi açıklar: prova explain node-failure --at 2m node/n2",
             en: "Unlike kubectl explain, this explains an object of a run, not a field: prova explain node-failure --at 2m node/n2",
         },
+        CompareDatabases {
+            tr: "Tasarımlar da farklı: siparişler solda {left}, sağda {right} veritabanına yazılıyor. Tek kopya verinin ayrışmasını önler, ama makinesi kapalıyken sipariş alınamaz.",
+            en: "The designs differ too: orders go to {left} database(s) on the left and {right} on the right. A single one cannot diverge, but takes no orders while its machine is down.",
+        },
+        CompareOneSeed {
+            tr: "Bu sayılar tek bir tohumun ({seed}) sonucudur. Başka bir tohumla podlar başka düğümlere düşebilir ve sonuç değişebilir: --seed {other} ile deneyin.",
+            en: "These figures are for one seed ({seed}). With another, pods may land on other nodes and the result may change: try --seed {other}.",
+        },
         CompareNeedsTwo {
             tr: "compare için iki senaryo gerekir: prova compare once.yaml sonra.yaml",
             en: "compare needs exactly two scenarios: prova compare before.yaml after.yaml",

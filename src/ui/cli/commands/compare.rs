@@ -11,6 +11,7 @@ use crate::runner::{OperatingCost, Run, Verdict};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::{Overrides, Plan};
 use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::verdict::{ComparisonText, VerdictStatusText};
 use crate::ui_texts::{Key as _, Lang};
 
@@ -77,6 +78,7 @@ fn compare_scenarios(args: &CompareArgs, screen: &mut CliScreen) -> CliExit {
         print_table((left, right), screen);
         let is_manual = [left, right].map(|side| side.prepared.plan.by_hand.is_some());
         print_condition_note(&differing, is_manual[0] != is_manual[1], screen);
+        print_limits(left, right, screen);
         print_reasons(&sides, screen);
     }
     let sides = [&left.verdict, &right.verdict].into_iter();
@@ -203,6 +205,31 @@ fn print_condition_note(
     let aspects: Vec<&str> = differing.iter().map(|key| key.text(lang)).collect();
     let text = ComparisonText::Differs.fill(lang, &[("what", aspects.join(", "))]);
     screen.write_wrapped("", &text, CliTextStyle::Bad, 0);
+}
+
+/// Prints what else can explain a difference in the table: the number of databases, and the seed.
+fn print_limits(left: &ComparedRun, right: &ComparedRun, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    let databases = [("left", left.cost.databases), ("right", right.cost.databases)];
+    if databases[0].1 != databases[1].1 && databases[0].1.min(databases[1].1) == 1 {
+        let args = databases.map(|(side, count)| (side, count.to_string()));
+        screen.write_wrapped(
+            "",
+            &MinorCommandText::CompareDatabases.fill(lang, &args),
+            CliTextStyle::Plain,
+            0,
+        );
+    }
+    let seed = left.prepared.plan.seed;
+    if seed == right.prepared.plan.seed {
+        let args = [("seed", seed.to_string()), ("other", seed.wrapping_add(1).to_string())];
+        screen.write_wrapped(
+            "",
+            &MinorCommandText::CompareOneSeed.fill(lang, &args),
+            CliTextStyle::Plain,
+            0,
+        );
+    }
 }
 
 /// Formats the number of worker nodes plus control plane nodes.
