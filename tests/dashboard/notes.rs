@@ -98,3 +98,31 @@ fn notes_ask_for_a_prediction_only_while_the_map_hides_its_countdowns() {
     keys(&mut app, "tab");
     assert!(asks(&mut app) && !screen_text(&mut app).contains("→ eviction"));
 }
+
+#[test]
+fn notes_do_not_open_with_the_events_of_another_run() {
+    for (name, other_run) in [("scale-up", "etcd's three"), ("reconcile", "You delete all three")] {
+        let introduction = current_passage(&mut open(name, options((120, 36))));
+        assert!(introduction.len() > 20 && !introduction.contains(other_run), "{introduction}");
+    }
+}
+
+#[test]
+fn listing_in_the_notes_has_no_blank_lines() {
+    let mut app = open("reconcile", options((120, 36)));
+    keys(&mut app, "g 30 enter");
+    let text = screen_text(&mut app);
+    let mut lines = text.lines().skip_while(|line| !line.contains("containers:"));
+    assert!(lines.nth(1).is_some_and(|line| line.contains("- name: web")), "{text}");
+}
+
+#[test]
+fn prediction_box_leaves_the_routes_and_the_log_visible() {
+    for (size, part) in [((80, 24), "orders"), ((120, 36), "62.130 s")] {
+        let mut app = open("node-failure", options(size));
+        keys(&mut app, "g 59s enter pgdn");
+        let text = screen_text(&mut app);
+        let (above, _) = text.split_once("┏━ Predict first").expect(&text);
+        assert!(above.contains(part), "{text}");
+    }
+}

@@ -20,6 +20,7 @@ mod scenario_notes;
 
 #[doc(hidden)]
 pub use crate::aliases::lesson_panel::*;
+pub(crate) use scenario_notes::replace_introduction;
 pub use scenario_notes::{adapt_chapter_to_scenario, notes_page};
 
 /// The tolerance for comparing times between two runs, which is needed because chapters round times to
@@ -27,6 +28,9 @@ pub use scenario_notes::{adapt_chapter_to_scenario, notes_page};
 const TIME_TOLERANCE: Span = Span::millis(100);
 
 const MAX_TITLE_CHARS: usize = 26;
+
+/// What precedes each line of a listing.
+pub(crate) const CODE_MARGIN: &str = "│ ";
 
 /// The inputs for showing a chapter beside a run.
 #[derive(Clone, Copy, Debug)]
@@ -452,8 +456,9 @@ pub fn prose_to_lines(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec
             ProseBlock::Quote(text) => lines.push(Text::new(Role::Accent, text.as_str())),
             ProseBlock::Code(code) => {
                 lines.extend(
-                    code.iter()
-                        .map(|line| Text::new(Role::Faint, "│ ").and(Role::Key, line.as_str())),
+                    code.iter().map(|line| {
+                        Text::new(Role::Faint, CODE_MARGIN).and(Role::Key, line.as_str())
+                    }),
                 );
             }
             ProseBlock::Row(cells) => lines.push(Text::plain(cells.join("  ·  "))),

@@ -73,8 +73,8 @@ crate::texts! {
         NoMarks { tr: "Bu ana kadar yer imi ya da arıza yok.", en: "There is no bookmark and no fault up to here." },
         NarrowLabel { tr: "ara", en: "search" },
         NoPlace {
-            tr: "“{words}” bir an değil. Örnek: 12,5 · 2m30s · adım 4711 · bir yer iminin adı · ilk NodeNotReady",
-            en: "“{words}” is not a time. Examples: 12.5 · 2m30s · step 4711 · a bookmark's name · first NodeNotReady",
+            tr: "“{words}” bir an değil. Örnek: 12,5 · 1:49 · 2m30s · adım 4711 · bir yer iminin adı · ilk NodeNotReady",
+            en: "“{words}” is not a time. Examples: 12.5 · 1:49 · 2m30s · step 4711 · a bookmark's name · first NodeNotReady",
         },
         NoPredicate {
             tr: "“{words}” bir koşul değil. Örnek: NodeNotReady · Ready=False node/n2 · ready(\"deployment/frontend\", 3)",

@@ -1,8 +1,9 @@
 //! Finds the chapter to show beside a scenario.
 
 use crate::course::chapter::{ChapterPassage, ProseBlock, chapter_source, localized_chapter};
+use crate::course::lesson_steps::load_lesson;
 use crate::course::{Chapter, embedded_assets};
-use crate::dashboard::lesson_panel::adapt_chapter_to_scenario;
+use crate::dashboard::lesson_panel::{adapt_chapter_to_scenario, replace_introduction};
 use crate::scenario::Plan;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
@@ -28,11 +29,18 @@ pub(super) fn find_lesson(
     // Drop passages written for another seed, because they do not match this run.
     found.passages.retain(|passage| passage.marks.seed.is_none_or(|seed| seed == plan.seed));
     let first = found.passages.iter().find(|passage| passage.moment.is_some());
-    Some(if first.is_some_and(|passage| is_about(passage, scenario)) {
-        found
-    } else {
-        adapt_chapter_to_scenario(found, scenario, (&plan.title, &plan.notes))
-    })
+    if !first.is_some_and(|passage| is_about(passage, scenario)) {
+        return Some(adapt_chapter_to_scenario(found, scenario, (&plan.title, &plan.notes)));
+    }
+    // The introduction leads up to the chapter's first scene, which may be a stage of another run.
+    if opening_scenario(&found.head.id, lang).is_some_and(|opening| opening != scenario) {
+        replace_introduction(&mut found, &plan.notes);
+    }
+    Some(found)
+}
+
+fn opening_scenario(chapter: &str, lang: Lang) -> Option<String> {
+    load_lesson(chapter, lang)?.ok()?.steps.iter().find_map(|step| Some(step.scene()?.0.to_owned()))
 }
 
 fn is_about(passage: &ChapterPassage, scenario: &str) -> bool {

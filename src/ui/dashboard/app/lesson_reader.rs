@@ -236,10 +236,11 @@ impl UiState {
         if question.name != name {
             return;
         }
-        let mut text: Vec<Text> =
-            result.map(|result| Text::new(Role::Strong, result)).into_iter().collect();
-        text.push(Text::plain(question.text(lang)));
-        text.push(Text::new(Role::Faint, words.text(DashboardText::BetOr)));
+        let result = result.map(|result| Text::new(Role::Strong, format!("{result} ")));
+        let text = vec![
+            result.unwrap_or_default().and(Role::Plain, question.text(lang)),
+            Text::new(Role::Faint, words.text(DashboardText::BetOr)),
+        ];
         let (title, label) =
             (DashboardText::BetHead.text(lang), DashboardText::BetLabel.text(lang));
         self.open_prompt_with_title(

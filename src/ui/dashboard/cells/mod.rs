@@ -140,16 +140,21 @@ impl ScreenRenderer<'_> {
             Some(Picture::Cluster(_) | Picture::Ballot(_)) | None => FooterLayout::Full,
         };
         let middle = self.draw_frame(area, footer);
-        // The learner needs the notes to answer a prediction, so its box must not cover the text panels.
+        // The learner needs the picture and the notes to answer a prediction, so its box covers the footer.
         let docked = screen.overlay.as_ref().filter(|overlay| overlay.low);
-        let covered = docked.map_or(0, |overlay| self.overlay_area(overlay, middle).height);
-        let uncovered = Rect { height: middle.height - covered, ..middle };
+        let overlay_bounds = match docked {
+            Some(_) => Rect { height: area.bottom() - middle.y, ..middle },
+            None => middle,
+        };
+        let end =
+            docked.map_or(middle.bottom(), |overlay| self.overlay_area(overlay, overlay_bounds).y);
+        let uncovered = Rect { height: end.min(middle.bottom()) - middle.y, ..middle };
         match picture {
             Some(_) => self.draw_panels_with_picture(area, uncovered),
             None => self.draw_panels(uncovered),
         }
         if let Some(overlay) = &screen.overlay {
-            self.draw_overlay(overlay, middle);
+            self.draw_overlay(overlay, overlay_bounds);
         }
         // The notice is drawn over the tabs and the timeline, so that it does not cover the cluster diagram.
         self.draw_notice(area);

@@ -1,5 +1,6 @@
 //! Lays out a page as lines of a given width.
 
+use crate::dashboard::lesson_panel::CODE_MARGIN;
 use crate::dashboard::page_model::{
     Block, ChainLink, Page, PassageView, Role, SizeTier, Sparkline, Text,
 };
@@ -234,6 +235,10 @@ fn chain_link_lines(
     rows.collect()
 }
 
+fn is_code(text: &Text) -> bool {
+    text.0.first().is_some_and(|span| span.text == CODE_MARGIN)
+}
+
 fn passage_lines(
     number: usize,
     line: usize,
@@ -263,6 +268,9 @@ fn passage_lines(
             row.push(Role::Key, bar);
             row.push_text(&part);
             out.push(row.with_selection(Some(stop.clone())));
+        }
+        if is_code(text) && passage.lines.get(index + 1).is_some_and(is_code) {
+            continue;
         }
         let mut gap = StyledLine::default();
         gap.push(Role::Key, bar);

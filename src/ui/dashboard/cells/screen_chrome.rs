@@ -13,7 +13,8 @@ use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, timeline_
 impl ScreenRenderer<'_> {
     /// The part of `area` that an overlay covers.
     pub(super) fn overlay_area(&self, overlay: &OverlayView, area: Rect) -> Rect {
-        let popup_width = if area.width >= 120 { area.width * 3 / 4 } else { area.width };
+        let popup_width =
+            if area.width >= 120 && !overlay.low { area.width * 3 / 4 } else { area.width };
         let padding = u16::from(overlay.low);
         let lines = {
             // Two columns for the border and one for the scroll indicator.
@@ -25,6 +26,9 @@ impl ScreenRenderer<'_> {
         };
         let input = u16::from(overlay.input.is_some());
         let content_height = u16::try_from(lines).unwrap_or(u16::MAX).saturating_add(2 + input);
+        // Cover both rows of the notes above the footer, rather than leave half a sentence.
+        let covers_notes = overlay.low && super::guiding_sentences(self.screen).is_some();
+        let content_height = content_height.max(if covers_notes { 6 } else { 3 });
         let height = content_height.clamp(3, area.height.max(3)).min(area.height);
         Rect {
             x: area.x + (area.width - popup_width) / 2,

@@ -15,24 +15,39 @@ pub fn adapt_chapter_to_scenario(
     scenario: &str,
     (title, notes): (&str, &str),
 ) -> Chapter {
-    // The number of opening sentences to show. Showing more would reveal the scenario's outcome.
-    const OPENING_SENTENCES: usize = 2;
-    let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
-    let mut parts = split_sentences(&text);
-    let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
-    let rest = parts.collect::<Vec<_>>().join(" ");
+    let (first, rest) = split_notes(notes);
     let is_relevant = |passage: &ChapterPassage| {
         passage.moment.as_ref().is_some_and(|moment| moment.scenario == scenario)
     };
     let relevant = chapter.passages.into_iter().filter(is_relevant);
-    let first =
-        ChapterPassage { blocks: vec![ProseBlock::Text(opening)], ..ChapterPassage::default() };
     let mut passages: Vec<ChapterPassage> = std::iter::once(first).chain(relevant).collect();
     if let Some(last) = passages.last_mut().filter(|_| !rest.is_empty()) {
         last.blocks.push(ProseBlock::Text(rest));
     }
     let title = title.to_owned();
     Chapter { head: FrontMatter { en: title.clone(), title, ..chapter.head }, passages }
+}
+
+/// Replaces everything before the section of the chapter's first passage about a run with the opening of that
+/// run's notes.
+pub(crate) fn replace_introduction(chapter: &mut Chapter, notes: &str) {
+    let passages = &mut chapter.passages;
+    let first = passages.iter().position(|passage| passage.moment.is_some()).unwrap_or(0);
+    let has_heading = |passage: &ChapterPassage| {
+        matches!(passage.blocks.first(), Some(ProseBlock::Heading(2, _)))
+    };
+    let section = passages.iter().take(first + 1).rposition(has_heading).unwrap_or(first);
+    passages.splice(..section, [split_notes(notes).0]);
+}
+
+/// Splits a scenario's notes into an opening passage and the rest, which would reveal the outcome.
+fn split_notes(notes: &str) -> (ChapterPassage, String) {
+    const OPENING_SENTENCES: usize = 2;
+    let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut parts = split_sentences(&text);
+    let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
+    let blocks = vec![ProseBlock::Text(opening)];
+    (ChapterPassage { blocks, ..ChapterPassage::default() }, parts.collect::<Vec<_>>().join(" "))
 }
 
 /// Shows a scenario's notes when no chapter covers it. Unless `show_all`, shows only the first paragraph, to

@@ -1,4 +1,4 @@
-//! Parses a timeline position entered by the user. Accepts a time (`12,5s`, `2m`, `610`), a step number
+//! Parses a timeline position entered by the user. Accepts a time (`12,5s`, `2m`, `1:49`, `610`), a step number
 //! (`adım 4711`), a bookmark name, or a condition (`ilk Ready=False`).
 
 use crate::dashboard::page_model::Target;
@@ -48,7 +48,8 @@ pub(super) fn parse_goto_target(
         return Ok(GotoTarget::Step(step));
     }
     // A number without a unit means seconds, as in exercise answers.
-    if let Some(at) = parse_time(input).or_else(|| parse_time(&format!("{input}s"))) {
+    let time = parse_time(input).or_else(|| parse_time(&format!("{input}s")));
+    if let Some(at) = time.or_else(|| parse_clock_time(input)) {
         return Ok(GotoTarget::Time(at));
     }
     if let Some((keyword, rest)) = input.split_once(char::is_whitespace) {
@@ -125,6 +126,22 @@ fn parse_time(input: &str) -> Option<SimTime> {
         rest = tail[unit_end..].trim_start();
     }
     has_value.then(|| SimTime::ZERO + Span::nanos(nanos))
+}
+
+/// Parses `1:49`, `1:49.5` or `2:30:00`.
+fn parse_clock_time(input: &str) -> Option<SimTime> {
+    let is_below_sixty = |part: &str| {
+        matches!(part.split(['.', ',']).next().map(str::as_bytes), Some([b'0'..=b'5', b'0'..=b'9']))
+    };
+    match input.split(':').collect::<Vec<_>>()[..] {
+        [minutes, seconds] if is_below_sixty(seconds) => {
+            parse_time(&format!("{minutes}m{seconds}s"))
+        }
+        [hours, minutes, seconds] if is_below_sixty(minutes) && is_below_sixty(seconds) => {
+            parse_time(&format!("{hours}h{minutes}m{seconds}s"))
+        }
+        _ => None,
+    }
 }
 
 /// Multiplies a decimal number by `unit` without floating-point rounding.
@@ -205,6 +222,9 @@ mod tests {
             ("12,5s", time_target(12_500)),
             ("12.5 s", time_target(12_500)),
             ("2m30s", time_target(150_000)),
+            ("1:49", time_target(109_000)),
+            ("0:01,5", time_target(1_500)),
+            ("2:30:00", time_target(9_000_000)),
             ("2 dk", time_target(120_000)),
             ("300ms", time_target(300)),
             ("610", time_target(610_000)),
@@ -228,6 +248,10 @@ mod tests {
             "",
             "yarın",
             "12x",
+            "1:60",
+            "1:5",
+            ":30",
+            "1:",
             "#",
             "adım",
             "adım x",
