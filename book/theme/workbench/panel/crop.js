@@ -19,8 +19,9 @@ export function crop(svg, prefersMachines) {
   if (!machine) return;
   const row = extent(machine);
   const keepsMachines = row.top <= MARGIN || (selected ? extent(selected).top >= row.top : prefersMachines);
-  // A pod without a node is drawn below the machines.
-  const end = selected && extent(selected).top > row.bottom ? extent(selected).bottom + 8 : row.bottom + 1;
+  // Pods without a node are drawn below the machines. They give way only to the card of something else.
+  const waiting = (selected ? [selected] : [...svg.querySelectorAll('[data-b^="pod:"]')]).map(extent).find(({ top }) => top > row.bottom);
+  const end = waiting ? waiting.bottom + 8 : row.bottom + 1;
   const [top, bottom] = keepsMachines ? [row.top - 1, end] : [0, row.top - MARGIN];
   svg.setAttribute("viewBox", `0 ${top} ${svg.viewBox.baseVal.width} ${bottom - top}`);
   svg.classList.add("cropped");

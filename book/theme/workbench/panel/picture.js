@@ -73,6 +73,9 @@ function draw() {
   find("#scene").classList.add("live");
   // A headline that only counts is not news.
   if (find("#spoken").textContent.replace(/\b\d+\b/g, "") !== picture.says.replace(/\b\d+\b/g, "")) say(find("#spoken"), picture.says);
+  const hasObjects = frame.querySelector('[data-b^="node:"], [data-b^="pod:"]');
+  const hint = frame.querySelector("[data-b]") ? "{{Çizimde bir kutu seçin.|Select a box in the picture.}}" : "{{Zamanda gezinmek için sürgüyü çekin.|Drag the slider to move through time.}}";
+  say(find("#tip"), hasObjects ? "{{Bir düğüm ya da pod seçin.|Select a node or a pod.}}" : hint);
   say(find("#says"), picture.says);
   say(find("#more"), picture.more);
   say(find("#note"), picture.note ?? "");

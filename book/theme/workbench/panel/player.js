@@ -21,7 +21,6 @@ async function seek() {
 
 on("player", (player) => {
   if (!player) return;
-  say(find("#tip"), "{{Bir düğüm ya da pod seçin.|Select a node or a pod.}}");
   Object.assign(slider, { min: player.from, max: player.until, disabled: false, ariaValueText: player.clock });
   if (!isSeeking && !player.seeking) slider.valueAsNumber = player.at;
   say(find("#clock"), player.clock);

@@ -94,6 +94,8 @@ pub(crate) fn render_localized_animation(
             render_track(segments, recording.looks)
         );
     }
+    let times = [0, last / 2, last].map(|sample| format_sample_time(lang, spec, sample));
+    let _ = write!(out, "<p class=\"axis\"><span>{}</span></p>", times.join("</span><span>"));
     out.push_str("<ol class=\"sozler\">");
     let mut captions: Vec<(usize, String)> = spec
         .says
