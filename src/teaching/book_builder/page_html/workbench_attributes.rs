@@ -19,7 +19,8 @@ pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookS
     let id = format!("{}-{}", directive.word, arg(0));
     let attributes = match directive.word {
         "an" | "kubectl" => {
-            vec![("data-run", arg(0)), ("data-at", arg(1)), ("data-seed", &seed), view, shows]
+            let at = marks.after.as_deref().unwrap_or(arg(1));
+            vec![("data-run", arg(0)), ("data-at", at), ("data-seed", &seed), view, shows]
         }
         "sahne" => vec![("data-at", arg(1)), view, shows],
         "alistirma" => vec![("id", id.as_str())],

@@ -129,7 +129,7 @@ impl App {
             self.go_to_start_of_notes();
             return Ok(());
         }
-        let bookmark = session.explore_to_time(Some(at));
+        let bookmark = session.explore_to_time(Some(marks.after.as_ref().unwrap_or(at)));
         let frame = session.find_frame(bookmark, marks, lang)?;
         session.go_to_time(frame);
         Ok(())
