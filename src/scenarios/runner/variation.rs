@@ -79,8 +79,15 @@ impl Variation {
 
     /// Starts the replay of `original` at time zero, with the same seed.
     pub(super) fn start(&self, original: &Run) -> Option<Run> {
+        self.start_until(original, original.plan().until)
+    }
+
+    /// Starts the replay of `original` at time zero, with the same seed and another end time.
+    #[doc(hidden)]
+    pub fn start_until(&self, original: &Run, until: SimTime) -> Option<Run> {
         let options = RunOptions { seed: Some(original.sim().seed()), observe: true };
-        let mut replay = Run::new(Arc::new(self.apply(original.plan())), options).ok()?;
+        let plan = Plan { until, ..self.apply(original.plan()) };
+        let mut replay = Run::new(Arc::new(plan), options).ok()?;
         replay.sync_actions(&self.kept_actions(original));
         Some(replay)
     }
