@@ -6,6 +6,7 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
+use super::divergence::History;
 use super::scope::Scope;
 
 /// The smallest drop in lost requests that counts as an improvement, unless no loss remains. A change shifts
@@ -29,6 +30,7 @@ pub(super) struct Measurement {
     ineffective_steps: usize,
     /// The moments at which the run shows its problems, in order.
     pub(super) problem_times: Vec<SimTime>,
+    pub(super) history: History,
 }
 
 /// Whether `after` is over 10% below `before`. The drop must be at least [`MIN_SAVED_REQUESTS`], unless no
@@ -73,6 +75,7 @@ impl Measurement {
             unfinished_drains: drains.collect(),
             ineffective_steps: errors + report.verdict.untested().count(),
             problem_times: times.into_iter().collect(),
+            history: History::of(observation, run.now()),
         }
     }
 

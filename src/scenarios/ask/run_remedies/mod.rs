@@ -10,10 +10,12 @@
 //! | `settings` | shorter values for the settings behind the waits |
 //! | `scope` | the requests and objects that a remedy for a subject must improve |
 //! | `measurement` | what a replay is judged by, and whether a change helps |
+//! | `divergence` | the time from which a replay differs from the original run |
 //! | `report` | the remedies and their sentences |
 
 mod candidates;
 mod corrections;
+mod divergence;
 mod measurement;
 mod report;
 mod scope;

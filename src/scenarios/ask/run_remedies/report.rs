@@ -23,7 +23,8 @@ pub struct Remedy {
     pub(super) suffices: bool,
     /// The name of the subject, if it fails only without the change.
     repaired: Option<String>,
-    still_fails: bool,
+    /// Whether the original run fails, and the changed one does not pass either.
+    pub still_fails: bool,
     /// Whether several clients lost requests. `lost` and `lost_before` are then sums.
     has_several_clients: bool,
     /// The number of lost requests that concern the subject, with the change.
@@ -34,6 +35,8 @@ pub struct Remedy {
     pub lost: u64,
     /// The number of requests that they lose without it.
     pub lost_before: u64,
+    /// The time from which the changed run visibly differs from the original.
+    pub diverges_at: SimTime,
 }
 
 /// The result of a search for remedies.
@@ -70,6 +73,7 @@ impl Remedy {
             has_several_clients: before.clients_with_losses > 1,
             lost: after.lost,
             lost_before: before.lost,
+            diverges_at: after.history.diverges_at(&before.history),
         }
     }
 
