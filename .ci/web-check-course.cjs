@@ -327,14 +327,15 @@ async function seekToEnd(page) {
   await page.locator("#scene[aria-busy=false] ~ #player #play", { hasText: "▶" }).waitFor();
 }
 
-/** In chapter 14: a card shows its whole causal chain beside the player, and a remedy opens beside the run. @param {Tab} page */
+/** In chapter 14: a card shows its whole causal chain on request, beside the player, and a remedy opens beside the run. @param {Tab} page */
 async function readCardAndFork(page) {
   await setSheet(page, false);
   await page.locator("#sekil-iki-kusak .watch").click();
   await page.locator("#play", { hasText: "❚❚" }).click();
   // The preview, which has a wide and a narrow drawing, stays until the engine has reached the scene.
   await page.locator('#picture > svg :is(.up, .ok)[data-b^="pod:database"]').click();
-  await shows(page, "#selection .explanation li", /300 s/);
+  await page.click("#selection .explanation summary");
+  await shows(page, "#selection .explanation [open] li", /300 s/);
   await shows(page, "#selection .explanation li", /n2.*(crashed|çöktü)/);
   const clipped = await page.locator("#selection *").evaluateAll((parts) => parts.filter((part) => getComputedStyle(part).overflowY !== "visible" && part.scrollHeight > part.clientHeight + 1).length);
   assert.equal(clipped, 0, "nothing scrolls inside the card");
@@ -343,10 +344,11 @@ async function readCardAndFork(page) {
   await checkSizes(page);
   await page.locator("#selection .bar button").last().click();
   await page.locator('#picture [data-b="node:n2"]').click({ position: { x: 20, y: 12 } });
-  await page.locator("#selection .explanation button", { hasText: "toleration-seconds" }).click();
+  await page.locator("#selection .explanation li", { hasText: "315" }).locator("button").click();
   await page.locator("#fork-picture[aria-busy=false] svg").waitFor();
   await checkOnScreen(page, "#original-result,#fork-result,#picture svg,#play");
   await shows(page, "#original-result", /1[.,]161/);
+  await shows(page, "#clock", "259 s");
   assert.notEqual(await page.textContent("#fork-picture"), await page.textContent("#picture"));
   await page.click("#fork-bar button");
   await page.locator("#fork-picture").waitFor({ state: "detached" });

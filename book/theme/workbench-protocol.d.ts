@@ -189,19 +189,19 @@ declare namespace Workbench {
   interface ObjectTable { kind: string; columns: string[]; rows: ObjectRow[] }
   interface ObjectRow { key: string; cells: string[]; tone: Tone }
 
-  /** The diagnosis, the replayed causes, the remedies, the causal chain or the remarks. A wait or a command has the tone `faint`. */
-  interface ExplanationPart {
-    heading: string;
-    lines: { at: string; depth: number; text: string; tone: Tone | "faint" }[];
-  }
+  /** A wait or a command has the tone `faint`. For a remedy, `fork` is the key of the action that opens its fork. */
+  interface ExplanationLine { at: string; depth: number; text: string; tone: Tone | "faint"; strong: boolean; fork: string | null }
+
+  /** The opening sentence with its reasons, the replayed causes, the phases, the remedies, the timeline or the remarks. */
+  interface ExplanationPart { heading: string; lines: ExplanationLine[] }
 
   interface Selection {
     /** For a pod, the key of the action that shows its containers in the picture. */
     opens: string | null;
     key: string;
     title: string;
-    /** Null while the learner has to find the cause. Remedies arrive in later ticks. The buttons open their forks, and follow the part at `buttons_after`. */
-    explanation: { parts: ExplanationPart[]; buttons: { key: string; label: string }[]; buttons_after: number | null } | null;
+    /** Null while the learner has to find the cause. Remedies arrive in later ticks. `chain` is the whole causal chain. */
+    explanation: { parts: ExplanationPart[]; chain: ExplanationLine[] } | null;
     facts: [string, string][];
     /** `command` is null for what kubectl cannot do, such as cutting the power. */
     actions: { key: string; label: string; command: string | null; fault: boolean }[];

@@ -100,14 +100,14 @@ fn chart_is_independent_of_seek_history() {
 #[test]
 fn causal_chain_links_a_pod_to_the_load_change() {
     let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
-    keys(&mut app, "g 140s enter down down w");
+    keys(&mut app, "g 140s enter down down w w");
     let up =
         ["created", "replicaset/web", "deployment/web", "ceil(", "CPU use", "the load rose from 1"];
     let text = sentences(&app.screen()).join("\n");
     assert_in_order(&text, &[&up[..], &["to 12", "the load changed"]].concat());
 
     let mut app = open_autoscaling_scenario(CPU, QUICK, English::options());
-    keys(&mut app, "g 330s enter w");
+    keys(&mut app, "g 330s enter w w");
     let text = sentences(&app.screen()).join("\n");
     assert_in_order(&text, &["ceil(", "CPU use", "the load fell from 12", "the load changed"]);
 }

@@ -152,7 +152,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
     for expected in
-        ["daha erken toparlandı", "Kaybolan istek: 1.161 yerine 557", "300 s yerine 30 s"]
+        ["daha erken toparlandı", "Kaybolan istek sayısı 604 azaldı", "300 s yerine 30 s"]
     {
         assert!(outcome.contains(expected), "{expected}: {outcome}");
     }

@@ -398,7 +398,7 @@ fn machines_are_drawn_before_their_nodes_register() {
 fn why_panel_omits_unrelated_unreachable_nodes() {
     for (node, other) in [("b1", "b2"), ("b2", "b1")] {
         let mut app = open_at("partition", "150s", (80, 45));
-        keys(&mut app, &format!(": nodes space {node} enter w"));
+        keys(&mut app, &format!(": nodes space {node} enter w w"));
         let text = screen_text(&mut app);
         assert!(
             text.contains("ağ bölündü") && text.contains("node-monitor-grace-period"),
@@ -411,7 +411,7 @@ fn why_panel_omits_unrelated_unreachable_nodes() {
 #[test]
 fn election_is_traced_back_to_the_leader_crash() {
     let mut app = open_at("leader-election", "61337ms", (80, 24));
-    keys(&mut app, "w");
+    keys(&mut app, "w w");
     let text = screen_text(&mut app);
     let (_, chain) = text.split_once("Neden?").expect("the chain, below its headline");
     let positions =

@@ -2,7 +2,7 @@
 
 use prova::api::{Kind, ObjectKey};
 use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::page_model::Target;
+use prova::dashboard::page_model::{Block, Target};
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::selectable_lines::LineSelection;
 use prova::dashboard::views::VIEWS;
@@ -71,22 +71,88 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
     let mut app = ask_about_dead_node();
     let text = text_when_idle(&mut app);
     assert!(text.contains("cause: at 60") && text.contains(HELPED), "{text}");
-    let (before, after) = text.split_once(" requests lost instead of ").expect(&text);
-    let number = |word: Option<&str>| -> u64 {
-        word.expect("a word").replace(|ch: char| !ch.is_ascii_digit(), "").parse().expect(&text)
-    };
-    let promised = [before.split_whitespace().last(), after.split_whitespace().next()].map(number);
+    assert!(text.contains("315 fewer requests lost (846 instead of 1,161 in all)"), "{text}");
+    assert!(!text.contains("expectations"), "{text}");
+    let flag = text.lines().find(|line| line.contains("--set")).expect(&text);
+    assert!(!flag.contains("lost"), "the words have a line of their own, before the flag: {text}");
 
     keys(&mut app, "c");
+    wait_for_seek(&mut app);
     let screen = app.screen();
     let Some(prova::dashboard::picture::Picture::Futures(comparison)) =
         screen.panels[0].page.picture()
     else {
         panic!("no comparison: {}", plain_text(&mut app));
     };
-    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], promised);
-    assert!(screen.top.letters().contains("200.0"), "{}", screen.top.letters());
+    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [846, 1_161]);
+    assert!(screen.headline.says.ends_with("315 fewer requests lost."), "{:?}", screen.headline);
+    // The pods are evicted 150 s after the taint, at 258.7 s.
+    assert!(screen.top.letters().contains("259.0"), "{}", screen.top.letters());
     assert_saved_fork_is_the_same_run(&mut app);
+}
+
+#[test]
+fn better_fork_is_judged_against_the_original_until_the_user_changes_it() {
+    let mut app = ask_about_dead_node();
+    text_when_idle(&mut app);
+    keys(&mut app, "c end esc 1");
+    let run = app.current_branch().expect("a branch").timeline.run();
+    assert_eq!(run.report().verdict.status, prova::lab::VerdictStatus::Failed);
+    for is_verdict in [false, true] {
+        if is_verdict {
+            show_verdict(&mut app);
+        }
+        let (text, headline) = (text_when_idle(&mut app), app.screen().headline);
+        assert!(headline.says.starts_with("Better than the original: 315 fewer"), "{text}");
+        assert!(headline.more.contains("branch 2") && headline.more.contains("150"), "{text}");
+        assert!(!text.contains("failed") && !text.contains("does not pass"), "{text}");
+    }
+    keys(&mut app, "1 g 500s enter : do space crash(node(\"n1\")) enter end");
+    assert!(app.screen().headline.says.contains("failed"), "{}", plain_text(&mut app));
+}
+
+#[test]
+fn card_begins_with_one_sentence_and_shows_the_whole_chain_on_request() {
+    let mut app = open("node-failure", English::options());
+    keys(&mut app, "g 440s enter 2 down down enter down down down w");
+    let card = app.screen().panels[0].page.clone();
+    let Some(Block::Chain(first)) = card.blocks.first() else { panic!("{card:?}") };
+    let opening: Vec<String> = first.iter().map(|link| link.text.letters()).collect();
+    assert_eq!(opening, ["● This pod has been ready on n1 since 423.7 s."]);
+    let short = plain_text(&mut app);
+    assert!(!short.contains("the scores were"), "{short}");
+    keys(&mut app, "w");
+    assert!(plain_text(&mut app).contains("the scores were"));
+    keys(&mut app, "esc");
+    assert_eq!(plain_text(&mut app), short);
+    let text = text_when_idle(&mut app);
+    let parts =
+        ["has been ready", "cause: at 60", "Phases", "109–409 s (300 s)", "tolerates", HELPED];
+    let positions = parts.map(|part| text.find(part));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
+}
+
+#[test]
+fn card_says_nothing_of_steps_if_none_is_the_cause() {
+    let mut app = open("add-node", English::options());
+    keys(&mut app, "g 100s enter 1 w");
+    let text = text_when_idle(&mut app);
+    assert!(text.contains("cpu") && !text.contains("none of the steps"), "{text}");
+}
+
+#[test]
+fn node_details_begin_with_a_summary_and_its_pods() {
+    let mut app = open("node-failure", English::options());
+    keys(&mut app, "g 150s enter down enter");
+    let text = crate::stage::screen_text(&mut app);
+    let parts = [
+        "n2 has been Unknown for 41 s, and has 4 pods.",
+        "is down",
+        "Pods on this node",
+        "database-",
+    ];
+    let positions = parts.map(|part| text.find(part));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
 }
 
 #[test]
@@ -112,9 +178,11 @@ fn chain_does_not_end_at_a_step_that_the_replay_cleared() {
     keys(&mut app, "g 100s enter");
     ask_why(&mut app, Kind::Deployment, ObjectKey::new("default", "web"));
     let text = text_when_idle(&mut app);
-    let (replayed, chain) = text.split_once("What led to it").expect(&text);
-    assert!(replayed.contains("cause: at 40"), "{text}");
+    assert!(text.contains("cause: at 40"), "{text}");
     assert!(app.screen().headline.says.contains("set resources"), "{text}");
+    keys(&mut app, "w");
+    let text = text_when_idle(&mut app);
+    let (_, chain) = text.split_once("What led to it").expect(&text);
     let (chain, _) = chain.split_once("Events about this object").expect(&text);
     let last = chain.lines().last().expect(&text);
     assert!(last.contains("set resources") && !chain.contains("cordon"), "{text}");
@@ -129,6 +197,7 @@ fn failed_verdict_names_its_cause_and_a_click_opens_a_run_that_passes() {
     app.point(Focus::Main, &LineSelection::On(Target::Named("remedy/0".to_owned())));
     wait_for_seek(&mut app);
     assert_eq!(app.screen().headline.says, "Verdict: passed (first branch: failed).");
+    assert!((41..60).contains(&app.timeline().expect("a run").1.cursor().at.as_secs()));
     assert_saved_fork_is_the_same_run(&mut app);
     let run = app.current_branch().expect("a branch").timeline.run();
     assert_eq!(run.report().verdict.status, prova::lab::VerdictStatus::Passed);

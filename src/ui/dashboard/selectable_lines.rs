@@ -125,6 +125,10 @@ fn current_row(number: usize, block: &Block) -> Option<LineSelection> {
             let index = lanes.arrows.len().checked_sub(1)?;
             Some(LineSelection::of(lanes.arrows[index].target.as_ref(), number, index))
         }
+        // An explanation is read from its first line.
+        Block::Chain(links) if number == 0 => {
+            Some(LineSelection::of(links.first()?.target.as_ref(), 0, 0))
+        }
         Block::Picture(picture) => picture.focus().cloned().map(LineSelection::On),
         Block::Heading(_)
         | Block::Prose(_)

@@ -30,7 +30,7 @@ pub struct ViewContext<'a> {
     pub chosen: Option<&'a Target>,
     /// The item opened with Enter, whose details the view shows.
     pub inside: Option<&'a Target>,
-    /// Whether the open item is shown as YAML.
+    /// Whether the open item is shown in full: an object as YAML, an explanation with its whole causal chain.
     pub raw: bool,
     /// The filter for the view's lines.
     pub filter: &'a TextFilter,

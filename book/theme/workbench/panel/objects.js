@@ -28,23 +28,25 @@ function drawAction({ key, label, command, fault }) {
   return node;
 }
 
-/** @param {Workbench.ExplanationPart} part */
-function drawPart({ heading, lines }) {
-  const items = lines.map(({ at, depth, text, tone }) => {
-    const item = make("li", tone, ...(at ? [make("time", {}, at), " "] : []), text);
+/** @param {Workbench.ExplanationLine[]} lines */
+function drawLines(lines) {
+  const items = lines.map(({ at, depth, text, tone, strong, fork }) => {
+    const compare = fork && button("{{Yan yana karşılaştır|Compare side by side}}", () => {
+      selectTab("cluster");
+      send({ do: "act", key: fork });
+    });
+    if (compare) compare.ariaDescription = text;
+    const item = make("li", tone, at && make("time", {}, at), make(strong ? "b" : "span", {}, text), compare);
     item.style.setProperty("--depth", String(Math.min(depth, 4)));
     return item;
   });
-  return [...(heading ? [make("b", {}, heading)] : []), make("ul", {}, ...items)];
+  return make("ul", {}, ...items);
 }
 
-/** @param {NonNullable<Workbench.Selection["explanation"]>} explanation */
-function drawExplanation({ parts, buttons, buttons_after: place }) {
-  const forks = buttons.map(({ key, label }) => button(label, () => {
-    selectTab("cluster");
-    send({ do: "act", key });
-  }));
-  return parts.flatMap((part, index) => [...drawPart(part), ...(index === place ? forks : [])]);
+/** @param {NonNullable<Workbench.Selection["explanation"]>} explanation @param {boolean} open Whether the chain is unfolded. */
+function drawExplanation({ parts, chain }, open) {
+  const whole = make("details", { open }, make("summary", {}, "{{Bütün neden zinciri|The whole causal chain}}"), drawLines(chain));
+  return [...parts.flatMap(({ heading, lines }) => [heading && make("b", {}, heading), drawLines(lines)]), chain.length > 0 && whole];
 }
 
 on("objects", (tables) => {
@@ -66,14 +68,15 @@ on("selection", (selection) => {
   redraw(find(".bar", card), title, () => [make("b", {}, title), key && button("{{İçini aç|Look inside}}", open), button("{{Kapat|Close}}", deselect)]);
   // A button that is replaced under a pressed pointer would lose the click.
   const why = find(".explanation", card);
-  if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation) : []));
+  const isUnfolded = shownKey === selection.key && Boolean(why.querySelector("[open]"));
+  if (!why.matches(":active")) redraw(why, explanation, () => (explanation ? drawExplanation(explanation, isUnfolded) : []));
   redraw(find("dl", card), facts, () => facts.flatMap(([name, value]) => [make("dt", {}, name), make("dd", {}, value)]));
   const faults = actions.filter(({ fault }) => fault);
   // List the repair actions first. They have no command.
   const others = actions.filter(({ fault }) => !fault).sort((one, other) => Number(Boolean(one.command)) - Number(Boolean(other.command)));
   redraw(find(":scope > .actions", card), others, () => others.map(drawAction));
-  redraw(find("details .actions", card), faults, () => faults.map(drawAction));
-  find("details", card).hidden = !faults.length;
+  redraw(find(":scope > details .actions", card), faults, () => faults.map(drawAction));
+  find(":scope > details", card).hidden = !faults.length;
   if (shownKey !== selection.key) card.scrollTo(0, 0);
   shownKey = selection.key;
   if (!opens) return;

@@ -109,4 +109,4 @@ on("picture", () => {
 on("selection", draw);
 on("layout", draw);
 addEventListener("resize", draw);
-find("#selection details").addEventListener("toggle", draw);
+find("#selection").addEventListener("toggle", draw, true);

@@ -210,8 +210,8 @@ crate::texts! {
             en: "The lesson marks the paragraph that describes the moment. Enter on a paragraph with ◆ goes to its moment. {key_next_panel} goes back to the view.",
         },
         HintWhy {
-            tr: "En üstte sorduğunuz olay, her satırın altında da onun nedeni yer alır. Enter, seçili nedenin gerçekleştiği ana götürür. Esc kapatır.",
-            en: "On top is what you asked about, below it its cause, and so on. Enter goes to the moment of a cause. Esc closes.",
+            tr: "Önce durum, ardından nedenleri gelir; {key_why} bütün neden zincirini açar. Enter, seçili nedenin gerçekleştiği ana götürür. Esc kapatır.",
+            en: "First comes the state, and then its reasons; {key_why} opens the whole causal chain. Enter goes to the moment of a cause. Esc closes.",
         },
         HintOutcome {
             tr: "İki dalın sonucu alt alta gösterilir. Dolu çubuk: uygulamanın çalışan podu yok; alçak çubuk: podların bir kısmı eksik. Enter farklı alanları gösterir, ← → iki koşuyu birlikte sarar, Esc kapatır.",

@@ -1,7 +1,7 @@
 //! Forks a run into branches and compares them.
 
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::{branch_comparison_page, remedy_index};
+use crate::dashboard::views::{RemedyOutcome, branch_comparison_page, remedy_index};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::runner::{ForkChange, MarkKind, Timeline, Variation};
@@ -192,44 +192,55 @@ impl UiState {
         session.stop();
         let text =
             apply_change_to_source(session.branches[session.current].text.as_deref(), &change);
-        let restarts = change.begins_anew();
+        let start = change.begins_anew().then(|| session.now());
         let timeline = session.timeline().fork_off(change).map_err(|error| error.to_string())?;
-        self.add_branch(name, text, timeline, restarts);
+        self.add_branch(name, text, timeline, start);
         Ok(())
     }
 
-    /// Adds the fork of one of the remedies that the replays have found, and switches to it at the current
-    /// time. Returns the number of the previous branch, or `None` if there is no such remedy.
+    /// Adds the fork of one of the remedies that the replays have found, and switches to it at the time from
+    /// which it differs. Returns the number of the previous branch, or `None` if there is no such remedy.
     ///
     /// Errors: the changed cluster cannot be built.
     fn fork_with_remedy(&mut self, index: usize) -> Result<Option<usize>, String> {
         let Some(session) = &self.session else { return Ok(None) };
-        let remedy = session.replay_result().and_then(|result| result.remedies.remedies.get(index));
+        let replayed = session.current_replays();
+        let remedy = replayed.result.and_then(|result| result.remedies.remedies.get(index));
         let Some(remedy) = remedy else { return Ok(None) };
         let (original, variation) = (session.current, remedy.variation());
         let text = session.branches[original].text.as_deref();
         let text = text.and_then(|text| apply_remedy_to_source(text, &variation));
         let timeline = session.timeline().vary(&variation).map_err(|error| error.to_string())?;
-        self.add_branch(remedy.change(self.display.lang), text, timeline, true);
+        let outcome = replayed.outcome(remedy);
+        let (measured, at) = ((outcome, timeline.actions().len()), remedy.diverges_at);
+        self.add_branch(remedy.change(self.display.lang), text, timeline, Some(at));
+        if let Some(session) = &mut self.session {
+            session.branches[session.current].remedy = Some(measured);
+        }
         Ok(Some(original))
     }
 
-    /// If `restarts` is true, the timeline is at time zero and must be advanced to the cursor.
+    /// If `start` is given, the timeline is at time zero and is advanced to that time.
     fn add_branch(
         &mut self,
         name: String,
         text: Option<String>,
         timeline: Timeline,
-        restarts: bool,
+        start: Option<SimTime>,
     ) {
         let Some(session) = &mut self.session else { return };
-        let now = session.now();
-        session.branches.push(Branch { name: name.clone(), text, timeline, origin: None });
+        session.branches.push(Branch {
+            name: name.clone(),
+            text,
+            timeline,
+            origin: None,
+            remedy: None,
+        });
         let from = std::mem::replace(&mut session.current, session.branches.len() - 1);
         session.saved = false;
         session.clear_branch_specific_targets();
-        if restarts {
-            session.go_to_time(now);
+        if let Some(start) = start {
+            session.go_to_time(start);
         } else {
             session.continues = Some((from, session.current));
         }
@@ -372,6 +383,12 @@ impl UiState {
 }
 
 impl OpenScenario {
+    /// How this branch compares with the original, if it is a remedy's fork that the user has not changed.
+    pub(super) fn remedy_outcome(&self) -> Option<RemedyOutcome> {
+        let (outcome, action_count) = self.branches[self.current].remedy?;
+        (action_count == self.timeline().actions().len()).then_some(outcome)
+    }
+
     /// The branch whose outcome is being compared. `None` for a large cluster, which is not simulated ahead
     /// and so has no outcome yet.
     pub(super) fn outcome_comparison_branch(&self) -> Option<usize> {

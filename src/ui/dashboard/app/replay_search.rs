@@ -1,17 +1,16 @@
-//! The background search for the causes and remedies of the explanation that is shown.
+//! The background search for the phases, causes and remedies of the explanation that is shown.
 //!
 //! Invariant: a search advances only in a tick, by one batch of events. It never runs for a key press or a
 //! screen, so a host that ticks only to seek, such as `prova frame`, replays nothing.
 
-use std::sync::Arc;
-
+use crate::api::{Kind, Time};
 use crate::ask::{Investigation, InvestigationResult};
 use crate::dashboard::screen_model::{Focus, Panel};
 use crate::dashboard::views::{Replayed, VIEWS, target_subject};
 use crate::kernel::{Digest, SimTime};
-use crate::narration::explanation::{Subject, explain};
-use crate::runner::{Run, RunOptions};
-use crate::scenario::Plan;
+use crate::narration::explanation::{EarlierProblem, HistorySearch, Past, Subject};
+use crate::narration::explanation::{explain, top_level_owner};
+use crate::runner::{Run, Variation};
 use crate::ui_texts::Lang;
 
 use super::App;
@@ -30,6 +29,11 @@ struct Position {
 #[derive(Debug)]
 enum Stage {
     Requested,
+    /// The run is being replayed for the subject's history. `has_problem` says whether a search will follow.
+    Recording {
+        history: Box<HistorySearch>,
+        has_problem: bool,
+    },
     /// A copy of the run with an earlier end time is being simulated up to the cursor.
     Shortening(Box<Run>),
     Searching(Box<Investigation>),
@@ -43,37 +47,80 @@ pub(super) struct ReplaySearch {
     position: Position,
     /// The end of the period over which remedies are evaluated.
     until: SimTime,
+    lang: Lang,
     stage: Stage,
+    /// The problem whose phases the card shows.
+    phases: Option<EarlierProblem>,
 }
 
-/// Restarts the same run with a different end time.
-fn restart_until(run: &Run, until: SimTime) -> Option<Run> {
-    let plan = Arc::new(Plan { until, ..Plan::clone(run.plan()) });
-    let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
-    let mut copy = Run::new(plan, options).ok()?;
-    run.actions().iter().for_each(|(at, action)| copy.act_at(at, action.clone()));
-    Some(copy)
+/// Starts to record the history of a subject. A pod gets that of its workload, because it may be a replacement.
+fn record_history(run: &Run, subject: &Subject, lang: Lang) -> Option<HistorySearch> {
+    match subject {
+        Subject::Cluster | Subject::Fact(_) => None,
+        Subject::Object(Kind::Pod, key) => {
+            let (kind, key) = top_level_owner(run, (Kind::Pod, key.clone()));
+            HistorySearch::new(run, &Subject::Object(kind, key), lang)
+        }
+        Subject::Object(..)
+        | Subject::Group(_)
+        | Subject::ApiServers
+        | Subject::Process(_)
+        | Subject::Client(_) => HistorySearch::new(run, subject, lang),
+    }
 }
 
-fn investigate(run: &Run, subject: &Subject) -> Stage {
-    // For the whole cluster, investigate only the failures in the verdict.
-    let explanation = (*subject != Subject::Cluster).then(|| explain(run, subject, Lang::En));
-    Investigation::new(run, subject, &Vec::from_iter(&explanation))
-        .map_or(Stage::Finished(None), |search| Stage::Searching(Box::new(search)))
+/// Chooses the problem that goes on or, for a healthy subject, the most serious one that has ended. A healthy
+/// pod has only the problem during which it was created.
+fn main_problem(run: &Run, subject: &Subject, past: Past) -> Option<EarlierProblem> {
+    if !explain(run, subject, Lang::En).diagnosis.is_empty() {
+        // Phases add to a diagnosis only if they divide up lost requests.
+        let mut problems = past.ongoing.into_iter();
+        return problems.find(|problem| problem.client.is_some() && problem.phases.len() > 1);
+    }
+    let mut problems = past.ongoing.into_iter().chain(past.problems);
+    let Subject::Object(Kind::Pod, key) = subject else { return problems.next() };
+    let Time(created) = run.seen()?.model.get(Kind::Pod, key)?.meta().creation_timestamp?;
+    problems.find(|problem| (problem.since..=problem.until).contains(&created))
 }
 
 impl ReplaySearch {
+    fn investigate(&self, run: &Run) -> Stage {
+        // For the whole cluster, investigate only the failures in the verdict.
+        let subject = &self.subject;
+        let explanation = (*subject != Subject::Cluster).then(|| explain(run, subject, Lang::En));
+        let is_healthy = explanation.as_ref().is_some_and(|now| now.diagnosis.is_empty());
+        let past = Vec::from_iter(self.phases.as_ref().filter(|_| is_healthy));
+        Investigation::with_past(run, subject, &Vec::from_iter(&explanation), &past)
+            .map_or(Stage::Finished(None), |search| Stage::Searching(Box::new(search)))
+    }
+
+    fn start_search(&self, run: &Run) -> Stage {
+        let stage = self.investigate(run);
+        let has_problem = matches!(stage, Stage::Searching(_));
+        let shortens = has_problem && self.until < run.plan().until && !run.is_large();
+        let copy = shortens.then(|| Variation::default().start_until(run, self.until)).flatten();
+        copy.map_or(stage, |copy| Stage::Shortening(Box::new(copy)))
+    }
+
     /// Replays at most `events` events. `run` is the run at the cursor. Returns whether the explanation changed.
     fn advance(&mut self, run: &Run, events: u64) -> bool {
         match &mut self.stage {
             Stage::Requested => {
-                self.stage = investigate(run, &self.subject);
-                let has_problem = matches!(self.stage, Stage::Searching(_));
-                let shortens = has_problem && self.until < run.plan().until && !run.is_large();
-                if let Some(copy) = shortens.then(|| restart_until(run, self.until)).flatten() {
-                    self.stage = Stage::Shortening(Box::new(copy));
-                }
-                has_problem
+                self.stage = match record_history(run, &self.subject, self.lang) {
+                    Some(history) => Stage::Recording {
+                        history: Box::new(history),
+                        has_problem: matches!(self.investigate(run), Stage::Searching(_)),
+                    },
+                    None => self.start_search(run),
+                };
+                self.replayed().is_searching
+            }
+            Stage::Recording { history, has_problem } => {
+                let had_problem = *has_problem;
+                let Some(past) = history.advance(events) else { return false };
+                self.phases = main_problem(run, &self.subject, past);
+                self.stage = self.start_search(run);
+                had_problem || self.phases.is_some()
             }
             Stage::Shortening(copy) => {
                 if (0..events).all(|_| copy.steps() < run.steps() && copy.step()) {
@@ -82,7 +129,8 @@ impl ReplaySearch {
                 copy.play_until(run.now());
                 // The results refer to facts by ID, so the copy's history must be identical to the run's.
                 let is_same = copy.sim().digest() == run.sim().digest();
-                self.stage = investigate(if is_same { copy } else { run }, &self.subject);
+                let copy = is_same.then(|| Run::clone(copy));
+                self.stage = self.investigate(copy.as_ref().unwrap_or(run));
                 true
             }
             Stage::Searching(investigation) => {
@@ -95,15 +143,13 @@ impl ReplaySearch {
     }
 
     fn replayed(&self) -> Replayed<'_> {
-        match &self.stage {
-            Stage::Requested => Replayed::default(),
-            Stage::Shortening(_) | Stage::Searching(_) => {
-                Replayed { is_searching: true, ..Replayed::default() }
-            }
-            Stage::Finished(result) => {
-                Replayed { result: result.as_deref(), ..Replayed::default() }
-            }
-        }
+        let (is_searching, result) = match &self.stage {
+            Stage::Requested => (false, None),
+            Stage::Recording { has_problem, .. } => (*has_problem, None),
+            Stage::Shortening(_) | Stage::Searching(_) => (true, None),
+            Stage::Finished(result) => (false, result.as_deref()),
+        };
+        Replayed { is_searching, result, phases: self.phases.as_ref(), ..Replayed::default() }
     }
 }
 
@@ -126,31 +172,42 @@ impl OpenScenario {
     }
 
     /// Requests a search for `subject` at the cursor, replacing the current search unless it matches.
-    pub(super) fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
-        if self.current_search().is_none_or(|search| Some(&search.subject) != subject.as_ref()) {
-            let stage = Stage::Requested;
-            self.search = (subject.zip(self.replayable_position()))
-                .map(|(subject, position)| ReplaySearch { subject, position, until, stage });
+    fn request_replays(&mut self, subject: Option<Subject>, until: SimTime, lang: Lang) {
+        let is_same = |search: &ReplaySearch| {
+            Some(&search.subject) == subject.as_ref() && search.lang == lang
+        };
+        if !self.current_search().is_some_and(is_same) {
+            self.search =
+                subject.zip(self.replayable_position()).map(|(subject, position)| ReplaySearch {
+                    subject,
+                    position,
+                    until,
+                    lang,
+                    stage: Stage::Requested,
+                    phases: None,
+                });
         }
     }
 
     /// The replay results for `subject`.
     pub(super) fn replayed(&self, subject: &Subject) -> Replayed<'_> {
-        let search = self.current_search().filter(|search| search.subject == *subject);
-        search.map(ReplaySearch::replayed).unwrap_or_default()
+        let is_searched = self.search.as_ref().is_some_and(|search| search.subject == *subject);
+        if is_searched { self.current_replays() } else { Replayed::default() }
     }
 
-    /// The result of the search, whatever its subject.
-    pub(super) fn replay_result(&self) -> Option<&InvestigationResult> {
-        self.current_search()?.replayed().result
+    /// The results of the search, whatever its subject.
+    pub(super) fn current_replays(&self) -> Replayed<'_> {
+        let replayed = self.current_search().map(ReplaySearch::replayed).unwrap_or_default();
+        let is_failure_expected = self.remedy_outcome().is_some_and(|outcome| !outcome.still_fails);
+        Replayed { is_failure_expected, ..replayed }
     }
 
-    /// The search's subject, and whether the search has finished. `None` if no search is running and there is
-    /// no result.
-    pub(super) fn replay_progress(&self) -> Option<(Subject, bool)> {
+    /// The search's subject, and whether it is running, has phases and has a result. `None` if none applies.
+    pub(super) fn replay_progress(&self) -> Option<(Subject, [bool; 3])> {
         let search = self.current_search()?;
-        let Replayed { is_searching, result, .. } = search.replayed();
-        (is_searching || result.is_some()).then(|| (search.subject.clone(), !is_searching))
+        let Replayed { is_searching, phases, result, .. } = search.replayed();
+        let progress = [is_searching, phases.is_some(), result.is_some()];
+        progress.contains(&true).then(|| (search.subject.clone(), progress))
     }
 
     pub(super) fn shows_verdict(&self) -> bool {
@@ -168,7 +225,9 @@ impl App {
             None
         } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
         {
-            Some(Subject::Cluster)
+            // A fork that is better than a passing run has no failure to investigate.
+            let has_verdict = session.remedy_outcome().is_none_or(|outcome| outcome.still_fails);
+            has_verdict.then_some(Subject::Cluster)
         } else {
             let target = is_visible(Focus::Why).then(|| self.causes_panel_target(session));
             let cx = self.ui.view_context(session, Focus::Why);
@@ -181,7 +240,7 @@ impl App {
     #[doc(hidden)]
     pub fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
         if let Some(session) = &mut self.ui.session {
-            session.request_replays(subject, until);
+            session.request_replays(subject, until, self.ui.display.lang);
         }
     }
 

@@ -24,8 +24,10 @@ pub(super) struct LayoutOptions {
 pub(super) fn layout_page(page: &Page, layout: LayoutOptions) -> Vec<StyledLine> {
     let mut out: Vec<StyledLine> = Vec::new();
     for (number, block) in page.blocks.iter().enumerate() {
+        // The sections of an explanation are set apart even in a narrow panel.
+        let follows_chain = matches!(page.blocks[..number].last(), Some(Block::Chain(_)));
         if number > 0
-            && (layout.tier > SizeTier::Small || layout.is_spaced)
+            && (layout.tier > SizeTier::Small || layout.is_spaced || follows_chain)
             && needs_blank_line_before(block)
         {
             out.push(StyledLine::default());

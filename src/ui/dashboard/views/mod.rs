@@ -27,6 +27,7 @@
 //! | `verdict` | the verdict view (Sonuç) |
 //! | `metrics` | the metrics view (Ölçüm) |
 //! | `why` | the causal chain view (Neden?) |
+//! | `card` | the short form of an explanation |
 //! | `replayed` | the replayed causes and remedies of an explanation |
 //! | `compare` | the comparison view (Fark) |
 //! | `branch_outcomes` | the outcomes of two branches |
@@ -37,6 +38,7 @@
 
 mod api_requests;
 mod branch_outcomes;
+mod card;
 mod cluster_map_list;
 mod compare;
 mod controllers;
@@ -69,13 +71,14 @@ mod zone_summary;
 use details::{object_detail, process_detail};
 
 pub use branch_outcomes::branch_comparison_page;
+pub use card::whole_chain;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
 #[doc(hidden)]
 pub use map::pod_interior;
 pub(crate) use metrics::is_autoscaling_scenario;
-pub use replayed::Replayed;
-pub(crate) use replayed::remedy_index;
+pub use replayed::{RemedyOutcome, Replayed, remedy_index};
+pub(crate) use verdict::fork_verdict_page;
 pub use why::{
     causes_page, latest_events_page, recent_activity_page, replayed_explanation_blocks,
     side_panel_blocks, target_subject,

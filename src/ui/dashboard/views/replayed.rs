@@ -1,11 +1,13 @@
 //! The part of an explanation that comes from replays: the lines `cause:` and "What would have helped".
 
-use crate::ask::InvestigationResult;
+use crate::ask::{InvestigationResult, Remedy};
 use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
-use crate::ui_texts::Key as _;
+use crate::narration::explanation::EarlierProblem;
+use crate::narration::number_format::format_count;
 use crate::ui_texts::dashboard::views::why::CauseViewText;
+use crate::ui_texts::{Key as _, Lang};
 
 const REMEDY_PREFIX: &str = "remedy/";
 
@@ -15,30 +17,84 @@ const REMEDY_PREFIX: &str = "remedy/";
 pub struct Replayed<'a> {
     /// Whether the replays are still running.
     pub is_searching: bool,
+    /// The problem whose phases to show, once the subject's history is known.
+    pub phases: Option<&'a EarlierProblem>,
     /// The causes and remedies, once the replays have ended.
     pub result: Option<&'a InvestigationResult>,
     /// The key that opens a remedy's fork, if there is such a key.
     pub fork_key: Option<&'a str>,
+    /// The key that opens the whole causal chain, if there is such a key.
+    pub why_key: Option<&'a str>,
+    /// Whether the run is the better fork of a run that passes. Its expectations then describe the original.
+    pub is_failure_expected: bool,
+}
+
+/// How a remedy's fork compares with the original run.
+#[derive(Clone, Copy, Debug)]
+#[doc(hidden)]
+pub struct RemedyOutcome {
+    lost: u64,
+    lost_before: u64,
+    passes: bool,
+    /// Whether the original run fails, and the fork does not pass either.
+    pub(crate) still_fails: bool,
+}
+
+impl RemedyOutcome {
+    /// A clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
+    pub fn text(self, lang: Lang) -> String {
+        let saved = self.lost_before.saturating_sub(self.lost);
+        let args = [("count", saved), ("after", self.lost), ("before", self.lost_before)];
+        let args = args.map(|(name, count)| (name, format_count(lang, count)));
+        let parts = [
+            (self.passes, CauseViewText::Passes),
+            (saved > 0, CauseViewText::FewerLost),
+            (saved == 0 && !self.passes, CauseViewText::Repairs),
+            (self.still_fails, CauseViewText::StillFails),
+        ];
+        let parts = parts.into_iter().filter(|(applies, _)| *applies);
+        parts.map(|(_, key)| key.fill(lang, &args)).collect::<Vec<_>>().join("; ")
+    }
+
+    pub(crate) fn sentence(self, lang: Lang) -> String {
+        CauseViewText::Better.fill(lang, &[("outcome", self.text(lang))])
+    }
 }
 
 /// If `target` refers to a remedy, returns its index in the list of remedies.
-pub(crate) fn remedy_index(target: &Target) -> Option<usize> {
+pub fn remedy_index(target: &Target) -> Option<usize> {
     let Target::Named(name) = target else { return None };
     name.strip_prefix(REMEDY_PREFIX)?.parse().ok()
 }
 
-fn line(depth: u32, role: Role, text: impl Into<String>) -> ChainLink {
+pub(super) fn line(depth: u32, role: Role, text: impl Into<String>) -> ChainLink {
     ChainLink { target: None, depth, at: String::new(), text: Text::new(role, text) }
 }
 
+/// The `cause:` lines. That no step is the cause tells a reader nothing that the diagnosis does not.
+fn cause_lines(result: &InvestigationResult, cx: &ViewContext<'_>) -> Vec<String> {
+    let mut named = result.clone();
+    named.problems.retain(|problem| result.causes.status_of(problem) != "no-step");
+    named.cause_lines(cx.run, cx.lang)
+}
+
 impl Replayed<'_> {
+    /// Judges one of the remedies that were found.
+    pub fn outcome(self, remedy: &Remedy) -> RemedyOutcome {
+        RemedyOutcome {
+            lost: remedy.lost,
+            lost_before: remedy.lost_before,
+            passes: remedy.passes,
+            still_fails: remedy.still_fails && !self.is_failure_expected,
+        }
+    }
+
     /// Replaces the diagnosis' first reason, which replays may have ruled out, with the confirmed cause.
     pub(crate) fn correct_headline(self, headline: Headline, cx: &ViewContext<'_>) -> Headline {
         let is_decided = |result: &&InvestigationResult| {
             result.problems.iter().all(|problem| result.causes.status_of(problem) != "over-limit")
         };
-        let causes =
-            self.result.filter(is_decided).map(|result| result.cause_lines(cx.run, cx.lang));
+        let causes = self.result.filter(is_decided).map(|result| cause_lines(result, cx));
         let Some(cause) = causes.into_iter().flatten().next() else { return headline };
         let more = if headline.more.is_empty() { headline.says } else { headline.more };
         Headline { says: super::capitalize_sentence(&cause, cx.lang), more, step: headline.step }
@@ -46,19 +102,29 @@ impl Replayed<'_> {
 
     /// Draws the causes and the remedies, or says that they are being searched for.
     pub(crate) fn blocks(self, cx: &ViewContext<'_>) -> Vec<Block> {
-        let lang = cx.lang;
+        self.cause_block(cx).into_iter().chain(self.remedy_blocks(cx)).collect()
+    }
+
+    pub(super) fn cause_block(self, cx: &ViewContext<'_>) -> Option<Block> {
         let Some(result) = self.result else {
-            let notice = line(0, Role::Faint, CauseViewText::Replaying.text(lang));
-            return self.is_searching.then(|| Block::Chain(vec![notice])).into_iter().collect();
+            let notice = line(0, Role::Faint, CauseViewText::Replaying.text(cx.lang));
+            return self.is_searching.then(|| Block::Chain(vec![notice]));
         };
-        let causes = result.cause_lines(cx.run, lang).into_iter();
+        let causes = cause_lines(result, cx).into_iter();
         let causes: Vec<ChainLink> = causes.map(|cause| line(0, Role::Strong, cause)).collect();
-        let mut blocks = Vec::from_iter((!causes.is_empty()).then_some(Block::Chain(causes)));
-        let Some(heading) = result.remedies.heading(lang) else { return blocks };
+        (!causes.is_empty()).then_some(Block::Chain(causes))
+    }
+
+    pub(super) fn remedy_blocks(self, cx: &ViewContext<'_>) -> Vec<Block> {
+        let lang = cx.lang;
+        let Some(result) = self.result else { return Vec::new() };
+        let Some(heading) = result.remedies.heading(lang) else { return Vec::new() };
         let mut lines = Vec::new();
         for (index, remedy) in result.remedies.remedies.iter().enumerate() {
             let target = Some(Target::Named(format!("{REMEDY_PREFIX}{index}")));
-            lines.push(ChainLink { target, ..line(0, Role::Plain, remedy.text(lang)) });
+            let change = super::capitalize_sentence(&remedy.change(lang), lang);
+            let text = format!("{change}: {}", self.outcome(remedy).text(lang));
+            lines.push(ChainLink { target, ..line(0, Role::Plain, text) });
             let commands = remedy.command_lines(lang).into_iter();
             lines.extend(commands.map(|command| line(1, Role::Faint, command)));
         }
@@ -67,7 +133,6 @@ impl Replayed<'_> {
         lines.extend(result.remedies.remark(lang).map(|remark| line(0, Role::Plain, remark)));
         lines.extend(hint.map(|hint| line(0, Role::Accent, hint)));
         let heading = Text::new(Role::Title, heading.trim_end_matches(':'));
-        blocks.extend([Block::Heading(heading), Block::Chain(lines)]);
-        blocks
+        vec![Block::Heading(heading), Block::Chain(lines)]
     }
 }

@@ -12,7 +12,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline as Situa
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::dashboard::views::verdict::{self as words, VerdictViewText};
 
-use super::{Replayed, View};
+use super::{RemedyOutcome, Replayed, View};
 
 pub(super) const VIEW: View =
     View::new("verdict", None, (words::NAME, words::HINT), build_verdict_page)
@@ -44,12 +44,9 @@ fn status_role(status: VerdictStatus) -> Role {
     }
 }
 
-fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
+/// The expectations and other reasons of a verdict, the worst first, and then its remarks and assumptions.
+fn check_lines(cx: &ViewContext<'_>, report: &RunReport) -> Vec<Text> {
     let (run, lang) = (cx.run, cx.lang);
-    let Some(report) = final_report(cx) else {
-        let blocks = vec![Block::Prose(vec![Text::plain(VerdictViewText::NotYet.text(lang))])];
-        return Page { title: Text::default(), blocks };
-    };
     let line =
         |(status, text): (VerdictStatus, String)| Text::state(status_role(status), text, cx.ascii);
     let expectation = |(number, expected): (usize, &_)| {
@@ -57,7 +54,7 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
         if status == VerdictStatus::Failed {
             return (
                 status,
-                verdict::describe_cause(&VerdictCause::Expectation(number), run, &report, lang),
+                verdict::describe_cause(&VerdictCause::Expectation(number), run, report, lang),
             );
         }
         (status, expectations::title(expected, lang))
@@ -65,22 +62,31 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     let expectations =
         run.plan().expect.iter().map(|check| &check.value).enumerate().map(expectation);
     let mut lines: Vec<_> =
-        expectations.chain(verdict::reason_lines(run, &report, lang, false)).collect();
+        expectations.chain(verdict::reason_lines(run, report, lang, false)).collect();
     lines.stable_sort_by_key(|(status, _)| std::cmp::Reverse(*status));
     let remarks = report
         .verdict
         .remarks
         .iter()
-        .map(|remark| verdict::describe_cause(remark, run, &report, lang));
+        .map(|remark| verdict::describe_cause(remark, run, report, lang));
     let assumptions = report
         .verdict
         .assumptions
         .iter()
         .map(|assumption| verdict::describe_assumption(assumption, lang));
     let notes = remarks.chain(assumptions).map(|text| Text::new(Role::Faint, text));
+    lines.into_iter().map(line).chain(notes).collect()
+}
+
+fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
+    let (run, lang) = (cx.run, cx.lang);
+    let Some(report) = final_report(cx) else {
+        let blocks = vec![Block::Prose(vec![Text::plain(VerdictViewText::NotYet.text(lang))])];
+        return Page { title: Text::default(), blocks };
+    };
     let status = report.verdict.status;
     let headline = Text::new(status_role(status), verdict::headline(run, &report, lang));
-    let prose = lines.into_iter().map(line).chain(notes);
+    let prose = check_lines(cx, &report);
     let failure = explain_failure(run, &report, lang).filter(|_| !cx.hides_answers);
     let diagnosis = failure.map(|failure| {
         let diagnosis = Explanation { chain: Vec::new(), ..failure };
@@ -88,13 +94,26 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     });
     let blocks = match diagnosis {
         Some(diagnosis) => {
-            [vec![Block::Prose(vec![headline])], diagnosis, vec![Block::Prose(prose.collect())]]
-                .concat()
+            [vec![Block::Prose(vec![headline])], diagnosis, vec![Block::Prose(prose)]].concat()
         }
         None => vec![Block::Prose(std::iter::once(headline).chain(prose).collect())],
     };
     let title = Text::new(status_role(status), verdict::status_label(status, lang));
     Page { title, blocks }
+}
+
+/// The verdict of a remedy's fork that no longer meets the expectations of a passing run, which expected the
+/// outage. `None` for any other run.
+pub(crate) fn fork_verdict_page(cx: &ViewContext<'_>, outcome: RemedyOutcome) -> Option<Page> {
+    let (lang, report) = (cx.lang, final_report(cx).filter(|_| !outcome.still_fails)?);
+    (report.verdict.status == VerdictStatus::Failed).then_some(())?;
+    let opening = [
+        Text::new(Role::Good, outcome.sentence(lang)),
+        Text::plain(VerdictViewText::OriginalExpectations.text(lang)),
+    ];
+    let prose = opening.into_iter().chain(check_lines(cx, &report)).collect();
+    let title = Text::new(Role::Good, VerdictViewText::Better.text(lang));
+    Some(Page { title, blocks: vec![Block::Prose(prose)] })
 }
 
 /// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,

@@ -5,7 +5,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::picture::RecentEvent;
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::explanation::{Explanation, Relation, Subject, Wait};
+use crate::narration::explanation::{Explanation, Finding, Relation, Subject, Wait, flatten};
 use crate::narration::{LineSeverity, fact_sentence, number_format, object_state};
 use crate::observe::FactId;
 use crate::ui_texts::Key as _;
@@ -57,15 +57,33 @@ pub fn replayed_explanation_blocks(
     subject: &Subject,
     replayed: Replayed<'_>,
 ) -> Vec<Block> {
-    explanation_blocks(cx, &explain_with_replays(cx, subject, replayed), replayed)
+    subject_blocks(cx, subject, &explain_with_replays(cx, subject, replayed), replayed)
+}
+
+/// Whether a subject is explained by a card. A fact has no state to summarize, and a learner who has to find
+/// the cause needs every fact.
+fn has_card(cx: &ViewContext<'_>, subject: &Subject) -> bool {
+    !cx.raw && !cx.hides_answers && !matches!(subject, Subject::Fact(_))
+}
+
+fn subject_blocks(
+    cx: &ViewContext<'_>,
+    subject: &Subject,
+    explanation: &Explanation,
+    replayed: Replayed<'_>,
+) -> Vec<Block> {
+    if has_card(cx, subject) {
+        return super::card::card_blocks(cx, subject, explanation, replayed);
+    }
+    explanation_blocks(cx, explanation, if cx.raw { Replayed::default() } else { replayed })
 }
 
 /// Builds the page with the diagnosis of `target` and its causes, latest first.
 pub fn causes_page(cx: &ViewContext<'_>, target: &Target) -> Page {
-    replayed_causes_page(cx, target, Replayed::default())
+    replayed_causes_page(&ViewContext { raw: true, ..*cx }, target, Replayed::default())
 }
 
-/// Like [`causes_page`], but includes the replay results.
+/// Builds the card of `target` with the replay results, or its whole causal chain if `cx.raw` is set.
 pub(crate) fn replayed_causes_page(
     cx: &ViewContext<'_>,
     target: &Target,
@@ -74,11 +92,13 @@ pub(crate) fn replayed_causes_page(
     if let Some(page) = view_specific_page(cx, target, replayed) {
         return page;
     }
-    let explanation = target_subject(cx, target)
-        .map(|subject| explain_with_replays(cx, &subject, replayed))
-        .unwrap_or_default();
+    let subject = target_subject(cx, target);
+    let explanation = subject.as_ref().map(|subject| explain_with_replays(cx, subject, replayed));
+    let explanation = explanation.unwrap_or_default();
     let prose = |text: String| Block::Prose(vec![Text::new(Role::Faint, text)]);
-    let mut blocks = explanation_blocks(cx, &explanation, replayed);
+    let blocks =
+        subject.as_ref().map(|subject| subject_blocks(cx, subject, &explanation, replayed));
+    let mut blocks = blocks.unwrap_or_default();
     let is_cluster = *target == whole_cluster();
     let note = match explanation.chain.len() {
         0 if is_cluster && !cx.hides_answers && explanation.is_well() => {
@@ -87,6 +107,7 @@ pub(crate) fn replayed_causes_page(
         }
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
+        _ if subject.is_some_and(|subject| has_card(cx, &subject)) => None,
         1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
         _ => Some(CauseViewText::HowToRead),
     };
@@ -149,6 +170,40 @@ fn cause_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink
     links
 }
 
+/// Draws findings as a tree, with the waits that the chain of `shown` lacks.
+pub(super) fn finding_links(
+    cx: &ViewContext<'_>,
+    findings: &[Finding],
+    shown: &Explanation,
+) -> Vec<ChainLink> {
+    let mut links = Vec::new();
+    for (depth, finding) in flatten(findings) {
+        let depth = u32::try_from(depth).unwrap_or(0);
+        let text = if depth == 0 {
+            severity_text(cx, finding.level.severity(), &finding.text)
+        } else {
+            Text::plain(finding.text.as_str())
+        };
+        links.push(ChainLink { target: None, depth, at: String::new(), text });
+        links.extend(shown.wait_outside_chain(finding).map(|wait| wait_link(cx, wait, depth)));
+    }
+    links
+}
+
+/// Appends `links`, if there are any. They get a heading unless they begin the page.
+pub(super) fn section(
+    cx: &ViewContext<'_>,
+    blocks: &mut Vec<Block>,
+    heading: CauseViewText,
+    links: Vec<ChainLink>,
+) {
+    if !links.is_empty() {
+        let heading = Block::Heading(Text::new(Role::Title, heading.text(cx.lang)));
+        blocks.extend((!blocks.is_empty()).then_some(heading));
+        blocks.push(Block::Chain(links));
+    }
+}
+
 /// Draws the diagnosis, the replays' results, the causal chain and then the remarks. The results precede the
 /// chain, which often fills the screen.
 pub(super) fn explanation_blocks(
@@ -156,33 +211,12 @@ pub(super) fn explanation_blocks(
     explanation: &Explanation,
     replayed: Replayed<'_>,
 ) -> Vec<Block> {
-    let [diagnosis, remarks] = [&explanation.diagnosis, &explanation.remarks].map(|findings| {
-        let mut links = Vec::new();
-        for (depth, finding) in crate::narration::explanation::flatten(findings) {
-            let depth = u32::try_from(depth).unwrap_or(0);
-            let text = if depth == 0 {
-                severity_text(cx, finding.level.severity(), &finding.text)
-            } else {
-                Text::plain(finding.text.as_str())
-            };
-            links.push(ChainLink { target: None, depth, at: String::new(), text });
-            links.extend(
-                explanation.wait_outside_chain(finding).map(|wait| wait_link(cx, wait, depth)),
-            );
-        }
-        links
-    });
-    let parts =
-        [(CauseViewText::Causes, cause_links(cx, explanation)), (CauseViewText::Remarks, remarks)];
+    let [diagnosis, remarks] = [&explanation.diagnosis, &explanation.remarks]
+        .map(|findings| finding_links(cx, findings, explanation));
     let mut blocks = Vec::from_iter((!diagnosis.is_empty()).then_some(Block::Chain(diagnosis)));
     blocks.extend(replayed.blocks(cx));
-    for (heading, links) in parts.into_iter().filter(|(_, links)| !links.is_empty()) {
-        blocks.extend(
-            (!blocks.is_empty())
-                .then(|| Block::Heading(Text::new(Role::Title, heading.text(cx.lang)))),
-        );
-        blocks.push(Block::Chain(links));
-    }
+    section(cx, &mut blocks, CauseViewText::Causes, cause_links(cx, explanation));
+    section(cx, &mut blocks, CauseViewText::Remarks, remarks);
     blocks
 }
 

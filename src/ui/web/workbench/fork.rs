@@ -1,7 +1,8 @@
 //! The fork of a remedy. It is drawn beside the run and follows the run's clock.
 
 use prova_dashboard::view_context::ViewContext;
-use prova_figures::{RenderOptions, draw_live};
+use prova_figures::{FigureSpec, RenderOptions, draw_live};
+use prova_kernel::SimTime;
 use prova_narration::number_format::format_count;
 use prova_runner::{SeekTarget, Timeline};
 use prova_ui_texts::Key as _;
@@ -9,7 +10,11 @@ use serde_json::{Value, json};
 
 use super::Workbench;
 use super::explanation::remedy_key;
+use super::player::millis_of;
 use crate::texts::WebMessage;
+
+/// The real time in which a fork plays from its start to its end.
+const PLAYBACK_SECS: u64 = 20;
 
 #[derive(Debug)]
 pub(super) struct Fork {
@@ -21,38 +26,58 @@ pub(super) struct Fork {
     /// Whether the fork has yet to reach the time of the run.
     is_behind: bool,
     reserved_height: i32,
+    /// The player's range and time before the fork was opened.
+    scene: (FigureSpec, SimTime),
 }
 
 impl Workbench {
-    /// Opens the fork of the remedy with this key, if the selection has one.
+    /// Opens the fork of the remedy with this key, if the selection has one. The player then covers the whole
+    /// run, and stands where the two runs begin to differ.
     pub(super) fn open_fork(&mut self, key: &str) -> Result<(), String> {
         let (app, lang) = (&self.host.app, self.host.lang());
-        let result = self.explained_subject().and_then(|subject| app.replayed(&subject).result);
+        let replayed = self.explained_subject().map(|subject| app.replayed(&subject));
+        let replayed = replayed.unwrap_or_default();
         let mut remedies =
-            result.into_iter().flat_map(|result| &result.remedies.remedies).enumerate();
+            replayed.result.into_iter().flat_map(|result| &result.remedies.remedies).enumerate();
         let (Some((_, remedy)), Some((_, original))) =
             (remedies.find(|(index, _)| remedy_key(*index) == key), app.timeline())
         else {
             return Ok(());
         };
-        let sides = [(remedy.lost_before, WebMessage::Fails), (remedy.lost, WebMessage::Passes)];
-        let results = sides.map(|(lost, verdict)| {
-            let lost = WebMessage::LostInAll.fill(lang, &[("count", format_count(lang, lost))]);
-            let lost = (remedy.lost_before > 0).then_some(lost.as_str());
-            let parts = lost.into_iter().chain(remedy.passes.then(|| verdict.text(lang)));
-            parts.collect::<Vec<_>>().join("; ")
-        });
+        let lost = [("count", format_count(lang, remedy.lost_before))];
+        let lost = (remedy.lost_before > 0).then(|| WebMessage::LostInAll.fill(lang, &lost));
+        let verdict = remedy.passes.then(|| WebMessage::Fails.text(lang).to_owned());
+        let before = lost.into_iter().chain(verdict).collect::<Vec<_>>().join("; ");
+        let results = [before, replayed.outcome(remedy).text(lang)];
         let timeline = original.vary(&remedy.variation()).map_err(|error| error.to_string())?;
-        let change = remedy.change(lang);
+        let (change, start) = (remedy.change(lang), remedy.diverges_at);
+        let until = millis_of(self.evaluation_end().min(self.end()));
+        let earlier = self.open.fork.take().map(|fork| fork.scene);
+        let scene = earlier.unwrap_or_else(|| (self.open.spec.clone(), self.now()));
         self.open.fork =
-            Some(Fork { timeline, change, results, is_behind: true, reserved_height: 0 });
+            Some(Fork { timeline, change, results, is_behind: true, reserved_height: 0, scene });
+        let spec = &mut self.open.spec;
+        (spec.from, spec.until, spec.whole_chart) = (0, until, None);
+        spec.pace = until.div_ceil(PLAYBACK_SECS);
         (self.open.selected, self.open.reserved_height) = (None, 0);
+        self.scrub(millis_of(start));
         Ok(())
     }
 
-    pub(super) fn close_fork(&mut self) {
-        if self.open.fork.take().is_some() {
-            (self.open.reserved_height, self.open.drawn) = (0, None);
+    /// Closes the fork, and gives the player the scene's range again. Returns the time at which it was opened.
+    pub(super) fn close_fork(&mut self) -> Option<SimTime> {
+        let (scene, at) = self.open.fork.take()?.scene;
+        (self.open.reserved_height, self.open.drawn) = (0, None);
+        let spec = &mut self.open.spec;
+        (spec.from, spec.until, spec.pace) = (scene.from, scene.until, scene.pace);
+        spec.whole_chart = scene.whole_chart;
+        Some(at)
+    }
+
+    /// Closes the fork, and returns to the time at which it was opened.
+    pub(super) fn leave_fork(&mut self) {
+        if let Some(at) = self.close_fork() {
+            self.scrub(millis_of(at));
         }
     }
 

@@ -181,7 +181,7 @@ impl Workbench {
             Request::Press { key } => self.press(&key)?,
             Request::Select { key } => self.open.selected = key,
             Request::Act { key } => self.act(&key)?,
-            Request::CloseFork => self.close_fork(),
+            Request::CloseFork => self.leave_fork(),
             Request::Undo => self.undo()?,
             Request::Reset => self.reset()?,
             Request::Input { data } => self.handle_terminal_input(&data),

@@ -67,7 +67,9 @@ impl Workbench {
 
     /// Drops the fork and the other state derived from the run's steps. Called when the steps have changed.
     fn forget_derived_runs(&mut self) {
-        self.close_fork();
+        if self.close_fork().is_some() {
+            self.open.spec.from = self.open.spec.from.min(millis_of(self.now()));
+        }
         (self.open.spec.whole_chart, self.open.has_rewritten_past) = (None, false);
     }
 

@@ -63,6 +63,12 @@ crate::texts! {
         Labels { tr: "etiketler", en: "labels" },
         Owner { tr: "sahip", en: "owner" },
         Owned { tr: "Sahip olduğu nesneler", en: "Dependents" },
+        Details { tr: "Ayrıntılar", en: "Details" },
+        PodsOnNode { tr: "Bu düğümdeki podlar", en: "Pods on this node" },
+        NodeSummary {
+            tr: "{node} düğümü {age} süredir {state} durumunda; üzerinde {count} pod var",
+            en: "node {node} has been {state} for {age}, and has {count} pod(s)",
+        },
         Revision { tr: "revizyon", en: "revision" },
         Generation { tr: "nesil", en: "generation" },
         Uid { tr: "kimlik", en: "uid" },

@@ -102,7 +102,13 @@ impl OpenScenario {
         previous.take_bookmarks_of(self.timeline());
         let timeline = std::mem::replace(self.timeline_mut(), previous);
         let text = self.branches[from].text.clone();
-        self.branches.push(Branch { name: name.to_owned(), text, timeline, origin: None });
+        self.branches.push(Branch {
+            name: name.to_owned(),
+            text,
+            timeline,
+            origin: None,
+            remedy: None,
+        });
         self.current = self.branches.len() - 1;
         self.clear_branch_specific_targets();
         (self.continues, self.snapshot) = (Some((from, self.current)), None);

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
-use crate::dashboard::views::{VIEWS, pod_interior, remedy_index, whole_cluster};
+use crate::dashboard::views::{VIEWS, pod_interior, remedy_index, whole_chain, whole_cluster};
 use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -31,6 +31,8 @@ pub(in crate::app) struct PaneNavigation {
     pub(in crate::app) filter: TextFilter,
     /// Set if the open object is shown as YAML.
     pub(in crate::app) yaml: Option<YamlOrigin>,
+    /// Whether the causes panel shows the whole causal chain instead of the card.
+    shows_chain: bool,
 }
 
 /// Records where the YAML view was opened from, so that closing it returns there.
@@ -41,6 +43,17 @@ pub(in crate::app) enum YamlOrigin {
 }
 
 impl PaneNavigation {
+    /// The value of `ViewContext::raw` for this pane.
+    pub(in crate::app) fn is_raw(&self) -> bool {
+        self.yaml.is_some() || self.shows_chain
+    }
+
+    fn for_causes(shows_chain: bool) -> PaneNavigation {
+        // The first sentence must not scroll out of view.
+        let selected = Some(LineSelection::Line(0, 0));
+        PaneNavigation { selected, shows_chain, ..PaneNavigation::default() }
+    }
+
     /// The selected row, or the page's default.
     pub(in crate::app) fn selection(&self, page: &Page) -> Option<LineSelection> {
         let exists = |stop: &&LineSelection| selectable_lines(page).contains(*stop);
@@ -192,6 +205,9 @@ impl App {
                 Some(name) => self.ui.prompt_for_prediction(name),
                 None => self.open_passage(&name),
             },
+            (Focus::Why, target) if target == whole_chain() => {
+                session.causes_pane = PaneNavigation::for_causes(true);
+            }
             (Focus::Why, Target::Fact(id)) => session.go_to_fact(id),
             (Focus::Main, target) if session.comparison.is_some() => {
                 (session.comparison, session.shows_field_diff) = (None, false);
@@ -252,6 +268,9 @@ impl App {
             return;
         }
         match session.focus {
+            Focus::Why if session.causes_pane.shows_chain => {
+                session.causes_pane = PaneNavigation::for_causes(false);
+            }
             Focus::Why => {
                 session.explained = None;
                 session.focus = Focus::Main;
@@ -279,12 +298,14 @@ impl App {
         }
     }
 
-    /// Shows the causes of the selection. From the task or lesson panel, uses the main view's selection.
+    /// Shows the causes of the selection. From the task or lesson panel, uses the main view's selection. In
+    /// the causes panel, opens the whole causal chain unless a fact is selected.
     pub(super) fn explain_selection(&mut self) {
         let is_reading = self.exercises.is_task_focused(&self.ui)
             || self.ui.session.as_ref().is_some_and(|session| session.focus == Focus::Lesson);
         let target = if is_reading { self.main_selection() } else { self.selected_target() };
-        let target = target.filter(|target| remedy_index(target).is_none());
+        let target =
+            target.filter(|target| remedy_index(target).is_none() && *target != whole_chain());
         // A row for a resource kind has no causes, so explain the problems in the headline instead.
         let is_kind = matches!(&target, Some(Target::Named(name)) if name.starts_with("kind/"));
         let target = self.unselected_subject().or(is_kind.then(whole_cluster)).or(target);
@@ -294,11 +315,12 @@ impl App {
         let target = target.or_else(|| session.focused_pane_mut().open_targets.last().cloned());
         match target {
             Some(target) => {
-                // The diagnosis of the cluster is long, and its first finding must not scroll out of view.
-                let selected = (target == whole_cluster()).then_some(LineSelection::Line(0, 0));
                 session.explained = Some(target);
-                session.causes_pane = PaneNavigation { selected, ..PaneNavigation::default() };
+                session.causes_pane = PaneNavigation::for_causes(false);
                 session.focus = Focus::Why;
+            }
+            None if session.focus == Focus::Why => {
+                session.causes_pane = PaneNavigation::for_causes(true);
             }
             None => self.tell(Role::Unknown, DashboardText::NothingChosen.text(lang)),
         }

@@ -54,14 +54,14 @@ struct PageKey {
     /// Whether playback is running, during which causes are not shown.
     is_playing: bool,
     inside: Option<Target>,
-    /// Whether the object is shown as YAML.
+    /// Whether the object is shown as YAML, or the explanation with its whole causal chain.
     raw: bool,
     filter: TextFilter,
     selection: Option<Target>,
     /// The name and step of the comparison target.
     comparing: Option<(String, u64)>,
     /// The progress of the replays that the page shows, and whether the page's panel has the focus.
-    replays: Option<((Subject, bool), bool)>,
+    replays: Option<((Subject, [bool; 3]), bool)>,
     options: (crate::ui_texts::Lang, bool, (u16, u16)),
 }
 
@@ -372,7 +372,7 @@ impl App {
             },
             is_playing: session.playing && focus == Focus::Why,
             inside: pane.open_targets.last().cloned().or(why_target),
-            raw: pane.yaml.is_some(),
+            raw: pane.is_raw(),
             filter: pane.filter.clone(),
             selection: selection.filter(|_| highlights),
             comparing: match (&session.comparison, focus) {

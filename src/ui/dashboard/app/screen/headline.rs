@@ -6,6 +6,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel};
+use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::{VIEWS, headline, target_subject};
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 
@@ -15,7 +16,7 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 impl App {
     /// Replaces the view's headline when it is outdated or would give away an answer. The first override that
     /// applies wins.
-    fn headline_override(&self) -> Option<Headline> {
+    fn headline_override(&self, panels: &[Panel]) -> Option<Headline> {
         let outdated = self.exercises.is_run_outdated(&self.ui).then(|| Headline {
             says: self.words().text(ViewHeadline::NotRun),
             more: self.words().text(ViewHeadline::EarlierRun),
@@ -25,6 +26,21 @@ impl App {
             .or_else(|| self.unanswered_exercise_headline())
             .or_else(|| self.exercises.hidden_cause_headline(&self.ui))
             .or_else(|| self.ui.prediction_headline())
+            .or_else(|| self.remedy_headline(panels))
+    }
+
+    /// Judges a remedy's fork against the original run, in the views whose headline would give the verdict.
+    fn remedy_headline(&self, panels: &[Panel]) -> Option<Headline> {
+        let session = self.ui.session.as_deref()?;
+        let outcome = session.remedy_outcome().filter(|_| session.timeline().run().is_over())?;
+        let main = panels.iter().find(|panel| panel.focus == Focus::Main)?;
+        let is_diagram =
+            matches!(main.page.picture(), Some(Picture::Cluster(_) | Picture::Chart(_)));
+        (is_diagram || session.shows_verdict()).then(|| Headline {
+            says: outcome.sentence(self.ui.display.lang),
+            more: self.ui.branch_name(session.current),
+            step: String::new(),
+        })
     }
 
     /// Returns a headline that does not reveal the answers while an exercise's questions are shown.
@@ -41,7 +57,9 @@ impl App {
 
     /// Returns the headline for `panels`. An override also replaces the headlines inside their diagrams.
     pub(in crate::app) fn headline(&mut self, panels: &mut [Panel]) -> Headline {
-        let Some(text) = self.headline_override() else { return self.build_view_headline(panels) };
+        let Some(text) = self.headline_override(panels) else {
+            return self.build_view_headline(panels);
+        };
         for panel in panels.iter_mut().filter(|panel| panel.page.picture().is_some()) {
             let page = Arc::make_mut(&mut panel.page);
             let old = std::mem::replace(&mut page.title, Text::plain(text.says.as_str()));
@@ -74,12 +92,17 @@ impl App {
         let cx = self.ui.view_context(session, focus);
         let mut result = match (focus, &session.comparison) {
             (Focus::Why, _) => {
-                let subject = self
-                    .causes_panel_target(session)
-                    .and_then(|target| target_subject(&cx, &target));
+                let target = self.causes_panel_target(session);
+                let subject = target.as_ref().and_then(|target| target_subject(&cx, target));
+                // The headline names the root of the causal chain, which a card does not draw.
+                let whole = ViewContext { raw: true, ..cx };
+                let chain = target.map(|target| self.causes_page(session, &whole, &target));
                 let replayed =
                     subject.map(|subject| session.replayed(&subject)).unwrap_or_default();
-                replayed.correct_headline(headline::headline_for_causal_chain(&cx, &page), &cx)
+                replayed.correct_headline(
+                    headline::headline_for_causal_chain(&cx, chain.as_ref().unwrap_or(&page)),
+                    &cx,
+                )
             }
             (_, Some(_)) => headline::headline_for_page(&page),
             (_, None) => VIEWS[session.view].build_headline(&cx, &page),

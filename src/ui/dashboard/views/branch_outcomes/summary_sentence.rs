@@ -90,8 +90,14 @@ fn describe_loss_difference(comparison: &BranchComparison, lang: Lang) -> Option
         (lost, other) if lost == other => {
             BranchOutcomeText::SameLost.fill(lang, &[("lost", count(lost))])
         }
-        (lost, other) => BranchOutcomeText::LostInstead
-            .fill(lang, &[("old", count(lost)), ("new", count(other))]),
+        (lost, other) => {
+            let key = if other < lost {
+                BranchOutcomeText::FewerLost
+            } else {
+                BranchOutcomeText::MoreLost
+            };
+            key.fill(lang, &[("count", count(lost.abs_diff(other)))])
+        }
     })
 }
 

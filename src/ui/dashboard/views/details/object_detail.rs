@@ -1,21 +1,33 @@
 //! The detail page of an object: state, labels, owner, conditions, dependents, Events and YAML.
 
-use crate::api::{ConditionStatus, Event, EventType, Kind, Object, ObjectKey, Time};
+use crate::api::well_known_constants::READY;
+use crate::api::{ConditionStatus, Event, EventType, Kind, Node, Object, ObjectKey, Time};
 use crate::dashboard::page_model::{Block, Page, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, StableSort as _};
+use crate::narration::explanation::diagnose_object;
 use crate::narration::{fact_sentence, number_format, object_state};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::objects::ObjectViewText;
 
+use crate::views::card::sentence;
 use crate::views::object_table;
 use crate::views::objects::ROWS_MAX;
-use crate::views::shared_helpers::{format_age, linked_row, pod_state, text_column};
+use crate::views::shared_helpers::{format_age, linked_row, node_state, pod_state, text_column};
 
 pub(crate) fn build_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Page {
     let title = Text::new(Role::Strong, fact_sentence::object_name(kind, key));
     let mut blocks = Vec::new();
     match cx.seen.model.get(kind, key) {
+        Some(object @ Object::Node(node)) => {
+            blocks.push(Block::Prose(node_summary(cx, node)));
+            blocks.extend(dependent_blocks(cx, kind, object));
+            blocks.extend(condition_blocks(cx, object));
+            let heading = Text::new(Role::Title, ObjectViewText::Details.text(cx.lang));
+            blocks.extend([Block::Heading(heading), Block::Pairs(summary_fields(cx, object))]);
+            blocks.extend(event_blocks(cx, kind, key));
+            blocks.extend(yaml_blocks(cx, object));
+        }
         Some(object) => {
             blocks.push(Block::Pairs(summary_fields(cx, object)));
             blocks.extend(owner_block(cx, object));
@@ -42,6 +54,28 @@ pub(crate) fn yaml_page(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Pa
     Page { title, blocks: raw.collect() }
 }
 
+/// What Kubernetes reports about a node, and what is really wrong with it.
+fn node_summary(cx: &ViewContext<'_>, node: &Node) -> Vec<Text> {
+    let (key, (role, state)) = (node.metadata.key(), node_state(node));
+    let changed = node.status.conditions.get(&READY).and_then(|ready| ready.last_transition_time);
+    let since = changed.or(node.metadata.creation_timestamp).map(|Time(at)| at);
+    let args = [
+        ("node", key.name.to_string()),
+        ("state", state.to_owned()),
+        ("age", format_age(since, cx)),
+        ("count", cx.seen.model.pods_of(Kind::Node, &key).len().to_string()),
+    ];
+    let summary = sentence(cx, role, &ObjectViewText::NodeSummary.fill(cx.lang, &args));
+    let finding =
+        diagnose_object(cx.run, (Kind::Node, &key), cx.lang).filter(|_| !cx.hides_answers);
+    let reason = finding.map(|finding| {
+        // For a node that is not Ready, the finding itself would repeat the summary.
+        let reason = finding.main_reason().filter(|_| role != Role::Good);
+        sentence(cx, Role::Plain, &reason.unwrap_or(finding.text))
+    });
+    std::iter::once(summary).chain(reason).collect()
+}
+
 fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> {
     let (lang, meta) = (cx.lang, object.meta());
     let mut pairs = Vec::new();
@@ -50,8 +84,10 @@ fn summary_fields(cx: &ViewContext<'_>, object: &Object) -> Vec<(String, Text)> 
         let label = ObjectViewText::Status.text(lang).to_owned();
         pairs.push((label, Text::state(role, status, cx.ascii)));
     }
-    let rows = object_state::rows(object, &cx.seen.model, lang);
-    pairs.extend(rows.into_iter().map(|(label, value)| (label.to_owned(), Text::plain(value))));
+    // A node's first row lists its conditions, which have a table above.
+    let skipped = usize::from(object.kind() == Kind::Node);
+    let rows = object_state::rows(object, &cx.seen.model, lang).into_iter().skip(skipped);
+    pairs.extend(rows.map(|(label, value)| (label.to_owned(), Text::plain(value))));
     let mut push = |key: ObjectViewText, value: String| {
         pairs.push((key.text(lang).to_owned(), Text::plain(value)))
     };
@@ -107,7 +143,11 @@ fn dependent_blocks(cx: &ViewContext<'_>, kind: Kind, object: &Object) -> Vec<Bl
     if rows.is_empty() {
         return Vec::new();
     }
-    let title = format!("{}: {}", ObjectViewText::Owned.text(cx.lang), dependent_kind.name());
+    let title = if kind == Kind::Node {
+        ObjectViewText::PodsOnNode.text(cx.lang).to_owned()
+    } else {
+        format!("{}: {}", ObjectViewText::Owned.text(cx.lang), dependent_kind.name())
+    };
     let columns = object_table::build_columns(cx, dependent_kind);
     let table = Table { columns, rows, empty: String::new() };
     vec![Block::Heading(Text::new(Role::Title, title)), Block::Table(table)]

@@ -76,7 +76,7 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     let early = bench.state["selection"]["explanation"].clone();
     assert_has(&early["parts"][0]["lines"][0]["text"], "node/n2 is not Ready");
     assert_has(&early, "Replaying the run");
-    assert_eq!(early["buttons"], json!([]));
+    assert!(!early.to_string().contains("remedy/"), "{early}");
     bench.call(json!({"do": "run", "text": "echo still-$((1 + 1))"}));
     bench.rest();
     assert_has(&bench.terminal.text(), "still-2");
@@ -85,20 +85,30 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     for part in ["cause: at 60", "What would have helped", "not been evicted yet"] {
         assert_has(&original, part);
     }
-    let is_toleration =
-        |button: &&serde_json::Value| button.to_string().contains("toleration-seconds");
-    let fork = items(&original["buttons"]).iter().find(is_toleration).expect("a remedy");
+    assert_has(&original["chain"], "waited");
+    let mut lines = items(&original["parts"]).iter().flat_map(|part| items(&part["lines"]));
+    let remedy = lines.find(|line| line["fork"].is_string()).expect("a remedy");
+    assert_has(&remedy["text"], "315 fewer requests lost");
+    assert!(!remedy["text"].to_string().contains("--set"), "{remedy}");
 
     let (player, link) = (bench.state["player"].clone(), bench.share());
-    bench.send(json!({"do": "act", "key": fork["key"]}));
+    let open_fork = json!({"do": "act", "key": remedy["fork"]});
+    bench.send(open_fork.clone());
     let picture = bench.state["picture"].clone();
     // The count covers the scenario's original duration, not the extended run.
     assert_has(&picture["fork"]["results"][0], "1,161 lost");
-    assert_ne!(picture["fork"]["results"][0], picture["fork"]["results"][1]);
+    assert_has(&picture["fork"]["results"][1], "315 fewer requests lost");
     assert_has(&picture["fork"]["picture"]["svg"], "Terminating");
     assert!(!picture["svg"].to_string().contains("Terminating"), "{picture}");
+    let times = ["from", "at", "until"].map(|name| bench.state["player"][name].as_u64());
+    assert_eq!(times, [0, 259_000, 540_000].map(Some), "the whole run, at the earlier eviction");
+    bench.send(json!({"do": "seek", "at": 500_000}));
+    assert_eq!(bench.state["player"]["at"], 500_000);
+    bench.send(json!({"do": "close_fork"}));
     assert_eq!((bench.state["player"].clone(), bench.share()), (player, link));
 
+    bench.send(json!({"do": "select", "key": "node:n2"}));
+    bench.send(open_fork);
     bench.send(json!({"do": "seek", "at": 30_000}));
     assert_has(&bench.state["picture"]["fork"]["picture"]["says"], "All is well");
     bench.call(json!({"do": "press", "key": "node:n1"}));

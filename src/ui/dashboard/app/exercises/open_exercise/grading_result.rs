@@ -120,7 +120,13 @@ impl Exercises {
                     let origin = Some((case.case, FIRST_SEED));
                     // Cannot fail: the grader has already built this plan.
                     if let Ok(timeline) = Timeline::new(case.plan, RunOptions::default()) {
-                        session.branches.push(Branch { name, text: None, timeline, origin });
+                        session.branches.push(Branch {
+                            name,
+                            text: None,
+                            timeline,
+                            origin,
+                            remedy: None,
+                        });
                     }
                 }
                 // Hide future timeline markers and notes, so that they do not reveal the answers.

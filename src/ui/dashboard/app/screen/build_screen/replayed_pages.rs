@@ -6,31 +6,40 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Block, Page, Target};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
-use crate::dashboard::views::{Replayed, VIEWS, replayed_causes_page, target_subject};
+use crate::dashboard::views::{
+    Replayed, VIEWS, fork_verdict_page, replayed_causes_page, target_subject,
+};
 use crate::narration::explanation::Subject;
 
 impl OpenScenario {
     /// The progress of the replays that a panel may show, and whether the panel has the focus.
-    pub(super) fn replays_in_panel(&self, panel: Focus) -> Option<((Subject, bool), bool)> {
+    pub(super) fn replays_in_panel(&self, panel: Focus) -> Option<((Subject, [bool; 3]), bool)> {
         let shows_replays = panel == Focus::Why || panel == Focus::Main && self.shows_verdict();
         Some((self.replay_progress().filter(|_| shows_replays)?, self.focus == panel))
     }
 }
 
 impl App {
-    pub(super) fn causes_page(
+    pub(in crate::app) fn causes_page(
         &self,
         session: &OpenScenario,
         cx: &ViewContext<'_>,
         target: &Target,
     ) -> Page {
-        let key = (session.focus == Focus::Why).then(|| self.words().key(Command::Fork));
+        let key = |command| (session.focus == Focus::Why).then(|| self.words().key(command));
+        let keys = [Command::Fork, Command::Why].map(key);
+        let [fork_key, why_key] = keys.each_ref().map(Option::as_deref);
         let replayed = target_subject(cx, target).map(|subject| session.replayed(&subject));
-        let replayed = Replayed { fork_key: key.as_deref(), ..replayed.unwrap_or_default() };
+        let replayed = Replayed { fork_key, why_key, ..replayed.unwrap_or_default() };
         replayed_causes_page(cx, target, replayed)
     }
 
     pub(super) fn verdict_page(&self, session: &OpenScenario, cx: &ViewContext<'_>) -> Page {
+        if let Some(page) =
+            session.remedy_outcome().and_then(|outcome| fork_verdict_page(cx, outcome))
+        {
+            return page;
+        }
         let key = (session.focus == Focus::Main).then(|| self.words().key(Command::Fork));
         let replayed = Replayed { fork_key: key.as_deref(), ..session.replayed(&Subject::Cluster) };
         let mut page = VIEWS[session.view].page(cx);

@@ -28,7 +28,7 @@ impl UiState {
             tier: page_tier(self.display.size),
             chosen: selection,
             inside: pane.open_targets.last(),
-            raw: pane.yaml.is_some(),
+            raw: pane.is_raw(),
             filter: &pane.filter,
             asks: session.has_open_questions,
             hides_answers: session.hides_answers(),
