@@ -132,7 +132,11 @@ impl Workbench {
             } else {
                 self.host.app.advance_to(to);
             }
-            self.open.is_playing = self.now() < until;
+            // An election that the student has caused ends on its finished diagram.
+            let is_decided = self.open.hold_millis > 0
+                && self.is_changed()
+                && self.host.app.is_at_election_result();
+            self.open.is_playing = self.now() < until && !is_decided;
         } else if host.app.is_prompt_busy() {
             host.app.advance_to(now);
         } else if host.app.advance_replays() {
