@@ -29,6 +29,7 @@ const HOSTNAME: &str = "kubernetes.io/hostname";
 struct GrowthCase {
     objects: Vec<Value>,
     nodes: usize,
+    devices_per_node: usize,
     etcd_members: usize,
     /// The duration of the run in hours. If `None`, the run lasts five minutes and uses raised client rate
     /// limits.
@@ -62,6 +63,7 @@ const AXES: &[GrowthAxis] = &[
             json!({"no": "where"}),
         )])
     }),
+    ("pending-devices", 100, pods_waiting_for_devices),
     ("deployments", 100, |n| case_with_apps(n, |app| vec![make_deployment(app, 2)])),
     ("services", 100, |n| {
         case_with_apps(n, |app| vec![make_deployment(app, 2), make_service(app)])
@@ -112,6 +114,19 @@ fn case_with_apps(apps: usize, objects_of: fn(&str) -> Vec<Value>) -> GrowthCase
 fn with_clients(mut case: GrowthCase, requests_per_second: usize) -> GrowthCase {
     case.objects.extend([make_deployment("web", 10), make_service("web")]);
     GrowthCase { requests_per_second, ..case }
+}
+
+/// Each pod claims one device, and the cluster has only six.
+fn pods_waiting_for_devices(pods: usize) -> GrowthCase {
+    let manifest = |kind, spec| make_manifest("resource.k8s.io/v1", kind, "gpu", spec);
+    let requests = json!([{"name": "gpu", "exactly": {"deviceClassName": "gpu"}}]);
+    let claims = json!([{"name": "gpu", "resourceClaimTemplateName": "gpu"}]);
+    let objects = vec![
+        manifest("DeviceClass", json!({})),
+        manifest("ResourceClaimTemplate", json!({"spec": {"devices": {"requests": requests}}})),
+        with_pod_field(make_deployment("web", pods), "resourceClaims", claims),
+    ];
+    GrowthCase { nodes: 3, devices_per_node: 2, ..default_case(objects) }
 }
 
 fn make_manifest(api_version: &str, kind: &str, name: &str, spec: Value) -> Value {
@@ -225,10 +240,14 @@ impl GrowthCase {
             format!(r#"(at: "{at}ms", do: scale("deployment/web", {replicas}))"#)
         };
         let steps = (0..*scale_steps).map(step).collect::<Vec<_>>().join(", ");
+        let devices = match self.devices_per_node {
+            0 => String::new(),
+            count => format!(r#", devices: [(driver: "gpu.example.com", count: {count})]"#),
+        };
         format!(
             r#"(title: "growth", until: "{until}", apply: [{apply}], traffic: [{clients}], steps: [{steps}],
             cluster: (etcd: {etcd_members}, settings: {settings},
-                nodes: [(name: "n", count: {nodes}, cpu: "16", memory: "64Gi")],
+                nodes: [(name: "n", count: {nodes}, cpu: "16", memory: "64Gi"{devices})],
                 images: {{"grow/app": (start: "300ms", ports: [80]),
                     "grow/task": (start: "300ms", runs_for: "10s")}}))"#
         )

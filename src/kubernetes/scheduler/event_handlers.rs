@@ -67,6 +67,12 @@ impl Scheduler {
             self.queue.remove(uid);
             self.nominated.remove(uid);
         }
+        let is_pending = new_state == SchedulingState::Pending;
+        if let Some(pod) = new.as_ref().or(old.as_ref())
+            && is_pending != (old_state == SchedulingState::Pending)
+        {
+            self.index_claim_users(pod, is_pending);
+        }
         match (new_state, new) {
             (SchedulingState::Pending, Some(pod)) => {
                 self.reserving.devices.is_requested |=

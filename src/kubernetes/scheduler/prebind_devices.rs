@@ -5,16 +5,17 @@
 
 use std::sync::Arc;
 
-use crate::api::resource_claims::with_status;
-use crate::api::{Kind, Object, ObjectKey, Str, Uid};
+use crate::api::resource_claims::{pod_claims, referenced_claim_key, with_status};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid};
 use crate::client::{InformerId, InformerUpdate};
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, OrderedSet, SimTime};
 use crate::wire::Cx;
-use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status};
+use crate::wire::api::{ApiCall, ApiOk, ObjectPart, Status, WatchChange};
 
 use super::actor::{Scheduler, SchedulerRequestTag};
 use super::cluster_events::ClusterEvent;
 use super::devices::KINDS;
+use super::lazy_watch_cache::{is_allocated, owner_uid};
 use super::node_info::PodInfo;
 use super::volume_binder::CAPACITY_KINDS;
 
@@ -48,6 +49,8 @@ pub(super) struct DeviceReservationState {
     pods: OrderedMap<Uid, DeviceReservation>,
     /// Pods whose extended resource claim is being created, with their nodes.
     awaiting: OrderedMap<Uid, (Arc<PodInfo>, Str)>,
+    /// Each claim that a pending pod names, with that pod.
+    claim_users: OrderedSet<(ObjectKey, Uid)>,
     pub(super) devices: LazyWatchState,
     pub(super) capacities: LazyWatchState,
 }
@@ -104,11 +107,53 @@ impl Scheduler {
                 ClusterEvent::Devices,
             )
         };
-        if let (Some(kind), false) =
-            (kinds.get(usize::from(number - first)), matches!(feed, InformerUpdate::Resync))
-        {
-            cache.apply(*kind, feed);
-            self.queue.on_event(&event, &self.profile, cx.now());
+        match (kinds.get(usize::from(number - first)), feed) {
+            (None, _) | (_, InformerUpdate::Resync) => {}
+            (Some(&Kind::ResourceClaim), InformerUpdate::Change(change)) => {
+                self.on_claim_change(&change, cx.now())
+            }
+            (Some(kind), feed) => {
+                cache.apply(*kind, feed);
+                self.queue.on_event(&event, &self.profile, cx.now());
+            }
+        }
+    }
+
+    /// A claim that gives up its devices may help any pod. Every other change helps only the claim's users.
+    ///
+    /// Source: dynamicresources.go `isSchedulableAfterClaimChange`.
+    fn on_claim_change(&mut self, change: &WatchChange, now: SimTime) {
+        let (claim, exists) = match change {
+            WatchChange::Added(claim) | WatchChange::Modified(claim) => (claim, true),
+            WatchChange::Deleted(claim) => (claim, false),
+            WatchChange::Several(changes) => {
+                return changes.iter().for_each(|change| self.on_claim_change(change, now));
+            }
+            WatchChange::Bookmark(_) | WatchChange::Expired | WatchChange::Closed => return,
+        };
+        let (key, devices) = (claim.key(), &mut self.snapshot.devices);
+        let is_freed =
+            devices.claim(&key).is_some_and(is_allocated) && !(exists && is_allocated(claim));
+        devices.objects.set(Kind::ResourceClaim, key.clone(), exists.then(|| claim.clone()));
+        if is_freed {
+            return self.queue.on_event(&ClusterEvent::Devices, &self.profile, now);
+        }
+        let users = self.reserving.claim_users.range((key.clone(), Uid::default())..);
+        let users = users.take_while(|(named, _)| *named == key).map(|(_, uid)| *uid);
+        for uid in users.chain(owner_uid(claim)) {
+            self.queue.on_event_for(uid, &ClusterEvent::Devices, &self.profile, now);
+        }
+    }
+
+    /// Records or forgets the claims that a pod names, when it starts or ceases to be pending.
+    pub(super) fn index_claim_users(&mut self, pod: &Pod, is_pending: bool) {
+        for key in pod_claims(pod).iter().filter_map(|entry| referenced_claim_key(pod, entry)) {
+            let (users, entry) = (&mut self.reserving.claim_users, (key, pod.metadata.uid));
+            if is_pending {
+                users.insert(entry)
+            } else {
+                users.remove(&entry)
+            };
         }
     }
 
@@ -223,6 +268,7 @@ impl Scheduler {
                 self.snapshot.devices.objects.set(Kind::ResourceClaim, key, Some(claim));
             }
         }
+        self.queue.on_event(&ClusterEvent::Devices, &self.profile, cx.now());
         self.on_pre_bind_failed(cx, &pod, "DynamicResources", &message);
     }
 }

@@ -270,6 +270,27 @@ impl SchedulingQueue {
         }
     }
 
+    /// Like `on_event`, for an event that concerns only this pod.
+    pub(super) fn on_event_for(
+        &mut self,
+        uid: Uid,
+        event: &ClusterEvent,
+        profile: &Profile,
+        now: SimTime,
+    ) {
+        let Some(entry) = self.pods.get_mut(&uid) else { return };
+        match entry.location {
+            SubQueue::InFlight(_) => entry.changed = true,
+            SubQueue::Unschedulable(plugins) if profile.hint(plugins, &entry.info, event) => {
+                self.wake(uid, now)
+            }
+            SubQueue::Active
+            | SubQueue::Backoff(_)
+            | SubQueue::ErrorBackoff(_)
+            | SubQueue::Unschedulable(_) => {}
+        }
+    }
+
     /// Requeues the pods whose backoff or unschedulable timeout has expired.
     pub fn flush(&mut self, now: SimTime) {
         let second = floor_to_second(now);

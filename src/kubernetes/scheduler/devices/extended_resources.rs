@@ -84,7 +84,7 @@ impl DeviceCache {
         needs: &mut DeviceRequirements,
     ) -> Result<(), String> {
         if let Some(existing) =
-            self.objects_of_kind(Kind::ResourceClaim).find(|claim| is_extended_claim_of(claim, pod))
+            self.objects.claims_of(pod.metadata.uid).find(|claim| is_extended_claim_of(claim, pod))
         {
             return self.add_claim(existing, pod, needs);
         }

@@ -139,7 +139,8 @@ impl DeviceCache {
                 })?,
                 None => {
                     let generated = self
-                        .objects_of_kind(Kind::ResourceClaim)
+                        .objects
+                        .claims_of(meta.uid)
                         .find(|claim| is_generated_for(claim, pod, entry));
                     generated.ok_or_else(|| {
                         format!(
@@ -165,7 +166,7 @@ impl DeviceCache {
 
     fn published_devices(&self) -> Vec<Device> {
         let mut taken = OrderedSet::new();
-        for allocation in self.objects_of_kind(Kind::ResourceClaim).filter_map(claim_allocation) {
+        for allocation in self.objects.allocated_claims().filter_map(claim_allocation) {
             let results = allocation.devices.results.into_iter();
             taken.extend(results.filter(|result| !result.admin_access).map(|result| result.id));
         }
