@@ -96,6 +96,10 @@ impl ApplyCommand {
                 }
                 self.next_call()
             }
+            // kubectl finds a kind through discovery, which needs no right to read its definition.
+            (ApplyStep::Map(_), Err(status)) if status.reason == StatusReason::Forbidden => {
+                self.next_call()
+            }
             (ApplyStep::Map(kind), Err(status)) => {
                 let is_missing = status.reason == StatusReason::NotFound;
                 self.skip_unmapped_kind(kind, Some(status.message).filter(|_| !is_missing));

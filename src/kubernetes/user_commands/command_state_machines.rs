@@ -56,8 +56,9 @@ impl CommandStateMachine {
     pub(super) fn begin(
         command: KubectlCommand,
         text: Str,
+        is_admin: bool,
     ) -> (CommandStateMachine, CommandAction) {
-        let (stage, next) = CommandStage::begin(command);
+        let (stage, next) = CommandStage::begin(command, is_admin);
         (CommandStateMachine { text, stage }, next)
     }
 
@@ -73,6 +74,11 @@ impl CommandStateMachine {
         next
     }
 
+    /// Whether the next call is an update that stands for kubectl's patch.
+    pub(super) const fn is_patching(&self) -> bool {
+        matches!(self.stage, CommandStage::Write { .. })
+    }
+
     /// Takes the pods whose eviction a PodDisruptionBudget has newly blocked, with the reasons.
     pub(super) fn take_blocked_evictions(&mut self) -> Vec<(ObjectKey, Str)> {
         if let CommandStage::Draining(drain) = &mut self.stage {
@@ -84,7 +90,7 @@ impl CommandStateMachine {
 }
 
 impl CommandStage {
-    fn begin(command: KubectlCommand) -> (CommandStage, CommandAction) {
+    fn begin(command: KubectlCommand, is_admin: bool) -> (CommandStage, CommandAction) {
         let edit =
             |key: ObjectKey, edit: WorkloadEdit| read_workload((Kind::Deployment, key), edit);
         match command {
@@ -125,7 +131,7 @@ impl CommandStage {
                 Patch::Unschedulable(unschedulable),
             ),
             KubectlCommand::Drain { node, flags } => {
-                let (drain, next) = DrainCommand::begin(node, flags);
+                let (drain, next) = DrainCommand::begin(node, flags, is_admin);
                 (CommandStage::Draining(drain), next)
             }
             KubectlCommand::Taint { node, taint, on } => {

@@ -4,7 +4,8 @@
 //! All pods are evicted concurrently. The next API call for each pod has a scheduled time, and the earliest
 //! call is sent first.
 //!
-//! Simplified: a pod's DaemonSet is assumed to exist.
+//! Simplified: a pod's DaemonSet is assumed to exist. It is read only to test the user's rights, so the
+//! administrator reads none.
 //! Source: kubernetes/kubectl:pkg/drain/drain.go, pkg/cmd/drain/drain.go.
 
 use prova_apimachinery::kubectl_rules::drain::{
@@ -29,7 +30,11 @@ const POLL_INTERVAL: Span = Span::secs(POLL_SECONDS as u64);
 pub(super) struct DrainCommand {
     node: Str,
     flags: DrainFlags,
+    is_admin: bool,
     step: DrainStep,
+    /// The node's pods, and for each of the first ones the result of reading its DaemonSet.
+    listed: Vec<Object>,
+    lookups: Vec<Option<DaemonSetLookup>>,
     pods: Vec<DrainingPod>,
     deadline: Option<SimTime>,
     /// The output lines.
@@ -45,6 +50,7 @@ enum DrainStep {
     GetNode,
     Cordon,
     List,
+    GetDaemonSet,
     /// Evicting or polling the pod at this index.
     Pod(usize),
 }
@@ -61,7 +67,11 @@ struct DrainingPod {
 }
 
 impl DrainCommand {
-    pub(super) fn begin(node: Str, flags: DrainFlags) -> (DrainCommand, CommandAction) {
+    pub(super) fn begin(
+        node: Str,
+        flags: DrainFlags,
+        is_admin: bool,
+    ) -> (DrainCommand, CommandAction) {
         let next = CommandAction::Call(ApiCall::Get {
             kind: Kind::Node,
             key: ObjectKey::new("", node.clone()),
@@ -69,7 +79,10 @@ impl DrainCommand {
         let drain = DrainCommand {
             node,
             flags,
+            is_admin,
             step: DrainStep::GetNode,
+            listed: Vec::new(),
+            lookups: Vec::new(),
             pods: Vec::new(),
             deadline: None,
             lines: Vec::new(),
@@ -105,8 +118,15 @@ impl DrainCommand {
             }
             (DrainStep::List, Ok(ApiOk::List { items, .. })) => {
                 self.deadline = self.flags.timeout.map(|span| now + span);
-                self.select_pods(&items, now);
-                self.next_action(now)
+                self.listed = items.to_vec();
+                self.read_daemon_sets(now)
+            }
+            (DrainStep::GetDaemonSet, result) => {
+                let error = result.err().filter(|status| status.reason != StatusReason::NotFound);
+                self.lookups.push(Some(error.map_or(DaemonSetLookup::Found, |status| {
+                    DaemonSetLookup::Unreadable(status.message.to_string())
+                })));
+                self.read_daemon_sets(now)
             }
             (DrainStep::Pod(index), result) => {
                 if self.pods[index].evicted {
@@ -132,17 +152,30 @@ impl DrainCommand {
         })
     }
 
+    /// Reads the DaemonSet of the next pod that has one, or else begins to evict.
+    fn read_daemon_sets(&mut self, now: SimTime) -> CommandAction {
+        while let Some(pod) = self.listed.get(self.lookups.len()) {
+            let json = pod.to_json();
+            let name = owning_daemon_set_name(&json);
+            if let Some(name) = name.filter(|_| !self.is_admin) {
+                self.step = DrainStep::GetDaemonSet;
+                let key = ObjectKey::new(pod.meta().namespace.clone(), name);
+                return CommandAction::Call(ApiCall::Get { kind: Kind::DaemonSet, key });
+            }
+            self.lookups.push(name.map(|_| DaemonSetLookup::Found));
+        }
+        self.select_pods(now);
+        self.next_action(now)
+    }
+
     /// Selects the pods to evict. If any pod requires a drain flag that the user did not pass, no pods are
     /// evicted.
-    fn select_pods(&mut self, items: &[Object], now: SimTime) {
+    fn select_pods(&mut self, now: SimTime) {
         let DrainFlags { ignore_daemonsets, delete_emptydir_data, force, .. } = self.flags;
         let mut filter =
             DrainFilter::new(DrainOverrideFlags { ignore_daemonsets, delete_emptydir_data, force });
-        for pod in items {
-            let json = pod.to_json();
-            if filter
-                .should_remove(&json, owning_daemon_set_name(&json).map(|_| DaemonSetLookup::Found))
-            {
+        for (pod, lookup) in self.listed.drain(..).zip(self.lookups.drain(..)) {
+            if filter.should_remove(&pod.to_json(), lookup) {
                 let (key, uid) = (pod.key(), pod.meta().uid);
                 self.pods.push(DrainingPod {
                     key,

@@ -54,6 +54,9 @@ use list_flood::RunningFlood;
 /// Source: kubernetes/kubectl:pkg/cmd/cmd.go (QPS 50, burst 300 since 1.24).
 const QPS: u32 = 50;
 
+/// The user of the first context.
+const ADMIN: &str = "kubernetes-admin";
+
 /// kubectl's burst limit.
 const BURST: u32 = 300;
 
@@ -73,7 +76,7 @@ pub struct UserCommands {
 impl UserCommands {
     /// Creates a kubectl that reaches the API servers through `balancer`.
     pub fn new(balancer: Slot) -> Self {
-        let config = ClientConfig::new("kubernetes-admin").limited_to(QPS, BURST);
+        let config = ClientConfig::new(ADMIN).limited_to(QPS, BURST);
         UserCommands {
             client: ApiClient::new(config, balancer, |timer| KubectlIn::Client(timer).into())
                 .for_user(),
@@ -169,7 +172,8 @@ impl UserCommands {
         if let KubectlCommand::Flood(flood) = command {
             return self.start_flood(cx, flood, text);
         }
-        let (job, next) = CommandStateMachine::begin(command, text);
+        let is_admin = self.client.user() == ADMIN && self.client.login().is_none();
+        let (job, next) = CommandStateMachine::begin(command, text, is_admin);
         self.jobs.insert(self.last_id, job);
         self.advance_job(cx, self.last_id, next);
     }
@@ -219,6 +223,11 @@ impl UserCommands {
 
     fn advance_job(&mut self, cx: &mut Cx<'_>, id: u64, next: CommandAction) {
         match next {
+            CommandAction::Call(call)
+                if self.jobs.get(&id).is_some_and(CommandStateMachine::is_patching) =>
+            {
+                self.client.call_as(cx, id, call, ("patch", ""))
+            }
             CommandAction::Call(call) => self.client.call(cx, id, call),
             CommandAction::CallLater(call, wait) => {
                 self.delayed_calls.insert(id, call);

@@ -19,6 +19,15 @@ impl<T: Clone + std::fmt::Debug> ApiClient<T> {
         self.call_without_rate_limit(cx, CallOrigin::Caller(tag), signer, call, spelled);
     }
 
+    /// Makes a rate-limited call that is authorized and audited with the verb that the real client uses.
+    pub fn call_as(&mut self, cx: &mut Cx<'_>, tag: T, call: ApiCall, verb: VerbAndSubresource) {
+        let (origin, options) = (CallOrigin::Caller(tag), CallOptions::default());
+        self.send_or_queue(
+            cx,
+            QueuedCall { origin, call, options, signer: None, spelling: Some(verb) },
+        );
+    }
+
     /// Like `call_for`, but the caller specifies which part of the component receives the response.
     pub(in super::super) fn call_without_rate_limit(
         &mut self,

@@ -19,7 +19,7 @@ fn run_drain(
     answer: impl Fn(SimTime) -> Result<ApiOk, Status>,
 ) -> (Result<Str, Str>, u64) {
     let (mut now, mut evicted) = (SimTime::ZERO, Vec::new());
-    let (mut drain, mut next) = DrainCommand::begin("n1".into(), flags);
+    let (mut drain, mut next) = DrainCommand::begin("n1".into(), flags, true);
     for _ in 0..1_000 {
         let call = match next {
             CommandAction::Done(outcome) => return (outcome, now.as_secs()),
