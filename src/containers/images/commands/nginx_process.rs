@@ -69,7 +69,11 @@ impl ScriptPrograms<'_> {
         };
         let certainty = match startup.unknown {
             None if has(&["-T"]) && !call.assumes => return None,
-            None => Certainty::Known,
+            None => match &startup.config.assumed {
+                Some(_) if !call.assumes && signal.is_none() => return None,
+                Some(path) => Certainty::Assumed(Guess::new(GuessKind::Configuration, path)),
+                None => Certainty::Known,
+            },
             Some(_) if !call.assumes && signal.is_none() => return None,
             Some(NotSimulated::File(path)) => {
                 Certainty::Assumed(Guess::new(GuessKind::File, &path))

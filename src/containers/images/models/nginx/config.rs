@@ -25,7 +25,11 @@ pub struct NginxConfig {
     pub(super) upstreams: OrderedMap<String, Block>,
     /// The first directive whose validity is unknown, or the first file whose content is unknown.
     pub(super) unknown: Option<NotSimulated>,
-    /// The `proxy_pass` directives and the servers of `upstream` blocks, each with its address.
+    /// The first file with a directive that nginx is only assumed to accept.
+    pub(crate) assumed: Option<String>,
+    /// The variables that the configuration defines.
+    variables: Vec<String>,
+    /// The directives such as `proxy_pass` and the servers of `upstream` blocks, each with its address.
     pub(super) resolved: Vec<(String, Directive)>,
     /// The directive and the path of each file or directory that nginx opens when it starts.
     pub(super) paths: Vec<(String, String)>,
@@ -114,6 +118,11 @@ fn compile(pattern: &str, ignores_case: bool) -> Option<(Regex, bool)> {
     Some((start.or_else(|| build("")).filter(|_| has_type(pattern, "regex"))?, false))
 }
 
+fn is_valid_server_name(name: &str) -> bool {
+    let inner = name.strip_prefix("*.").or_else(|| name.strip_suffix(".*"));
+    !inner.unwrap_or(name).contains('*') && !name.contains("..") && name != "." && inner != Some("")
+}
+
 fn refuse<T>(message: String) -> Result<T, Rejection> {
     Err(Rejection::Refused(message))
 }
@@ -139,9 +148,10 @@ impl NginxConfig {
         self.servers.iter().flat_map(|server| &server.listens)
     }
 
-    pub(super) fn new(image: &str) -> NginxConfig {
-        let log_formats = vec!["combined".to_owned()];
-        NginxConfig { image: image.to_owned(), log_formats, ..NginxConfig::default() }
+    pub(super) fn new(image: &str, list: &[Directive]) -> NginxConfig {
+        let (log_formats, variables) =
+            (vec!["combined".to_owned()], directives::defined_variables(list));
+        NginxConfig { image: image.to_owned(), log_formats, variables, ..NginxConfig::default() }
     }
 
     pub(super) fn skip(&mut self, feature: String) {
@@ -158,10 +168,20 @@ impl NginxConfig {
         let mut block = Block::default();
         for directive in list {
             let Directive { name, args, .. } = directive;
-            let mut result = directives::check(directive, context, block.get(name).is_some());
+            let mut result =
+                directives::check(directive, context, block.get(name).is_some(), &self.variables);
             if result.is_ok() {
+                if directives::is_assumed(name) {
+                    self.assumed.get_or_insert_with(|| directive.location.0.to_string());
+                }
+                if contains_word("break if", name) {
+                    let every_path = compile("", false);
+                    block
+                        .unknown_paths
+                        .extend(every_path.map(|(all, _)| (all, directive.error(name))));
+                }
                 result = match &directive.block {
-                    Some(inner) if name == "types" => {
+                    Some(inner) if contains_word("geo map split_clients types", name) => {
                         let nested = inner.iter().find(|entry| entry.block.is_some());
                         nested.map_or(Ok(()), |_| refuse("unexpected \"{\"".to_owned()))
                     }
@@ -172,7 +192,10 @@ impl NginxConfig {
                         Ok(())
                     }
                     Some(inner) => {
-                        let inner = self.read_block(inner, name, server)?;
+                        // Simplified: these blocks may hold any directive of a location.
+                        let is_nested = contains_word("if limit_except", name);
+                        let context = if is_nested { "location" } else { name };
+                        let inner = self.read_block(inner, context, server)?;
                         self.add_section(directive, inner, &mut block)
                     }
                     None => self.read_statement(directive, &mut block, server),
@@ -227,8 +250,13 @@ impl NginxConfig {
         let follows = |names: &str| names.split(' ').any(|name| block.get(name).is_some());
         let is_path = name.ends_with("_temp_path")
             || contains_word("access_log error_log pid ssl_certificate ssl_certificate_key", name);
-        let is_address = contains_word("listen proxy_pass server", name);
+        let is_address = contains_word("listen server", name);
         let is_known = match name.as_str() {
+            // nginx finds such a server only when a request arrives.
+            _ if name.ends_with("_pass") && !is_static_address(first) => {
+                self.assumed.get_or_insert_with(|| directive.location.0.to_string());
+                true
+            }
             _ if (is_path || is_address) && (first.contains('$') || first.contains("unix:")) => {
                 false
             }
@@ -246,13 +274,7 @@ impl NginxConfig {
             "server" => !has("backup") || !follows("hash ip_hash random"),
             "proxy_redirect" if first == "default" => follows("proxy_pass") && !follows(name),
             "proxy_redirect" => block.get(name).is_none_or(|other| other.len() + args.len() == 4),
-            "server_name" => args.iter().all(|name| {
-                let inner = name.strip_prefix("*.").or_else(|| name.strip_suffix(".*"));
-                !inner.unwrap_or(name).contains('*')
-                    && !name.contains("..")
-                    && name != "."
-                    && inner != Some("")
-            }),
+            "server_name" => args.iter().all(|name| is_valid_server_name(name)),
             "zone" | "ssl_session_cache" => {
                 let shared =
                     args.iter().find_map(|word| word.strip_prefix("shared:")?.split_once(':'));
@@ -283,7 +305,7 @@ impl NginxConfig {
             }
             "listen" => server.listens.push(self.read_listen(args, server)?),
             "server_name" => server.names.extend(args.iter().map(|name| name.to_ascii_lowercase())),
-            "server" | "proxy_pass" => {
+            _ if name == "server" || name.ends_with("_pass") && is_static_address(first) => {
                 self.resolved.push((read_address(directive)?, directive.clone()))
             }
             "rewrite" => block
@@ -338,10 +360,16 @@ impl NginxConfig {
     }
 }
 
-/// The host and port of a `proxy_pass` directive or of an upstream server.
+/// Whether the address in a directive such as `proxy_pass` names a host, not a variable or a Unix socket.
+pub(super) fn is_static_address(address: &str) -> bool {
+    !address.contains('$') && !address.contains("unix:")
+}
+
+/// The host and port of a directive such as `proxy_pass`, or of an upstream server.
 fn read_address(Directive { name, args, .. }: &Directive) -> Result<String, Rejection> {
     let address = match split_url(&args[0]) {
-        _ if name == "server" => &args[0],
+        _ if name == "server" => args[0].as_str(),
+        _ if name != "proxy_pass" => args[0].split_once("://").map_or(&*args[0], |(_, rest)| rest),
         Some((_, address, _)) => address,
         None => return refuse("invalid URL prefix".to_owned()),
     };

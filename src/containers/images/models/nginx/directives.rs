@@ -9,7 +9,8 @@ const TABLE: &str = include_str!("directives.txt");
 /// The names of nginx's built-in variables. An entry that ends with `_` is a prefix, which matches any
 /// variable that starts with it.
 const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent connection connection_requests \
-    content_length content_type cookie_ date_gmt date_local document_root document_uri gzip_ratio host hostname \
+    content_length content_type cookie_ date_gmt date_local document_root document_uri fastcgi_path_info \
+    fastcgi_script_name gzip_ratio host hostname \
     http2 http_ https is_args msec nginx_version pid pipe proxy_add_x_forwarded_for proxy_host proxy_port \
     proxy_protocol_addr query_string realip_remote_addr realpath_root remote_addr remote_port remote_user request \
     request_body request_completion request_filename request_id request_length request_method request_time \
@@ -47,6 +48,28 @@ fn rows(text: &str) -> impl Iterator<Item = Row> {
 
 pub(super) fn known_names() -> impl Iterator<Item = &'static str> {
     rows("").flat_map(|row| row.names.split(' '))
+}
+
+/// Whether the table checks a directive only in part.
+pub(super) fn is_assumed(name: &str) -> bool {
+    let (_, last_part) = TABLE.split_once("is an assumption.").unwrap_or_default();
+    let mut cells = last_part.lines().filter_map(|line| line.split_once(" :"));
+    cells.any(|(names, _)| contains_word(names, name))
+}
+
+/// The variables that these directives define, such as `$name` in `set $name 1`.
+pub(super) fn defined_variables(list: &[Directive]) -> Vec<String> {
+    let mut names = Vec::new();
+    for Directive { name, args, block, .. } in list {
+        let variable = match name.as_str() {
+            "auth_request_set" | "set" => args.first(),
+            "geo" | "map" | "split_clients" => args.last(),
+            _ => None,
+        };
+        names.extend(variable.and_then(|word| Some(word.strip_prefix('$')?.to_ascii_lowercase())));
+        names.extend(block.iter().flat_map(|inner| defined_variables(inner)));
+    }
+    names
 }
 
 pub(super) fn parse_number(text: &str) -> Option<u64> {
@@ -118,7 +141,7 @@ pub(super) fn has_type(text: &str, name: &str) -> bool {
 }
 
 /// The first variable in a text that is not known to exist.
-fn unknown_variable(text: &str) -> Option<&str> {
+fn unknown_variable<'t>(text: &'t str, defined: &[String]) -> Option<&'t str> {
     text.split('$').skip(1).find_map(|part| {
         let braced = part.strip_prefix('{').and_then(|inner| inner.split_once('}'));
         let plain = part.split(|ch| !prova_shell::grammar::is_name_char(ch)).next()?;
@@ -128,11 +151,19 @@ fn unknown_variable(text: &str) -> Option<&str> {
             known == lowercase || known.ends_with('_') && lowercase.starts_with(known)
         };
         let is_capture = part.starts_with(|ch| ('1'..='9').contains(&ch));
-        (!is_capture && !VARIABLES.split_whitespace().any(is_known)).then_some(name)
+        (!is_capture
+            && !defined.contains(&lowercase)
+            && !VARIABLES.split_whitespace().any(is_known))
+        .then_some(name)
     })
 }
 
-fn check_argument(name: &str, pattern: &str, word: &str) -> Result<(), Rejection> {
+fn check_argument(
+    name: &str,
+    pattern: &str,
+    word: &str,
+    defined: &[String],
+) -> Result<(), Rejection> {
     let matches = |alternative: &&str| {
         let alternative = alternative.trim_start_matches('!');
         alternative.split_once('<').map_or(alternative == word, |(prefix, kind)| {
@@ -143,7 +174,7 @@ fn check_argument(name: &str, pattern: &str, word: &str) -> Result<(), Rejection
     let message = match pattern.split('|').find(matches) {
         Some(found) if found.starts_with('!') => return not_simulated(format!("{name} {word}")),
         Some(found) => {
-            let variable = unknown_variable(word).filter(|_| found.ends_with("<text>"));
+            let variable = unknown_variable(word, defined).filter(|_| found.ends_with("<text>"));
             return variable.map_or(Ok(()), |variable| not_simulated(format!("${variable}")));
         }
         // Some directives ignore the case of their keywords, and some expand variables.
@@ -190,10 +221,12 @@ impl Row {
 }
 
 /// Checks a directive as nginx does. `is_repeated` means that the directive already occurred in its block.
+/// `defined` lists the configuration's own variables.
 pub(super) fn check(
     directive: &Directive,
     context: &str,
     is_repeated: bool,
+    defined: &[String],
 ) -> Result<(), Rejection> {
     let Directive { name, args, block, .. } = directive;
     let is_allowed = |row: &Row| {
@@ -220,7 +253,7 @@ pub(super) fn check(
             let forms = named().filter(is_allowed).filter_map(|row| row.patterns(args.len()));
             let results = forms.map(|patterns| {
                 let mut pairs = patterns.into_iter().zip(args);
-                pairs.try_for_each(|(pattern, word)| check_argument(name, pattern, word))
+                pairs.try_for_each(|(pattern, word)| check_argument(name, pattern, word, defined))
             });
             let is_refused =
                 |result: &Result<(), Rejection>| matches!(result, Err(Rejection::Refused(_)));

@@ -5,7 +5,7 @@
 
 use prova_shell::NetworkRequest;
 
-use super::config::split_url;
+use super::config::{is_static_address, split_url};
 use super::directives::{parse_number, parse_time};
 use super::routing::{
     NginxAction, NginxOutcome, ResponseFilter, Routing, UnknownAction, not_simulated,
@@ -22,6 +22,20 @@ struct Server {
     is_down: bool,
 }
 
+impl Server {
+    /// `args` are the arguments of the `server` directive.
+    fn new(request: NetworkRequest, args: &[String]) -> Server {
+        let weight = args.iter().rev().find_map(|word| word.strip_prefix("weight=")?.parse().ok());
+        let has = |flag: &str| args[1..].iter().any(|word| word == flag);
+        Server {
+            request,
+            weight: weight.unwrap_or(1),
+            is_backup: has("backup"),
+            is_down: has("down"),
+        }
+    }
+}
+
 /// A request that nginx passes to the servers of an upstream, one after the other.
 #[derive(Clone, Debug)]
 pub struct Upstream {
@@ -35,6 +49,8 @@ pub struct Upstream {
     hashed_client: Option<Vec<usize>>,
     /// The conditions of `proxy_next_upstream`, and the maximum number of attempts.
     retries: (Vec<String>, usize),
+    /// Whether a request that one server has received may be sent to another.
+    may_resend: bool,
     /// The replacements of `proxy_redirect`.
     redirects: Vec<(String, String)>,
     hidden_headers: Vec<String>,
@@ -47,6 +63,8 @@ pub struct Upstream {
 pub enum Attempt {
     Answered(HttpResponse),
     Refused,
+    /// No connection was made in time, so the request was not sent.
+    Unreachable,
     TimedOut,
 }
 
@@ -102,9 +120,12 @@ impl Upstream {
         let condition = match &attempt {
             Attempt::Answered((status, ..)) => format!("http_{status}"),
             Attempt::Refused => "error".to_owned(),
-            Attempt::TimedOut => "timeout".to_owned(),
+            Attempt::Unreachable | Attempt::TimedOut => "timeout".to_owned(),
         };
-        if !self.servers.is_empty() && self.retries.0.contains(&condition) {
+        // Source: nginx/nginx:src/http/ngx_http_upstream.c `ngx_http_upstream_next`.
+        let may_retry =
+            self.may_resend || matches!(attempt, Attempt::Refused | Attempt::Unreachable);
+        if may_retry && !self.servers.is_empty() && self.retries.0.contains(&condition) {
             return None;
         }
         let Attempt::Answered(mut response) = attempt else {
@@ -165,6 +186,9 @@ impl Routing<'_> {
     }
 
     pub(super) fn upstream(&self, url: &str) -> Result<Upstream, UnknownAction> {
+        if !is_static_address(url) {
+            return not_simulated(&format!("proxy_pass {url}"));
+        }
         let (tls, address, uri) = split_url(url).ok_or(UnknownAction::File)?;
         let rest =
             self.path.get(if uri.is_empty() { 0 } else { self.prefix.len() }..).unwrap_or_default();
@@ -180,23 +204,8 @@ impl Routing<'_> {
             let (host, port) = args[0].split_once(':').unwrap_or((&args[0], default_port));
             let (host, port, method) =
                 (host.to_owned(), port.parse().ok()?, self.request.method.to_owned());
-            let request = NetworkRequest::Http {
-                host,
-                port,
-                tls,
-                method,
-                path: path.clone(),
-                headers: headers.clone(),
-            };
-            let weight =
-                args.iter().rev().find_map(|word| word.strip_prefix("weight=")?.parse().ok());
-            let has = |flag: &str| args[1..].iter().any(|word| word == flag);
-            Some(Server {
-                request,
-                weight: weight.unwrap_or(1),
-                is_backup: has("backup"),
-                is_down: has("down"),
-            })
+            let (path, headers) = (path.clone(), headers.clone());
+            Some(Server::new(NetworkRequest::Http { host, port, tls, method, path, headers }, args))
         };
         let servers = group.map_or(vec![&single[..]], |group| group.all("server"));
         let uses = |method: &str| group.is_some_and(|group| group.get(method).is_some());
@@ -209,8 +218,9 @@ impl Routing<'_> {
         }
         let has = |name: &str| conditions.iter().any(|condition| condition == name);
         let is_off = has("off");
-        let may_resend = has("non_idempotent") || !matches!(self.request.method, "POST" | "PATCH");
-        conditions.retain(|condition| !is_off && (may_resend || !condition.starts_with("http_")));
+        let may_resend =
+            has("non_idempotent") || !matches!(self.request.method, "LOCK" | "PATCH" | "POST");
+        conditions.retain(|_| !is_off);
         let tries = self
             .setting("proxy_next_upstream_tries")
             .and_then(parse_number)
@@ -230,6 +240,7 @@ impl Routing<'_> {
                 conditions,
                 tries.and_then(|tries| tries.try_into().ok()).unwrap_or(usize::MAX),
             ),
+            may_resend,
             redirects: self.upstream_redirects(url, !uri.is_empty())?,
             hidden_headers: self.inherited("proxy_hide_header").concat(),
             filter: self.filter()?,

@@ -13,7 +13,11 @@ use crate::servers::{HttpRequest, HttpResponse, Page, status_page, with_content_
 const MAX_INTERNAL_REDIRECTS: usize = 10;
 const REDIRECTS: [u16; 5] = [301, 302, 303, 307, 308];
 /// The inherited directives whose effect on a request is not simulated.
-const NOT_SIMULATED: [&str; 4] = ["alias", "auth_basic", "deny", "stub_status"];
+const NOT_SIMULATED: &str = "alias auth_basic auth_request dav_methods deny empty_gif fastcgi_pass grpc_pass \
+    limit_conn limit_except limit_rate limit_req mirror scgi_pass ssi stub_status sub_filter uwsgi_pass";
+/// The directives that are not simulated and concern only the requests that `proxy_pass` sends.
+const NOT_SIMULATED_IN_PROXY: &str = "proxy_cache proxy_cookie_domain proxy_cookie_path proxy_intercept_errors \
+    proxy_method proxy_pass_request_body proxy_pass_request_headers";
 
 /// The action that nginx takes for a request.
 #[derive(Clone, Debug)]
@@ -385,10 +389,12 @@ impl<'a> Routing<'a> {
             return outcome;
         }
         let is_active = |name: &&str| {
-            !self.inherited(name).is_empty()
-                && (*name != "auth_basic" || self.setting(name) != Some("off"))
+            let default = if name.starts_with("proxy_pass_") { "on" } else { "off" };
+            !self.inherited(name).is_empty() && self.setting(name) != Some(default)
         };
-        if let Some(name) = NOT_SIMULATED.into_iter().find(is_active) {
+        let in_proxy =
+            NOT_SIMULATED_IN_PROXY.split(' ').filter(|_| block.get("proxy_pass").is_some());
+        if let Some(name) = NOT_SIMULATED.split(' ').chain(in_proxy).find(is_active) {
             return not_simulated(name);
         }
         if let Some((fallback, candidates)) =

@@ -149,7 +149,7 @@ pub(crate) fn load(
     let mut list = reader.parse("command line", option("-g").map_or("", String::as_str), 0)?;
     let path = absolute_path(CONFIG_DIRECTORY, option("-c").map_or("nginx.conf", String::as_str));
     list.extend(reader.read(&path, 0)?);
-    let mut config = NginxConfig::new(image);
+    let mut config = NginxConfig::new(image, &list);
     if let Some(path) = &reader.beyond_limit {
         config.skip(format!("{path} (> {MAX_FILES} files, or > {} levels)", syntax::MAX_DEPTH));
     } else {
@@ -187,7 +187,7 @@ fn resolution(
     let name = address.split(':').next()?.to_owned();
     let is_name = !is_ipv4(&name) && name != "localhost";
     let is_group =
-        directive.name == "proxy_pass" && config.upstreams.contains_key(&name.to_ascii_lowercase());
+        directive.name != "server" && config.upstreams.contains_key(&name.to_ascii_lowercase());
     let error = directive.error(&format!("host not found in upstream \"{address}\""));
     (is_name && !is_group).then(|| RequiredRequest {
         request: NetworkRequest::Resolve { name },
@@ -204,7 +204,11 @@ fn check_sections(config: &NginxConfig) -> Result<(), String> {
     if let Some(error) = &config.undefined_format {
         return Err(error.clone());
     }
-    for (address, directive) in config.resolved.iter().filter(|(_, by)| by.name == "proxy_pass") {
+    for (address, directive) in config.resolved.iter().filter(|(_, by)| by.name != "server") {
+        let needs_port = directive.name != "proxy_pass" && !address.contains(':');
+        if needs_port && !config.upstreams.contains_key(&address.to_ascii_lowercase()) {
+            return Err(directive.error(&format!("no port in upstream \"{address}\"")));
+        }
         let is_group =
             |(name, _): &(&str, &str)| config.upstreams.contains_key(&name.to_ascii_lowercase());
         if let Some((name, port)) = address.split_once(':').filter(is_group) {

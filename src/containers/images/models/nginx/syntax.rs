@@ -15,7 +15,7 @@ pub(super) struct Directive {
     pub(super) args: Vec<String>,
     pub(super) block: Option<Vec<Directive>>,
     /// The file and the line number at which the directive ends.
-    location: (Arc<str>, usize),
+    pub(super) location: (Arc<str>, usize),
 }
 
 impl Directive {

@@ -137,6 +137,9 @@ fn replay(text: &str, requests: &str, expected: &str) -> Result<bool, String> {
     let config = match startup {
         Err(error) => return if expected.starts_with("refused") { Ok(true) } else { Err(error) },
         Ok(startup) if startup.unknown.is_some() => return Ok(false),
+        Ok(startup) if startup.config.assumed.is_some() && expected.starts_with("refused") => {
+            return Ok(false);
+        }
         Ok(_) if expected.starts_with("refused") => return Err("a start".to_owned()),
         Ok(startup) => startup.config,
     };
@@ -248,4 +251,21 @@ fn configuration_that_is_cut_off_is_refused() {
     assert!(
         (0..text.len()).filter_map(|end| text.get(..end)).all(|text| start(text, 0).0.is_err())
     );
+}
+
+#[test]
+fn post_is_sent_to_a_second_server_only_if_the_first_did_not_receive_it() {
+    let text = "events {} http { upstream u { server 127.0.0.1:1; server 127.0.0.1:2; } \
+                server { location / { proxy_pass http://u; } } }";
+    let config = start(text, 0).0.expect("a start").config;
+    let is_retried = |method, attempt| {
+        let request = HttpRequest { method, target: "/", ..HttpRequest::default() };
+        let outcome = config.route((&request, 80), "web", &|_| Page::Missing);
+        let Ok(NginxAction::Proxy(mut upstream)) = outcome else { panic!("{outcome:?}") };
+        upstream.start(0);
+        upstream.next_request();
+        upstream.conclude(attempt).is_none()
+    };
+    assert!(is_retried("GET", Attempt::TimedOut) && !is_retried("POST", Attempt::TimedOut));
+    assert!(is_retried("POST", Attempt::Refused) && is_retried("POST", Attempt::Unreachable));
 }

@@ -55,6 +55,8 @@ struct UpstreamCall {
     deadline: SimTime,
     /// The start and the end of the current attempt.
     attempt: Range<SimTime>,
+    /// Whether the packets of the current attempt were dropped.
+    is_dropped: bool,
 }
 
 /// The requests that the proxies of a machine have sent to their upstream servers.
@@ -169,7 +171,15 @@ impl Runtime {
         let deadline = timeout.map_or(SimTime::MAX, |timeout| now + timeout);
         self.try_next_server(
             cx,
-            UpstreamCall { container, client, upstream, tried, deadline, attempt: now..now },
+            UpstreamCall {
+                container,
+                client,
+                upstream,
+                tried,
+                deadline,
+                attempt: now..now,
+                is_dropped: false,
+            },
         );
     }
 
@@ -198,7 +208,7 @@ impl Runtime {
             return self.end_attempt(cx, call, Attempt::Refused);
         };
         cx.after(Span::ZERO, NetworkMessage::Route(exchange));
-        call.attempt.start = cx.now();
+        (call.attempt.start, call.is_dropped) = (cx.now(), false);
         self.wait_for_upstream(cx, id, call.upstream.read_timeout, call)
     }
 
@@ -231,11 +241,20 @@ impl Runtime {
             NetworkReply::TimedOut { .. } | NetworkReply::NoServer
                 if cx.now() >= call.attempt.end =>
             {
-                Attempt::TimedOut
+                // Simplified: a machine that is down is treated like a server that hangs.
+                if call.is_dropped { Attempt::Unreachable } else { Attempt::TimedOut }
             }
-            // Simplified: a server that hangs is treated like one whose packets are dropped.
             NetworkReply::TimedOut { .. } | NetworkReply::NoServer => {
-                return self.wait_for_upstream(cx, id, call.upstream.connect_timeout, call);
+                let timeout = call.upstream.connect_timeout;
+                return self.wait_for_upstream(
+                    cx,
+                    id,
+                    timeout,
+                    UpstreamCall { is_dropped: true, ..call },
+                );
+            }
+            NetworkReply::Connected { .. } => {
+                return self.wait_for_upstream(cx, id, call.upstream.read_timeout, call);
             }
             NetworkReply::Http { status, mut headers, body, .. } => {
                 headers.retain(|(name, _)| name != "Content-Length");
@@ -245,10 +264,9 @@ impl Runtime {
                 self.record_guess(call.container, GuessKind::Response, &subject);
                 return self.answer_proxy_client(cx, call, None, false);
             }
-            NetworkReply::NoName
-            | NetworkReply::Refused { .. }
-            | NetworkReply::Records(_)
-            | NetworkReply::Connected { .. } => Attempt::Refused,
+            NetworkReply::NoName | NetworkReply::Refused { .. } | NetworkReply::Records(_) => {
+                Attempt::Refused
+            }
         };
         self.end_attempt(cx, call, attempt)
     }

@@ -238,6 +238,10 @@ impl Runtime {
         match http_request(exchange) {
             _ if !process.is_listening(now) => Err(refused()),
             None => Err(connected()),
+            // The kernel accepts the connection for a program that hangs, which matters only to a proxy.
+            Some(_) if process.hangs && matches!(exchange.requester.1, Requester::Upstream(_)) => {
+                Err(connected())
+            }
             Some(_) if process.hangs => Err(exchange.timed_out()),
             Some(_) => Ok(id),
         }
