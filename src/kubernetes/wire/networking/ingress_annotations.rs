@@ -87,6 +87,17 @@ pub fn unsimulated_path(meta: &ObjectMeta) -> Option<&str> {
     })
 }
 
+/// The first `Prefix` or `Exact` path with a character such as `*`, which matches only itself there. By
+/// default, the admission webhook of ingress-nginx refuses the whole Ingress for it.
+///
+/// Source: kubernetes/ingress-nginx:internal/ingress/inspector/inspector.go `ValidatePathType`.
+pub fn refused_path(meta: &ObjectMeta) -> Option<&str> {
+    let rules = meta.rest.at("/spec/rules")?.as_array()?;
+    let entries = rules.iter().filter_map(|rule| rule["http"]["paths"].as_array()).flatten();
+    let literal = entries.filter(|entry| entry["pathType"] != "ImplementationSpecific");
+    literal.filter_map(|entry| entry["path"].as_str()).find(|path| !has_only(path, "/-_."))
+}
+
 fn annotation<'m>(meta: &'m ObjectMeta, name: &str) -> Option<&'m Str> {
     meta.annotations.get(format!("{PREFIX}{name}").as_str()).filter(|value| !value.is_empty())
 }

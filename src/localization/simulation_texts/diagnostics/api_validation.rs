@@ -341,6 +341,18 @@ super::codes! {
                that need PCRE, such as `(?!api)`. The controller's admission webhook may refuse a regular \
                expression in a path whose type is not `ImplementationSpecific`.";
     }
+    INGRESS_LITERAL_PATH = "P0341" {
+        "`{path}` yolu harfi harfine eşleştirilir; ingress-nginx ise öntanımlı ayarlarıyla bu yolu reddeder",
+        "the path `{path}` is matched literally, and ingress-nginx refuses it by default";
+        help: "`Prefix` türünde joker gerekmez: `/api` yolu `/api/users` ile de eşleşir",
+              "the type `Prefix` needs no wildcard: `/api` also matches `/api/users`";
+        page: "`Prefix` ve `Exact` türündeki yollarda joker ya da düzenli ifade olmaz; `/api/*` yolu `/api/users` ile \
+               eşleşmez. ingress-nginx'in kabul webhook'u, böyle bir yolda `*` gibi bir karakter varsa Ingress'in \
+               tamamını reddeder. Bu yüzden, trafiği bu Ingress'ten geçen bir koşu başarılı sayılmaz.",
+              "A path of the type `Prefix` or `Exact` has no wildcards or regular expressions, so `/api/*` does not \
+               match `/api/users`. The admission webhook of ingress-nginx refuses the whole Ingress if such a path \
+               has a character like `*`. A run with traffic through this Ingress therefore does not pass.";
+    }
     MILLIBYTES = "P0339" {
         "kesirli bayt değeri: {value} içindeki `m` megabayt değil, baytın binde biri demektir",
         "fractional byte value: the `m` in {value} means thousandths of a byte, not megabytes";

@@ -13,6 +13,7 @@ use crate::syntax_tree::deserializer::DeserializeContext;
 /// Reports the value and excludes it from parsing. Returns whether the document has it at that path.
 pub(super) fn report_unsupported_value(
     unsupported: &UnsupportedValue,
+    kind: &str,
     root: &SyntaxNode,
     cx: &mut DeserializeContext<'_>,
 ) -> bool {
@@ -22,7 +23,18 @@ pub(super) fn report_unsupported_value(
         return false;
     }
     cx.spoil(node);
-    let choices: Vec<&str> = supported.iter().copied().filter(|name| !name.is_empty()).collect();
+    let mut choices: Vec<&str> =
+        supported.iter().copied().filter(|name| !name.is_empty()).collect();
+    // A workload allows only some of a pod's restart policies.
+    if let Some(workload) = path.strip_suffix(".template.spec.restartPolicy") {
+        let spec = root.at(&workload.split('.').collect::<Vec<_>>());
+        let has_failure_policy = spec.is_some_and(|spec| spec.get("podFailurePolicy").is_some());
+        choices = match kind {
+            "CronJob" | "Job" if has_failure_policy => vec!["Never"],
+            "CronJob" | "Job" => vec!["OnFailure", "Never"],
+            _ => vec!["Always"],
+        };
+    }
     let unknown = Diagnostic::error(&schema_mismatch::UNKNOWN_VARIANT, cx.place(node.span))
         .arg("path", path.as_str())
         .arg("found", value.as_str())

@@ -55,7 +55,8 @@ pub(super) fn validate_document(
         let Some(json) = readable_json(row, root, cx) else { return };
         match json_to_api_types::object_for_validation(row, json) {
             Ok(object) => return validate_object(object, row.kind, root, cx),
-            Err(Some(value)) if enum_values::report_unsupported_value(&value, root, cx) => {}
+            Err(Some(value))
+                if enum_values::report_unsupported_value(&value, row.kind, root, cx) => {}
             Err(_) => return,
         }
     }
