@@ -9,6 +9,7 @@ pub(super) use crate::reference::contains_word;
 
 use prova_shell::Wrapper;
 
+use super::interpreters::{Interpreter, is_interpreter};
 use super::stress_resource_usage::{self, StressLoad};
 
 /// The modeled behavior of a command.
@@ -74,44 +75,12 @@ const WRAPPERS: &[(&str, usize)] = &[
     ("unbuffer", 0),
 ];
 const SHELLS: &str = "ash bash dash ksh sh zsh";
-/// Each interpreter's options for inline code, and its exit codes for a script error and for a missing file.
-const INTERPRETERS: &[(&str, &[&str], (i32, i32))] = &[
-    ("node", &["-e", "--eval", "-p"], (1, 1)),
-    ("perl", &["-e", "-E", "-le", "-wle", "-ne"], (255, 2)),
-    ("php", &["-r"], (255, 1)),
-    ("python", &["-c"], (1, 2)),
-    ("python2", &["-c"], (1, 2)),
-    ("python3", &["-c"], (1, 2)),
-    ("ruby", &["-e"], (1, 1)),
-];
-/// Code fragments that may exit an inline script with an error.
-const EXIT_MARKERS: &[&str] = &["exit(", "exit ", "raise ", "throw ", "die(", "die ", "abort("];
-/// Prefixes of statements that do not affect the exit code.
-const NON_EXITING_PREFIXES: &[&str] =
-    &["import ", "from ", "use ", "require", "print", "puts ", "echo ", "console.log("];
 /// Tools that need a project file in the working directory: the subcommands, the file, and the exit code if
 /// it is missing.
 const PROJECT_TOOLS: &[(&str, &[&str], (&str, i32))] = &[
     ("npm", &["start", "run", "test", "ci", "run-script"], ("package.json", 254)),
     ("yarn", &["start", "run", "test"], ("package.json", 1)),
 ];
-/// Code fragments that indicate that an inline script runs forever.
-const INFINITE_LOOP_MARKERS: &[&str] = &[
-    "while True",
-    "while 1",
-    "while(1)",
-    "while (1)",
-    "while(true)",
-    "while (true)",
-    "loop do",
-    "serve_forever",
-    "setInterval",
-    "listen(",
-    "HTTPServer",
-    "infinity",
-];
-/// The assumed run time of an inline script. Simplified: the real run time depends on the script.
-const INLINE_SCRIPT_TIME: Span = Span::secs(5);
 
 /// Whether a command may create files directly, without a shell redirection.
 pub(super) fn may_create_files(argv: &[String]) -> bool {
@@ -130,10 +99,6 @@ pub(super) fn may_create_files(argv: &[String]) -> bool {
         || contains_word(FILE_CREATING_COMMANDS, name)
         || !discards && (name == "wget" || name == "curl" && has_output())
         || is_interpreter(name)
-}
-
-pub(super) fn is_interpreter(name: &str) -> bool {
-    INTERPRETERS.iter().any(|(program, ..)| *program == name)
 }
 
 /// Whether a command tests a condition and reports the result in its exit code.
@@ -224,10 +189,8 @@ fn model_from_tables(name: &str, arguments: &[Argument], stdin: bool) -> Command
         CommandModel::Done { duration: DOWNLOAD_TIME, code: Some(0) }
     } else if contains_word(SHELLS, name) {
         model_shell(arguments, stdin)
-    } else if let Some((_, options, codes)) =
-        INTERPRETERS.iter().find(|(program, ..)| *program == name)
-    {
-        model_interpreter(arguments, options, *codes, stdin)
+    } else if let Some(interpreter) = Interpreter::find(name) {
+        interpreter.model(arguments, stdin)
     } else if let Some((_, words, (file, code))) =
         PROJECT_TOOLS.iter().find(|(program, ..)| *program == name)
         && arguments
@@ -247,54 +210,6 @@ fn model_shell(arguments: &[Argument], stdin: bool) -> CommandModel {
         (true, true) => CommandModel::RunsForever,
         (true, false) => immediate_exit_model(0),
     }
-}
-
-fn model_interpreter(
-    arguments: &[Argument],
-    options: &[&str],
-    (failure, missing): (i32, i32),
-    stdin: bool,
-) -> CommandModel {
-    let index =
-        arguments.iter().position(|arg| arg.as_deref().is_some_and(|arg| options.contains(&arg)));
-    match index.and_then(|index| arguments.get(index + 1)) {
-        Some(Some(code)) if INFINITE_LOOP_MARKERS.iter().any(|words| code.contains(words)) => {
-            CommandModel::RunsForever
-        }
-        Some(Some(text)) => CommandModel::Done {
-            duration: INLINE_SCRIPT_TIME,
-            code: inline_script_exit_code(text, failure),
-        },
-        Some(None) => CommandModel::Done { duration: INLINE_SCRIPT_TIME, code: None },
-        None => match arguments.first() {
-            Some(Some(file)) if !file.starts_with('-') => {
-                CommandModel::RequiresFile(file.clone(), missing)
-            }
-            Some(_) => CommandModel::Unknown,
-            None if stdin => CommandModel::RunsForever,
-            None => immediate_exit_model(0),
-        },
-    }
-}
-
-/// Infers the exit code of an inline script that has no exit statement, or only trivial statements before it.
-/// Control flow is not analyzed.
-fn inline_script_exit_code(text: &str, failure: i32) -> Option<i32> {
-    if !EXIT_MARKERS.iter().any(|marker| text.contains(marker)) {
-        return Some(0);
-    }
-    let mut statements =
-        text.split([';', '\n']).map(str::trim).filter(|statement| !statement.is_empty());
-    let is_harmless =
-        |statement: &str| NON_EXITING_PREFIXES.iter().any(|start| statement.starts_with(start));
-    let Some(first) = statements.find(|statement| !is_harmless(statement)) else { return Some(0) };
-    if ["raise ", "throw ", "die ", "die("].iter().any(|marker| first.starts_with(marker)) {
-        return Some(failure);
-    }
-    let (before, code) = first.split_once("exit")?;
-    let is_call = before.is_empty() || before.ends_with('.') && !before.contains([' ', '(']);
-    let code = code.trim_matches(|ch: char| ch == '(' || ch == ')' || ch == ' ');
-    if is_call && code.is_empty() { Some(0) } else { code.parse().ok().filter(|_| is_call) }
 }
 
 /// Returns the value of an option, whether it is a separate argument (`-c 3`) or attached to the option

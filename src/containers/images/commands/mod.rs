@@ -17,7 +17,7 @@
 //! | `failures/` | why well-known programs fail |
 //! | `filesystem/` | the executables and files of an image |
 //! | `listeners/` | where well-known servers listen, and their answers to probes |
-//! | `python_exit_codes` | exit codes of small Python programs |
+//! | `interpreters` | Python and other languages, whose scripts are not run |
 //! | `daemonizing_servers` | servers that daemonize |
 
 mod busybox_httpd;
@@ -32,11 +32,11 @@ mod failures;
 mod file_effects;
 mod filesystem;
 mod image_defaults;
+mod interpreters;
 mod listeners;
 mod nginx_process;
 mod process_model;
 mod program_certainty;
-mod python_exit_codes;
 mod script_programs;
 mod server_settings;
 mod service_env_vars;
@@ -65,6 +65,8 @@ pub use image_defaults::{
     first_arg_is_operand, is_long_running, is_private_lookalike, is_server, known_ports,
     may_override_ports,
 };
+#[doc(hidden)]
+pub use interpreters::is_interpreter;
 pub use listeners::known_health_ports::{is_port_opened_by_options, is_serving_health_checks};
 pub use listeners::localhost_bound_servers::is_bound_only_to_localhost;
 #[doc(hidden)]

@@ -10,7 +10,7 @@ use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
 use super::failures::program_argument_checks::{ProgramInvocation, argument_failure};
 use super::failures::required_startup_files::find_missing_file;
 use super::filesystem::container_filesystem::ContainerFs;
-use super::python_exit_codes::python_exit_code;
+use super::interpreters::is_interpreter;
 use super::stress_resource_usage::StressLoad;
 
 /// Package managers, which require root.
@@ -43,6 +43,11 @@ pub(super) enum Lifetime {
     Unknown,
     /// Like `Unknown`, but the process may daemonize, depending on its configuration.
     MayDaemonize,
+}
+
+/// Whether a command runs a script in another language than the shell's. Python's own web server is known.
+pub(super) fn runs_script(path: &str, arguments: &[Argument]) -> bool {
+    is_interpreter(path) && listen_port(path, arguments).flatten().is_none()
 }
 
 impl Process<'_> {
@@ -106,11 +111,7 @@ impl Process<'_> {
             }
             (_, Some(Daemonizes::Yes)) => Lifetime::Daemonizes,
             (_, Some(Daemonizes::Maybe)) => Lifetime::MayDaemonize,
-            (CommandModel::Done { duration, code }, None) => {
-                let by_python =
-                    || name.contains("python").then(|| python_exit_code(words, self.variables))?;
-                Lifetime::Exits(duration, code.or_else(by_python))
-            }
+            (CommandModel::Done { duration, code }, None) => Lifetime::Exits(duration, code),
             (CommandModel::RunsForever, None) => Lifetime::Forever(StressLoad::default()),
             (CommandModel::GeneratesLoad(load), None) => Lifetime::Forever(load),
             (CommandModel::Unknown | CommandModel::RequiresFile(..), None) => Lifetime::Unknown,

@@ -20,9 +20,7 @@ use crate::kernel::{SimTime, Span};
 use crate::models::nginx::NginxConfig;
 use crate::servers::ServerProcess;
 
-use super::command_duration_models::{
-    Argument, contains_word, is_interpreter, may_create_files, wrapper,
-};
+use super::command_duration_models::{Argument, contains_word, may_create_files, wrapper};
 use super::contacted_hosts::{DefaultServer, is_client, ping_output, required_request};
 use super::direct_start::catalog_failure;
 use super::environment::Environment;
@@ -32,7 +30,8 @@ use super::filesystem::container_filesystem::ContainerFs;
 use super::filesystem::container_image::ContainerImage;
 use super::filesystem::image_contents::ENTRYPOINT_SCRIPT;
 use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_server};
-use super::process_model::{Lifetime, Process};
+use super::interpreters::is_interpreter;
+use super::process_model::{Lifetime, Process, runs_script};
 use super::server_settings::ServerSettings;
 use super::{StressLoad, service_env_vars};
 
@@ -150,8 +149,12 @@ impl ScriptPrograms<'_> {
         effective: ContainerFs<'_>,
         argv: &[String],
     ) -> ProgramBehavior {
-        let (is_program, arguments) =
+        let (is_program, mut arguments) =
             (matches!(call.reason, NotSimulated::Program(_)), known_arguments(argv));
+        if arguments.is_empty() && !call.has_stdin && is_interpreter(&argv[0]) {
+            // The interpreter may read its script from a pipe or a here-document.
+            arguments.push(Some("-".to_owned()));
+        }
         let environment = Environment::for_container(
             effective.catalog,
             effective.container,
@@ -326,7 +329,7 @@ impl ScriptPrograms<'_> {
                     (Some(if is_quick { 0 } else { duration.as_nanos() }), code.unwrap_or(0));
                 behavior.certainty = match code {
                     None => Certainty::Guessed(guess),
-                    Some(0) => Certainty::Assumed(guess),
+                    Some(0) if !is_interpreter(name) => Certainty::Assumed(guess),
                     Some(_) => Certainty::Known,
                 };
                 behavior.signal = process.signal_by_name();
@@ -334,19 +337,14 @@ impl ScriptPrograms<'_> {
             Lifetime::Fails(crash) => behavior = self.fail(call, crash.clone(), None),
             Lifetime::Forever(load) => {
                 (started.load, started.ports) = (*load, ports);
-                // Inline code is not run, so its non-termination is inferred from the source text.
-                behavior.certainty = if is_interpreter(name) {
-                    Certainty::Assumed(Guess::new(GuessKind::Server, name))
-                } else {
-                    Certainty::Known
-                };
+                behavior.certainty = Certainty::Known;
             }
             Lifetime::Daemonizes => return self.server(fs, true),
             Lifetime::Unknown if is_server(fs.catalog, fs.container) => {
                 return self.server(fs, false);
             }
             Lifetime::Unknown | Lifetime::MayDaemonize => {
-                self.model_unknown(call, name, (&mut behavior, &mut started));
+                self.model_unknown(call, process, &mut behavior, &mut started);
                 started.ports = ports.filter(|_| started.is_main || behavior.detaches);
                 started.container = Some(Arc::new(fs.container.clone()));
             }
@@ -372,10 +370,11 @@ impl ScriptPrograms<'_> {
     fn model_unknown(
         &self,
         call: &ProgramCall<'_>,
-        name: &str,
-        (behavior, started): (&mut ProgramBehavior, &mut StartedProgram),
+        process: &Process<'_>,
+        behavior: &mut ProgramBehavior,
+        started: &mut StartedProgram,
     ) {
-        let (fs, history) = (self.image.fs, self.history.get());
+        let (fs, history, name) = (self.image.fs, self.history.get(), process.name());
         let must_run = call.session == MAIN && is_always_restarted(fs.spec, fs.index);
         started.is_main = match call.position {
             Position::Background => true,
@@ -396,7 +395,9 @@ impl ScriptPrograms<'_> {
             });
         } else if let Some(span) = self.role.runs_for {
             behavior.duration = Some(span.as_nanos());
-        } else if call.position == Position::BeforeHarmless {
+        } else if call.position == Position::BeforeHarmless
+            || runs_script(process.path, process.arguments)
+        {
             behavior.certainty = Certainty::Assumed(Guess::new(GuessKind::Server, name));
         } else {
             behavior.certainty = Certainty::Known;

@@ -44,6 +44,26 @@ enum Format {
     Postgres,
 }
 
+/// Whether PostgreSQL reads a value without quotes: a word, an integer with a unit, or a real number.
+/// `0.0.0.0` and `/tmp` are none of these, and `a.b` is the name of a setting.
+///
+/// Source: postgres/postgres:src/backend/utils/misc/guc-file.l; PostgreSQL 15.
+fn is_postgres_token(value: &str) -> bool {
+    let is_letter = |ch: char| ch.is_ascii_alphabetic() || ch == '_' || !ch.is_ascii();
+    let is_word = |text: &str, others: &str| {
+        text.starts_with(is_letter)
+            && text.chars().all(|ch| is_letter(ch) || ch.is_ascii_digit() || others.contains(ch))
+    };
+    let is_name =
+        value.split_once('.').is_some_and(|(left, right)| is_word(left, "") && is_word(right, ""));
+    let number = value.strip_prefix(['+', '-']).unwrap_or(value);
+    let unit = number.trim_start_matches(|ch: char| ch.is_ascii_digit());
+    let is_integer = number.starts_with("0x")
+        || unit != number && unit.chars().all(|ch| ch.is_ascii_alphabetic());
+    let is_real = number.contains('.') && number.parse::<f64>().is_ok();
+    is_word(value, "-._:/") && !is_name || is_integer || is_real
+}
+
 impl Format {
     /// The paths that a server with these arguments reads, in order.
     ///
@@ -86,18 +106,23 @@ impl Format {
         paths
     }
 
-    /// Whether the server cannot parse the text after a setting's name. Redis has no comments after a value,
-    /// and PostgreSQL needs quotes around anything but one word or number.
-    ///
-    /// Source: redis-server 7.0.15;
-    /// postgres/postgres:src/backend/utils/misc/guc-file.l `UNQUOTED_STRING`.
-    fn is_syntax_error(self, value: &str) -> bool {
-        let is_word = |ch: char| ch.is_alphanumeric() || "+-._:/".contains(ch);
+    /// Whether the server is known to reject the text after a setting's name.
+    fn is_syntax_error(self, name: &str, value: &str) -> bool {
         match self {
-            Self::Redis => !value.contains(['"', '\'']) && value.contains(" #"),
+            // Redis has no comments after a value: `#` begins one more argument. Few directives take any
+            // word there, and an ACL rule takes a SHA-256 hash.
+            // Source: redis-server 7.4.7.
+            Self::Redis => {
+                let name = name.to_ascii_lowercase();
+                let mut words =
+                    value.split_whitespace().skip(1).filter(|word| word.starts_with('#'));
+                !value.contains(['"', '\''])
+                    && !contains_word("loadmodule rename-command sentinel", &name)
+                    && words.any(|word| name != "user" || word.len() != 65)
+            }
             Self::Postgres => {
                 let bare = value.split('#').next().unwrap_or_default().trim();
-                !value.starts_with('\'') && !bare.chars().all(is_word)
+                !value.starts_with('\'') && !is_postgres_token(bare)
             }
             Self::Mysql | Self::Mariadb => false,
         }
@@ -114,14 +139,15 @@ impl Format {
             let quoted = ['\'', '"']
                 .into_iter()
                 .find_map(|quote| value.strip_prefix(quote)?.split(quote).next());
-            quoted.unwrap_or_else(|| value.split('#').next().unwrap_or_default().trim()).to_owned()
+            let mut parts = value.split(|ch| ch == '#' && self != Self::Redis);
+            quoted.or(parts.next().map(str::trim)).unwrap_or_default().to_owned()
         };
         let is_separator = |ch: char| ch.is_whitespace() || ch == '=' && self != Self::Redis;
         let (mut group, mut options, mut settings) = (None, Vec::new(), OrderedMap::new());
         for line in lines {
             let (name, value) = line.split_once(is_separator).unwrap_or((line, ""));
             let value = value.trim_start_matches(is_separator);
-            if self.is_syntax_error(value) {
+            if self.is_syntax_error(name, value) {
                 return Err(name.to_owned());
             }
             let value = unquote(value);

@@ -204,6 +204,7 @@ impl Runtime {
         let pod = process.pod;
         self.fail_on_port_conflict(id);
         self.start_command(cx, id, since);
+        self.record_assumed_script(id);
         self.schedule_natural_exit(cx, id, since);
         self.check_memory_pressure(cx);
         self.notify_proxy(cx, id, true);
@@ -226,6 +227,14 @@ impl Runtime {
         }
         if process.behavior.as_ref().is_none_or(|behavior| behavior.starts) {
             return Str::new();
+        }
+        if let Some(crash) = &process.crash
+            && crash.reason.kind == CrashKind::DirectoryOnFile
+        {
+            return arcstr::format!(
+                "{START_FAILED}: error during container init: {}",
+                crash.message
+            );
         }
         let pod = self.sandboxes.get(&process.sandbox).map(|sandbox| &sandbox.pod.spec);
         let container = pod.and_then(|spec| process.index.of(spec));

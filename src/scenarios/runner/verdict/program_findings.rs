@@ -1,15 +1,18 @@
 //! Converts the program behavior that Prova could not simulate into the verdict's assumptions and its reasons
 //! for being inconclusive.
 
+use prova_shell::GuessKind;
+
 use crate::api::ingress::IngressRules;
 use crate::api::{Kind, Object, ObjectKey};
+use crate::images::commands::is_interpreter;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::target::FaultTarget;
-use crate::wire::ingress_annotations::{unsimulated_annotations, unsimulated_path};
+use crate::wire::ingress_annotations::{refused_path, unsimulated_annotations, unsimulated_path};
 
 use super::expectation_subject::{build_ready_expectation, subject_of};
 use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
@@ -91,6 +94,8 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
             let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
             Some(caveat(name, &guess.subject))
         });
+        let (expects_failures, script) = script_caveats(run, &workload, &findings);
+        let (skipped, guessed) = (skipped.or(expects_failures), guessed.or(script));
         let is_skipped = skipped.is_some();
         let Some(caveat) = skipped.or(guessed) else { continue };
         let is_expected =
@@ -100,10 +105,54 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
         }
     }
-    for caveat in routing_caveats(run) {
-        verdict.doubt(|cause| is_about_requests(run, cause));
-        verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+    for ingress in called_ingresses(run) {
+        let (meta, id) = (ingress.meta(), (Kind::Ingress, ingress.key()));
+        let annotation = unsimulated_annotations(meta).next();
+        let path_field = |path| format!("spec.rules ({path})");
+        let unsimulated = annotation
+            .map(|name| format!("metadata.annotations[{name}]"))
+            .or(unsimulated_path(meta).map(path_field));
+        if unsimulated.is_some() {
+            verdict.doubt(|cause| is_about_requests(run, cause));
+        }
+        // If the controller refuses the Ingress, a request that failed here fails too.
+        if let Some(field) = unsimulated.or(refused_path(meta).map(path_field)) {
+            let caveat = Caveat::about(&id, &field, CaveatKind::Blocks);
+            verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
+        }
     }
+}
+
+/// The caveats for a Job whose script, in a language such as Python, was assumed to succeed. The first makes
+/// every result inconclusive, because the Job expects failures. The second makes only a failure so, because
+/// a deadline or an expectation may depend on the assumed end.
+fn script_caveats(
+    run: &Run,
+    workload: &WorkloadId,
+    findings: &OrderedSet<&ProgramFinding>,
+) -> (Option<Caveat>, Option<Caveat>) {
+    let interpreter = findings.iter().find_map(|finding| {
+        let ProgramFinding::Assumed(guess) = finding else { return None };
+        (guess.kind == GuessKind::Exit && is_interpreter(&guess.subject)).then_some(&guess.subject)
+    });
+    let Some(name) = interpreter.filter(|_| matches!(workload.0, Kind::Job | Kind::CronJob)) else {
+        return (None, None);
+    };
+    let live = run.seen().and_then(|observation| observation.model.get(workload.0, &workload.1));
+    let job = live.or_else(|| declared(run).find(|job| (job.kind(), job.key()) == *workload));
+    let json = job.map(Object::to_json).unwrap_or_default();
+    let spec = json.pointer("/spec/jobTemplate/spec").unwrap_or(&json["spec"]);
+    let caveat =
+        |field: &str| Caveat::about(workload, &format!("{field} ({name})"), CaveatKind::Fails);
+    let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
+    let expects_failures = fields.find(|field| !spec[field].is_null());
+    let has_deadline = [spec, &spec["template"]["spec"]]
+        .iter()
+        .any(|spec| !spec["activeDeadlineSeconds"].is_null());
+    (
+        expects_failures.map(|field| caveat(&format!("spec.{field}"))),
+        (has_deadline || !run.plan().is_bare).then(|| caveat("spec.containers[].command")),
+    )
 }
 
 fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
@@ -152,8 +201,8 @@ impl Verdict {
     }
 }
 
-/// The annotations and paths that may change how a client's requests are routed, and that are not simulated.
-fn routing_caveats(run: &Run) -> Vec<Caveat> {
+/// The Ingresses through which a client may send its requests.
+fn called_ingresses(run: &Run) -> Vec<&Object> {
     let urls = run.plan().traffic.iter().filter_map(|client| client.url.as_ref());
     let urls: Vec<&str> = urls.map(|url| url.value.as_str()).collect();
     let ingresses =
@@ -172,22 +221,16 @@ fn routing_caveats(run: &Run) -> Vec<Caveat> {
             })
         })
     };
-    let caveat = |ingress: &Object| {
+    let is_called = |ingress: &Object| {
         let rules = ingress.meta().rest.at("/spec/rules").and_then(|rules| rules.as_array());
         let hosts: Vec<&str> = rules
             .into_iter()
             .flatten()
             .map(|rule| rule["host"].as_str().unwrap_or_default())
             .collect();
-        let is_called = urls.iter().any(|url| {
+        urls.iter().any(|url| {
             hosts.is_empty() || hosts.iter().any(|host| url.contains(host.trim_start_matches('*')))
-        });
-        let annotation = unsimulated_annotations(ingress.meta()).next();
-        let field = annotation
-            .map(|name| format!("metadata.annotations[{name}]"))
-            .or_else(|| Some(format!("spec.rules ({})", unsimulated_path(ingress.meta())?)))
-            .filter(|_| is_called || leads_to_client(ingress))?;
-        Some(Caveat::about(&(Kind::Ingress, ingress.key()), &field, CaveatKind::Blocks))
+        })
     };
-    ingresses.filter_map(caveat).collect()
+    ingresses.filter(|ingress| is_called(ingress) || leads_to_client(ingress)).collect()
 }

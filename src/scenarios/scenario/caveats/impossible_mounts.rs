@@ -25,30 +25,6 @@ enum FsEntryKind {
 const STANDARD_DIRS: [&str; 8] =
     ["/bin", "/etc", "/home", "/opt", "/tmp", "/usr/local/bin", "/var/lib", "/var/log"];
 
-pub(super) const FILE_EXTENSIONS: &[&str] = &[
-    ".cfg",
-    ".cnf",
-    ".conf",
-    ".crt",
-    ".env",
-    ".hcl",
-    ".html",
-    ".ini",
-    ".js",
-    ".json",
-    ".key",
-    ".pem",
-    ".php",
-    ".properties",
-    ".py",
-    ".sh",
-    ".sql",
-    ".toml",
-    ".xml",
-    ".yaml",
-    ".yml",
-];
-
 /// The mount path of the ServiceAccount token.
 /// Source: kubernetes/kubernetes:plugin/pkg/admission/serviceaccount/admission.go
 /// `DefaultAPITokenMountPath`.
@@ -118,7 +94,9 @@ pub(super) fn find_invalid_mounts(cx: MountContext<'_, '_>, container: &Containe
                 found.push(mount.mount_path.to_string());
             }
         } else if form().is_some_and(|form| {
-            conflicts_with_image(form, cx.objects.catalog.program(&container.image), path)
+            // The container runtime itself refuses a whole volume on a file.
+            (form == FsEntryKind::File || !mount.sub_path.is_empty())
+                && conflicts_with_image(form, cx.objects.catalog.program(&container.image), path)
         }) {
             found.push(mount.mount_path.to_string());
         } else if files.is_some() && cx.is_token_hidden_by_mount(path) {
@@ -138,9 +116,7 @@ fn conflicts_with_image(form: FsEntryKind, program: &Program, path: &str) -> boo
     let is_in_image = program.files.iter().any(|entry| entry == path);
     let image_paths = program.directories.iter().chain(&program.files).map(String::as_str);
     match form {
-        FsEntryKind::Directory => {
-            is_in_image || FILE_EXTENSIONS.iter().any(|end| path.ends_with(end))
-        }
+        FsEntryKind::Directory => is_in_image,
         FsEntryKind::File => image_paths
             .chain(STANDARD_DIRS)
             .any(|entry| is_subpath_of(entry, path) || entry == path && !is_in_image),
@@ -321,7 +297,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
                 "(/etc/nginx/conf.d)",
             ),
             ("nginx", "{name: e, mountPath: /etc/nginx/conf.d}".to_owned(), ""),
-            ("shop/web:1", "{name: m, mountPath: /app/web.yml}".to_owned(), "(/app/web.yml)"),
+            ("shop/web:1", "{name: m, mountPath: /app/web.yml}".to_owned(), ""),
             ("shop/web:1", "{name: h, mountPath: /etc/localtime}".to_owned(), ""),
             ("shop/web:1", "{name: d, mountPath: /data, subPath: web}".to_owned(), ""),
             (

@@ -2,10 +2,12 @@
 //! mounted ConfigMap or Secret, or mounted in a different directory.
 
 use super::container_commands::find_script_path;
-use super::impossible_mounts::{FILE_EXTENSIONS, MountContext, is_subpath_of};
+use super::impossible_mounts::{MountContext, is_subpath_of};
 use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Str};
 
+const FILE_EXTENSIONS: &str = ".cfg .cnf .conf .crt .env .hcl .html .ini .js .json .key .pem .php .properties \
+    .py .sh .sql .toml .xml .yaml .yml";
 /// Separators in scripts, options and URLs.
 const SEPARATORS: &[char] =
     &['"', '\'', '`', ';', '|', '&', '<', '>', '(', ')', '{', '}', '=', ',', ':', ' ', '\t', '\n'];
@@ -48,7 +50,7 @@ fn required_paths(word: &str) -> Vec<&str> {
         return script_required_paths(word);
     }
     let is_file =
-        |word: &&str| is_path(word) && FILE_EXTENSIONS.iter().any(|end| word.ends_with(end));
+        |word: &&str| is_path(word) && FILE_EXTENSIONS.split(' ').any(|end| word.ends_with(end));
     word.split(SEPARATORS).filter(is_file).collect()
 }
 

@@ -128,6 +128,27 @@ impl<'s> ContainerFs<'s> {
         item.or(mode).unwrap_or(0o644) & 0o111 == 0
     }
 
+    /// The mount of a whole volume, which is a directory, on a file that the image is known to have.
+    pub(crate) fn directory_on_file(&self) -> Option<&'s VolumeMount> {
+        let mounts = &self.container.volume_mounts;
+        mounts.iter().zip(0_usize..).find_map(|(mount, number)| {
+            let path = mount.mount_path.trim_end_matches('/');
+            let is_file = self.program_or_mirror().files.iter().any(|file| file == path)
+                || contains_word("/etc/group /etc/passwd", path) && self.has_known_contents();
+            (is_file && mount.sub_path.is_empty()).then_some(())?;
+            let is_hidden =
+                mounts.iter().filter(|other| is_within_dir(path, &other.mount_path)).count() > 1;
+            let is_directory = self.volume_source_field(mount, "hostPath/path").is_none()
+                || self
+                    .volume_source_field(mount, "hostPath/type")
+                    .is_some_and(|kind| kind.starts_with("Directory"));
+            let is_whole =
+                self.untyped_field(&format!("volumeMounts/{number}/subPathExpr")).is_none();
+            let is_official = !crate::commands::is_private_lookalike(self.catalog, self.container);
+            (is_directory && is_whole && is_official && !is_hidden).then_some(mount)
+        })
+    }
+
     /// The innermost mount that contains `path`.
     fn find_mount(&self, path: &str) -> Option<&'s VolumeMount> {
         let mounts = self.container.volume_mounts.iter();

@@ -23,6 +23,7 @@ use crate::commands::command_duration_models::wrapper;
 use crate::commands::contacted_hosts::is_client;
 use crate::commands::environment::{Environment, host_name};
 use crate::commands::image_defaults::{effective_command, is_old_busybox, is_server};
+use crate::commands::process_model::runs_script;
 use crate::commands::service_env_vars::service_env_variables;
 use crate::commands::{ProgramHistory, ServiceLinks};
 
@@ -78,6 +79,7 @@ impl ContainerFs<'_> {
             && self.program_or_mirror().interpreter;
         let is_server = || is_server(self.catalog, container);
         match effective_command(self.catalog, container).filter(|_| !is_interpreter) {
+            _ if self.directory_on_file().is_some() => MainProgram::Unknown,
             Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
             Some(argv) if self.needs_shell(&argv) => MainProgram::Script,
             Some(_) | None
@@ -150,6 +152,13 @@ impl<'p> ContainerImage<'p> {
 
     pub fn main_program(&self) -> MainProgram {
         self.fs.main_program()
+    }
+
+    /// The interpreter that is the container's command, if it runs a script.
+    pub fn interpreter(&self) -> Option<Str> {
+        let argv = effective_command(self.fs.catalog, self.container())?;
+        let arguments: Vec<_> = argv.iter().skip(1).map(|word| Some(word.to_string())).collect();
+        argv.into_iter().next().filter(|path| runs_script(path, &arguments))
     }
 
     /// Whether `program` is missing from the container's image and mounts, and no earlier program can have

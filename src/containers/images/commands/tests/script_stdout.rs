@@ -73,21 +73,3 @@ fn fallback_to_logs_on_error_uses_the_log_tail() {
     assert!(message_of("postgres:16", &[], "FallbackToLogsOnError").contains("superuser password"));
     assert_eq!(message_of("postgres:16", &[], "File"), "");
 }
-
-#[test]
-fn python_exit_code_depends_on_the_environment() {
-    let code = |program: &str, index: &str| {
-        let env = json!([{"name": "N", "value": index}]);
-        let container =
-            json!({"image": "python", "command": ["python3", "-c", program], "env": env});
-        let behavior = predict_container_behavior(container, "Never", &|_| None);
-        let ProcessEnd::Exits(_, code) = behavior.end else { return None };
-        behavior.hangs_on.is_none().then_some(code)
-    };
-    let even = "import os, sys\nprint('a')\nif int(os.environ.get('N')) % 2 == 0:\n  sys.exit(1)";
-    assert_eq!(["4", "5", "x"].map(|index| code(even, index)), [Some(1), Some(0), None]);
-    let branching = "import os\nif os.environ['N'] == '2':\n  exit(0)\nelse:\n  exit(3)";
-    assert_eq!(["2", "1"].map(|index| code(branching, index)), [Some(0), Some(3)]);
-    assert_eq!(code(&even.replace("import os, sys", "import sys"), "5"), None);
-    assert_eq!(code(&even.replace("print('a')", "work()"), "5"), None);
-}

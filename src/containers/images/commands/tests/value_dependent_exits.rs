@@ -64,20 +64,35 @@ fn unset_required_variable_aborts_the_script() {
 }
 
 #[test]
-fn inline_script_exit_code_is_inferred() {
+fn only_a_wholly_trivial_script_has_a_known_exit_code() {
     let rows = [
-        (["python3", "-c", "import sys; sys.exit(3)"], Some(3)),
-        (["python3", "-c", "print('a')"], Some(0)),
-        (["python3", "-c", "import sys\nif x: sys.exit(3)"], None),
-        (["node", "-e", "throw new Error('a')"], Some(1)),
+        (["python3", "-c", "import os, sys; sys.exit(3)"], Some(3)),
+        (["python3.12", "-c", "print('a; raise it', 1)\nprint(\"while True\")"], Some(0)),
+        (["python", "-c", "print('ğ')\nraise ValueError('a')\nexit(0)"], Some(1)),
+        (["node", "-e", "console.log('listen('); throw new Error('a')"], Some(1)),
         (["node", "-e", "process.exit(4)"], Some(4)),
-        (["perl", "-e", "exit 3"], Some(3)),
+        (["perl", "-e", "print \"a\\n\"; exit 3"], Some(3)),
+        (["ruby", "-e", "puts 'loop do'\nexit 2"], Some(2)),
+        (["php", "-r", "echo 'a'; exit(5);"], Some(5)),
+        (["python3", "-c", "import sys\nif x: sys.exit(3)"], None),
+        (["python3", "-c", "while True:\n  break"], None),
+        (["python3", "-c", "import server"], None),
+        (["python3", "-c", "print(serve()); exit(1)"], None),
+        (["python3", "-c", "print(f'{serve()}')"], None),
+        (["python3", "-c", "print('a)"], None),
+        (["python3", "-c", "exit(0); ("], None),
+        (["python3", "-c", "sys.exit(0)"], None),
+        (["python3", "-c", "exit(256)"], None),
+        (["python3", "-c", "exit(0)\n exit(0)"], None),
+        (["perl", "-e", "exit 1\nif 0"], None),
+        (["ruby", "-e", "puts \"#{sleep}\""], None),
+        (["python3", "app.py", "-c"], None),
     ];
     for (command, code) in rows {
         let container = serde_json::json!({"image": "shop/tool", "command": command});
-        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
-        let ProcessEnd::Exits(_, found) = behavior.end else { panic!("{command:?} ends") };
-        assert_eq!(behavior.hangs_on.is_none().then_some(found), code, "{command:?}");
+        let end = predict_container_behavior(container, "Never", &|_| Some(true)).end;
+        let expected = code.map_or(ProcessEnd::Unknown(Span::ZERO), |code| exits_after(5, code));
+        assert_eq!(end, expected, "{command:?}");
     }
 }
 

@@ -4,7 +4,7 @@
 use prova_shell::{Event, Guess, GuessKind};
 
 use crate::api::{Kind, ObjectKey, Str};
-use crate::images::commands::{MainProgram, is_server};
+use crate::images::commands::{MainProgram, ProcessEnd, is_server};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::CommandMode;
 use crate::wire::cri::ContainerId;
@@ -122,6 +122,19 @@ impl Runtime {
         }
     }
 
+    /// Records that a script in a language such as Python does what its container's role suggests.
+    pub(in crate::runtime) fn record_assumed_script(&mut self, id: ContainerId) -> Option<()> {
+        let (process, sandbox) = self.process_and_sandbox(id)?;
+        matches!(process.behavior.as_ref()?.end, ProcessEnd::Unknown(_)).then_some(())?;
+        let image = self.image_of(id)?;
+        let name = image
+            .interpreter()
+            .filter(|_| !self.is_exit_overridden(&sandbox.pod, image.container()))?;
+        let ends = process.model.runs_for.is_some();
+        self.record_guess(id, if ends { GuessKind::Exit } else { GuessKind::Server }, &name);
+        Some(())
+    }
+
     /// Records that an unknown program's successful exit was only assumed from its container's role, such as
     /// init container.
     pub(in crate::runtime) fn record_assumed_exit(&mut self, id: ContainerId) {
@@ -133,9 +146,8 @@ impl Runtime {
         if process.mode == CommandMode::Opaque
             && !process.terminating
             && image.main_program() == MainProgram::Unknown
-            && !self
-                .overrides(&sandbox.pod, container)
-                .any(|model| model.runs_for.is_some() || model.exit_code.is_some())
+            && image.interpreter().is_none()
+            && !self.is_exit_overridden(&sandbox.pod, container)
         {
             let name = container.command.first().unwrap_or(&container.image).clone();
             self.record_guess(id, GuessKind::Exit, &name);

@@ -67,19 +67,9 @@ impl Explainer<'_> {
             let args = [args, &[("limit", limit)]].concat();
             self.problem(ContainerDiagnosis::LimitTooLow, &args).field("resources.limits.memory")
         } else if ["StartError", "ContainerCannotRun"].contains(&exit.reason.as_str()) {
-            let error = if crash.is_some() || exit.message.is_empty() {
-                line.clone()
-            } else {
-                quote_end(&exit.message)
-            };
-            let text = if error.is_empty() {
-                ContainerDiagnosis::CommandNotFound
-            } else {
-                ContainerDiagnosis::StartError
-            };
-            self.problem(text, &[&args[..3], &[("line", &error), args[4]]].concat())
-                .field("command")
-                .because(crash.map(|reason| self.crash_finding(pod, reason)))
+            let is_known = crash.is_some() || exit.message.is_empty();
+            let error = if is_known { line.clone() } else { quote_end(&exit.message) };
+            self.start_error(id, &exit.reason, &error, crash)
         } else if let Some(kill) = self.kill_by_kubelet(id, exit, args).filter(|_| crash.is_none())
         {
             kill
@@ -134,6 +124,33 @@ impl Explainer<'_> {
             (is_prompt && exit.exit_code == 0).then(|| self.predicted_behavior(id))??;
         (matches!(behavior.end, ProcessEnd::Exits(_, 0)) && behavior.crash.is_none())
             .then(|| self.remark(ContainerDiagnosis::NoInput, &[]))
+    }
+
+    fn start_error(
+        &self,
+        (pod, container): PodContainer<'_>,
+        reason: &str,
+        error: &str,
+        crash: Option<&CrashReason>,
+    ) -> Finding {
+        let (text, field) = if crash.is_some_and(|crash| crash.kind == CrashKind::DirectoryOnFile) {
+            (ContainerDiagnosis::CannotStart, "volumeMounts")
+        } else if error.is_empty() {
+            (ContainerDiagnosis::CommandNotFound, "command")
+        } else {
+            (ContainerDiagnosis::StartError, "command")
+        };
+        let command = quote(&[&container.command[..], &container.args].concat().join(" "));
+        let args: Args<'_> = &[
+            ("name", &container.name),
+            ("command", &command),
+            ("reason", &reason),
+            ("line", &error),
+            ("message", &error),
+        ];
+        self.problem(text, args)
+            .field(field)
+            .because(crash.map(|crash| self.crash_finding(pod, crash)))
     }
 
     fn lost_container(&self, pod: &Pod, (from, to): (SimTime, SimTime), args: Args<'_>) -> Finding {
