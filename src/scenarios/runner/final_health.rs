@@ -36,6 +36,7 @@ pub(super) use dump_baseline::is_unchanged_since_dump;
 pub use failed_commands::{CommandFailure, failed_commands};
 use jobs::{check_cron_job, check_job};
 use object_index::FinalStateIndex;
+use pod_faults::{is_left_on_removed_node, node_of};
 use ports::PortEvidence;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
 
@@ -187,7 +188,7 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
     let (plan, model, now) = (run.plan(), &observation.model, run.now());
     let index = FinalStateIndex::new(model);
     let mut found = OrderedMap::new();
-    for pod in model.of::<Pod>() {
+    for pod in model.of::<Pod>().filter(|pod| !is_left_on_removed_node(pod, model)) {
         let root = root_owner(pod, model);
         if let Some(reason) = check_pod(run, pod, &root) {
             found.entry(root).or_insert(reason);
@@ -363,12 +364,15 @@ fn check_object<'m>(
         object.progress().map(|progress| (progress.ready, progress.wanted))?
     };
     // In a stuck rollout, the old pods can make up the desired number while the new ones are not ready.
-    let is_short = ready < desired;
     let has_unready = || model.count_pods_of(object, |_, is_ready| !is_ready) > Some(0);
-    if !is_short && !has_unready() {
+    if ready >= desired && !has_unready() {
         return None;
     }
-    let pods = model.pods_of(object.kind(), &object.key());
+    let mut pods = model.pods_of(object.kind(), &object.key());
+    // The status counts a node that is being removed until its Node is deleted.
+    let left = pods.extract_if(.., |pod| is_left_on_removed_node(pod, model));
+    let excused = left.filter(|pod| !pod.is_ready() && node_of(pod, model).is_some()).count();
+    let is_short = usize::try_from(desired - ready).is_ok_and(|missing| missing > excused);
     let mut active = pods.into_iter().filter(|pod| is_short || !pod.metadata.is_terminating());
     let unhealthy = active.find(|pod| !pod.is_well() && !pod.is_terminal());
     let too_few = is_short.then_some(UnhealthyReason::TooFew { ready, wanted: desired });

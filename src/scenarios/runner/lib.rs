@@ -95,7 +95,7 @@ pub use final_health::{
     check_http_route, has_failed_recently,
     pod_faults::{
         JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,
-        job_obstacle,
+        is_left_on_removed_node, job_obstacle, node_of,
     },
     ports::{BrokenTargetPort, ClosedPort, PortEvidence, broken_target_port, closed_port},
 };

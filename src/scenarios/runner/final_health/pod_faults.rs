@@ -1,9 +1,11 @@
 //! Detects problems in pods that report a healthy status.
 
+use std::sync::Arc;
+
 use crate::Run;
-use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
+use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::kernel::Span;
-use crate::observe::FactKind;
+use crate::observe::{CommittedState, FactKind};
 use crate::runtime::{CommandProgress, PodActivity};
 use crate::scenario::steps::Action;
 use crate::wire::Note;
@@ -13,6 +15,7 @@ use super::has_restarted_recently;
 /// A pod whose requests queue for longer than this is overloaded. The value is specific to Prova.
 pub const OVERLOAD_LATENCY: Span = Span::millis(250);
 
+const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
 const RESIZE_PENDING: &str = "PodResizePending";
 
 /// Why a ready pod is degraded.
@@ -49,6 +52,22 @@ pub fn degradation(run: &Run, pod: &Pod, activity: PodActivity) -> Option<PodDeg
     } else {
         (is_pending(pod) && !was_pending()).then_some(PodDegradation::ResizePending)
     }
+}
+
+/// Whether a DaemonSet's pod or a static pod only awaits garbage collection, because its node has been
+/// deleted or the cluster autoscaler is removing it. Nothing replaces such a pod, and nobody misses it.
+pub fn is_left_on_removed_node(pod: &Pod, model: &CommittedState) -> bool {
+    let is_tainted =
+        |node: &Arc<Node>| node.spec.taints.iter().any(|taint| taint.key == TO_BE_DELETED);
+    pod.metadata
+        .controller()
+        .is_some_and(|owner| matches!(owner.kind, Kind::DaemonSet | Kind::Node))
+        && !pod.spec.node_name.is_empty()
+        && node_of(pod, model).is_none_or(is_tainted)
+}
+
+pub fn node_of<'m>(pod: &Pod, model: &'m CommittedState) -> Option<&'m Arc<Node>> {
+    Node::of(model.get(Kind::Node, &ObjectKey::new("", pod.spec.node_name.clone()))?)
 }
 
 fn is_of_job(pod: &Pod) -> bool {

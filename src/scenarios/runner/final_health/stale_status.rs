@@ -11,7 +11,7 @@ use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
 use super::UnhealthyReason;
-use super::pod_faults::degradation;
+use super::pod_faults::{degradation, is_left_on_removed_node};
 
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,7 +57,7 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
 ) -> (Vec<&'m Pod>, Vec<&'m Pod>) {
     let (sim, world) = (run.sim(), run.sim().world());
     let mut by_node: OrderedMap<&str, Vec<&Pod>> = OrderedMap::new();
-    for pod in model.of::<Pod>() {
+    for pod in model.of::<Pod>().filter(|pod| !is_left_on_removed_node(pod, model)) {
         if pod.is_ready() && !pod.metadata.is_terminating() && !is_system_pod(pod) {
             by_node.entry(&pod.spec.node_name).or_default().push(pod);
         }

@@ -8,7 +8,7 @@ use crate::controllers::controller_revisions::LABEL_REVISION;
 use crate::controllers::daemonset::node_eligibility::NodeEligibility;
 use crate::kernel::StableSort as _;
 use crate::observe::is_system_pod;
-use crate::runner::differing_fields;
+use crate::runner::{differing_fields, is_left_on_removed_node, node_of};
 use crate::simulation_texts::diagnosis::WorkloadDiagnosis;
 
 use super::containers::quote;
@@ -106,6 +106,13 @@ impl Explainer<'_> {
         })
     }
 
+    /// Whether a DaemonSet's pod needs no finding: its node was removed, or it is a system pod, which the
+    /// finding about its failed node covers.
+    fn is_down_with_node(&self, pod: &Pod) -> bool {
+        is_left_on_removed_node(pod, self.model)
+            || is_system_pod(pod) && machine_fault(self.run, &pod.spec.node_name).is_some()
+    }
+
     pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
         let (kind, key, progress) = (object.kind(), object.key(), object.progress());
         let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
@@ -118,13 +125,9 @@ impl Explainer<'_> {
             return None;
         }
         let mut pods = self.model.pods_of(kind, &key);
-        // Exclude system DaemonSet pods on a failed node, because the finding about that node covers them.
-        let is_down_with_node = |pod: &Pod| {
-            kind == Kind::DaemonSet
-                && is_system_pod(pod)
-                && machine_fault(self.run, &pod.spec.node_name).is_some()
-        };
-        let excused = pods.iter().filter(|pod| is_down_with_node(pod)).count();
+        let is_down_with_node = |pod: &Pod| kind == Kind::DaemonSet && self.is_down_with_node(pod);
+        let is_counted = |pod: &Pod| node_of(pod, self.model).is_some();
+        let excused = pods.iter().filter(|pod| is_down_with_node(pod) && is_counted(pod)).count();
         let is_old = |pod: &&Pod| {
             self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
         };
