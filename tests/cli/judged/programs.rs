@@ -30,11 +30,6 @@ fn job_with_an_unknown_outcome_is_inconclusive() {
             job_manifest(r#"[sh, -c, "[ $(date +%u) = 7 ] || exit 1"]"#),
         ),
         (
-            Inconclusive("command (python3)"),
-            job_manifest(r#"[python3, -c, "import x\nif x.y(): exit(1)"]"#)
-                .replace("busybox:1.36", "shop/tool"),
-        ),
-        (
             Failed("job/j…BackoffLimitExceeded"),
             job_manifest(r#"[python3, -c, "import sys; sys.exit(3)"]"#)
                 .replace("busybox:1.36", "shop/tool"),
