@@ -274,6 +274,10 @@ fn neither_an_outer_folder_nor_a_code_page_gives_a_file_to_another_student() {
     patch(&mut bytes, b"######", b"\x9f\x8d\xa7\xfe\xfd\xd5");
     std::fs::write(dir.join("all.zip"), bytes).unwrap();
     assert!(run_prova("grade all.zip --exam codes.csv", &[], &dir).1.contains("şığşıı.txt"));
+    let mut bytes = zip_of([entry("######.txt", "")]);
+    patch(&mut bytes, b"######", b"\xb6\xd7\xea\xc2\xce\xdb");
+    std::fs::write(dir.join("all.zip"), bytes).unwrap();
+    assert!(run_prova("grade all.zip --exam codes.csv", &[], &dir).1.contains("ÂÎÛÂÎÛ.txt"));
     write_file(&dir, "one/Nur Su/a.json", &blank(codes[1]));
     assert_results(
         &results("one", &dir),

@@ -168,7 +168,8 @@ fn entry_name(archive: &mut Archive, index: usize) -> String {
 /// Corrects the Turkish letters of a name in code page 857, 850 or 1254, which the zip library has decoded as
 /// code page 437. One table serves all three, because no byte is a different Turkish letter in two of them.
 fn from_turkish_code_page(name: &str) -> String {
-    let pairs = || "ìÿ₧ƒªº╒τ╟≡╨²▌÷╓■▐ⁿ▄Γε√".chars().zip("ıİŞşĞğıçÇğĞıİöÖşŞüÜâîû".chars());
+    let pairs =
+        || "ìÿ₧ƒªº╒τ╟≡╨²▌÷╓■▐ⁿ▄Γε√╢╫Ω┬╬█".chars().zip("ıİŞşĞğıçÇğĞıİöÖşŞüÜâîûÂÎÛÂÎÛ".chars());
     name.chars().map(|ch| pairs().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1)).collect()
 }
 
