@@ -2,7 +2,7 @@
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 
-use crate::kernel::OrderedMap;
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::escaping::unescape_printable_json;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
@@ -43,6 +43,26 @@ const TOTALS: [&str; 6] = [
     "number of students ",
 ];
 
+/// What teachers and spreadsheets write into a cell that has no value, normalized by [`folded_words`].
+const PLACEHOLDERS: [&str; 16] = [
+    "n a",
+    "na",
+    "none",
+    "null",
+    "unknown",
+    "tbd",
+    "missing",
+    "empty",
+    "no email",
+    "noemail",
+    "yok",
+    "yoktur",
+    "bos",
+    "bilinmiyor",
+    "belirtilmemis",
+    "eksik",
+];
+
 /// How many rows are searched for the headings, which may be below a title.
 const MAX_HEADER_ROW: usize = 20;
 
@@ -58,6 +78,8 @@ pub(crate) struct ListedStudent {
     email: String,
     username: String,
     pub(crate) code: String,
+    /// The placeholders that stood in the cells that are now empty.
+    placeholders: Vec<String>,
 }
 
 impl ListedStudent {
@@ -84,6 +106,20 @@ impl ListedStudent {
             .join(" · ")
     }
 
+    /// Empties the cells that hold a placeholder. `shared` are the identifiers that several students have.
+    fn clear_placeholders(&mut self, shared: &OrderedSet<String>) {
+        // A shared value that looks real stays, so that the list is refused: one row may be a mistake.
+        let looks_real =
+            [self.id.contains(|ch: char| ch.is_ascii_digit()), self.email.contains('@'), true];
+        for (cell, looks_real) in
+            [&mut self.id, &mut self.email, &mut self.username].into_iter().zip(looks_real)
+        {
+            if !cell.is_empty() && (is_placeholder(cell) || !looks_real && shared.contains(cell)) {
+                self.placeholders.push(std::mem::take(cell));
+            }
+        }
+    }
+
     /// Whether the row is not a student: an empty row, a separator line, a section title or a totals row.
     fn is_decoration(&self, row: &[String]) -> bool {
         let is_count = |cell: &str| {
@@ -107,11 +143,37 @@ impl ListedStudent {
     }
 
     /// The values that [`ListedStudent::key`] may have had when the code was issued. The teacher may have
-    /// filled a column since, and a list of codes has a `'` before a cell that looks like a formula.
+    /// filled a column since, a list of codes has a `'` before a cell that looks like a formula, and releases
+    /// up to 0.5.0 took a placeholder for an identifier.
     pub(crate) fn possible_keys(&self) -> impl Iterator<Item = String> {
-        let cells = self.cells().into_iter().flat_map(|cell| [cell, cell.trim_start_matches('\'')]);
+        let cells = self.cells().into_iter().chain(self.placeholders.iter().map(String::as_str));
+        let cells = cells.flat_map(|cell| [cell, cell.trim_start_matches('\'')]);
         cells.filter(|cell| !cell.is_empty()).map(fold_case_and_diacritics)
     }
+}
+
+/// Whether a cell stands for no value, such as `-`, `N/A`, `0`, `xxx` or `yok@yok.com`.
+fn is_placeholder(cell: &str) -> bool {
+    let (text, is_address) = cell.split_once('@').map_or((cell, false), |(user, _)| (user, true));
+    let words = folded_words(text).join(" ");
+    // A short address may be somebody's initials.
+    let is_filler = ['0', 'x'].iter().any(|filler| words.chars().all(|ch| ch == *filler));
+    words.is_empty()
+        || (is_filler || PLACEHOLDERS.contains(&words.as_str()))
+            && (!is_address || words.replace(' ', "").len() > 2)
+}
+
+/// The IDs and addresses that occur in rows with different names.
+fn shared_identifiers(students: impl Iterator<Item = ListedStudent>) -> OrderedSet<String> {
+    let (mut names, mut shared) = (OrderedMap::new(), OrderedSet::new());
+    for student in students {
+        for cell in [student.id, student.email] {
+            if *names.entry(cell.clone()).or_insert_with(|| student.name.clone()) != student.name {
+                shared.insert(cell);
+            }
+        }
+    }
+    shared
 }
 
 /// Splits a text into words, normalizing case and removing diacritics.
@@ -159,7 +221,10 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
     }
     let mut students: Vec<ListedStudent> = Vec::new();
     let mut indexes = OrderedMap::<String, usize>::new();
-    for row in rows.iter().skip(header.map_or(0, |(index, _)| index + 1)) {
+    let body = rows.iter().skip(header.map_or(0, |(index, _)| index + 1));
+    let shared =
+        shared_identifiers(body.clone().filter_map(|row| Some(read_student(row, header?.1))));
+    for row in body {
         let mut student = match header {
             // Skip repeated headings, which occur when several lists were concatenated.
             Some((_, columns)) if find_columns(&row.1) == columns => continue,
@@ -177,16 +242,13 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         if is_recipient_line(&student) {
             return error(row.0, ExamText::RecipientLine);
         }
-        // Remove list numbering, such as `1.` or `1)`, from the start of the name.
-        let is_ordinal = |word: &&str| {
-            word.strip_suffix(['.', ')', '-']).is_some_and(|number| number.parse::<u16>().is_ok())
-        };
-        student.name =
-            student.name.split_whitespace().skip_while(is_ordinal).collect::<Vec<_>>().join(" ");
+        student.name = without_numbering(&student.name);
         if student.id.to_ascii_lowercase().contains("e+") {
             return error(row.0, ExamText::RoundedId);
         }
-        let key = student.key();
+        student.clear_placeholders(&shared);
+        // In an earlier list of codes, a placeholder may be all that tells two namesakes apart.
+        let key = student.key() + if student.placeholders.is_empty() { "" } else { &student.code };
         match indexes.get(&key).map(|index| &students[*index]) {
             _ if student.is_decoration(&row.1) => {}
             None => {
@@ -211,6 +273,14 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         return Err((students[0].line, ExamText::UnknownColumn.fill(lang, &[("column", column)])));
     }
     if students.is_empty() { error(1, ExamText::EmptyList) } else { Ok(students) }
+}
+
+/// Removes list numbering, such as `1.` or `1)`, from the start of a name.
+fn without_numbering(name: &str) -> String {
+    let is_ordinal = |word: &&str| {
+        word.strip_suffix(['.', ')', '-']).is_some_and(|number| number.parse::<u16>().is_ok())
+    };
+    name.split_whitespace().skip_while(is_ordinal).collect::<Vec<_>>().join(" ")
 }
 
 pub(crate) fn split_rows(text: &str, delimiter: u8) -> Vec<Row> {
@@ -274,14 +344,17 @@ fn read_student((line, cells): &Row, columns: Columns) -> ListedStudent {
     let (full, id) =
         if is_number && id.len() < full.len() { (String::new(), full) } else { (full, id) };
     let name = if full.is_empty() { format!("{first} {last}") } else { full };
-    ListedStudent { line: *line, name, id, email, username, code }
+    ListedStudent { line: *line, name, id, email, username, code, placeholders: Vec::new() }
 }
 
 /// Parses a row of a list that has no header. The cell with an `@` is the email address, the longest number
 /// is the ID, and the remaining cells are the name.
 fn guess_student((line, cells): &Row) -> ListedStudent {
     let mut student = ListedStudent { line: *line, ..ListedStudent::default() };
-    for cell in cells {
+    for (index, cell) in cells.iter().enumerate() {
+        if index > 0 && is_placeholder(cell) {
+            continue;
+        }
         if cell.contains('@') && student.email.is_empty() {
             student.email.clone_from(cell);
         } else if !cell.bytes().all(|byte| byte.is_ascii_digit()) {
