@@ -82,10 +82,10 @@ fn extreme_memory_values_pass_with_a_remark() {
 }
 
 #[test]
-fn a_replacement_that_is_still_too_weak_is_not_needed() {
+fn a_replacement_that_is_still_too_weak_gets_the_blame() {
     let (request, journal) =
         billing(&["delete hpa billing", "autoscale deploy billing --min=2 --max=5"]);
-    assert_eq!(effects(&request, &journal), [Effect::Harmful, Effect::Partial]);
+    assert_eq!(effects(&request, &journal), [Effect::Undone, Effect::Harmful]);
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod class_files;
 mod class_report;
 mod exams;
 mod exercises;
+mod fairness;
 mod figures;
 mod gift;
 mod graders;

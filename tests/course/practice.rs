@@ -146,7 +146,8 @@ fn a_failed_topic_comes_back_until_it_is_solved() {
     assert_eq!(finish(&mut progress, Request::new(Some("images"), 1, 90), 0), (1, 0, false));
     assert_eq!(finish(&mut progress, Request::new(Some("images"), 1, 5), 3), (1, 1, true));
     for expected in [(1, 1, true), (2, 1, false)] {
-        let next = practice::next_request(&progress, None, None);
+        let next =
+            practice::next_request(&progress, practice::ReachedChapter::default(), None, None);
         assert_eq!(next.topic, None, "the id must not name the topic");
         assert_eq!(finish(&mut progress, next, 0), expected);
     }

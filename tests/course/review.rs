@@ -331,7 +331,16 @@ fn a_command_that_makes_an_attempt_fail_is_never_praised() {
         let is_praised =
             found.contains(&Effect::Needed) || found.contains(&Effect::Interchangeable);
         assert!(is_blamed || !breaks && !is_praised, "{}: {found:?}\n{journal}", exercise.id);
-        assert_culprits_are_harmful(request, journal, &failed, &found);
+        // A deletion or a restart may pass the blame to the command that holds the mistake.
+        let blamed = review.commands.iter().map(|command| {
+            let is_harmful = |number: usize| found.get(number - 1) == Some(&Effect::Harmful);
+            if command.counterpart.is_some_and(is_harmful) && command.effect != Effect::Undoes {
+                Effect::Harmful
+            } else {
+                command.effect
+            }
+        });
+        assert_culprits_are_harmful(request, journal, &failed, &blamed.collect::<Vec<_>>());
     });
 }
 

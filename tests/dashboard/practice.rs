@@ -1,5 +1,6 @@
 //! Generated incidents in the dashboard.
 
+use prova::course::lesson_progress::LessonProgress;
 use prova::course::practice::{self, Request};
 use prova::course::{ExerciseState, LearnerProgress};
 use prova::dashboard::app::{App, DisplayOptions, HostEffect};
@@ -19,6 +20,30 @@ fn a_solved_incident_leads_to_a_new_one_of_its_topic() {
     keys(&mut app, "enter");
     let next = practice::current(app.progress()).expect("an open incident");
     assert!(next.seed > 7 && next.topic == request.topic, "{next:?}");
+}
+
+#[test]
+fn incidents_without_a_topic_follow_the_lessons() {
+    let request = Request::new(None, 1, 7);
+    let options = DisplayOptions { lang: prova::texts::Lang::En, ..DisplayOptions::default() };
+    let next_after = |chapter: &str| {
+        let mut app = App::new(options, LearnerProgress::default());
+        app.set_lesson_progress(LessonProgress {
+            last: chapter.to_owned(),
+            ..LessonProgress::default()
+        });
+        app.resize(160, 45);
+        app.sit(&request.id()).expect("an incident");
+        save(&mut app, &request.id(), "", 0);
+        let screen = crate::stage::screen_text(&mut app);
+        assert!(
+            screen.contains(&format!("reached (1–{})", chapter[..2].trim_start_matches('0'))),
+            "{screen}"
+        );
+        save(&mut app, &request.id(), &practice::repair_script(&request).expect("a repair"), 0);
+        app.exercise_view().expect("an open incident")["next"].take()
+    };
+    assert_ne!(next_after("04-kapidaki-uc-bekci"), next_after("22-gercek-kume"));
 }
 
 #[test]

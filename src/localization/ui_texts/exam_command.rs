@@ -53,6 +53,16 @@ crate::texts! {
             tr: "{count} kod üretildi; her birinde {parts} soru var. Her öğrenciye yalnızca kendi kodunu verin.\nListeyi saklayın: `prova grade KLASÖR --exam LİSTE` için gerekir.",
             en: "Issued {count} code(s) of {parts} part(s). Give each student only their own.\nKeep the list: `prova grade FOLDER --exam LIST` needs it.",
         },
+        PartCauses { tr: "Soru {part}: {count} farklı arıza nedeni", en: "Part {part}: {count} different cause(s)" },
+        PartCausePairs {
+            tr: "Soru {part}: {count} farklı arıza nedeni; her birine başka bir konudan ikinci bir neden eklenir",
+            en: "Part {part}: {count} different cause(s), each with a second one of another topic",
+        },
+        MoreCauses { tr: "Daha çok çeşit için: {advice}.", en: "For more causes: {advice}." },
+        FewerParts { tr: "--topics ile soru sayısından (--parts) fazla konu verin", en: "give more --topics than --parts" },
+        NoTopics { tr: "--topics seçeneğini kaldırın", en: "leave out --topics" },
+        SecondCause { tr: "--level 3 ile ikinci bir neden ekleyin", en: "add a second cause with --level 3" },
+        OwnCauses { tr: "--course ile kendi nedenlerinizi ekleyin", en: "add your own with --course" },
         NotText {
             tr: "bu dosya düz metin tablosu değil; hesap tablosunu CSV olarak kaydedin",
             en: "this is not a text file with a plain table; save the spreadsheet as CSV",
@@ -184,8 +194,8 @@ crate::texts! {
         NoHints { tr: "Sınavda ipucu ve çözüm yoktur.", en: "An exam has no hints or solutions." },
         Repaired { tr: "Soru {part}: arıza giderildi.", en: "Part {part}: repaired." },
         NotRepaired {
-            tr: "Soru {part}: geçmedi. Arıza sürüyor ya da onarımınız başka bir şeyi\ndeğiştirmiş veya kesintiye uğratmış.",
-            en: "Part {part}: not passed. The fault remains, or the repair changed or\ninterrupted something else.",
+            tr: "Soru {part}: geçmedi. Arıza sürüyor ya da bir değişikliğiniz bir koşulu bozuyor.",
+            en: "Part {part}: not passed. The fault remains, or a change of yours fails a requirement.",
         },
         Unmet { tr: "Sağlanmayan koşul: {requirement}", en: "Not met: {requirement}" },
         OtherPartNotReset {

@@ -247,8 +247,12 @@ fn short_id(id: &str) -> String {
 
 /// The exercise to offer after `id`: a new incident in practice mode, or else the next exercise of the
 /// course.
-pub(crate) fn next_exercise(id: &str, progress: &crate::course::LearnerProgress) -> Option<String> {
-    crate::course::practice::next_id(progress, id)
+pub(crate) fn next_exercise(
+    id: &str,
+    progress: &crate::course::LearnerProgress,
+    lessons: crate::course::practice::ReachedChapter,
+) -> Option<String> {
+    crate::course::practice::next_id(progress, lessons, id)
         .or_else(|| next_unfinished_exercise(id, |id| progress.state(id)).map(str::to_owned))
 }
 

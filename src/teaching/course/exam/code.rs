@@ -71,6 +71,24 @@ impl ExamSettings {
             | u128::from(self.level) << LEVEL.0;
         Ok(ExamCode::derive(settings, secret, student))
     }
+
+    /// For each part, its topic if all students have the same, and the number of causes that it can have.
+    pub fn causes_per_part(&self) -> Vec<(Option<&str>, usize)> {
+        let edition = practice::edition_of_level(self.level);
+        let count = |topic| {
+            practice::count_causes(&Request { edition, ..Request::new(topic, self.level, 0) })
+        };
+        let mut topics: Vec<&str> = self.topics.iter().map(String::as_str).collect();
+        topics.sort_unstable();
+        let of_part = |part: usize| match topics.len() {
+            0 => (None, count(None)),
+            all if all as u64 > self.parts => {
+                (None, topics.iter().map(|topic| count(Some(topic))).sum())
+            }
+            all => (Some(topics[part % all]), count(Some(topics[part % all]))),
+        };
+        (0..usize::try_from(self.parts).unwrap_or(0)).map(of_part).collect()
+    }
 }
 
 fn topic_names(edition: u16) -> Result<Vec<String>, ExamError> {

@@ -8,10 +8,13 @@ use serde_json::Value;
 
 use crate::course::assets::ron_loader;
 use crate::course::grader::exercise_attempt::first_seed;
+use crate::course::grader::grading_texts::GradingMessage;
 use crate::course::{
-    Exercise, GradeReport, Submission, grade_submission, load_submission, practice,
+    CheckResult, Exercise, GradeReport, Submission, grade_submission, load_submission, practice,
+    review,
 };
-use crate::simulation_texts::Lang;
+use crate::kernel::OrderedSet;
+use crate::simulation_texts::{Key as _, Lang};
 
 use super::{ExamCode, ExamError, hash_fields};
 
@@ -29,6 +32,16 @@ pub struct ExamFile {
     /// make a correct journal fail.
     incidents: String,
     journals: Vec<String>,
+}
+
+/// What a student may know about the result of a part.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PartCheck {
+    pub is_passed: bool,
+    /// Each unmet requirement, with the student's changes that fail it. A change is named only once.
+    pub unmet: Vec<(String, Vec<String>)>,
+    pub remarks: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -170,6 +183,43 @@ impl ExamFile {
             }
         }
         unmet
+    }
+
+    /// Grades a part for its student. A failure is explained only by the student's own changes.
+    pub fn check(&self, part: usize, lang: Lang) -> Result<PartCheck, ExamError> {
+        let (exercise, report) = (self.code.exercise(part, lang)?, self.grade(part, lang)?);
+        let unmet = self.unmet_requirements(part, &report).into_iter();
+        let mut check = PartCheck {
+            is_passed: report.passed(),
+            unmet: unmet.map(|requirement| (requirement, Vec::new())).collect(),
+            remarks: report.remarks(&exercise),
+        };
+        if check.unmet.is_empty() {
+            return Ok(check);
+        }
+        let unrepaired = ExamFile::start(self.code, 0).grade(part, lang)?;
+        // What a rule says is due to the student if the rule held before. What a check has seen is a symptom.
+        let names_change = |line: &&CheckResult| {
+            let is_check =
+                (0..exercise.checks.len()).any(|index| exercise.check_name(index) == line.name);
+            let held_before = unrepaired.lines.iter().all(|old| old.held || old.name != line.name);
+            exercise.is_own_change(line) || held_before && !is_check && !line.seen.is_empty()
+        };
+        let (named, others): (Vec<_>, Vec<_>) =
+            report.lines.iter().filter(|line| !line.held).partition(names_change);
+        let blamed = review::blame_commands(&exercise, self.journal(part), &others);
+        let blamed = blamed.map_err(ExamError::Incident)?.into_iter().map(|(line, command)| {
+            (line, GradingMessage::OwnCommand.fill(lang, &[("command", command)]))
+        });
+        let mut shown = OrderedSet::new();
+        for (line, change) in named.into_iter().map(|line| (line, line.seen.clone())).chain(blamed)
+        {
+            let entry = check.unmet.iter_mut().find(|(requirement, _)| *requirement == line.demand);
+            if let Some((_, changes)) = entry.filter(|_| shown.insert(change.clone())) {
+                changes.push(change);
+            }
+        }
+        Ok(check)
     }
 
     /// Grades a part by replaying its journal. Do not show the report to students, because its observed

@@ -16,7 +16,7 @@ use sha2::{Digest as _, Sha256};
 
 pub use code::{ExamCode, ExamSettings, MAX_MINUTES, MAX_PARTS};
 pub use error::{ExamError, ExamErrorText};
-pub use file::ExamFile;
+pub use file::{ExamFile, PartCheck};
 
 /// The first half of the SHA-256 of `fields`, each preceded by its length.
 ///

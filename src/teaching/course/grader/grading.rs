@@ -29,6 +29,7 @@ use crate::assets::ron_loader::RonLoader;
 use crate::exercises::exercise_files;
 use crate::exercises::exercise_schema::{Exercise, ScenarioPart};
 use crate::exercises::learner_answers::{self, LearnerAnswers};
+use crate::review::find_own_outage;
 use crate::solution_rules::remarks::find_remarks;
 
 #[doc(hidden)]
@@ -108,6 +109,15 @@ impl GradeReport {
                 line.seen.clear();
             }
         }
+    }
+
+    /// The remarks on a repair that passes: `did` without the exercise's own passages.
+    #[doc(hidden)]
+    pub fn remarks(&self, exercise: &Exercise) -> Vec<String> {
+        let is_passage = |text: &String| {
+            exercise.debrief.did.iter().any(|passage| passage.tr == *text || passage.en == *text)
+        };
+        self.did.iter().filter(|text| !is_passage(text)).cloned().collect()
     }
 
     /// Explains why the solution worked: the solution-specific passages, then the general one.
@@ -230,6 +240,9 @@ pub fn grade_submission(
         if crate::practice::Request::from_id(&exercise.id).is_some() {
             verdict.did.extend(find_remarks(&evidence, lang));
         }
+        let remark =
+            |lost: u64| GradingMessage::OwnOutage.fill(lang, &[("count", lost.to_string())]);
+        verdict.did.extend(find_own_outage(exercise, &evidence.run).map(remark));
     }
     Ok(verdict)
 }

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use crate::api::Object;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::narration::verdict;
-use crate::runner::{Run, SharedPrefix};
+use crate::runner::{Run, SharedPrefix, UserAction, Variation};
+use crate::scenario::load::parse_action;
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::{Key as _, Lang};
 
@@ -13,12 +14,16 @@ use super::exercise_attempt::FIRST_SEED;
 use super::grading::{CheckResult, start_run, to_check_result};
 use super::grading_cases::{GradingRun, list_grading_runs};
 use super::grading_texts::GradingMessage;
+use super::verdict_wording::names_a_field;
 use crate::exercises::exercise_files::{has_same_identity, load_starter_plan, provided_objects};
 use crate::exercises::exercise_schema::Exercise;
 use crate::exercises::incident_journal::Incident;
+use crate::practice::{Purpose, Request};
 use crate::solution_rules::built_in_rules::{ProtectedStateBaseline, can_violate_built_in_rules};
 use crate::solution_rules::object_fields::{self, ObjectFields};
-use crate::solution_rules::object_rules::{RuleInputs, describe_first_difference};
+use crate::solution_rules::object_rules::{
+    RuleInputs, describe_first_difference, find_same_object,
+};
 use crate::solution_rules::run_verdict_rule;
 use crate::solution_rules::stored_objects::stored_objects;
 
@@ -152,8 +157,44 @@ fn run_cases(
 
 /// Returns the check results, then the rule results, and the evidence used for the rules.
 ///
-/// Manifests do not depend on the seed, so rules are checked against them only on the first seed.
+/// If an incident fails while a Pod or Job of the learner's has ended, it is graded again with that test
+/// deleted, and the better result counts. Even an ended pod can stop an autoscaler that selects it.
 pub(crate) fn run_checks_and_rules(
+    exercise: &Exercise,
+    plan: &Plan,
+    seed: Option<u64>,
+    detail: Detail,
+    lang: Lang,
+) -> Result<(Vec<CheckResult>, Option<RuleInputs>), String> {
+    let failures = |lines: &[CheckResult]| lines.iter().filter(|line| !line.held).count();
+    let (lines, evidence) = grade_plan(exercise, plan, seed, detail, lang)?;
+    let failed = evidence.as_ref().filter(|_| exercise.incident.is_some() && failures(&lines) > 0);
+    let deletions =
+        failed.into_iter().flat_map(delete_ended_tests).map(|action| (plan.until, action));
+    let deletions: Vec<_> = deletions.collect();
+    if deletions.is_empty() {
+        return Ok((lines, evidence));
+    }
+    let tidied =
+        grade_plan(exercise, &Variation::with_steps(deletions).apply(plan), seed, detail, lang)?;
+    Ok(if failures(&tidied.0) < failures(&lines) { tidied } else { (lines, evidence) })
+}
+
+fn delete_ended_tests(
+    RuleInputs { before, after, .. }: &RuleInputs,
+) -> impl Iterator<Item = UserAction> {
+    let tests = after
+        .iter()
+        .filter(|object| object.has_ended() && find_same_object(object, before).is_none());
+    tests.filter_map(|ObjectFields { kind, key, .. }| {
+        let (kind, name, namespace) = (kind.name().to_lowercase(), &key.name, &key.namespace);
+        let words = format!("kubectl(\"delete {kind} {name} -n {namespace} --now --wait=false\")");
+        Some(UserAction::new(parse_action(&words, Lang::En).ok()?, words))
+    })
+}
+
+/// Manifests do not depend on the seed, so rules are checked against them only on the first seed.
+fn grade_plan(
     exercise: &Exercise,
     plan: &Plan,
     seed: Option<u64>,
@@ -179,7 +220,8 @@ pub(crate) fn run_checks_and_rules(
         }
     };
     let mut lines: Vec<CheckResult> = lines.into_values().collect();
-    lines.extend(evidence.iter().flat_map(|evidence| check_rules(exercise, evidence, lang)));
+    let rules = evidence.as_ref().map(|evidence| check_rules(exercise, evidence, &lines, lang));
+    lines.extend(rules.into_iter().flatten());
     lines.extend(redefined);
     if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
         let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
@@ -193,17 +235,37 @@ pub(crate) fn run_checks_and_rules(
     Ok((lines, evidence))
 }
 
-fn check_rules(exercise: &Exercise, evidence: &RuleInputs, lang: Lang) -> Vec<CheckResult> {
+/// `checks` are the results of the exercise's checks.
+fn check_rules(
+    exercise: &Exercise,
+    evidence: &RuleInputs,
+    checks: &[CheckResult],
+    lang: Lang,
+) -> Vec<CheckResult> {
+    // In an exam, a wrong guess must not reveal the right value. It is named only once the cluster works,
+    // when nothing else could explain the rejection.
+    let is_exam = Request::from_id(&exercise.id).is_some_and(|id| id.purpose == Purpose::Exam);
+    let names_wanted = !is_exam || checks.iter().all(|line| line.held);
     let results = exercise.rules.iter().map(|rule| {
-        let mut violation = rule.that.find_violation(evidence, lang);
-        // An author may use `not` to hide a field from the learner. So name the deciding field only if the
-        // learner sees the rule's `otherwise` text instead of this message.
-        let is_concealed =
-            exercise.incident.iter().any(|incident| incident.otherwise.contains_key(&rule.name));
-        if let Some(text) = violation.as_mut().filter(|text| text.is_empty() && is_concealed) {
-            *text = rule.that.describe_deciding_field(evidence, lang).unwrap_or_default();
+        let violation = rule.that.find_violation(evidence, lang);
+        let mut line = build_untimed_check_result(&rule.name, &rule.note, violation);
+        let Some(incident) = exercise.incident.as_ref().filter(|_| !line.held) else { return line };
+        let has_consequence = incident.otherwise.contains_key(&rule.name);
+        let is_concealed = has_consequence || names_a_field(&rule.that);
+        let change = rule.that.find_rejected_change(evidence, false, lang);
+        if let Some(change) = change.filter(|change| is_concealed || change.wanted.is_some()) {
+            line.object = Some(change.object);
+            line.seen = match change.wanted.filter(|_| names_wanted) {
+                Some(wanted) => GradingMessage::Wanted
+                    .fill(lang, &[("change", change.description), ("wanted", wanted)]),
+                None => change.description,
+            };
+        } else if line.seen.is_empty() && has_consequence {
+            // An author may use `not` to hide a field from the learner. So name the deciding field only if
+            // the learner sees the rule's `otherwise` text instead of this message.
+            line.seen = rule.that.describe_deciding_field(evidence, lang).unwrap_or_default();
         }
-        build_untimed_check_result(&rule.name, &rule.note, violation)
+        line
     });
     results.collect()
 }

@@ -8,6 +8,15 @@ crate::texts! {
         Present { tr: "{object}: {path} alanı tanımlı", en: "{object}: {path} is set" },
         WrongValue { tr: "{object}: {path} alanı istenen değerde değil; şu an: {value}", en: "{object}: {path} does not have the required value; it is {value}" },
         FieldValue { tr: "{object}: {path} alanının değeri {value}", en: "{object}: {path} is {value}" },
+        Wanted { tr: "{change}; istenen: {wanted}", en: "{change}; wanted: {wanted}" },
+        Exactly { tr: "\"{value}\"", en: "\"{value}\"" },
+        OtherValue { tr: "başka bir değer", en: "another value" },
+        AtLeast { tr: "en az {value}", en: "at least {value}" },
+        AtMost { tr: "en çok {value}", en: "at most {value}" },
+        LessThan { tr: "{value} değerinin altı", en: "less than {value}" },
+        MoreThan { tr: "{value} değerinin üstü", en: "more than {value}" },
+        NoSuchField { tr: "bu alanın olmaması", en: "no such field" },
+        OwnCommand { tr: "şu komutunuz bu koşulu bozuyor: {command}", en: "this command of yours breaks it: {command}" },
         Published { tr: "{other}, istekleri {object} iş yüküne yönlendiriyor", en: "{other} routes requests to {object}" },
         NotPublished { tr: "hiçbir Ingress {object} iş yüküne istek yönlendirmiyor", en: "no Ingress routes requests to {object}" },
         WrongSelection { tr: "{object}: spec.selector ya {other} podlarını seçmiyor ya da başka podları da seçiyor", en: "{object}: spec.selector misses the pods of {other}, or selects others too" },
@@ -66,6 +75,14 @@ crate::texts! {
         TargetAboveRequest {
             tr: "Not: {object} için tanımlı HPA'nın CPU hedefi, podların talebinden yüksek. Görev bunu yasaklamıyor, ama dolu bir düğümde podlar bu hedefe hiç ulaşamayabilir.",
             en: "Remark: the autoscaler of {object} has a CPU target above the pods' request. The task does not forbid this, but on a full node they may never reach it.",
+        },
+        RefusedByQuota {
+            tr: "Not: kota, şu iş yüklerinin yeni podlarını da reddedecek: {objects}. Görev onları onarmanızı istemiyor, ama silinen podlarının yerine yenisi gelmez.",
+            en: "Remark: the quota will also refuse the new pods of {objects}. The task does not ask you to repair that, but a deleted pod will not be replaced there.",
+        },
+        OwnOutage {
+            tr: "Not: komutlarınız, onarımın gerektirmediği bir kesintiye yol açtı; en az {count} istek kayboldu. Bu, sonucu değiştirmez.",
+            en: "Remark: your commands caused an outage that the repair did not need, and lost at least {count} request(s). This does not change the result.",
         },
         IdleAutoscaler {
             tr: "Not: {object} hiçbir iş yükünü ölçeklemiyor. Bir sonraki nöbetçiyi yanıltmaması için silin.",

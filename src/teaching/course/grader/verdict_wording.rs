@@ -68,7 +68,7 @@ fn replica_shortfall(seen: &str, lang: Lang) -> Option<String> {
 }
 
 /// Whether the message of a failed rule names a field or a predicate, and so may reveal the cause.
-fn names_a_field(rule: &ObjectRule) -> bool {
+pub(super) fn names_a_field(rule: &ObjectRule) -> bool {
     if let ObjectRule::All(rules) | ObjectRule::Any(rules) = rule {
         rules.iter().all(names_a_field)
     } else {
@@ -92,6 +92,13 @@ fn summarize_output(output: &str) -> String {
 fn words_before<'t>(message: &'t str, start: char, placeholder: &str) -> &'t str {
     let head = message.split_once(placeholder).map_or(message, |(head, _)| head);
     &head[head.rfind(start).unwrap_or(0)..]
+}
+
+impl Exercise {
+    /// Whether the result of a rule describes a change that the learner made. Only then does it have an object.
+    pub(crate) fn is_own_change(&self, line: &CheckResult) -> bool {
+        line.object.is_some() && self.rules.iter().any(|rule| rule.name == line.name)
+    }
 }
 
 impl GradeReport {
@@ -149,6 +156,11 @@ impl GradeReport {
                 !line.held && line.name == name && (stated.is_some() || !line.seen.is_empty())
             });
             if let Some((line, text)) = failed.zip(text) {
+                if exercise.is_own_change(line) {
+                    line.seen =
+                        stated.map_or(line.seen.clone(), |text| format!("{text} ({})", line.seen));
+                    continue;
+                }
                 let is_counted = stated.is_none() && message == Some(GradingMessage::PodsNotReady);
                 let counts = replica_shortfall(&line.seen, exercise.lang).filter(|_| is_counted);
                 line.seen = counts.unwrap_or_else(|| text.to_owned());

@@ -6,6 +6,7 @@
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::saved_progress::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress};
 
+use super::chapters::ReachedChapter;
 use super::request::{LEVELS, Request};
 use super::selection::select;
 use super::templates::Template;
@@ -16,6 +17,9 @@ const ORDER_FIELD: &str = "order";
 const REVEALING_HINT: u64 = 3;
 /// How many seeds are searched for a suitable incident.
 const SEARCHED_SEEDS: usize = 300;
+/// The search goes on up to this many seeds while no incident is from the learner's chapters. Few seeds give
+/// two causes from the first chapters.
+const MAX_SEARCHED_SEEDS: usize = 5_000;
 /// The next incident avoids the causes of this many recent incidents.
 const RECENT_INCIDENTS: usize = 8;
 
@@ -91,11 +95,16 @@ pub fn topic_results(progress: &LearnerProgress) -> OrderedMap<String, TopicResu
 }
 
 /// Chooses a new incident, by default at the current level. A failed topic is repeated after one other
-/// incident.
+/// incident. Without a topic, the others come from the chapters reached in `lessons` or in the exercises.
 ///
-/// To repeat a topic, this function searches for a seed that produces it. Requesting the topic directly would
-/// reveal it in the incident's id.
-pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Option<u8>) -> Request {
+/// This function searches for a seed that produces such a topic. Requesting the topic directly would reveal
+/// it in the incident's id.
+pub fn next_request(
+    progress: &LearnerProgress,
+    lessons: ReachedChapter,
+    topic: Option<&str>,
+    level: Option<u8>,
+) -> Request {
     let past = history(progress);
     let (last_level, last_seed) =
         past.last().map_or((*LEVELS.start(), 0), |(last, _)| (last.level, last.seed));
@@ -105,34 +114,42 @@ pub fn next_request(progress: &LearnerProgress, topic: Option<&str>, level: Opti
     let is_last_topic =
         |topic: &str| recent.iter().take(1).flatten().any(|cause| cause.header.topic == topic);
     due.retain(|topic, result| result.is_due && !is_last_topic(topic));
+    let base = Request {
+        edition: super::current_edition(),
+        ..Request::new(topic, level.unwrap_or(last_level), last_seed)
+    };
+    let reached = lessons.with_exercises(progress);
+    let is_allowed =
+        |topic: &str| base.topic.is_some() || reached.covers(topic) || due.contains_key(topic);
     // A lower rank is better.
     let rank = |request: &Request| {
         let drawn = causes(request);
         let is_drawn = |old: &&Template| drawn.iter().any(|cause| cause.name == old.name);
         (
+            !drawn.iter().all(|cause| is_allowed(&cause.header.topic)),
             !due.is_empty() && !drawn.iter().any(|cause| due.contains_key(&cause.header.topic)),
             drawn.iter().any(|cause| is_last_topic(&cause.header.topic)),
             recent.iter().rev().rposition(|causes| causes.iter().any(is_drawn)),
         )
     };
-    let base = Request {
-        edition: super::current_edition(),
-        ..Request::new(topic, level.unwrap_or(last_level), last_seed)
-    };
     let candidates =
         (1..).map(|step| Request { seed: last_seed.wrapping_add(step), ..base.clone() });
-    let mut unused = candidates
-        .filter(|request| !progress.exercises.contains_key(&request.id()))
-        .take(SEARCHED_SEEDS);
-    let fallback = unused.clone();
-    let best = unused
-        .find(|request| rank(request) == (false, false, None))
-        .or_else(|| fallback.min_by_key(rank));
-    best.unwrap_or(base)
+    let unused = candidates.filter(|request| !progress.exercises.contains_key(&request.id()));
+    let (mut best, mut best_rank) = (base.clone(), (true, true, true, Some(usize::MAX)));
+    for (request, count) in unused.zip(1..=MAX_SEARCHED_SEEDS) {
+        let rank = rank(&request);
+        if rank < best_rank {
+            (best, best_rank) = (request, rank);
+        }
+        if best_rank == (false, false, false, None) || count >= SEARCHED_SEEDS && !best_rank.0 {
+            break;
+        }
+    }
+    best
 }
 
 /// The id of the incident after `id`, in the same topic and level. `None` if `id` is not a practice incident.
-pub fn next_id(progress: &LearnerProgress, id: &str) -> Option<String> {
+pub fn next_id(progress: &LearnerProgress, lessons: ReachedChapter, id: &str) -> Option<String> {
     let request = Request::from_practice_id(id)?;
-    Some(next_request(progress, request.topic.as_deref(), Some(request.level)).id())
+    Some(next_request(progress, lessons, request.topic.as_deref(), Some(request.level)).id())
 }

@@ -17,6 +17,16 @@ crate::texts! {
             en: "There are two separate causes. Find both with kubectl and repair them for good. Change only what the repair needs.",
         },
         NothingWeakened { tr: "Hiçbir güvence zayıflatılmaz: yoklamalar, kaynak talepleri, sınırlar, politikalar, programlar ve veriler korunur", en: "Nothing is weakened: probes, resource requests, limits, policies, programs and data are kept" },
+        RestartOf { tr: "{names} için silinenlerin yerine gelen podlar da hazır olur", en: "When the pods of {names} are deleted, their replacements become ready too" },
+        AffectedComponent { tr: "Etkilenen bileşen", en: "the affected component" },
+        FirstChapters {
+            tr: "Konu vermezseniz vakalar dersin ilk bölümlerinden (1–{chapter}) ve yinelenecek konulardan seçilir; derste ilerledikçe yeni konular eklenir.",
+            en: "Without a topic, incidents come from the first chapters (1–{chapter}) and the topics that come back. More are added as you go on in the course.",
+        },
+        ReachedChapters {
+            tr: "Konu vermezseniz vakalar derste ulaştığınız bölümlerden (1–{chapter}) ve yinelenecek konulardan seçilir.",
+            en: "Without a topic, incidents come from the chapters that you have reached (1–{chapter}) and the topics that come back.",
+        },
 
         Error { tr: "hata: {why}", en: "error: {why}" },
         Unknown { tr: "`{word}` tanınmıyor; şunlardan birini yazın: {names}", en: "`{word}` is not known; write one of: {names}" },
@@ -60,7 +70,7 @@ crate::texts! {
         },
 
         Help { tr: "Her seferinde yeni bir vaka üretir", en: "Practise on a new incident every time" },
-        TopicHelp { tr: "Bir konu ya da bir vakanın kimliği; verilmezse bütün konular", en: "A topic, or the id of an incident; default: all topics" },
+        TopicHelp { tr: "Bir konu ya da bir vakanın kimliği; verilmezse ulaştığınız bölümlerin konuları", en: "A topic, or the id of an incident; default: the topics of the chapters that you have reached" },
         SeedHelp { tr: "Bu tohuma ait vakayı açar", en: "Open the incident of this seed" },
         LevelHelp { tr: "Düzey: 1, 2 ya da 3 (iki neden)", en: "The level: 1, 2, or 3 (two causes)" },
         CauseHelp { tr: "Yalnızca bu nedeni kullanır", en: "Use only this cause" },

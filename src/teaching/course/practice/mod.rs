@@ -15,9 +15,11 @@
 //! | `ron_value` | merging and printing of RON |
 //! | `stage_files` `task_files` | the generated scenario; the task, checks and repairs |
 //! | `history` | the learner's results by topic, and the next incident |
+//! | `chapters` | the topics of the chapters that the learner has reached |
 //! | `verification` | verifies that an incident can be solved |
 //! | `messages` | messages, and errors with source locations |
 
+mod chapters;
 mod history;
 mod manifests;
 mod messages;
@@ -39,9 +41,11 @@ use crate::exercises::exercise_schema::{Exercise, localized_exercise};
 use crate::kernel::OrderedMap;
 use crate::simulation_texts::{Key as _, Lang};
 
+pub use chapters::ReachedChapter;
 pub use history::{TopicResult, begin, current, next_id, next_request, topic_results};
 pub use messages::PracticeText;
 pub use request::{LEVELS, Purpose, Request};
+pub(crate) use selection::count_causes;
 pub(crate) use templates::edition_of_level;
 pub use templates::{Topic, current_edition, topics};
 pub use verification::verify;
@@ -105,6 +109,12 @@ pub fn near_misses(request: &Request) -> Vec<String> {
         cause.almost.iter().map(move |script| others.clone() + &script.to_journal())
     });
     journals.collect()
+}
+
+/// A journal for each cause that repairs only that cause.
+pub(crate) fn repairs_by_cause(request: &Request) -> Vec<String> {
+    let causes = Parts::draw(request).into_iter().flat_map(|parts| parts.causes);
+    causes.map(|cause| cause.repair.to_journal()).collect()
 }
 
 /// Returns a journal that repairs the incident. This also works for exam incidents.

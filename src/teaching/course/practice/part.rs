@@ -4,15 +4,16 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use crate::exercises::exercise_schema::{BilingualText, BuiltIn, GradingCase, ObjectRule};
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::scenario::expect::Expectation;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::schema::{Cluster, Step, Traffic};
 use crate::scenario::source::SourceFile;
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::spanned::Spanned;
+use crate::simulation_texts::{Key as _, Lang};
 
-use super::messages::Problem;
+use super::messages::{PracticeText, Problem};
 use super::request::{Purpose, Request};
 use super::ron_value::Ron;
 use super::script::{Script, ScriptParser};
@@ -26,6 +27,10 @@ pub(super) const BODY_FIELDS: &str = "title story objects before later stage pro
 const RESTART_TIME: Span = Span::secs(25);
 /// The minimum time to restart all roles. A database needs 20 s if its volume moves to another node.
 const FULL_RESTART_TIME: Span = Span::secs(35);
+/// The name of the case that deletes pods, and of its check that the new pods become ready.
+const RESTART: &str = "restart";
+/// A value of the label `app` that selects no pod.
+const NO_APP: &str = "none";
 /// How long the replacement pods are observed.
 const RESTART_WATCH: Span = Span::secs(10);
 
@@ -146,6 +151,24 @@ impl Part {
         })
     }
 
+    /// Makes the checks of the `restart` case claim only what it tests, if it spares some components.
+    fn limit_restart_checks(&mut self, restarted: &OrderedSet<String>, causes: &[Part]) {
+        let checks = &mut self.body.checks;
+        checks.retain(|check| !restarted.is_empty() || check.case.as_deref() != Some(RESTART));
+        let check = checks.iter_mut().find(|check| check.name == RESTART);
+        let Some(check) = check.filter(|_| restarted.len() < Role::ALL.len()) else { return };
+        let text = |lang: Lang| {
+            // The name could give away where a teacher's cause is.
+            let names = if causes.iter().any(|cause| cause.is_custom) {
+                PracticeText::AffectedComponent.text(lang).to_owned()
+            } else {
+                Vec::from_iter(restarted.iter().cloned()).join(", ")
+            };
+            PracticeText::RestartOf.fill(lang, &[("names", names)])
+        };
+        (check.tr, check.en) = (text(Lang::Tr), Some(text(Lang::En)));
+    }
+
     pub(super) fn field(&self, name: &str) -> Option<Ron> {
         Some(Ron::from_node(self.tree.get(name)?, &self.file))
     }
@@ -201,10 +224,12 @@ impl Parts {
         };
         let mut causes = load(&selection.causes)?;
         causes.iter_mut().skip(1).for_each(|cause| cause.name_suffix = "-2");
-        let computed = &with_restart_values(scope, &causes)?;
+        let (computed, restarted) = &with_restart_values(scope, &causes)?;
+        let mut cluster = Part::load(&templates.cluster, Scope { computed, ..scope })?;
+        cluster.limit_restart_checks(restarted, &causes);
         let roles = Role::ALL.into_iter().map(|role| Part::load(&templates.role, scope.at(role)));
         Ok(Parts {
-            cluster: Part::load(&templates.cluster, Scope { computed, ..scope })?,
+            cluster,
             roles: roles.collect::<Result<_, _>>()?,
             application: Part::load(application, scope)?,
             oddities: load(&selection.oddities(request, templates))?,
@@ -230,17 +255,18 @@ fn name_suffix(request: &Request) -> String {
     }
 }
 
-/// Adds the placeholder values that the `restart` case in `cluster.ron` uses.
+/// Adds the placeholder values that the `restart` case in `cluster.ron` uses. Also returns the components
+/// whose pods it deletes.
 fn with_restart_values(
     scope: Scope<'_>,
     causes: &[Part],
-) -> Result<OrderedMap<&'static str, String>, Problem> {
+) -> Result<(OrderedMap<&'static str, String>, OrderedSet<String>), Problem> {
     let (mut apps, mut max_time) = (Vec::new(), Span::ZERO);
     for cause in causes {
         let time = cause.body.restart.map_or(RESTART_TIME, |time| time.0);
         max_time = max_time.max(time);
         apps.push(if time == Span::ZERO {
-            "none".to_owned()
+            NO_APP.to_owned()
         } else {
             scope.at(cause.role).value("name")?
         });
@@ -265,5 +291,5 @@ fn with_restart_values(
         ("restart_time", max_time.to_string()),
         ("restart_end", (max_time + RESTART_WATCH).to_string()),
     ]);
-    Ok(values)
+    Ok((values, apps.into_iter().filter(|app| app != NO_APP).collect()))
 }

@@ -52,6 +52,22 @@ fn first_causes(
     Ok(causes)
 }
 
+/// How many different first causes a request can get with any seed.
+pub(crate) fn count_causes(request: &Request) -> usize {
+    let causes = Templates::covering(request.edition).and_then(|all| first_causes(request, all));
+    let causes = causes.unwrap_or_default();
+    let is_preferred = |cause: &&&Template| {
+        if request.level == *LEVELS.end() {
+            !cause.header.touches.iter().any(|word| word == "*")
+        } else {
+            cause.header.level == request.level
+        }
+    };
+    Some(causes.iter().filter(is_preferred).count())
+        .filter(|count| *count > 0)
+        .unwrap_or(causes.len())
+}
+
 pub(super) fn select(request: &Request) -> Result<Selection, Problem> {
     let templates = Templates::covering(request.edition)?;
     let applications = shuffle(request, "application", &templates.applications);

@@ -2,12 +2,8 @@
 
 use std::ops::Range;
 
-use serde_json::{Value, json};
-
 use crate::exercises::incident_journal::split_heredoc;
 use crate::grader::grading_texts::GradingMessage;
-use crate::scenario::load::parse_action;
-use crate::scenario::steps::Action;
 use crate::simulation_texts::{Key as _, Lang};
 
 const READING_VERBS: [&str; 9] =
@@ -18,16 +14,16 @@ const MAX_LABEL_CHARS: usize = 160;
 pub(super) struct JournalCommand {
     /// The command line that the learner typed, or the API request if no command line was recorded.
     pub(super) label: String,
-    lines: Range<usize>,
+    pub(super) lines: Range<usize>,
     /// The index range of this command's steps among the steps that the journal adds to the scenario.
     pub(super) steps: Range<usize>,
     /// Whether the command is a line of a script, which takes simulated time, rather than a group of recorded
     /// requests.
-    is_script: bool,
+    pub(super) is_script: bool,
 }
 
 pub(super) struct Journal<'j> {
-    lines: Vec<&'j str>,
+    pub(super) lines: Vec<&'j str>,
     pub(super) commands: Vec<JournalCommand>,
 }
 
@@ -36,30 +32,6 @@ fn shorten(text: &str) -> String {
         text.replace(char::is_control, " ").chars().take(MAX_LABEL_CHARS).collect();
     label.extend((text.chars().count() > MAX_LABEL_CHARS).then_some('…'));
     label
-}
-
-/// A recorded request as its method and path, with its body on the next line.
-fn describe_request(line: &str) -> String {
-    let Ok(Action::Request(request)) = parse_action(line, Lang::En) else { return line.to_owned() };
-    let body = request.body.as_ref().map(|body| format!("\n{}", body.value)).unwrap_or_default();
-    format!("{} {}{body}", request.method.value, request.path.value)
-}
-
-/// Returns the journal's commands that changed the cluster as JSON, without truncation. Each entry has the
-/// typed `text` (empty for a request from a real kubectl) and the recorded `requests`.
-pub fn whole_commands(journal: &str) -> Value {
-    let journal = Journal::parse(journal);
-    let whole = |command: &JournalCommand| {
-        let lines = &journal.lines[command.lines.clone()];
-        if command.is_script {
-            return json!({"text": lines.join("\n"), "requests": []});
-        }
-        let text = lines.first().and_then(|line| line.trim().strip_prefix('#')).unwrap_or_default();
-        let requests =
-            lines.iter().map(|line| line.trim()).filter(|line| line.starts_with("request("));
-        json!({"text": text.trim(), "requests": requests.map(describe_request).collect::<Value>()})
-    };
-    journal.commands.iter().map(whole).collect()
 }
 
 impl<'j> Journal<'j> {

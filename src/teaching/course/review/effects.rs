@@ -7,11 +7,13 @@
 
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::solution_rules::run_verdict_rule;
+use crate::solution_rules::void_safeguards::VoidSafeguard;
 
 use super::Effect;
 
 /// A bit mask that selects which of the journal's commands (or groups of commands) are replayed.
-/// The bit after the last command selects the reference repair, which then follows the commands.
+/// The bit after the last command selects the reference repair, which then follows the commands. Each
+/// further bit selects the reference repair of only one cause.
 pub(super) type Selection = u32;
 
 /// The maximum number of passes in the search for a smallest journal.
@@ -32,14 +34,21 @@ pub(super) struct Replay {
     /// The commands on pods that the API server rejected. This can happen in a replay because omitting an
     /// earlier command changes the generated pod names.
     pub(super) missed_pods: OrderedSet<String>,
+    /// The number of objects at the end, by the identity that a replacement would share with them.
+    pub(super) objects: OrderedMap<String, usize>,
+    /// A hash of the objects' fields at the end.
+    pub(super) state: u64,
+    pub(super) void_safeguards: OrderedSet<VoidSafeguard>,
+    /// The workloads whose next pod a quota would refuse.
+    pub(super) refused_workloads: OrderedSet<String>,
 }
 
 impl Replay {
-    fn is_solved(&self) -> bool {
+    pub(super) fn is_solved(&self) -> bool {
         self.failed_checks.is_empty()
     }
 
-    fn holds(&self, check: &str) -> bool {
+    pub(super) fn holds(&self, check: &str) -> bool {
         // A failure of the run verdict rule is not reported while another check fails, so the rule is known
         // to hold only if every check passes.
         if check == run_verdict_rule::NAME {
@@ -73,6 +82,18 @@ impl Replay {
     }
 }
 
+/// The reason for a part's effect, if no requirement shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Reason {
+    /// The part deletes an object that its counterpart creates again.
+    Replaced,
+    /// The part only restarts pods, which then get the change of its counterpart.
+    PutsIntoEffect,
+    Voids(VoidSafeguard),
+    /// Without the part, a quota would refuse the next pods of these workloads.
+    AdmitsPods(String),
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct Finding {
     pub(super) effect: Effect,
@@ -85,10 +106,11 @@ pub(super) struct Finding {
     pub(super) alternative: Option<usize>,
     /// The part that undoes this part, or that this part undoes.
     pub(super) counterpart: Option<usize>,
+    pub(super) reason: Option<Reason>,
 }
 
 impl Finding {
-    fn new(effect: Effect) -> Finding {
+    pub(super) fn new(effect: Effect) -> Finding {
         Finding {
             effect,
             lost_requests: 0,
@@ -96,6 +118,7 @@ impl Finding {
             blocks_repair: false,
             alternative: None,
             counterpart: None,
+            reason: None,
         }
     }
 
@@ -114,14 +137,37 @@ impl Finding {
         let effect = if result.is_solved() { Effect::Needed } else { Effect::Partial };
         Finding::naming(effect, result.failed_checks.iter())
     }
+
+    /// Whether the part was found neither to help nor to break a requirement.
+    fn has_no_merit(&self) -> bool {
+        matches!(self.effect, Effect::Harmless | Effect::Harmful | Effect::Unknown)
+            && self.requirements.is_empty()
+    }
+
+    /// Drops the requirements that fail only in a replay of some of the parts, unless the review says that
+    /// a later part prevents their failure.
+    fn keep_unmet(&mut self, whole: &Replay) {
+        if self.counterpart.is_some() || self.requirements.is_empty() {
+            return;
+        }
+        let mut unmet: OrderedSet<&String> = whole.failed_checks.values().collect();
+        self.requirements.retain(|requirement| unmet.remove(requirement));
+        if self.effect == Effect::Harmful && self.requirements.is_empty() && self.lost_requests == 0
+        {
+            self.effect = Effect::Undone;
+        }
+    }
 }
 
 pub(super) struct Replays<'r> {
     replay: &'r dyn Fn(Selection) -> Result<Replay, String>,
     /// `None` stands for a selection that cannot be replayed.
     known: OrderedMap<Selection, Option<Replay>>,
-    count: usize,
-    all: Selection,
+    pub(super) count: usize,
+    /// The number of causes whose repairs can be selected separately. It is 0 if there is only one, or if
+    /// the attempt passes.
+    separate_repairs: usize,
+    pub(super) all: Selection,
     pub(super) whole: Replay,
 }
 
@@ -129,6 +175,7 @@ impl<'r> Replays<'r> {
     /// Errors: the whole journal cannot be replayed.
     pub(super) fn new(
         count: usize,
+        separate_repairs: usize,
         replay: &'r dyn Fn(Selection) -> Result<Replay, String>,
     ) -> Result<Self, String> {
         let all = (1 << count) - 1;
@@ -137,19 +184,27 @@ impl<'r> Replays<'r> {
             replay,
             known: OrderedMap::from([(all, Some(whole.clone()))]),
             count,
+            separate_repairs: if whole.is_solved() { 0 } else { separate_repairs },
             all,
             whole,
         })
     }
 
-    fn get(&mut self, selection: Selection) -> Option<Replay> {
+    pub(super) fn members(
+        &self,
+        parts: Selection,
+    ) -> impl DoubleEndedIterator<Item = usize> + use<> {
+        (0..self.count).filter(move |part| parts & 1 << part != 0)
+    }
+
+    pub(super) fn get(&mut self, selection: Selection) -> Option<Replay> {
         let replay = self.replay;
         self.known.entry(selection).or_insert_with(|| replay(selection).ok()).clone()
     }
 
     /// Replays the selected commands. Returns `None` if one of them refers to a pod that exists only when all
     /// commands are replayed.
-    fn faithful(&mut self, selection: Selection) -> Option<Replay> {
+    pub(super) fn faithful(&mut self, selection: Selection) -> Option<Replay> {
         self.get(selection).filter(|replay| replay.missed_pods.is_subset(&self.whole.missed_pods))
     }
 
@@ -158,50 +213,6 @@ impl<'r> Replays<'r> {
         self.get(selection)
             .zip(self.get(other))
             .is_none_or(|(replay, other)| replay.is_worse_than(&other))
-    }
-
-    /// Whether a check holds with `context` and fails if this part is added.
-    fn breaks_alone(&mut self, part: usize, check: &str, context: Selection) -> bool {
-        self.fails(context, check) == Some(false)
-            && self.fails(context | 1 << part, check) == Some(true)
-    }
-
-    fn fails(&mut self, selection: Selection, check: &str) -> Option<bool> {
-        self.get(selection).map(|replay| replay.failed_checks.contains_key(check))
-    }
-
-    /// The members of `parts` whose individual removal makes the check pass. Every replay includes `context`.
-    fn find_decisive(&mut self, check: &str, parts: Selection, context: Selection) -> Selection {
-        let members = (0..self.count).filter(|part| parts & 1 << part != 0);
-        let decisive = members.filter(|part| {
-            let without = parts & !(1 << part) | context;
-            self.get(without).is_some_and(|replay| replay.holds(check))
-                && (self.faithful(without).is_some() || self.breaks_alone(*part, check, context))
-        });
-        decisive.map(|part| 1 << part).sum()
-    }
-
-    /// The parts that make a check fail in the whole journal with `context`.
-    fn find_culprits(&mut self, check: &str, context: Selection) -> Selection {
-        let mut culprits = self.find_decisive(check, self.all, context);
-        if culprits != 0 {
-            return culprits;
-        }
-        // If several parts each break the check, it still fails when any one of them is removed.
-        let candidates = (0..self.count).filter(|part| self.breaks_alone(*part, check, context));
-        let candidates: Vec<Selection> = candidates.map(|part| 1 << part).collect();
-        let rest = self.all & !candidates.iter().sum::<Selection>();
-        // Other parts may break the check only in combination, such as a Role and its binding.
-        if self.fails(rest | context, check) == Some(true) {
-            culprits = self.find_decisive(check, rest, context);
-        }
-        // Exclude a candidate if one of the remaining parts undoes it.
-        let rest = rest & !culprits | context;
-        let lasting = candidates.iter().filter(|bit| self.fails(rest | *bit, check) != Some(false));
-        match culprits | lasting.sum::<Selection>() {
-            0 => candidates.iter().sum(),
-            culprits => culprits,
-        }
     }
 
     /// The smallest subset of `parts` that still passes every check that `parts` passes.
@@ -226,39 +237,60 @@ impl<'r> Replays<'r> {
     }
 
     pub(super) fn classify(&mut self) -> Vec<Finding> {
-        let (mut broken, mut blocking) = (vec![Vec::new(); self.count], 0);
-        for (check, requirement) in self.whole.failed_checks.clone() {
-            let (mut culprits, reference) = (self.find_culprits(&check, 0), 1 << self.count);
-            // If the fault already breaks the check, attribute the failure to a part that makes even the
-            // reference repair fail, such as deleting the policy that had to be corrected.
-            if culprits == 0 && self.fails(self.all | reference, &check) == Some(true) {
-                culprits = self.find_culprits(&check, reference);
-                blocking |= culprits;
-            }
-            (0..self.count)
-                .filter(|part| culprits & 1 << part != 0)
-                .for_each(|part| broken[part].push(requirement.clone()));
-        }
-        let innocent =
-            (0..self.count).filter(|part| broken[*part].is_empty()).map(|part| 1 << part).sum();
+        let mut blamed = self.blame();
+        let innocent = self.all & !blamed.keys().map(|part| 1 << part).sum::<Selection>();
         let smallest = self.smallest(innocent);
-        let finding = |(part, requirements): (usize, Vec<String>)| {
+        let parts = 0..self.count;
+        let finding = |part: usize| {
             let without = self.faithful(self.all & !(1 << part));
             let cost = without.as_ref().map_or(0, |without| self.whole.cost_since(without));
-            let finding = match requirements[..] {
-                [] => self.classify_part(1 << part, smallest, without.as_ref()),
-                _ => Finding { requirements, ..Finding::new(Effect::Harmful) },
-            };
+            let finding = blamed
+                .remove(&part)
+                .unwrap_or_else(|| self.classify_part(1 << part, smallest, without.as_ref()));
             Finding {
                 lost_requests: if cost > 0 { cost } else { finding.lost_requests },
-                blocks_repair: blocking & 1 << part != 0,
                 ..finding
             }
         };
-        let mut findings: Vec<Finding> = broken.into_iter().enumerate().map(finding).collect();
+        let mut findings: Vec<Finding> = parts.map(finding).collect();
         self.pair_undone(&mut findings, innocent, smallest);
         self.pair_alternatives(&mut findings, smallest);
+        for part in self.members(innocent) {
+            if findings[part].has_no_merit() {
+                self.credit_hidden_repair(&mut findings[part], 1 << part, innocent);
+            }
+        }
+        if !self.whole.is_solved() {
+            findings.iter_mut().for_each(|finding| finding.keep_unmet(&self.whole));
+        }
         findings
+    }
+
+    /// Recognizes a repair that changes no check: that of a workload whose next pod would be refused, or
+    /// that of one cause while the other fails the same checks.
+    fn credit_hidden_repair(&mut self, finding: &mut Finding, bit: Selection, innocent: Selection) {
+        let refused = self.faithful(self.all & !bit).map(|without| without.refused_workloads);
+        let saved =
+            refused.iter().flat_map(|names| names.difference(&self.whole.refused_workloads));
+        let saved: Vec<String> = saved.cloned().collect();
+        let (count, causes) = (self.count, self.separate_repairs);
+        let mut improves = |better: Selection, worse: Selection| {
+            let pair = self.faithful(worse).zip(self.faithful(better));
+            pair.is_some_and(|(worse, better)| worse.is_worse_than(&better))
+        };
+        let repairs_cause =
+            (0..causes).map(|cause| 2 << (count + cause)).any(|other: Selection| {
+                improves(innocent | other, other)
+                    && (improves(bit | other, other)
+                        || improves(innocent | other, innocent & !bit | other))
+            });
+        if repairs_cause || !saved.is_empty() {
+            *finding = Finding {
+                lost_requests: finding.lost_requests,
+                reason: (!saved.is_empty()).then(|| Reason::AdmitsPods(saved.join(", "))),
+                ..Finding::helping(&self.whole)
+            };
+        }
     }
 
     /// Classifies the part that `bit` selects. `without` is the result of `faithful` for all other parts.

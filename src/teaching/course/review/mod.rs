@@ -3,8 +3,11 @@
 //!
 //! Invariant: a review is computed separately from the verdict, and never changes it.
 
+mod applied_changes;
+mod blame;
 mod commands;
 mod effects;
+mod outage;
 mod report;
 
 use crate::assets::ron_loader::render_load_errors;
@@ -12,20 +15,24 @@ use crate::exercises::exercise_files::load_graded_files;
 use crate::exercises::exercise_revision::workspace_path;
 use crate::exercises::exercise_schema::Exercise;
 use crate::grader::exercise_attempt::FIRST_SEED;
-use crate::grader::grading::{Submission, start_run};
+use crate::grader::grading::{CheckResult, Submission, start_run};
 use crate::grader::grading_cases::GradingRun;
 use crate::grader::grading_runs::{Detail, run_checks_and_rules};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{OrderedMap, SimTime, Span, fnv};
 use crate::practice::{self, Request};
 use crate::runner::Variation;
 use crate::saved_progress::learner_progress::fingerprint;
 use crate::scenario::plan::Plan;
 use crate::scenario::source;
 use crate::simulation_texts::Key as _;
+use crate::solution_rules::object_fields::ObjectFields;
+use crate::solution_rules::remarks::find_refused_workloads;
+use crate::solution_rules::void_safeguards::find_void_safeguards;
 
+pub use applied_changes::whole_commands;
 use commands::Journal;
-pub use commands::whole_commands;
-use effects::{Replay, Replays, Selection};
+use effects::{Reason, Replay, Replays, Selection};
+pub(crate) use outage::find_own_outage;
 pub use report::{Effect, ReviewText};
 
 /// The file to which `retry` backs up the last journal that solved the incident.
@@ -67,6 +74,7 @@ pub struct ReviewedCommand {
     pub requirements: Vec<String>,
     /// Whether the command prevents the repair of a requirement that the fault broke.
     blocks_repair: bool,
+    reason: Option<Reason>,
     /// Whether the whole attempt passes.
     is_solved: bool,
 }
@@ -134,6 +142,30 @@ fn journal_steps(plan: &Plan, opening: SimTime) -> Vec<usize> {
     added.map(|(index, _)| index).collect()
 }
 
+/// What an object shares with one that replaces it. Nothing refers to the first kinds by name, and a new object
+/// of the second does not bring back the data.
+fn identity(object: &ObjectFields) -> String {
+    match object.kind.name() {
+        kind @ ("HorizontalPodAutoscaler"
+        | "Ingress"
+        | "NetworkPolicy"
+        | "PodDisruptionBudget"
+        | "RoleBinding") => {
+            format!("{kind} {}", object.key.namespace)
+        }
+        "Namespace" | "PersistentVolume" | "PersistentVolumeClaim" => {
+            format!("{:?}", object.source.meta().uid)
+        }
+        _ => object.name(),
+    }
+}
+
+fn reference_script(exercise: &Exercise) -> String {
+    let generated =
+        Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
+    generated.unwrap_or_else(|| exercise.reference_texts(true).concat())
+}
+
 fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     let (lines, inputs) =
         run_checks_and_rules(exercise, plan, Some(FIRST_SEED), Detail::Explained, exercise.lang)?;
@@ -147,7 +179,17 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     let (served, lost) =
         observation.map_or((0, 0), |observation| observation.metrics.all_requests());
     let seconds = inputs.as_ref().map_or(0, |inputs| inputs.run.now().as_secs());
+    let after = inputs.as_ref().map_or(&[][..], |inputs| &inputs.after);
+    let mut objects = OrderedMap::new();
+    after.iter().for_each(|object| *objects.entry(identity(object)).or_default() += 1);
     Ok(Replay {
+        objects,
+        state: fnv::hash_64(&format!(
+            "{:?}",
+            Vec::from_iter(after.iter().map(|object| &object.values))
+        )),
+        void_safeguards: inputs.as_ref().map(find_void_safeguards).unwrap_or_default(),
+        refused_workloads: find_refused_workloads(after),
         failed_checks: failed.map(|line| (line.name, line.demand)).collect(),
         lost_requests: lost,
         requests_per_second: (served + lost) / seconds.max(1),
@@ -175,34 +217,94 @@ fn count_requests(
     Ok(totals.windows(2).map(|pair| (pair[1].0 - pair[0].0, pair[1].1 - pair[0].1)).collect())
 }
 
+/// A journal that is split into parts, of which any selection can be replayed.
+struct Attempt<'a> {
+    exercise: &'a Exercise,
+    journal: Journal<'a>,
+    /// The number of commands in a part.
+    size: usize,
+    /// The plan of the journal, and then those of the journal followed by each repair.
+    plans: Vec<Result<Plan, String>>,
+    /// The opening of the incident and the end of the base run.
+    period: (SimTime, SimTime),
+}
+
+impl<'a> Attempt<'a> {
+    /// Returns `None` if the exercise is not an incident, or if no command changed the cluster.
+    fn new(
+        exercise: &'a Exercise,
+        text: &'a str,
+        repairs: &[String],
+    ) -> Result<Option<Self>, String> {
+        let journal = Journal::parse(text);
+        let Some(incident) = exercise.incident.as_ref().filter(|_| !journal.commands.is_empty())
+        else {
+            return Ok(None);
+        };
+        let plan = load_plan(exercise, text.to_owned())?;
+        let end = GradingRun::default().build_plan(exercise, &plan)?.until;
+        let max_parts = (TIME_BUDGET.as_nanos() / end.as_nanos().max(1)).clamp(2, MAX_PARTS);
+        let size = journal.commands.len().div_ceil(usize::try_from(max_parts).unwrap_or(2));
+        let repaired =
+            repairs.iter().map(|script| load_plan(exercise, format!("{text}\n{script}")));
+        let plans = [Ok(plan)].into_iter().chain(repaired).collect();
+        Ok(Some(Attempt { exercise, journal, size, plans, period: (incident.start_time(), end) }))
+    }
+
+    fn count(&self) -> usize {
+        self.journal.commands.len().div_ceil(self.size)
+    }
+
+    fn replay(&self, selection: Selection) -> Result<Replay, String> {
+        let repair = (selection >> self.count()).checked_ilog2().map_or(0, |bit| bit as usize + 1);
+        let plan = self.plans[repair].as_ref()?;
+        let steps = journal_steps(plan, self.period.0);
+        let commands = self.journal.commands.iter().enumerate();
+        let omitted = commands.filter(|(index, _)| selection & 1 << (index / self.size) == 0);
+        let omitted = omitted.filter_map(|(_, command)| steps.get(command.steps.clone()));
+        replay(self.exercise, &Variation::without(omitted.flatten().copied()).apply(plan))
+    }
+}
+
+/// Pairs each of the `failed` checks with the commands that make it fail. The reference repair is not used,
+/// so the result says nothing about the cause.
+pub(crate) fn blame_commands<'c>(
+    exercise: &Exercise,
+    text: &str,
+    failed: &[&'c CheckResult],
+) -> Result<Vec<(&'c CheckResult, String)>, String> {
+    let attempt = if failed.is_empty() { None } else { Attempt::new(exercise, text, &[])? };
+    let Some(attempt) = attempt else { return Ok(Vec::new()) };
+    let replay_selection = |selection| attempt.replay(selection);
+    let mut replays = Replays::new(attempt.count(), 0, &replay_selection)?;
+    let mut blamed = Vec::new();
+    for line in failed {
+        let culprits = replays.find_mistakes(&line.name, 0, &mut OrderedMap::new());
+        let parts = attempt.journal.commands.chunks(attempt.size).enumerate();
+        blamed.extend(parts.filter(|(part, _)| culprits & 1 << part != 0).map(|(_, commands)| {
+            let labels: Vec<String> =
+                commands.iter().map(|command| command.label.clone()).collect();
+            (*line, report::group_label(&labels, exercise.lang))
+        }));
+    }
+    Ok(blamed)
+}
+
 /// Reviews the journal of an incident. Returns `None` if the exercise is not an incident, or if no command
 /// changed the cluster.
 ///
 /// Errors: the journal cannot be replayed.
 pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String> {
-    let journal = Journal::parse(text);
-    let Some(incident) = exercise.incident.as_ref().filter(|_| !journal.commands.is_empty()) else {
-        return Ok(None);
-    };
-    let plan = load_plan(exercise, text.to_owned())?;
-    let end = GradingRun::default().build_plan(exercise, &plan)?.until;
-    let max_parts = (TIME_BUDGET.as_nanos() / end.as_nanos().max(1)).clamp(2, MAX_PARTS);
-    let size = journal.commands.len().div_ceil(usize::try_from(max_parts).unwrap_or(2));
-    let parts = journal.commands.chunks(size);
-    let script =
-        Request::from_id(&exercise.id).and_then(|request| practice::repair_script(&request).ok());
-    let (script, count) =
-        (script.unwrap_or_else(|| exercise.reference_texts(true).concat()), parts.len());
-    let repaired = load_plan(exercise, format!("{text}\n{script}"));
-    let replay_selection = |selection: Selection| {
-        let plan = if selection >> count == 0 { &plan } else { repaired.as_ref()? };
-        let steps = journal_steps(plan, incident.start_time());
-        let commands = journal.commands.iter().enumerate();
-        let omitted = commands.filter(|(index, _)| selection & 1 << (index / size) == 0);
-        let omitted = omitted.filter_map(|(_, command)| steps.get(command.steps.clone()));
-        replay(exercise, &Variation::without(omitted.flatten().copied()).apply(plan))
-    };
-    let mut replays = Replays::new(count, &replay_selection)?;
+    let script = reference_script(exercise);
+    let separate =
+        Request::from_id(&exercise.id).map(|request| practice::repairs_by_cause(&request));
+    let separate = separate.filter(|repairs| repairs.len() > 1).unwrap_or_default();
+    let repairs = [std::slice::from_ref(&script), &separate].concat();
+    let Some(attempt) = Attempt::new(exercise, text, &repairs)? else { return Ok(None) };
+    let Attempt { ref journal, size, period, .. } = attempt;
+    let (parts, replay_selection) =
+        (journal.commands.chunks(size), |selection| attempt.replay(selection));
+    let mut replays = Replays::new(attempt.count(), separate.len(), &replay_selection)?;
     let is_solved = replays.whole.failed_checks.is_empty();
     let commands = parts.zip(replays.classify()).enumerate().map(|(part, (commands, finding))| {
         ReviewedCommand {
@@ -214,13 +316,13 @@ pub fn review(exercise: &Exercise, text: &str) -> Result<Option<Review>, String>
             counterpart: finding.counterpart.map(|part| part * size + 1),
             requirements: finding.requirements,
             blocks_repair: finding.blocks_repair,
+            reason: finding.reason,
             is_solved,
         }
     });
     // The reference repair starts at the same time as the learner's, so that the time spent finding the cause
     // does not count.
     let reference = journal.before(0).unwrap_or_default() + &script;
-    let period = (incident.start_time(), end);
     let futures = [
         ("nothing", ReviewText::Nothing, String::new()),
         ("repair", ReviewText::Repair, text.to_owned()),

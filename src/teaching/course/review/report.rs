@@ -6,6 +6,7 @@ use crate::grader::grading::format_time;
 use crate::kernel::{SimTime, Span};
 use crate::simulation_texts::{Key as _, Lang};
 
+use super::effects::Reason;
 use super::{Review, ReviewedCommand};
 
 /// The maximum number of requirements that the verdict on one command lists.
@@ -32,6 +33,11 @@ crate::texts! {
         Coarse { tr: "Kayıt uzun olduğu için komutlar gruplar hâlinde değerlendirildi.", en: "The journal is long, so its commands were reviewed in groups." },
         Unsolved { tr: "Vaka çözülmediği için notu değiştirmeyen bir komut da onarımın bir adımı olabilir.", en: "The incident is not solved, so a command that did not change the mark may still be a step towards the repair." },
         SameFailures { tr: "notu değiştirmedi; bu komut olmasa da aynı koşullar eksik kalırdı", en: "did not change the mark; the same requirements fail without it" },
+        PartOfRepair { tr: "onarımın bir parçası", en: "part of the repair" },
+        Replaced { tr: "sildiği nesneyi {other}. komut yeniden yaratıyor; hata bu komutta değil", en: "command {other} creates again what it deletes; the mistake is not here" },
+        PutsIntoEffect { tr: "yalnızca {other}. komuttaki değişikliği podlara yansıtıyor; hata bu komutta değil", en: "it only puts command {other} into effect; the mistake is not here" },
+        Voids { tr: "{object} artık etkili bir {kind} ile korunmuyor", en: "it leaves {object} without an effective {kind}" },
+        AdmitsPods { tr: "bu komut olmasa kota şunların yeni podlarını reddederdi: {objects}", en: "without it, the quota would refuse the new pods of {objects}" },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
         Breaks { tr: "bozdukları: {requirements}", en: "it breaks {requirements}" },
         Blocks { tr: "şunların sağlanmasını engelliyor: {requirements}", en: "it prevents meeting {requirements}" },
@@ -72,20 +78,39 @@ impl Effect {
     }
 }
 
+pub(super) fn group_label(labels: &[String], lang: Lang) -> String {
+    match labels {
+        [first, rest @ ..] if !rest.is_empty() => {
+            format!(
+                "{first} ({})",
+                ReviewText::More.fill(lang, &[("count", rest.len().to_string())])
+            )
+        }
+        labels => labels.concat(),
+    }
+}
+
 impl ReviewedCommand {
     pub fn label(&self, lang: Lang) -> String {
-        match &self.labels[..] {
-            [first, _, ..] => format!(
-                "{first} ({})",
-                ReviewText::More.fill(lang, &[("count", (self.labels.len() - 1).to_string())])
-            ),
-            labels => labels.concat(),
-        }
+        group_label(&self.labels, lang)
     }
 
     pub fn verdict(&self, lang: Lang) -> String {
         let other = [("other", self.alternative.or(self.counterpart).unwrap_or(0).to_string())];
         let mut clauses = match (self.effect, self.counterpart) {
+            _ if self.reason == Some(Reason::Replaced) => {
+                vec![ReviewText::Replaced.fill(lang, &other)]
+            }
+            _ if self.reason == Some(Reason::PutsIntoEffect) => {
+                vec![ReviewText::PutsIntoEffect.fill(lang, &other)]
+            }
+            // What still fails is due to other commands.
+            (Effect::Partial, _) if self.requirements.is_empty() => {
+                vec![ReviewText::PartOfRepair.text(lang).to_owned()]
+            }
+            (Effect::Needed, _) if self.reason.is_some() => {
+                vec![ReviewText::PartOfRepair.text(lang).to_owned()]
+            }
             (Effect::Undoes, Some(_)) => vec![ReviewText::UndoesCommand.fill(lang, &other)],
             // Do not call the command harmless: it may have made a failing requirement better or worse.
             (Effect::Harmless, None) if !self.is_solved => {
@@ -96,6 +121,11 @@ impl ReviewedCommand {
             }
             (effect, None) => vec![effect.fill(lang, &other)],
         };
+        if let Some(Reason::Voids((kind, workload))) = &self.reason {
+            clauses.push(ReviewText::Voids.fill(lang, &[("kind", *kind), ("object", workload)]));
+        } else if let Some(Reason::AdmitsPods(workloads)) = &self.reason {
+            clauses.push(ReviewText::AdmitsPods.fill(lang, &[("objects", workloads)]));
+        }
         if self.lost_requests > 0 {
             clauses.push(ReviewText::Cost.fill(lang, &[("count", self.lost_requests.to_string())]));
         }

@@ -45,7 +45,7 @@ const DEFAULTS: &[(&str, &str)] = &[
 ];
 
 /// Whether a field has equivalent values in two versions of an object.
-pub(super) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
+pub(crate) fn is_equivalent(old: &ObjectFields, new: &ObjectFields, path: &PathSegments) -> bool {
     old.values.get(path) == new.values.get(path)
         || effective_value(old, path)
             .zip(effective_value(new, path))
@@ -110,11 +110,12 @@ pub(super) fn effective_value(object: &ObjectFields, path: &PathSegments) -> Opt
             let is_latest = !name.contains(':') || name.ends_with(":latest");
             Some(if is_latest { "Always" } else { "IfNotPresent" }.into())
         }
-        (None, _) => {
-            let field = TypedPath::new(object.kind, path);
-            serde_json::from_str(DEFAULTS.iter().find(|(names, _)| field.is(names))?.1).ok()
-        }
+        (None, _) => default_value(&TypedPath::new(object.kind, path)),
     }
+}
+
+pub(super) fn default_value(field: &TypedPath<'_>) -> Option<Value> {
+    serde_json::from_str(DEFAULTS.iter().find(|(names, _)| field.is(names))?.1).ok()
 }
 
 #[cfg(test)]

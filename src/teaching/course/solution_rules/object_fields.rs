@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::api::{Kind, Object, ObjectKey};
+use crate::api::{Job, Kind, Object, ObjectKey, Pod};
 use crate::kernel::OrderedMap;
 
 /// Kinds that only the control plane writes.
@@ -71,6 +71,12 @@ impl ObjectFields {
     /// Returns the object's display name, such as `deployment/web` or `role/shop/reader`.
     pub(crate) fn name(&self) -> String {
         crate::narration::fact_sentence::object_name(self.kind, &self.key)
+    }
+
+    /// Whether this is a Pod or a Job that will not run again.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.source.as_kind::<Pod>().is_some_and(|pod| pod.is_terminal())
+            || self.source.as_kind::<Job>().is_some_and(|job| job.is_finished())
     }
 
     /// Whether this object matches a pattern such as `*`, `deployment/web` or `role/shop/*`. A pattern such
@@ -149,7 +155,7 @@ pub(super) fn parse_path(text: &str) -> PathSegments {
     steps
 }
 
-pub(super) fn format_path(path: &PathSegments) -> String {
+pub(crate) fn format_path(path: &PathSegments) -> String {
     let is_bracketed = |step: &str| step.contains('.') || step.parse::<usize>().is_ok();
     let step =
         |step: &String| if is_bracketed(step) { format!("[{step}]") } else { format!(".{step}") };

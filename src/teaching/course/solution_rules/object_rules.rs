@@ -90,9 +90,9 @@ pub enum ObjectRule {
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Selection")]
 pub struct FieldSelection {
-    of: String,
+    pub(super) of: String,
     #[serde(default)]
-    paths: Vec<String>,
+    pub(super) paths: Vec<String>,
 }
 
 /// Names a Service and the workload behind it.
@@ -138,13 +138,13 @@ pub struct MountedClaim {
 pub struct FieldRequirement {
     of: String,
     #[serde(default)]
-    path: String,
+    pub(super) path: String,
     #[serde(default)]
-    is: Option<Value>,
+    pub(super) is: Option<Value>,
     #[serde(default)]
-    at_least: Option<Value>,
+    pub(super) at_least: Option<Value>,
     #[serde(default)]
-    at_most: Option<Value>,
+    pub(super) at_most: Option<Value>,
     /// Limits `of` to the budgets, autoscalers and NetworkPolicies that select this workload.
     #[serde(default)]
     selecting: Option<String>,
@@ -336,7 +336,7 @@ impl MountedClaim {
     }
 }
 
-pub(super) fn find_same_object<'f>(
+pub(crate) fn find_same_object<'f>(
     object: &ObjectFields,
     objects: &'f [ObjectFields],
 ) -> Option<&'f ObjectFields> {
@@ -371,7 +371,7 @@ pub(crate) fn describe_first_difference(
 }
 
 impl FieldSelection {
-    fn selects_field(&self, object: &ObjectFields, field: &PathSegments) -> bool {
+    pub(super) fn selects_field(&self, object: &ObjectFields, field: &PathSegments) -> bool {
         self.paths.is_empty()
             || self.paths.iter().any(|path| object.is_field_under_path(field, path))
     }
@@ -384,14 +384,18 @@ impl FieldSelection {
         if selected.peek().is_none() {
             return Some(GradingMessage::Missing.fill(lang, &[("object", &self.of)]));
         }
-        selected.find_map(|old| {
-            describe_first_difference(
-                old,
-                &evidence.after,
-                &|field| self.selects_field(old, field) == in_named,
-                lang,
-            )
-        })
+        selected.find_map(|old| self.describe_change(old, &evidence.after, in_named, lang))
+    }
+
+    pub(super) fn describe_change(
+        &self,
+        old: &ObjectFields,
+        after: &[ObjectFields],
+        in_named: bool,
+        lang: Lang,
+    ) -> Option<String> {
+        let is_relevant = |field: &PathSegments| self.selects_field(old, field) == in_named;
+        describe_first_difference(old, after, &is_relevant, lang)
     }
 
     fn find_present(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
@@ -434,7 +438,7 @@ impl FieldRequirement {
         })
     }
 
-    fn select<'o>(&self, objects: &'o [ObjectFields]) -> Vec<&'o ObjectFields> {
+    pub(super) fn select<'o>(&self, objects: &'o [ObjectFields]) -> Vec<&'o ObjectFields> {
         let mut selected: Vec<&ObjectFields> =
             objects.iter().filter(|object| object.matches(&self.of)).collect();
         if let Some(pattern) = &self.selecting {

@@ -1,7 +1,8 @@
 //! Remarks on a repair that passes, but makes an unwise change that the task does not forbid.
 
 use crate::api::node_selector::RequiredNodeAffinity;
-use crate::api::{HorizontalPodAutoscaler, Kind, Node, PodSpec, TaintEffect};
+use crate::api::{HorizontalPodAutoscaler, Kind, Node, PodSpec, ResourceQuota, TaintEffect};
+use crate::kernel::OrderedSet;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::ObjectFields;
@@ -60,7 +61,47 @@ pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {
             remark(GradingMessage::LimitAboveNodes, "");
         }
     }
+    let refused = Vec::from_iter(find_refused_workloads(after)).join(", ");
+    if !refused.is_empty() {
+        remarks.push(GradingMessage::RefusedByQuota.fill(lang, &[("objects", refused)]));
+    }
     remarks
+}
+
+/// The workloads whose next pod a ResourceQuota refuses, because a container does not state a resource that
+/// the quota counts.
+///
+/// Simplified: init containers and quotas with scopes are not considered.
+pub(crate) fn find_refused_workloads(objects: &[ObjectFields]) -> OrderedSet<String> {
+    let mut refused = OrderedSet::new();
+    let quotas = objects.iter().filter_map(|object| object.source.as_kind::<ResourceQuota>());
+    for quota in
+        quotas.filter(|quota| quota.spec.scopes.is_empty() && quota.spec.scope_selector.is_none())
+    {
+        let counted =
+            ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
+        let counted = counted.into_iter().filter(|name| quota.spec.hard.get(*name).is_some());
+        let counted: Vec<_> =
+            counted.map(|name| name.split_once('.').unwrap_or(("requests", name))).collect();
+        let lacks_resource = |workload: &&ObjectFields| {
+            let count =
+                workload.source.template().map_or(0, |template| template.spec.containers.len());
+            (0..count).any(|index| {
+                counted.iter().any(|(list, resource)| {
+                    let path = format!("pod.containers[{index}].resources.{list}.{resource}");
+                    let mut fields = workload.values.keys().chain(workload.implied.keys());
+                    !fields.any(|field| workload.is_field_under_path(field, &path))
+                })
+            })
+        };
+        let workloads = objects.iter().filter(|object| {
+            object.key.namespace == quota.metadata.namespace
+                && object.source.replicas() != Some(0)
+                && !object.has_ended()
+        });
+        refused.extend(workloads.filter(lacks_resource).map(ObjectFields::name));
+    }
+    refused
 }
 
 fn has_limit_above_nodes(spec: &PodSpec, objects: &[ObjectFields]) -> bool {

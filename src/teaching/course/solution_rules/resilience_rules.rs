@@ -109,7 +109,7 @@ impl Autoscaling {
 }
 
 /// Whether the autoscaler's `behavior` disables scaling up, or delays it for longer than the grader waits.
-fn delays_scale_up(hpa: &HorizontalPodAutoscaler) -> bool {
+pub(super) fn delays_scale_up(hpa: &HorizontalPodAutoscaler) -> bool {
     let rules = hpa.spec.behavior.as_ref().and_then(|behavior| behavior.scale_up.as_ref());
     rules.is_some_and(|rules| {
         rules.select_policy == "Disabled"

@@ -6,7 +6,7 @@ mod session;
 pub(super) mod storage;
 mod student;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use clap::ArgMatches;
@@ -130,14 +130,44 @@ fn issue_codes(
     let students = read_class_list(list, screen)?;
     let mut text =
         String::from('\u{feff}') + &csv_line(STUDENT_COLUMNS.into_iter().chain(["code"]));
+    let mut lines = BTreeMap::new();
     for student in &students {
         let code = settings.issue(&secret, &student.key());
         let code =
             code.map_err(|error| report_failure(screen, &error.text(lang), CliExit::Usage))?;
+        // Rows of a list of codes may differ only in their codes.
+        if let Some(line) = lines.insert(code, student.line) {
+            let args = [("student", student.label()), ("line", &line.to_string())];
+            let error =
+                format!("{list}:{}: {}", student.line, ExamText::Duplicate.fill(lang, &args));
+            return Err(report_failure(screen, &error, CliExit::Invalid));
+        }
         text += &csv_line(student.cells().into_iter().chain([code.to_string().as_str()]));
     }
     table_file::write_table(&text, &[list], matches, screen)?;
     let args = [("count", students.len().to_string()), ("parts", settings.parts.to_string())];
     screen.print_info(&ExamText::Issued.fill(lang, &args));
+    screen.print_info(&describe_variety(&settings, lang));
     Ok(CliExit::Success)
+}
+
+/// Says how many different causes each part has, and how to get more.
+fn describe_variety(settings: &ExamSettings, lang: Lang) -> String {
+    let parts = settings.causes_per_part();
+    let has_fixed_topics = parts.iter().any(|(topic, _)| topic.is_some());
+    let is_single = settings.level < *practice::LEVELS.end();
+    let parts = parts.into_iter().zip(1_u8..).map(|((topic, count), part)| {
+        let topic = topic.map(|topic| format!(" ({topic})")).unwrap_or_default();
+        let args = [("part", format!("{part}{topic}")), ("count", count.to_string())];
+        if is_single { ExamText::PartCauses } else { ExamText::PartCausePairs }.fill(lang, &args)
+    });
+    let advice = [
+        has_fixed_topics.then_some(ExamText::FewerParts),
+        (!settings.topics.is_empty()).then_some(ExamText::NoTopics),
+        is_single.then_some(ExamText::SecondCause),
+        Some(ExamText::OwnCauses),
+    ];
+    let advice: Vec<&str> = advice.into_iter().flatten().map(|key| key.text(lang)).collect();
+    let advice = ExamText::MoreCauses.fill(lang, &[("advice", advice.join("; "))]);
+    parts.chain([advice]).collect::<Vec<_>>().join("\n")
 }

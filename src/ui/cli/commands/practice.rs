@@ -5,17 +5,17 @@ use std::io::IsTerminal as _;
 use clap::ArgMatches;
 use serde_json::json;
 
-use crate::course::practice::{self, LEVELS, PracticeText, Request};
-use crate::course::{Exercise, ExerciseState, LearnerProgress};
+use crate::course::practice::{self, LEVELS, PracticeText, ReachedChapter, Request};
+use crate::course::{ExerciseState, LearnerProgress};
 use crate::ui_texts::cli::HelpText;
 use crate::ui_texts::incidents::IncidentText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, learn, practice_verify};
 use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg, subcommand};
-use crate::cli::exercises::{learn_subcommands, learner_workspace};
+use crate::cli::exercises::{learn_subcommands, learner_workspace, lesson_progress_file};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::CliScreen;
+use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::{self, integer_value, is_set, string_value};
 
@@ -118,7 +118,12 @@ fn parse_choice(matches: &ArgMatches, screen: &mut CliScreen) -> Result<Choice, 
 
 /// Selects the incident to open. Returns `None` if an action such as `--hint` needs a current incident and
 /// there is no current incident.
-fn choose(choice: Choice, matches: &ArgMatches, progress: &LearnerProgress) -> Option<Request> {
+fn choose(
+    choice: Choice,
+    matches: &ArgMatches,
+    progress: &LearnerProgress,
+    reached: ReachedChapter,
+) -> Option<Request> {
     let Choice { exact, topic, level, seed } = choice;
     let topic = topic.as_deref();
     let seeded = seed.map(|seed| Request::new(topic, level.unwrap_or(*LEVELS.start()), seed));
@@ -141,7 +146,11 @@ fn choose(choice: Choice, matches: &ArgMatches, progress: &LearnerProgress) -> O
         // loaded.
         matches.contains_id("words") || is_unfinished && !practice::cause_names(current).is_empty()
     };
-    Some(current.filter(is_open).unwrap_or_else(|| practice::next_request(progress, topic, level)))
+    Some(
+        current
+            .filter(is_open)
+            .unwrap_or_else(|| practice::next_request(progress, reached, topic, level)),
+    )
 }
 
 fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
@@ -157,12 +166,16 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
         print_topics(&topics, &progress, is_json, screen);
         return Ok(CliExit::Success);
     }
-    let request = choose(choice, matches, &progress).ok_or_else(|| {
+    let reached = lesson_progress_file::reached_chapter().with_exercises(&progress);
+    let is_free_choice = choice.exact.is_none() && choice.seed.is_none();
+    let request = choose(choice, matches, &progress, reached).ok_or_else(|| {
         report_failure(screen, PracticeText::NothingOpen.text(lang), CliExit::Usage)
     })?;
     let exercise = practice::generate(&request, lang)
         .map_err(|error| report(&error, CliExit::Invalid, screen))?;
-    if practice::begin(&mut progress, &exercise.id) {
+    let is_new = practice::begin(&mut progress, &exercise.id);
+    let drawn_from = (is_free_choice && request.topic.is_none()).then_some(reached);
+    if is_new {
         learner_workspace::save_record(&progress, &exercise.id)
             .map_err(|error| error.report(screen))?;
     }
@@ -178,23 +191,27 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
     }
     let has_action = matches.contains_id("action") || is_set(matches, "line");
     if has_action || !is_json && std::io::stdin().is_terminal() {
+        // The dashboard shows the notice itself.
+        if let Some(reached) = drawn_from.filter(|_| is_new && has_action) {
+            screen.print_info(&reached.notice(lang));
+        }
         return Ok(learn::run_with_id(Some(exercise.id), matches, screen));
     }
-    print_incident(&request, &exercise, is_json, screen);
-    Ok(CliExit::Success)
-}
-
-fn print_incident(request: &Request, exercise: &Exercise, is_json: bool, screen: &mut CliScreen) {
     if is_json {
         let incident = json!({
             "schema": "prova.practice/1", "id": exercise.id, "topic": request.topic, "level": request.level,
             "seed": request.seed, "title": exercise.title, "task": exercise.text(), "journal": exercise.desk_file(),
+            "last_chapter": drawn_from.map(ReachedChapter::last_drawn),
         });
         screen.write_line(&incident.to_string());
     } else {
-        learn_subcommands::print_task(exercise, screen);
-        screen.write_line(PracticeText::HowToWork.text(screen.lang));
+        learn_subcommands::print_task(&exercise, screen);
+        screen.write_line(PracticeText::HowToWork.text(lang));
+        if let Some(reached) = drawn_from {
+            screen.write_wrapped("", &reached.notice(lang), CliTextStyle::Plain, 0);
+        }
     }
+    Ok(CliExit::Success)
 }
 
 fn print_topics(

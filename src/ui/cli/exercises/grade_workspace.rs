@@ -73,7 +73,7 @@ pub(crate) fn grade_exercises(
             let journal =
                 InputSources::new(screen.lang).read(grade["journal"].as_str().unwrap_or_default());
             if let (Ok(journal), Some(true)) = (&journal, wants_review) {
-                grade["commands"] = review::whole_commands(journal);
+                grade["commands"] = review::whole_commands(&exercise, journal);
             }
             let review =
                 journal.ok().and_then(|journal| review::review(&exercise, &journal).ok()?);
@@ -167,9 +167,7 @@ fn grade_readable_file(
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
     let mut grade = json!({"checks": checks.collect::<Vec<_>>(), "unanswered": verdict.open});
-    if crate::course::practice::Request::from_id(&exercise.id).is_some() {
-        grade["remarks"] = json!(verdict.did);
-    }
+    grade["remarks"] = json!(verdict.remarks(exercise));
     let mut passed = verdict.passed();
     if passed && exercise.needs_more_seeds() {
         let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use crate::course::lesson_progress::LessonProgress;
+use crate::course::practice::ReachedChapter;
 use crate::dashboard::hosting::LESSONS_FILE;
 
 use crate::cli::exercises::user_data;
@@ -24,6 +25,10 @@ fn read_user_copy() -> LessonProgress {
 /// Reads this directory's progress, falling back to the user's copy.
 pub(crate) fn load_lesson_progress() -> LessonProgress {
     read_progress_file(Path::new(LESSONS_FILE)).unwrap_or_else(read_user_copy)
+}
+
+pub(crate) fn reached_chapter() -> ReachedChapter {
+    ReachedChapter::in_lessons(&load_lesson_progress())
 }
 
 /// Merges `progress` into both files.

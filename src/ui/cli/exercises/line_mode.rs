@@ -19,6 +19,7 @@ use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use crate::cli::exercises::incident_shell::ExerciseCluster;
 use crate::cli::exercises::learn_subcommands::{self, GradingOptions};
+use crate::cli::exercises::lesson_progress_file::reached_chapter;
 use crate::cli::exercises::{learner_workspace, watcher};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
@@ -302,7 +303,7 @@ impl<'p> LineModeSession<'p> {
 
     fn next_id(&self) -> Option<String> {
         let id = &self.exercise.id;
-        practice::next_id(self.progress, id)
+        practice::next_id(self.progress, reached_chapter(), id)
             .or_else(|| next_unfinished_exercise(id, self.progress).map(str::to_owned))
     }
 

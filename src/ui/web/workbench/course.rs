@@ -30,7 +30,10 @@ impl Workbench {
         let topic = topic.filter(|topic| !topic.is_empty());
         let request = match seed {
             Some(seed) => practice::Request::new(topic, level.unwrap_or(1), seed),
-            None => practice::next_request(self.host.app.progress(), topic, level),
+            None => {
+                let lessons = practice::ReachedChapter::in_lessons(self.host.app.lessons());
+                practice::next_request(self.host.app.progress(), lessons, topic, level)
+            }
         };
         self.open_exercise(&practice::generate(&request, self.host.lang())?.id)
     }

@@ -3,7 +3,9 @@
 //!
 //! Invariant: the displayed cluster always matches the stored exam file, even after the time is up.
 
-use prova_course::exam::{ExamCode, ExamError, ExamFile};
+use std::sync::OnceLock;
+
+use prova_course::exam::{ExamCode, ExamError, ExamFile, PartCheck};
 use prova_ui_texts::Key as _;
 use prova_ui_texts::exam_command::ExamText;
 use serde_json::{Value, json};
@@ -18,6 +20,8 @@ pub(super) struct OpenExam {
     part: usize,
     /// The path from which the incident reads its journal.
     journal_path: String,
+    /// The result of the part's journal, which takes several replays and so is found only on request.
+    check: OnceLock<PartCheck>,
 }
 
 impl Workbench {
@@ -45,7 +49,7 @@ impl Workbench {
         let journal_path = exercise.desk_file();
         self.host.store.keep_in_memory(&journal_path, file.journal(part));
         self.host.store.store_file_only(&file.code().file_name(), &file.to_text());
-        self.open.exam = Some(OpenExam { file, part, journal_path });
+        self.open.exam = Some(OpenExam { file, part, journal_path, check: OnceLock::new() });
         self.host.execute_effects();
         Ok(())
     }
@@ -53,7 +57,7 @@ impl Workbench {
     /// Writes the open exam part's journal of commands to the exam file. If the time is up, or another tab
     /// has changed the part, reopens the part from the stored file instead.
     pub(super) fn record_exam(&mut self) -> Result<(), ExamError> {
-        let Some(OpenExam { file: known, part, journal_path }) = self.open.exam.clone() else {
+        let Some(OpenExam { file: known, part, journal_path, .. }) = self.open.exam.clone() else {
             return Ok(());
         };
         let journal = self.host.store.text(&journal_path).unwrap_or_default().to_owned();
@@ -69,7 +73,7 @@ impl Workbench {
         }
         if file != known {
             self.host.store.store_file_only(&file.code().file_name(), &file.to_text());
-            self.open.exam = Some(OpenExam { file, part, journal_path });
+            self.open.exam = Some(OpenExam { file, part, journal_path, check: OnceLock::new() });
         }
         Ok(())
     }
@@ -109,7 +113,8 @@ impl Workbench {
         }))
     }
 
-    /// Reduces an exam's verdict to whether the part has passed and which requirements it does not meet.
+    /// Reduces an exam's verdict to whether the part has passed and which requirements it does not meet,
+    /// with the student's changes that fail them.
     pub(super) fn hide_exam_details(&self, exercise: &mut Value) {
         let Some(exam) = &self.open.exam else { return };
         (exercise["debrief"], exercise["next"]) = (Value::Null, Value::Null);
@@ -121,13 +126,17 @@ impl Workbench {
             *verdict = Value::Null;
             return;
         }
-        let unmet = exam.file.unmet_requirements(exam.part, report).into_iter();
-        let check = |demand| json!({ "name": "", "held": false, "demand": demand, "details": [], "at": null });
-        (verdict["checks"], verdict["note"]) = (unmet.map(check).collect(), Value::Null);
+        let (lang, is_due) = (self.host.lang(), self.host.grader.is_requested && !report.passed());
+        let check = || exam.file.check(exam.part, lang).unwrap_or_default();
+        let unmet = is_due.then(|| &exam.check.get_or_init(check).unmet).into_iter().flatten();
+        let checks = unmet.map(|(demand, changes)| {
+            json!({ "name": "", "held": false, "demand": demand, "details": changes, "at": null })
+        });
+        (verdict["checks"], verdict["note"]) = (checks.collect(), Value::Null);
         for (status, text) in [("passed", ExamText::Repaired), ("failed", ExamText::NotRepaired)] {
             if verdict["status"] == status {
-                verdict["summary"] =
-                    json!(text.fill(self.host.lang(), &[("part", (exam.part + 1).to_string())]));
+                let summary = text.fill(lang, &[("part", (exam.part + 1).to_string())]);
+                verdict["summary"] = json!([&[summary], &report.did[..]].concat().join(" "));
             }
         }
     }

@@ -12,7 +12,7 @@ use crate::api::{Kind, base64};
 use crate::kernel::OrderedMap;
 use crate::simulation_texts::{Key as _, Lang};
 
-use super::equivalent_values::{effective_value, is_equivalent, parse_quantity};
+use super::equivalent_values::{default_value, effective_value, is_equivalent, parse_quantity};
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 use super::object_links::{
     Variable, find_named, governs, ingress_backends, leads_to, selects_pods_of, serves, text_at,
@@ -184,8 +184,13 @@ impl Comparison<'_> {
         // Compare the effective quantity, because a removed value may still apply as a default or via a
         // LimitRange.
         let amount = effective_value(new, path).filter(|_| direction.compares_amounts());
-        (!is_exempt && direction.is_violated(earlier, amount.as_ref().or(later)))
-            .then_some(weakening)
+        let exceeds =
+            |bound: Option<&Value>| direction.is_violated(bound, amount.as_ref().or(later));
+        // A probe that is written anew gets Kubernetes' default timings, so these are never too loose.
+        let is_timing = weakening == Weakening::Probe && direction.compares_amounts();
+        let is_within_default =
+            is_timing && default_value(&field).is_some_and(|default| !exceeds(Some(&default)));
+        (!is_exempt && !is_within_default && exceeds(earlier)).then_some(weakening)
     }
 
     /// Whether a change only switches to a different claim that is bound to the same volume.

@@ -167,13 +167,15 @@ impl ExamSession {
 
     /// Grades the current part. Returns whether it passed, and the message to show to the student.
     pub(super) fn check(&self) -> Result<(bool, String), String> {
-        let report =
-            self.file.grade(self.part, self.lang).map_err(|error| error.text(self.lang))?;
-        let key = if report.passed() { ExamText::Repaired } else { ExamText::NotRepaired };
-        let unmet = self.file.unmet_requirements(self.part, &report);
-        let lines =
-            unmet.iter().map(|text| ExamText::Unmet.fill(self.lang, &[("requirement", text)]));
-        Ok((report.passed(), lines.fold(self.fill(key), |text, line| text + "\n" + &line)))
+        let check = self.file.check(self.part, self.lang).map_err(|error| error.text(self.lang))?;
+        let key = if check.is_passed { ExamText::Repaired } else { ExamText::NotRepaired };
+        let mut lines = vec![self.fill(key)];
+        for (requirement, changes) in &check.unmet {
+            lines.push(ExamText::Unmet.fill(self.lang, &[("requirement", requirement)]));
+            lines.extend(changes.iter().map(|change| format!("  {change}")));
+        }
+        lines.extend(check.remarks);
+        Ok((check.is_passed, lines.join("\n")))
     }
 
     /// Runs a line if it is one of the exam's own commands.

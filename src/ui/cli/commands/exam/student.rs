@@ -74,7 +74,10 @@ pub(super) fn take_exam(
 }
 
 fn print_lines(text: &str, screen: &mut CliScreen) {
-    text.split('\n').for_each(|line| screen.write_wrapped("", line, CliTextStyle::Plain, 0));
+    for line in text.split('\n') {
+        let (indent, line) = line.split_at(line.len() - line.trim_start_matches(' ').len());
+        screen.write_wrapped(indent, line, CliTextStyle::Plain, indent.len());
+    }
     screen.flush();
 }
 

@@ -18,7 +18,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};
 use super::html_report::{self, StudentReport};
-use super::html_task::TaskReport;
+use super::html_task::{TaskReport, items, text_of};
 use super::students::SubprocessGrader;
 use super::table::{csv_line, json_line, limit_remarks, replace_control_chars};
 use super::{progress_bar, report_error};
@@ -39,6 +39,8 @@ struct ExamGrade {
     /// A JSON object for each exam part, with the fields `result`, `points` and `of` (the maximum points). A
     /// part that was not graded also has the reason in `why`.
     parts: Vec<Value>,
+    /// The remarks for the tables: those on the file, and then those on each part.
+    remarks: Vec<String>,
 }
 
 /// How much is reported about a failed requirement. Observed values give hints, and a student can run
@@ -174,7 +176,9 @@ fn grade_parts(
     };
     if let Some((_, file)) = hand_in.file.as_ref().filter(|_| wants_details) {
         for (index, part) in parts.iter_mut().enumerate() {
-            part["commands"] = whole_commands(file.journal(index));
+            let exercise = file.code().exercise(index, lang).ok();
+            part["commands"] =
+                json!(exercise.map(|exercise| whole_commands(&exercise, file.journal(index))));
         }
     }
     let requests = (details == Details::All).then(|| hand_in.code.requests().unwrap_or_default());
@@ -398,7 +402,12 @@ impl ExamGrade {
         reasons.append(&mut hand_in.remarks);
         reasons.dedup();
         hand_in.remarks = limit_remarks(&reasons, lang);
-        ExamGrade { hand_in, parts }
+        for (part, number) in parts.iter().zip(1..) {
+            reasons.extend(
+                items(&part["remarks"]).map(|remark| format!("#{number}: {}", text_of(remark))),
+            );
+        }
+        ExamGrade { hand_in, parts, remarks: limit_remarks(&reasons, lang) }
     }
 
     fn total(&self) -> Option<u64> {
@@ -423,11 +432,11 @@ impl ExamGrade {
     }
 
     fn to_json(&self) -> Value {
-        let HandIn { student, code, file, remarks, .. } = &self.hand_in;
+        let HandIn { student, code, file, .. } = &self.hand_in;
         let ([name, id, email, username], file) = (student.cells(), file.as_ref());
         json!({
             "name": name, "idnumber": id, "email": email, "username": username, "code": code.to_string(),
-            "result": self.result(), "points": self.total(), "parts": self.parts, "remarks": remarks,
+            "result": self.result(), "points": self.total(), "parts": self.parts, "remarks": self.remarks,
             "file": file.map(|(path, _)| path.to_string_lossy()),
             "started": file.map(|(_, file)| file.started()), "saved": file.map(|(_, file)| file.saved()),
         })
@@ -438,7 +447,7 @@ fn to_csv(grades: &[ExamGrade], count: usize) -> String {
     let parts: String = (1..=count).map(|number| format!("part {number},")).collect();
     let mut text = format!("\u{feff}{},total,{parts}result,remarks\n", STUDENT_COLUMNS.join(","));
     for grade in grades {
-        let (points, remarks) = (grade.point_cells(""), grade.hand_in.remarks.join("; "));
+        let (points, remarks) = (grade.point_cells(""), grade.remarks.join("; "));
         let cells =
             grade.hand_in.student.cells().into_iter().chain(points.iter().map(String::as_str));
         text += &csv_line(cells.chain([grade.result(), &remarks]));
@@ -465,7 +474,7 @@ fn print_table(grades: &[ExamGrade], points: &[usize], screen: &mut CliScreen) {
     screen.write_line("");
     for grade in grades {
         let missing = (grade.result() == "missing").then(|| ExamText::NoFile.text(lang));
-        for remark in missing.into_iter().chain(grade.hand_in.remarks.iter().map(String::as_str)) {
+        for remark in missing.into_iter().chain(grade.remarks.iter().map(String::as_str)) {
             screen.write_line(&format!("{}: {}", label(grade), replace_control_chars(remark)));
         }
     }

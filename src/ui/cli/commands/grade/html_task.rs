@@ -64,8 +64,8 @@ fn block(heading: GradeCommandText, tag: &str, content: &str, lang: Lang) -> Str
     format!("<h4>{}</h4>\n<{tag}>{content}</{tag}>\n", escape(heading.text(lang)))
 }
 
-/// Renders a typed command and its API requests. The requests are collapsed if the command line contains the
-/// whole input.
+/// Renders a typed command and its API requests. If the command line does not contain the whole input, the
+/// changed fields follow it. The requests are collapsed unless they show more, such as a new object.
 fn command_html(command: &Value, lang: Lang) -> String {
     let text = text_of(&command["text"]);
     let requests = escape(&items(&command["requests"]).map(text_of).collect::<Vec<_>>().join("\n"));
@@ -77,9 +77,17 @@ fn command_html(command: &Value, lang: Lang) -> String {
         && !INPUT_MARKERS.iter().any(|marker| text.contains(marker));
     let mut html =
         if text.is_empty() { String::new() } else { format!("<pre>{}</pre>", escape(text)) };
+    let changes: Vec<&str> = items(&command["changes"]).map(text_of).collect();
+    if !is_complete && !changes.is_empty() {
+        html += &format!("<pre>{}</pre>", escape(&changes.join("\n")));
+    }
+    let only_updates = items(&command["requests"]).all(|request| {
+        ["PATCH ", "PUT "].iter().any(|method| text_of(request).starts_with(method))
+    });
+    let is_explained = is_complete || only_updates && !changes.is_empty();
     if !requests.is_empty() {
         let (open, summary) =
-            (if is_complete { "" } else { " open" }, GradeCommandText::Requests.text(lang));
+            (if is_explained { "" } else { " open" }, GradeCommandText::Requests.text(lang));
         html +=
             &format!("<details{open}><summary>{summary}</summary><pre>{requests}</pre></details>");
     }

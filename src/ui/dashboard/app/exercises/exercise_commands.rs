@@ -172,7 +172,7 @@ impl Exercises {
             record.state = ExerciseState::Skipped;
         }
         ui.effects.push(HostEffect::Progress(id.clone()));
-        if let Some(next) = next_exercise(&id, &self.progress) {
+        if let Some(next) = next_exercise(&id, &self.progress, self.lesson_chapter) {
             self.open_exercise_or_notify(ui, kubectl, &next);
         }
         ui.notify(

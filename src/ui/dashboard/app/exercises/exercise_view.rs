@@ -30,7 +30,11 @@ impl App {
         // incident is too slow to repeat at every key press.
         let is_open_practice = Request::from_id(&exercise.id).is_some()
             && matches!(progress.state(&exercise.id), ExerciseState::New | ExerciseState::Tried);
-        let next = if is_open_practice { None } else { next_exercise(&exercise.id, progress) };
+        let next = if is_open_practice {
+            None
+        } else {
+            next_exercise(&exercise.id, progress, self.exercises.lesson_chapter)
+        };
         let panel = TaskPanel {
             exercise,
             record: progress.exercises.get(&exercise.id).unwrap_or(&untouched),

@@ -63,7 +63,7 @@ impl Exercises {
         if first_passed && seeds.is_done() {
             let id = exercise_session.exercise.id.clone();
             self.progress.solved(&id, &exercise_session.text, SeedResults::all());
-            let next = next_exercise(&id, &self.progress);
+            let next = next_exercise(&id, &self.progress, self.lesson_chapter);
             let next = next.map(|next| LineSelection::On(TaskItem::Exercise(next).target()));
             if let Some(session) = &mut ui.session {
                 session.task_pane.selected = next;

@@ -10,6 +10,7 @@ mod open_exercise;
 mod open_incident;
 mod task_keys;
 
+use crate::course::practice::ReachedChapter;
 use crate::course::{ExerciseState, LearnerProgress};
 use crate::dashboard::screen_model::Focus;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
@@ -25,13 +26,15 @@ pub use open_exercise::GradingUpdate;
 #[derive(Debug)]
 pub(super) struct Exercises {
     progress: LearnerProgress,
+    /// The furthest chapter of the lessons, which limits the topics of practice.
+    pub(super) lesson_chapter: ReachedChapter,
     /// The open exercise. Its runs are in `session`.
     exercise_session: Option<Box<ExerciseSession>>,
 }
 
 impl Exercises {
     pub(super) fn new(progress: LearnerProgress) -> Exercises {
-        Exercises { progress, exercise_session: None }
+        Exercises { progress, lesson_chapter: ReachedChapter::default(), exercise_session: None }
     }
 
     pub(super) fn is_open(&self) -> bool {

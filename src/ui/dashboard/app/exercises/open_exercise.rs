@@ -241,7 +241,8 @@ impl Exercises {
         // Look up the next exercise only after a pass, which is when its link is shown. Generating an
         // incident is too slow to repeat at every key press.
         let has_passed = matches!(&exercise_session.status, GradingStatus::Judged(attempt) if attempt.verdict.passed());
-        let next = has_passed.then(|| next_exercise(id, &self.progress)).flatten();
+        let next =
+            has_passed.then(|| next_exercise(id, &self.progress, self.lesson_chapter)).flatten();
         let task = TaskPanel {
             skipped: &skipped,
             exercise: &exercise_session.exercise,
@@ -301,7 +302,8 @@ impl Exercises {
             return;
         }
         if self.is_solved() {
-            let next = next_exercise(&exercise_session.exercise.id, &self.progress);
+            let next =
+                next_exercise(&exercise_session.exercise.id, &self.progress, self.lesson_chapter);
             return match next {
                 Some(id) => self.open_exercise_or_notify(ui, kubectl, &id),
                 None => ui.notify(Role::Good, ui.words().text(ExercisePanelText::AllSolved)),

@@ -198,6 +198,11 @@ impl Exercises {
             if task_pane_rows(&self.task_page(ui), size).is_none() {
                 self.print_task(ui, kubectl);
             }
+            let request = self.open_exercise().and_then(Request::from_practice_id);
+            if request.is_some_and(|request| request.topic.is_none()) {
+                let reached = self.lesson_chapter.with_exercises(&self.progress);
+                kubectl.print_course_text(Role::Faint, &reached.notice(ui.display.lang));
+            }
             let words = [IncidentText::AtPrompt, IncidentText::SkipWord];
             let words = words.map(|text| text.text(ui.display.lang));
             kubectl.print(Role::Faint, &words[..if self.is_in_exam() { 1 } else { 2 }].join(" · "));

@@ -4,6 +4,7 @@ use crate::course::LearnerProgress;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::course::lesson_progress::LessonProgress;
 use crate::course::notes_appendix::NOTES_APPENDIX;
+use crate::course::practice::ReachedChapter;
 use crate::dashboard::effective_keymap::{Keymap, MessageFormatter};
 use crate::dashboard::page_model::{Role, Target};
 use crate::ui_texts::Lang;
@@ -96,6 +97,7 @@ impl App {
     /// Restores the lesson progress saved by earlier sessions.
     #[doc(hidden)]
     pub fn set_lesson_progress(&mut self, lessons: LessonProgress) {
+        self.exercises.lesson_chapter = ReachedChapter::in_lessons(&lessons);
         self.lessons.set_lessons(lessons);
     }
 

@@ -31,6 +31,7 @@ fn a_seed_gives_the_incident_of_the_program_and_its_repair_passes() {
     assert_eq!(bench.verdict()["status"], "passed");
     bench.send(json!({"do": "practice"}));
     assert_has(&bench.state["exercise"]["id"], "practice-any-1-");
+    assert!(bench.terminal.text().contains("first chapters"), "{}", bench.terminal.text());
     bench.send(json!({"do": "practice", "topic": "nowhere"}));
     assert_has(&bench.take_event("message"), "nowhere");
 }
@@ -56,7 +57,7 @@ fn an_exam_gives_nothing_away_and_its_file_is_graded_by_part() {
     assert!(bench.verdict().is_null());
     bench.send(json!({"do": "check"}));
     assert_eq!(bench.verdict()["checks"][0]["held"], false);
-    assert_eq!(bench.verdict()["checks"][0]["details"], json!([]));
+    assert_has(&bench.verdict()["checks"][0]["details"][0], "kubectl delete deployments --all");
     assert!(
         bench.reload(json!({"do": "exercise", "id": request.id()})).state["exercise"].is_null()
     );

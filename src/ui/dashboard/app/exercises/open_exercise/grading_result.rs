@@ -54,7 +54,7 @@ impl Exercises {
         let open = verdict.open.first().cloned().map(TaskItem::Question);
         // Selecting the link to the next exercise also scrolls the explanation above it into view.
         let solved = verdict.passed() && !exercise_session.exercise.needs_more_seeds();
-        let next = next_exercise(&id, &self.progress).filter(|_| solved);
+        let next = next_exercise(&id, &self.progress, self.lesson_chapter).filter(|_| solved);
         let item = first.or(open).or(next.map(TaskItem::Exercise));
         // A newly opened exercise shows its task first.
         let selected = item.filter(|_| saved).map(|item| LineSelection::On(item.target()));
