@@ -7,6 +7,7 @@ use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::selectable_lines::LineSelection;
 use prova::dashboard::views::VIEWS;
 use prova::kernel::Span;
+use prova::tell::explanation::Subject;
 
 use crate::exercises::open_exercise;
 use crate::stage::{English, digest_of, keys, open, open_text, wait_for_seek};
@@ -24,6 +25,14 @@ const TOO_LARGE: &str = r#"(
         (at: "30s", do: cordon("n1")),
         (at: "40s", do: kubectl("set resources deployment web --requests=cpu=12")),
     ],
+)"#;
+
+const TOO_LARGE_FROM_THE_START: &str = r#"(
+    title: "A pod that is too large from the start",
+    until: "1m",
+    cluster: (nodes: [(name: "n", count: 2, cpu: "4", memory: "8Gi")]),
+    apply: [inline("{apiVersion: v1, kind: Pod, metadata: {name: web}, spec: {containers: [{name: web, image: 'nginx:1.27', resources: {requests: {cpu: 12}}}]}}")],
+    steps: [(at: "30s", do: cordon("n1"))],
 )"#;
 
 fn plain_text(app: &mut App) -> String {
@@ -134,10 +143,13 @@ fn card_begins_with_one_sentence_and_shows_the_whole_chain_on_request() {
 
 #[test]
 fn card_says_nothing_of_steps_if_none_is_the_cause() {
-    let mut app = open("add-node", English::options());
-    keys(&mut app, "g 100s enter 1 w");
+    let mut app = open_text(TOO_LARGE_FROM_THE_START, English::options());
+    keys(&mut app, "g 50s enter 1 w");
     let text = text_when_idle(&mut app);
-    assert!(text.contains("cpu") && !text.contains("none of the steps"), "{text}");
+    assert!(text.contains("too little cpu") && !text.contains("of the steps"), "{text}");
+    let subject = Subject::Object(Kind::Pod, ObjectKey::new("default", "web"));
+    let result = app.replayed(&subject).result.expect("a finished search");
+    assert_eq!(result.causes.status_of(&result.problems[0]), "no-step");
 }
 
 #[test]

@@ -5,7 +5,9 @@ use crate::api::well_known_constants::READY;
 use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
-use crate::narration::explanation::{EarlierProblem, Explanation, Link, Relation, Subject};
+use crate::narration::explanation::{
+    EarlierProblem, Explanation, Finding, Link, Relation, Subject,
+};
 use crate::narration::fact_sentence::object_name;
 use crate::narration::number_format::rounded_duration;
 use crate::ui_texts::Key as _;
@@ -52,8 +54,13 @@ fn describe_healthy(cx: &ViewContext<'_>, subject: &Subject) -> Option<String> {
 }
 
 /// The sentence with which a card begins: the main finding, or else that an object is well.
-fn opening(cx: &ViewContext<'_>, subject: &Subject, explanation: &Explanation) -> Option<Text> {
-    if let Some(finding) = explanation.diagnosis.first() {
+fn opening(
+    cx: &ViewContext<'_>,
+    subject: &Subject,
+    explanation: &Explanation,
+    main: Option<&Finding>,
+) -> Option<Text> {
+    if let Some(finding) = main {
         return Some(sentence(cx, role_for_severity(finding.level.severity()), &finding.text));
     }
     let text = describe_healthy(cx, subject).filter(|_| explanation.is_well())?;
@@ -105,12 +112,18 @@ pub(super) fn card_blocks(
     explanation: &Explanation,
     replayed: Replayed<'_>,
 ) -> Vec<Block> {
-    let mut first = finding_links(cx, &explanation.diagnosis, &Explanation::default());
+    let (mut findings, mut remarks) = (&explanation.diagnosis[..], &explanation.remarks[..]);
+    // A client's earlier losses are its first remark. The phases tell the reasons better than the other remarks.
+    if findings.is_empty() && matches!(subject, Subject::Client(_)) {
+        (findings, remarks) = remarks.split_at(remarks.len().min(1));
+        remarks = if replayed.phases.is_some() { &[] } else { remarks };
+    }
+    let mut first = finding_links(cx, findings, &Explanation::default());
     // A problem that has ended is not in the diagnosis, so it needs a sentence of its own.
     let mut earlier = replayed.phases.filter(|_| first.is_empty()).map(|problem| {
         sentence(cx, Role::Plain, &format!("{}: {}", problem.period(cx.lang), problem.summary))
     });
-    let opening = opening(cx, subject, explanation).or_else(|| earlier.take());
+    let opening = opening(cx, subject, explanation, findings.first()).or_else(|| earlier.take());
     let link = |text| ChainLink { text, ..line(0, Role::Plain, "") };
     if let Some(text) = opening.or_else(|| last_change(cx, explanation)) {
         first.splice(..first.len().min(1), [link(text)]);
@@ -128,7 +141,7 @@ pub(super) fn card_blocks(
         entries.push(ChainLink { target: Some(whole_chain()), ..line(0, Role::Accent, label) });
     }
     section(cx, &mut blocks, CauseViewText::Causes, entries);
-    let remarks = finding_links(cx, &explanation.remarks, &Explanation::default());
+    let remarks = finding_links(cx, remarks, &Explanation::default());
     section(cx, &mut blocks, CauseViewText::Remarks, remarks);
     blocks
 }

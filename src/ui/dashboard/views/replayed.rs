@@ -41,23 +41,35 @@ pub struct RemedyOutcome {
 }
 
 impl RemedyOutcome {
-    /// A clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
-    pub fn text(self, lang: Lang) -> String {
+    /// What the fork gains, as in "315 fewer requests lost". `fewer_lost` is the text for the saved requests.
+    fn gain(self, fewer_lost: CauseViewText, lang: Lang) -> String {
         let saved = self.lost_before.saturating_sub(self.lost);
         let args = [("count", saved), ("after", self.lost), ("before", self.lost_before)];
         let args = args.map(|(name, count)| (name, format_count(lang, count)));
         let parts = [
             (self.passes, CauseViewText::Passes),
-            (saved > 0, CauseViewText::FewerLost),
+            (saved > 0, fewer_lost),
             (saved == 0 && !self.passes, CauseViewText::Repairs),
-            (self.still_fails, CauseViewText::StillFails),
         ];
         let parts = parts.into_iter().filter(|(applies, _)| *applies);
         parts.map(|(_, key)| key.fill(lang, &args)).collect::<Vec<_>>().join("; ")
     }
 
+    /// A clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
+    pub fn text(self, lang: Lang) -> String {
+        let gain = self.gain(CauseViewText::FewerLostOfAll, lang);
+        if self.still_fails {
+            format!("{gain}; {}", CauseViewText::StillFails.text(lang))
+        } else {
+            gain
+        }
+    }
+
+    /// A sentence that is short enough for a headline.
     pub(crate) fn sentence(self, lang: Lang) -> String {
-        CauseViewText::Better.fill(lang, &[("outcome", self.text(lang))])
+        let key =
+            if self.still_fails { CauseViewText::BetterButFails } else { CauseViewText::Better };
+        key.fill(lang, &[("outcome", self.gain(CauseViewText::FewerLost, lang))])
     }
 }
 

@@ -88,7 +88,10 @@ pub(crate) fn explain_client(
                 Block::Prose(vec![client_request_diagram::summarize_request(cx, path)])
             }),
         );
-        blocks.extend(replayed_explanation_blocks(cx, &Subject::Client(name.into()), replayed));
+        // A card begins with its own sentence, so the last request follows it.
+        let position = if cx.raw || cx.hides_answers { blocks.len() } else { 0 };
+        let explanation = replayed_explanation_blocks(cx, &Subject::Client(name.into()), replayed);
+        blocks.splice(position..position, explanation);
     }
     (!blocks.is_empty())
         .then(|| Page { title: Text::new(Role::Strong, client_name(cx.lang, name)), blocks })
