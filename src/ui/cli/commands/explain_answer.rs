@@ -1,6 +1,8 @@
 //! The answer of `prova explain` about a subject: its present state, then one block for each past problem. Each
 //! `cause:` line stands under the problem that it explains.
 
+use std::cell::Cell;
+
 use crate::ask::{Investigation, InvestigationResult};
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Condition, EarlierProblem, Explanation, Finding};
@@ -37,6 +39,8 @@ pub(super) struct Answer<'s> {
     pub(super) explanation: Explanation,
     pub(super) past: Past,
     pub(super) replayed: Option<InvestigationResult>,
+    /// Whether a line has said that the replays would exceed their limit, which is said only once.
+    has_named_limit: Cell<bool>,
 }
 
 fn print_heading(text: &str, screen: &mut CliScreen) {
@@ -58,14 +62,21 @@ impl<'s> Answer<'s> {
     pub(super) fn new(
         subject: &'s Subject,
         mut explanation: Explanation,
-        mut past: Past,
+        past: Past,
         options: AnswerOptions,
     ) -> Self {
         let is_uneventful = explanation.is_well() && past.problems.is_empty();
         if if *subject == Subject::Cluster { is_uneventful } else { !options.has_time } {
-            explanation.remarks.splice(0..0, std::mem::take(&mut past.scaling));
+            explanation.remarks.splice(0..0, past.scaling.clone());
         }
-        Answer { subject, options, explanation, past, replayed: None }
+        Answer {
+            subject,
+            options,
+            explanation,
+            past,
+            replayed: None,
+            has_named_limit: Cell::new(false),
+        }
     }
 
     /// Whether the answer includes past problems. With `--at`, it does so only if the subject would otherwise
@@ -122,8 +133,12 @@ impl<'s> Answer<'s> {
     }
 
     fn cause_lines(&self, problems: &[Problem], run: &Run, lang: Lang) -> Vec<String> {
-        let lines =
-            self.replayed.as_ref().map(|result| result.causes.lines(problems, false, run, lang));
+        let lines = self.replayed.as_ref().map(|result| {
+            let is_over_limit =
+                problems.iter().any(|one| result.causes.status_of(one) == "over-limit");
+            let is_repeated = is_over_limit && self.has_named_limit.replace(true);
+            result.causes.lines(if is_repeated { &[] } else { problems }, false, run, lang)
+        });
         lines.unwrap_or_default()
     }
 
@@ -176,6 +191,7 @@ impl<'s> Answer<'s> {
     fn shorten(&mut self, run: &Run, is_verbose: bool) -> bool {
         let listed = self.listed().len();
         let has_blocks = listed > 0 || self.past.is_failure || !self.ongoing_losses().is_empty();
+        let has_scaling = !self.options.has_time && !self.past.scaling.is_empty();
         let explanation = &mut self.explanation;
         let is_client =
             matches!(self.subject, Subject::Client(_)) && explanation.diagnosis.is_empty();
@@ -184,11 +200,8 @@ impl<'s> Answer<'s> {
             explanation.remarks.iter_mut().for_each(|remark| remark.reasons.clear());
         }
         let is_secondary = match self.subject {
-            // A phase without a reason leaves the question to the causal chain.
-            Subject::Client(_) => {
-                has_blocks && self.past.worst.iter().all(|worst| worst.findings().len() > 1)
-            }
-            Subject::Object(..) => has_blocks && explanation.diagnosis.is_empty(),
+            Subject::Client(_) => has_blocks,
+            Subject::Object(..) => (has_blocks || has_scaling) && explanation.diagnosis.is_empty(),
             Subject::Cluster => has_blocks || explanation.diagnosis.len() > 1,
             Subject::Group(_) | Subject::ApiServers | Subject::Process(_) | Subject::Fact(_) => {
                 false

@@ -40,7 +40,7 @@ crate::simulation_texts::texts! {
         Unexplained { tr: "istekler başarısız oluyor ({why})", en: "the requests fail ({why})" },
         StillEndpoint { tr: "istekler hâlâ {node} üzerindeki podlara gidiyor, çünkü {rule}", en: "requests still go to the pods on {node}, because {rule}" },
         NodeGrace { tr: "düğüm, son yaşam sinyalinden en erken {value} sonra Unknown sayılır (node-monitor-grace-period)", en: "a node is marked Unknown no earlier than {value} after its last heartbeat (node-monitor-grace-period)" },
-        Tolerates { tr: "{pod}, düğümünün lekesine tolerans gösterdiği sürece yenisi yaratılmıyor; bu süre en çok {value} ({source})", en: "nothing replaces {pod} while it tolerates the taint of its node, for up to {value} ({source})" },
+        Tolerates { tr: "{pod}, düğümündeki lekeye tolerans gösterdiği için yerine yenisi yaratılmıyor; bu bekleme en çok {value} sürer ({source})", en: "nothing replaces {pod} while it tolerates the taint of its node, for up to {value} ({source})" },
         Fails { tr: "{pod} sağlıklı değil", en: "{pod} is not healthy" },
         Starting { tr: "{pod} açılıyor", en: "{pod} is starting" },
         StartingWith { tr: "{pod} açılıyor; sırayla beklenenler: {waits}", en: "{pod} is starting, and waits for {waits}" },

@@ -50,9 +50,11 @@ pub(super) struct Reason {
 /// A reason with the number of requests that it lost, or with the nanoseconds for which it held.
 pub(super) type WeightedReason = (Arc<Reason>, u64);
 
-/// The words of a sentence, without numbers and object names.
+/// The words of a sentence, without numbers, their units and object names.
 pub(super) fn wording(text: &str) -> String {
-    let is_constant = |word: &&str| !word.contains(|ch: char| ch == '/' || ch.is_ascii_digit());
+    let is_unit = |word: &str| ["s", "ms"].contains(&word.trim_end_matches([';', ',']));
+    let is_constant =
+        |word: &&str| !word.contains(|ch: char| ch == '/' || ch.is_ascii_digit()) && !is_unit(word);
     text.split(' ').filter(is_constant).collect::<Vec<_>>().join(" ")
 }
 
@@ -91,6 +93,9 @@ fn timer_of(finding: &Finding) -> Option<(&Finding, &Wait)> {
     let is_irrelevant = wait.kind == WaitKind::NodeGracePeriod
         && finding.condition == Condition::RequestsLost
         && object_of_kind(symptom, Kind::Pod).is_none();
+    // A healthy node can still have the taint for a moment after it has returned.
+    let is_irrelevant =
+        is_irrelevant || wait.kind == WaitKind::Toleration && part.level != FindingLevel::Problem;
     let is_overdue = wait.until.is_none() && second_reason(part).is_some();
     (!is_irrelevant && !is_overdue).then_some((part, wait))
 }
@@ -98,7 +103,8 @@ fn timer_of(finding: &Finding) -> Option<(&Finding, &Wait)> {
 /// Why a failed node or its pod stays as it is, such as a toleration without a limit or a stopped controller.
 fn second_reason(finding: &Finding) -> Option<&Finding> {
     let [first, second] = &finding.reasons[..] else { return None };
-    object_of_kind(first, Kind::Node).map(|_| second)
+    let is_on_node = finding.condition != Condition::PodUnscheduled;
+    object_of_kind(first, Kind::Node).filter(|_| is_on_node).map(|_| second)
 }
 
 /// The second reason that is nearest to the symptom.
