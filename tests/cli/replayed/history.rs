@@ -7,6 +7,7 @@ use std::sync::Arc;
 use prova::api::{Kind, Node, ObjectKey, Pod, TaintEffect};
 use prova::kernel::{SimTime, Span};
 use prova::lab::{Run, RunOptions};
+use prova::narration::explanation::{Condition, Finding};
 use prova::narration::explanation::{EarlierProblem, FindingLevel, HistorySearch, Past, Phase};
 use prova::narration::explanation::{Subject, Wait, WaitKind, explain, waits_before};
 use prova::observe::{FactKind, Observation};
@@ -146,32 +147,39 @@ impl Checked {
     }
 
     fn check_state(&mut self, run: &Run, probe: &Probe<'_>) {
-        let findings = explain(run, probe.subject, Lang::En);
-        let of_problem = findings.diagnosis.iter().chain(&findings.remarks).filter(|finding| {
-            match probe.subject {
-                Subject::Object(..) => {
-                    finding.condition > prova::narration::explanation::Condition::EtcdUnreachable
+        let levels = |run: &Run| -> Vec<FindingLevel> {
+            let explanation = explain(run, probe.subject, Lang::En);
+            let findings = explanation.diagnosis.iter().chain(&explanation.remarks).filter(|one| {
+                if *probe.subject == Subject::Cluster {
+                    return probe.phase.is_some() || one.text == probe.problem.summary;
                 }
-                Subject::Cluster
-                | Subject::Group(_)
-                | Subject::ApiServers
-                | Subject::Process(_)
-                | Subject::Client(_)
-                | Subject::Fact(_) => {
-                    probe.phase.is_some() || finding.text == probe.problem.summary
+                one.condition > Condition::EtcdUnreachable
+                    && one.condition != Condition::RequestsLost
+            });
+            // A ready pod that cannot reach a Service is a remark, whose reason is about that Service.
+            let level = |one: &Finding| {
+                if one.deepest().object == one.object {
+                    one.level
+                } else {
+                    one.level.max(one.deepest().level)
                 }
-            }
-        });
-        let levels: Vec<FindingLevel> =
-            of_problem.map(|one| one.level.max(one.deepest().level)).collect();
-        let is_shown = match probe.phase {
+            };
+            findings.map(level).collect()
+        };
+        // A relapse of less than a second is not listed.
+        let is_gone_later = || {
+            let mut later = run.clone();
+            later.play_until(run.now() + MARGIN);
+            !levels(&later).contains(&FindingLevel::Problem)
+        };
+        let agrees = match probe.phase {
             Some(phase) => {
-                levels.iter().any(|level| *level != FindingLevel::Remark)
+                levels(run).iter().any(|level| *level != FindingLevel::Remark)
                     && is_in_state(run, &phase.text)
             }
-            None => !levels.contains(&FindingLevel::Problem),
+            None => !levels(run).contains(&FindingLevel::Problem) || is_gone_later(),
         };
-        self.require(is_shown, || {
+        self.require(agrees, || {
             format!(
                 "{:?} at {}: {:?}: {}",
                 probe.subject, probe.at, probe.phase, probe.problem.text
@@ -283,7 +291,7 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
     let mut files: Vec<String> =
         files.filter(|file| load_plan(root, file).cluster.nodes.len() <= MAX_NODES).collect();
     files.sort();
-    let main = ["node-failure", "leader-election", "front-door"]
+    let main = ["node-failure", "leader-election", "front-door", "workloads"]
         .map(|name| format!("scenarios/{name}.ron"));
     files.retain(|file| !main.contains(file));
     let (mut total, mut failed) = (Checked::default(), Vec::new());
@@ -299,6 +307,16 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
     eprintln!("{total:?}");
     assert!(failed.is_empty(), "{failed:?}");
     assert!(total.phases >= 10 && total.lost > 1_000 && total.waits > 0, "{total:?}");
+}
+
+#[test]
+fn node_that_the_autoscaler_removes_has_no_problem() {
+    let output = crate::prova(
+        &["explain", "cluster-autoscaler", "--lang", "en"],
+        &crate::folder("history-removed"),
+    );
+    let answer = crate::stdout_text(&output);
+    assert!(answer.contains("removed 1 node") && !answer.contains("heartbeat"), "{answer}");
 }
 
 #[test]

@@ -65,7 +65,8 @@ impl<'s> Answer<'s> {
         past: Past,
         options: AnswerOptions,
     ) -> Self {
-        let is_uneventful = explanation.is_well() && past.problems.is_empty();
+        let is_uneventful =
+            explanation.is_well() && past.problems.iter().all(|one| one.client.is_none());
         if if *subject == Subject::Cluster { is_uneventful } else { !options.has_time } {
             explanation.remarks.splice(0..0, past.scaling.clone());
         }

@@ -12,9 +12,8 @@ use crate::wire::cloud_provider_messages::MachineEventKind;
 use crate::wire::setting_definition::SettingValue as _;
 use crate::wire::{FaultEffect, Note};
 
+use super::diagnosis::TO_BE_DELETED;
 use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, versions};
-
-const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
 
 fn is_unknown(node: &Node) -> bool {
     node.status.conditions.status(&READY) == Some(ConditionStatus::Unknown)

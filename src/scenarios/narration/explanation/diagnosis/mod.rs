@@ -59,6 +59,7 @@ use super::{Condition, Subject, waits};
 
 pub(super) use containers::containers_of;
 pub(super) use control_plane::group_of_lease;
+pub(super) use nodes::TO_BE_DELETED;
 pub use nodes::{MachineFault, machine_fault};
 pub use pods::OVERLOAD_LATENCY;
 pub(super) use probes::probes_of;

@@ -18,6 +18,9 @@ use super::explainer::grouped;
 use super::waits::WaitKind;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
+/// The taint of a node that the cluster autoscaler is removing.
+pub(crate) const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
+
 /// An actual fault on a machine, regardless of its reported status.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MachineFault {
@@ -160,7 +163,19 @@ impl<'r> Explainer<'r> {
             .then(|| finding.about(Kind::Node, key).classified(condition))
     }
 
+    /// Whether the cluster autoscaler has returned a node's machine. Its Node remains for about a minute.
+    pub(super) fn is_removed(&self, node: &str) -> bool {
+        let world = self.run.sim().world();
+        let is_marked =
+            |node: &Node| node.spec.taints.iter().any(|taint| taint.key == TO_BE_DELETED);
+        self.get::<Node>("", node).is_some_and(is_marked)
+            && world.runtime_of(node).is_some_and(|slot| world.has_no_machine(slot))
+    }
+
     pub(super) fn node_problem(&self, node_name: &Str) -> Option<Finding> {
+        if self.is_removed(node_name) {
+            return None;
+        }
         let key = ObjectKey::new("", node_name.clone());
         let fault = machine_fault(self.run, node_name);
         let machine = || fault.map(|fault| self.fault_finding(node_name, fault));

@@ -31,6 +31,7 @@ impl Explainer<'_> {
         Some(match pod.status.phase {
             _ if pod.metadata.is_terminating() => self.terminating_pod(pod, args),
             PodPhase::Succeeded => return None,
+            _ if self.is_removed(&pod.spec.node_name) => return None,
             PodPhase::Failed => self.failed_pod(pod, args),
             _ if pod.spec.node_name.is_empty() => self
                 .in_progress(PodDiagnosis::Unscheduled, args)

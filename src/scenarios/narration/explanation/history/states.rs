@@ -95,7 +95,10 @@ impl States {
     ) -> bool {
         let open =
             self.tracks.iter().rposition(|track| track.id == *id && track.episode.is_ongoing);
-        let is_problem = finding.root().is_some();
+        // A remark whose reason is about the same object tells of a problem that is over, such as a restart.
+        let is_past =
+            |root: &Finding| finding.level == FindingLevel::Remark && root.object == finding.object;
+        let is_problem = finding.root().is_some_and(|root| !is_past(root));
         if !is_problem && (open.is_none() || finding.level == FindingLevel::Remark) {
             return false;
         }
