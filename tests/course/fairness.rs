@@ -408,7 +408,8 @@ fn a_placeholder_in_a_class_list_is_an_empty_cell() {
         "Name,ID,Email\nAda,_,a@x.edu\nCan,_,_\nEce,_,_\n",
     ] {
         let expected = issue(&list.replace('_', ""));
-        for placeholder in ["-", "—", "N/A", "#YOK", "0", "xxx", "yok@yok.com", "mezun"] {
+        for placeholder in ["-", "—", "N/A", "#YOK", "#DIV/0!", "0", "xxx", "yok@yok.com", "mezun"]
+        {
             assert_eq!(issue(&list.replace('_', placeholder)), expected, "{placeholder}");
         }
     }

@@ -156,9 +156,11 @@ impl ListedStudent {
 fn is_placeholder(cell: &str) -> bool {
     let (text, is_address) = cell.split_once('@').map_or((cell, false), |(user, _)| (user, true));
     let words = folded_words(text).join(" ");
-    // A short address may be somebody's initials.
     let is_filler = ['0', 'x'].iter().any(|filler| words.chars().all(|ch| ch == *filler));
+    let is_formula_error = text.starts_with('#') && text.ends_with(['!', '?']);
+    // A short address may be somebody's initials.
     words.is_empty()
+        || is_formula_error
         || (is_filler || PLACEHOLDERS.contains(&words.as_str()))
             && (!is_address || words.replace(' ', "").len() > 2)
 }
