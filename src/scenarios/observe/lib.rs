@@ -341,6 +341,24 @@ impl Observation {
         }
     }
 
+    fn apply_revision(
+        &mut self,
+        world: &Cluster,
+        record: &NoteRecord<Note>,
+        applied: &AppliedRevision,
+    ) {
+        self.folders.iter_mut().for_each(|folders| folders.apply(applied));
+        for change in self.model.apply(record.at, applied) {
+            self.invariants.check_change(record.at, &change, &self.model);
+            self.metrics.record_change(record.at, &change);
+            self.facts.record_change(record, &change, &self.directory);
+            if let Some(at) = notable_changes::last_heartbeat(&change, world) {
+                self.last_heartbeats.insert((change.key.name.clone(), record.at), at);
+            }
+            self.journal.push(JournalEntry::Object(change));
+        }
+    }
+
     fn process_note(&mut self, world: &Cluster, record: &NoteRecord<Note>) {
         self.invariants.check_note(record);
         self.metrics.record_note(record);
@@ -402,16 +420,7 @@ impl Observation {
             self.facts.record_restore(record, restored.revision, &changes);
             self.folders.iter_mut().for_each(|folders| folders.restore(restored));
         } else if let Note::Applied(applied) = &record.note {
-            self.folders.iter_mut().for_each(|folders| folders.apply(applied));
-            for change in self.model.apply(record.at, applied) {
-                self.invariants.check_change(record.at, &change, &self.model);
-                self.metrics.record_change(record.at, &change);
-                self.facts.record_change(record, &change, &self.directory);
-                if let Some(at) = notable_changes::last_heartbeat(&change, world) {
-                    self.last_heartbeats.insert((change.key.name.clone(), record.at), at);
-                }
-                self.journal.push(JournalEntry::Object(change));
-            }
+            self.apply_revision(world, record, applied);
         } else {
             self.facts.record_note(record, &self.directory);
         }

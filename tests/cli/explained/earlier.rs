@@ -118,6 +118,20 @@ fn shortened_list_of_earlier_problems_has_the_latest() {
 }
 
 #[test]
+fn phases_name_the_quorum_the_back_off_and_the_repair() {
+    let dir = folder("earlier-reasons");
+    for (args, part, falsehood) in [
+        (&["quorum-loss"][..], "etcd-1 is down, etcd-2 is down", "reached, because etcd-1 is down"),
+        (&["pod-life", "pod/cokuyor"], "containerBackOffPeriod", "is starting"),
+        (&["rolling-update", "deployment/frontend"], "before it ended, at 420 s", "Why?"),
+        (&["missing-config", "pod/firin", "--at", "64s"], "became available", "cannot start"),
+    ] {
+        let answer = run_ok(&[&["explain"], args].concat(), &dir);
+        assert!(answer.contains(part) && !answer.contains(falsehood), "{answer}");
+    }
+}
+
+#[test]
 fn start_of_the_cluster_is_no_problem() {
     for subject in ["daemonset/kube-system/kube-proxy", "deployment/kube-system/coredns"] {
         let answer = run_ok(&["explain", "first-pod", subject], &folder("earlier-start"));

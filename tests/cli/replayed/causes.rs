@@ -148,3 +148,12 @@ fn step_that_creates_a_faulty_route_causes_its_losses() {
         assert_eq!(answer.contains("cause: at 60 s"), is_blamed, "{answer}");
     }
 }
+
+#[test]
+fn repair_of_an_earlier_outage_is_no_cause_of_a_later_one() {
+    let scenario = web("repaired-outage")
+        .step(20, r#"scale("deployment/web", 0)"#)
+        .step(30, r#"scale("deployment/web", 3)"#)
+        .step(60, r#"crash(node("n1"), for: "20s")"#);
+    assert_eq!(scenario.blamed(&["explain", "deployment/web"]), [60]);
+}

@@ -129,8 +129,8 @@ pub(super) fn intended_word<'v>(
 ) -> Option<&'v str> {
     let distances = valid.iter().filter_map(|word| Some((distance(written, word, kind)?, *word)));
     let distances: Vec<(usize, &str)> = distances.collect();
-    let (least, word) = distances.iter().copied().min()?;
-    distances.iter().all(|(distance, other)| *distance > least || *other == word).then_some(word)
+    let (min, word) = distances.iter().copied().min()?;
+    distances.iter().all(|(distance, other)| *distance > min || *other == word).then_some(word)
 }
 
 #[cfg(test)]

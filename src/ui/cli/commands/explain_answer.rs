@@ -178,7 +178,7 @@ impl<'s> Answer<'s> {
         print_chain(&self.explanation, screen);
         if !self.past.is_failure {
             unprinted.retain(|problem| {
-                problem.is_failure() || !has_several && !(has_loss_block && problem.is_loss(run))
+                problem.is_failure() || !(has_several || has_loss_block && problem.is_loss(run))
             });
             print_causes(&self.cause_lines(&unprinted, run, lang), screen);
         }
@@ -204,8 +204,12 @@ impl<'s> Answer<'s> {
             Subject::Client(_) => has_blocks,
             Subject::Object(..) => (has_blocks || has_scaling) && explanation.diagnosis.is_empty(),
             Subject::Cluster => has_blocks || explanation.diagnosis.len() > 1,
+            // The chain of a component is that of its latest election, which may precede all its problems.
             Subject::Group(_) | Subject::ApiServers | Subject::Process(_) | Subject::Fact(_) => {
-                false
+                let start = explanation.chain.first().map(|link| link.at);
+                listed > 0
+                    && explanation.diagnosis.is_empty()
+                    && self.past.problems.iter().all(|one| start < Some(one.since))
             }
         };
         if !is_verbose && (is_secondary || has_trivial_chain(explanation, run)) {

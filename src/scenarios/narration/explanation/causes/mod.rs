@@ -189,6 +189,7 @@ impl CauseSearch {
         let creation = sightings.iter().rposition(|sighting| sighting.lacks_object);
         let is_last = creation.is_some() && needed.last() < creation.as_ref();
         if !needed.is_empty() && !is_last {
+            let needed = self.without_repairs(index, steps, needed)?;
             return Ok(Attribution::Steps(needed.iter().map(|at| steps[*at]).collect()));
         }
         let original = self.without(index, &[])?;
@@ -221,6 +222,30 @@ impl CauseSearch {
         let bare = self.without(index, steps)?;
         let needs_no_step = has_problem(&bare) && is_same_class(&bare, &original);
         Ok(if needs_no_step { Attribution::NoStep } else { Attribution::NoSingleStep })
+    }
+
+    /// Removes the needed steps that only undo an earlier step, such as the scale-up after a scale to zero.
+    /// Without both, the problem still occurs.
+    fn without_repairs(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+        needed: Vec<usize>,
+    ) -> Result<Vec<usize>, Interruption> {
+        let mut kept = needed.clone();
+        for &position in needed.iter().filter(|_| needed.len() > 1) {
+            let earlier = (0..position).filter(|other| !needed.contains(other));
+            let omitted: Vec<usize> = earlier.chain([position]).map(|at| steps[at]).collect();
+            if omitted.len() == 1 || kept.len() == 1 {
+                continue;
+            }
+            match self.without(index, &omitted) {
+                Ok(sighting) => kept.retain(|other| *other != position || !has_problem(&sighting)),
+                Err(Interruption::Paused) => return Err(Interruption::Paused),
+                Err(_) => break,
+            }
+        }
+        Ok(kept)
     }
 
     /// Whether the step at `position` alone causes the problem, when run after the longest sequence of

@@ -18,6 +18,12 @@ use crate::wire::cri::RunState;
 use super::waits::{Wait, WaitKind};
 use super::{Args, Explainer, Finding, FindingLevel, worst};
 
+crate::simulation_texts::texts! {
+    enum RetryText {
+        AwaitsRetry { tr: "eksik ConfigMap ya da Secret artık hazır, ama kubelet {name} konteynerini henüz yeniden denemedi", en: "the kubelet has not tried container {name} again since its ConfigMap or Secret became available" },
+    }
+}
+
 /// A quoted line is cut after this many characters.
 const MAX_QUOTED_CHARS: usize = 160;
 /// This many lines at the end of a log are searched for an error.
@@ -160,10 +166,18 @@ impl<'r> Explainer<'r> {
                     self.problem(ContainerDiagnosis::RunsAsRoot, args)
                         .field("securityContext.runAsUser"),
                 ),
-                _ => Some(
-                    self.missing_reference(id)
-                        .unwrap_or_else(|| self.problem(ContainerDiagnosis::CannotStart, args)),
-                ),
+                _ => Some(self.missing_reference(id).unwrap_or_else(|| {
+                    // The status keeps the last error until the kubelet tries again.
+                    let is_stale = waiting.reason == "CreateContainerConfigError"
+                        && (waiting.message.ends_with("not found")
+                            || waiting.message.starts_with("couldn't find key"));
+                    if is_stale {
+                        return self
+                            .in_progress(RetryText::AwaitsRetry, args)
+                            .classified(super::Condition::PodFails);
+                    }
+                    self.problem(ContainerDiagnosis::CannotStart, args)
+                })),
             };
         }
         let started = status.state.running.as_ref()?.started_at.0;

@@ -5,16 +5,19 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::client_names::client_name;
 use crate::explanation::explainer::{Explainer, grouped, name};
-use crate::explanation::{Condition, Explanation, Finding, Link, Problem, Subject, flatten};
+use crate::explanation::{Condition, Explanation, Finding, Link, Problem, Subject};
+use crate::explanation::{flatten, top_level_owner};
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
 use crate::wire::{FaultEffect, Note};
 
-use super::reason::{Reason, ReasonKey, WeightedReason, heaviest, wording};
+use super::reason::{Reason, ReasonKey, WeightedReason, heaviest, root_text, wording};
 use super::{EarlierProblem, HistoryText, Phase};
 
 /// The maximum time from a step to the end of a problem for the step to be mentioned as a possible fix.
 const RECOVERY: Span = Span::secs(60);
+/// The time in which the cluster shows the effect of a step.
+const REACTION_TIME: Span = Span::secs(1);
 /// A symptom may outlast its cause's problem by this long, and by half their common time, and still be covered.
 const COVER_MARGIN: Span = Span::secs(5);
 /// Replays look for a problem at most this long after it began, so that a later repair is not among its causes.
@@ -186,12 +189,9 @@ impl Episode {
     pub(super) fn describe(&self, explainer: &Explainer<'_>, subject: &Subject) -> EarlierProblem {
         let summary = self.summary(explainer);
         let (worst, last_step) = self.explain(explainer);
-        let first = worst.diagnosis.first().and_then(|finding| finding.reasons.first());
-        let text = match first.map(|first| first.root().unwrap_or(first)) {
-            Some(reason) => explainer
-                .text(HistoryText::WithReason, &[("problem", &summary), ("reason", &reason.text)]),
-            None => summary.clone(),
-        };
+        let root = worst.diagnosis.first().and_then(root_text);
+        let text =
+            root.map_or_else(|| summary.clone(), |root| explainer.with_reason(&summary, &root));
         let mut phases: Vec<Phase> = Vec::new();
         for recorded in self.phases.iter().filter(|phase| phase.since < phase.until) {
             let phase = recorded.describe(explainer, &summary, self.client().is_some());
@@ -245,40 +245,45 @@ impl Episode {
         if self.client().is_some() {
             finding.text = self.summary(explainer);
         }
-        let last_step = self.last_step(explainer, &finding, &chain);
+        let last_step = self.last_step(explainer, &chain);
         let diagnosis = vec![finding];
         (Explanation { at: reason.at, diagnosis, remarks: Vec::new(), chain }, last_step)
     }
 
-    /// The last step that may have ended the problem, shortly before it ended. This is a recovery if `chain`
-    /// leads to a fault, and otherwise a command that names an object of the finding.
-    fn last_step(
-        &self,
-        explainer: &Explainer<'_>,
-        finding: &Finding,
-        chain: &[Link],
-    ) -> Option<Link> {
+    /// The last step that may have ended the problem, shortly before it ended: a recovery if `chain` leads to a
+    /// fault, a command that names an object of the problem, or a step at which its last phase began or ended.
+    fn last_step(&self, explainer: &Explainer<'_>, chain: &[Link]) -> Option<Link> {
         if self.is_ongoing || self.impact == Impact::RefusedCommand {
             return None;
         }
         let is_fault =
             chain.iter().any(|link| matches!(explainer.note(link.fact), Some(Note::Fault { .. })));
-        let objects = flatten([finding]).into_iter().filter_map(|(_, part)| part.object.as_ref());
+        let reasons: Vec<Arc<Reason>> =
+            self.phases.iter().filter_map(RecordedPhase::main_reason).collect();
+        let parts = flatten(reasons.iter().map(|reason| &reason.finding));
+        let objects = parts.into_iter().filter_map(|(_, part)| part.object.clone());
         let names: Vec<Str> =
-            objects.map(|object| explainer.top_controller(object).1.name).collect();
+            objects.map(|object| top_level_owner(explainer.run, object).1.name).collect();
         let names_an_object = |command: &str| {
             command.split([' ', '/']).any(|word| names.iter().any(|name| name == word))
         };
-        let from = self.since().max(self.until().saturating_sub(RECOVERY)) + Span::nanos(1);
+        let from = self.since().max(self.until().saturating_sub(RECOVERY)) + Span::secs(1);
         // A client's last loss may precede the repair by the time between two requests.
         let period = from..=self.until() + self.client().map_or(Span::ZERO, |_| Span::secs(1));
+        let ends = [self.phases.last()?.since, self.until()];
         let (step, _) = explainer.notes(explainer.end()).find(|(id, note)| {
-            let is_repair = if is_fault {
-                matches!(note, Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. })
+            let at = explainer.time_of(*id);
+            let is_at_end = ends.iter().any(|end| at <= *end && end.since(at) <= REACTION_TIME);
+            let is_repair = if let Note::Kubectl { outcome: None, command } = note {
+                let is_read = ["kubectl get ", "kubectl describe ", "kubectl logs "]
+                    .iter()
+                    .any(|verb| command.starts_with(verb));
+                !is_read && (names_an_object(command) || is_at_end && !is_fault)
             } else {
-                matches!(note, Note::Kubectl { outcome: None, command } if names_an_object(command))
+                matches!(note, Note::Fault { effect: FaultEffect::Mends | FaultEffect::Heals, .. })
+                    && (is_fault || is_at_end)
             };
-            is_repair && period.contains(&explainer.time_of(*id))
+            is_repair && period.contains(&at)
         })?;
         explainer.chain(step, false).into_iter().next()
     }

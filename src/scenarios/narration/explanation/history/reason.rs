@@ -112,6 +112,21 @@ fn obstacle(symptom: &Finding) -> Option<&Finding> {
     symptom.path().find_map(second_reason)
 }
 
+fn lacks_quorum(finding: &Finding) -> bool {
+    matches!(finding.condition, Condition::NoQuorum { .. })
+}
+
+/// The sentence of a finding's root cause. A lost quorum is a root cause, because no single member explains it.
+pub(super) fn root_text(finding: &Finding) -> Option<String> {
+    let first = finding.reasons.first()?;
+    if lacks_quorum(finding) {
+        return Some(list(finding.reasons.iter().map(|member| &member.text)));
+    }
+    Some(
+        first.path().find(|part| lacks_quorum(part)).or(first.root()).unwrap_or(first).text.clone(),
+    )
+}
+
 impl Reason {
     pub(super) fn new(explainer: &Explainer<'_>, mut finding: Finding) -> Reason {
         finding.drop_missed_deadlines(explainer.now);
@@ -169,6 +184,10 @@ impl Explainer<'_> {
             return ReasonKey::Starting;
         }
         let root = symptom.root().unwrap_or(symptom.deepest());
+        // The diagnosis names whichever component was rejected last.
+        if matches!(root.condition, Condition::ComponentUnauthorized(_)) {
+            return ReasonKey::Root(self.problem_id(root), String::new());
+        }
         // A pod in a crash loop alternates between several states, which have one root cause.
         let is_on_node = object_of_kind(root, Kind::Node).is_some();
         let parts = [Some(root), is_on_node.then_some(symptom), obstacle(symptom)];
@@ -190,9 +209,6 @@ impl Explainer<'_> {
         let Some(main) = heaviest(reasons) else { return String::new() };
         let symptom = symptom(&main.finding);
         let pod = main.pod.as_ref().map_or("", |(pod, _)| pod);
-        let because = |problem: &str, reason: &str| {
-            self.text(HistoryText::WithReason, &[("problem", &problem), ("reason", &reason)])
-        };
         let mut text = match (&main.key, timer_of(&main.finding)) {
             (ReasonKey::Unexplained(text), _) => text.clone(),
             (ReasonKey::Starting, _) => self.describe_start(reasons, pod),
@@ -206,18 +222,18 @@ impl Explainer<'_> {
                 } else {
                     symptom.text.clone()
                 };
-                let reason = obstacle(symptom).map(|obstacle| obstacle.text.clone());
-                match (reason, symptom.main_reason()) {
-                    (Some(obstacle), _) => format!("{text}; {obstacle}"),
-                    (None, Some(reason)) => {
-                        match symptom.root().filter(|root| !reason.contains(&root.text)) {
-                            Some(root) if !std::ptr::eq(root, symptom) => {
-                                because(&because(&text, &reason), &root.text)
-                            }
-                            Some(_) | None => because(&text, &reason),
-                        }
-                    }
+                let text = match (obstacle(symptom), self.describe_cause(symptom)) {
+                    (Some(obstacle), _) => format!("{text}; {}", obstacle.text),
+                    (None, Some(cause)) => self.with_reason(&text, &cause),
                     (None, None) => text,
+                };
+                let mut waits = reasons
+                    .iter()
+                    .flat_map(|(reason, _)| reason.finding.path())
+                    .filter_map(|part| part.wait.as_ref());
+                match waits.find(|wait| wait.kind == WaitKind::RestartBackOff) {
+                    Some(wait) => format!("{text}; {}", wait.reason),
+                    None => text,
                 }
             }
         };
@@ -234,6 +250,20 @@ impl Explainer<'_> {
             Some(service) => format!("{service}: {text}"),
             None => text,
         }
+    }
+
+    pub(super) fn with_reason(&self, problem: &str, reason: &str) -> String {
+        self.text(HistoryText::WithReason, &[("problem", &problem), ("reason", &reason)])
+    }
+
+    /// The reason of a symptom, down to its root cause.
+    fn describe_cause(&self, symptom: &Finding) -> Option<String> {
+        if symptom.path().any(lacks_quorum) {
+            return root_text(symptom);
+        }
+        let reason = symptom.main_reason()?;
+        let root = symptom.reasons.first()?.root().filter(|root| !reason.contains(&root.text));
+        Some(root.map_or_else(|| reason.clone(), |root| self.with_reason(&reason, &root.text)))
     }
 
     fn describe_start(&self, reasons: &[WeightedReason], pod: &str) -> String {
@@ -270,13 +300,11 @@ impl Explainer<'_> {
                 &[("pod", pod), ("value", &value), ("source", &source)],
             );
         } else if wait.kind != WaitKind::NodeGracePeriod {
-            let args: [(&str, &dyn std::fmt::Display); 2] =
-                [("problem", &symptom.text), ("reason", &holder.text)];
             let is_own = std::ptr::eq(symptom, holder);
             let text = if is_own {
                 holder.text.clone()
             } else {
-                self.text(HistoryText::WithReason, &args)
+                self.with_reason(&symptom.text, &holder.text)
             };
             return format!("{text}; {}", wait.reason);
         }
