@@ -312,7 +312,7 @@ crate::texts! {
         Names { tr: "şablondaki {field} değeri {name}", en: "the template has {field}: {name}" },
         PodSecurity { tr: "şablonun securityContext ayarları {namespace} ad alanının Pod Security düzeyine uymuyor: {message}", en: "the template's securityContext does not meet the Pod Security level of the namespace {namespace}: {message}" },
         LimitRange { tr: "şablonun resources değerleri {names} sınırlarının dışında: {message}", en: "the template's resources are outside {names}: {message}" },
-        Defaulted { tr: "“{name}” konteynerinin {field} değeri manifestte yok; {ranges} öntanımlı değer olarak verdi", en: "the manifest of container {name} has no {field}, so it got the default of {ranges}" },
+        Defaulted { tr: "“{name}” konteynerinin {field} değeri bildirim dosyasında yok; {ranges} öntanımlı değer olarak verdi", en: "the manifest of container {name} has no {field}, so it got the default of {ranges}" },
         QuotaRequires { tr: "{quota} her konteynerin resources alanında şunları zorunlu kılıyor: {required}", en: "{quota} requires these resources of every container: {required}" },
         QuotaExceeded { tr: "{quota} için sınır {limited}; {used} kullanımda, yeni pod ise {requested} istiyor", en: "{quota} allows {limited}; {used} is in use, and the next pod asks for {requested}" },
         WebhookUnreachable { tr: "{webhook} adlı webhook yanıt vermiyor; failurePolicy: Fail olduğu için istek reddediliyor", en: "the webhook {webhook} does not answer, and its failurePolicy is Fail" },

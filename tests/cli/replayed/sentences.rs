@@ -325,8 +325,12 @@ fn member_is_explained_by_its_own_step() {
     let scenario = Scenario::new("own-step", Vec::new(), fields)
         .step(10, "crash(etcd(1))")
         .step(20, "crash(etcd(2))");
-    assert_eq!(scenario.blamed(&["explain", "etcd-1"]), [10]);
-    assert_eq!(scenario.blamed(&["explain", "etcd-2"]), [20]);
+    for (member, step) in [("etcd-1", 10), ("etcd-2", 20)] {
+        // A step is named under each problem that it causes.
+        let mut blamed = scenario.blamed(&["explain", member]);
+        blamed.dedup();
+        assert_eq!(blamed, [step], "{member}");
+    }
 }
 
 #[test]

@@ -11,6 +11,7 @@ use crate::simulation_texts::waits::WaitText;
 use crate::wire::FaultEffect;
 use crate::wire::Note;
 use crate::wire::api::StatusReason;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
 
 use super::waits::WaitKind;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, STARTUP_TIME};
@@ -139,11 +140,18 @@ impl Explainer<'_> {
         let finding = self
             .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
             .classified(Condition::NoEtcdLeader);
+        // A quorum runs, so the election does not need a stopped member that was only a follower.
+        let is_win =
+            |note: &Note| matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }));
+        let last = self.latest_note(self.end(), is_win).and_then(|id| self.fact(id));
+        let stopped = last.and_then(|fact| self.stopped_process(fact.actor));
+        let impaired = voters.iter().filter_map(|slot| self.impaired_member(*slot));
         Some(
             finding
                 .waiting(wait)
                 .because(self.deposed_leader(self.end()))
-                .because(self.member_problems()),
+                .because(stopped)
+                .because(impaired),
         )
     }
 
