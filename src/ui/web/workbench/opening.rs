@@ -1,6 +1,7 @@
 //! Opens scenes, exercises and links.
 
 use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::practice;
 use prova_course::scene_marks::SceneMarks;
 use prova_dashboard::page_model::Role;
 use prova_figures::{FigureSpec, WholeChart};
@@ -230,6 +231,11 @@ impl Workbench {
             WebMessage::ShellWelcome.text(lang)
         };
         app.clear_prompt();
+        let request = app.current_exercise_id().and_then(practice::Request::from_practice_id);
+        if request.is_some_and(|request| request.topic.is_none()) {
+            let reached = practice::ReachedChapter::in_lessons(app.lessons());
+            app.print_at_prompt(Role::Faint, &reached.with_exercises(app.progress()).notice(lang));
+        }
         app.print_at_prompt(Role::Faint, text);
     }
 
