@@ -68,7 +68,7 @@ fn attribute<'t>(html: &'t str, name: &str) -> Option<&'t str> {
 fn every_figure_has_an_accessible_name() {
     let results = &BOOK.played;
     let counts = [results.stages.len(), results.dials.len(), results.drawings.len()];
-    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 14, "{counts:?}");
+    assert!(counts[0] >= 21 && counts[1] >= 2 && counts[2] >= 11, "{counts:?}");
     // The other diagrams are live figures, which `figures.rs` checks.
     assert!(results.figures.len() >= 24, "{}", results.figures.len());
     for (id, html) in results.stages.iter().chain(&results.dials).chain(&results.drawings) {

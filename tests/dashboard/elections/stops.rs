@@ -70,8 +70,16 @@ fn takeovers(plan: Arc<Plan>) -> Vec<(SimTime, ElectionStep)> {
 
 #[test]
 fn playback_stops_on_the_finished_diagram_of_every_election() {
-    let scenarios =
-        ["leader-election", "split-vote", "stale-candidate", "isolated-leader", "stale-read"];
+    let scenarios = [
+        "leader-election",
+        "split-vote",
+        "stale-candidate",
+        "isolated-leader",
+        "stale-read",
+        "raft/wan-one-failed",
+        "raft/wan-two-failed",
+        "raft/randomized-timeouts",
+    ];
     let (mut raft, mut leases) = (0, 0);
     for seed in 1..=size::cases(3, 20) {
         for name in scenarios {
@@ -220,6 +228,10 @@ fn playback_neither_lingers_on_one_moment_nor_jumps_to_the_end() {
     let end = app.current_branch().expect("a run").timeline.end();
     let mut times = Vec::new();
     while now(&app) < end {
+        // The dashboard simulates ahead while the reader reads.
+        while app.is_busy() {
+            app.tick(Span::ZERO);
+        }
         times = play_to_next_stop(&mut app);
         let same_second = times.chunk_by(|a, b| a.as_secs() == b.as_secs()).map(<[_]>::len);
         assert!(same_second.max() <= Some(12), "{times:?}");
