@@ -162,11 +162,14 @@ fn deleted_session_file_is_written_again_and_a_replaced_one_is_kept() {
 #[test]
 fn repeated_exec_on_a_paused_clock_starts_at_different_times() {
     let server = ServerProcess::start(empty_dir("serve-exec-loop"), &["first-pod", "--paused"]);
+    server.run_clock_command(&["goto", "30s"]);
     let now = || server.run_clock_command(&[])["now_ns"].as_u64().unwrap();
     let start = now();
-    let elapsed = [(); 3].map(|()| {
-        server.get("/api/v1/namespaces/default/pods/web/exec?stdout=true&command=hostname");
+    let elapsed = ["ilk-pod", "ilk-pod", "missing", "ilk-pod"].map(|pod| {
+        server.get(&format!(
+            "/api/v1/namespaces/default/pods/{pod}/exec?stdout=true&command=hostname"
+        ));
         now() - start
     });
-    assert_eq!(elapsed, [0, 1_000_000, 2_000_000]);
+    assert_eq!(elapsed, [0, 1_000_000, 1_000_000, 2_000_000]);
 }

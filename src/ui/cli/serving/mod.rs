@@ -172,8 +172,7 @@ impl TimelineServer {
         if request.target.starts_with(CONTROL_PREFIX) {
             return self.handle_control_request(id, &request, timeline);
         }
-        let query = request.target.split_once("/exec?").map(|(_, query)| query);
-        if query.is_some_and(|query| query.split('&').any(|pair| pair.starts_with("command="))) {
+        if is_read_only_exec(&request, timeline) {
             separate_exec(&mut self.last_exec_at, timeline);
         }
         let stream_timeout = stream_timeout(&request.target);
@@ -254,6 +253,16 @@ impl TimelineServer {
             self.server.set_time_offset(offset);
         }
     }
+}
+
+/// Whether the request starts a command that is answered at once. A rejected request must not move the clock.
+fn is_read_only_exec(request: &Request, timeline: &Timeline) -> bool {
+    let query = request.target.split_once("/exec?").map_or("", |(_, query)| query);
+    query.split('&').any(|pair| pair.starts_with("command="))
+        && matches!(
+            prova_rest_api::handle(timeline.run().rest_context(0), request),
+            prova_rest_api::RequestOutcome::Response(response) if response.status == 200
+        )
 }
 
 /// Parses the `timeoutSeconds` query parameter. Zero means no timeout.
