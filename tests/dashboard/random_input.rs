@@ -30,7 +30,7 @@ const MAX_IDLE_TICKS: u32 = 80;
 const TICK: Span = Span::millis(250);
 
 const SCENARIOS: [&str; 5] =
-    ["first-pod", "node-failure", "leader-election", "stale-read", "before-kubernetes-two"];
+    ["first-pod", "stale-read", "leader-election", "node-failure", "before-kubernetes-two"];
 /// Keys that lead to a second branch: by another setting, by another seed, by a fault, and by serving past the
 /// end of the run.
 const FORKS: [&str; 4] = [
@@ -230,6 +230,20 @@ fn scenarios_survive_random_input() {
 fn forks_survive_random_input() {
     let starts = (select(&SCENARIOS[..3]), select(&FORKS[..]), select(&BRANCH_KEYS[..]));
     check_survives(starts.prop_map(|(name, fork, then)| Start::Fork(name, fork, then)), 24);
+}
+
+#[test]
+fn a_long_served_run_is_extended_in_batches_and_compared_past_the_end_of_the_original() {
+    let mut app = open_start(&Start::Scenario("node-failure"), DisplayOptions::default());
+    let end = |app: &App| app.timeline().map(|(_, timeline)| timeline.end());
+    let first_end = end(&app);
+    [Input::Keys(":serve enter esc end"), Input::Wait]
+        .iter()
+        .for_each(|input| send(&mut app, input));
+    let digest = app.digest();
+    (0..20).for_each(|_| tick(&mut app, Span::ZERO));
+    assert!(end(&app) > first_end && app.digest() == digest);
+    [Input::Keys("pgdn f enter"), Input::Wait].iter().for_each(|input| send(&mut app, input));
 }
 
 #[test]

@@ -34,6 +34,8 @@ pub(in crate::app) struct ServerSession {
     /// The shell commands that select the kubeconfig.
     lines: Vec<String>,
     position: Option<ClientPosition>,
+    /// The longer run that is being replayed in batches, and where the current run stood at the last batch.
+    extension: Option<(ClientPosition, Timeline)>,
 }
 
 impl UiState {
@@ -68,7 +70,8 @@ impl App {
     /// expect.
     pub fn on_server_started(&mut self, server: &str, file: &str, lines: Vec<String>) {
         let (server, file) = (server.to_owned(), file.to_owned());
-        self.ui.server = Some(ServerSession { server, file, lines, position: None });
+        self.ui.server =
+            Some(ServerSession { server, file, lines, position: None, extension: None });
         self.set_speed(1);
         self.show_server_details();
     }
@@ -82,7 +85,8 @@ impl App {
     }
 
     /// Calls `pump` with the timeline and a flag that indicates whether it was rewound or switched to another
-    /// branch since the last call. Does nothing during a seek. Returns true if the screen changed.
+    /// branch since the last call. Does nothing during a seek, or while the run is being extended.
+    /// Returns true if the screen changed.
     pub fn serve(&mut self, pump: impl FnOnce(&mut Timeline, bool)) -> bool {
         if self.is_served() {
             self.exercises.seek_to_journal_end(&mut self.ui);
@@ -92,9 +96,22 @@ impl App {
         };
         let is_rewound = serving.position.is_some_and(|last| self.ui.is_rewound_since(last));
         let name = KubectlPromptText::ClientsBranch.text(self.ui.display.lang);
+        let pending = self.ui.server.as_mut().and_then(|serving| serving.extension.take());
+        let pending = pending.filter(|(position, _)| !self.ui.is_rewound_since(*position));
         let Some(session) = &mut self.ui.session else { return false };
         session.is_served = true;
-        let is_extended = session.extend_run(name);
+        let extension = session.extension(pending.map(|(_, extended)| extended));
+        let is_extended = extension.is_some();
+        if let Some(mut extended) = extension {
+            if !catch_up(&mut extended, session.timeline(), session.first_batch_size()) {
+                // Clients wait, because the current run has no time left for their writes.
+                if let Some(serving) = &mut self.ui.server {
+                    serving.extension = Some((before, extended));
+                }
+                return true;
+            }
+            session.continue_with(extended, name);
+        }
         let changes = session.with_timeline_mut(name, |timeline| {
             pump(timeline, is_rewound);
             None
@@ -166,12 +183,32 @@ impl OpenScenario {
     /// Doubles the length of a run that is about to end, by replaying it with its user actions. An original
     /// run keeps its end and verdict, and continues as a branch called `name`.
     pub(in crate::app) fn extend_run(&mut self, name: &str) -> bool {
-        let end = self.timeline().end();
+        let Some(mut extended) = self.extension(None) else { return false };
+        while !catch_up(&mut extended, self.timeline(), u64::MAX) {}
+        self.continue_with(extended, name);
+        true
+    }
+
+    /// If the run is about to end, returns `pending`, or else the run with a later end at time zero.
+    fn extension(&self, pending: Option<Timeline>) -> Option<Timeline> {
+        let (run, end) = (self.timeline().run(), self.timeline().end());
         if !self.can_extend() || end.since(self.now()) >= END_MARGIN {
-            return false;
+            return None;
         }
-        let until = (end + end.since(SimTime::ZERO).max(MIN_EXTENSION)).min(MAX_END_TIME);
-        let Some(extended) = replay_with_end(self.timeline(), until) else { return false };
+        pending.or_else(|| {
+            let mut plan = Plan::clone(run.plan());
+            plan.until = (end + end.since(SimTime::ZERO).max(MIN_EXTENSION)).min(MAX_END_TIME);
+            Timeline::new(
+                Arc::new(plan),
+                RunOptions { seed: Some(run.sim().seed()), observe: true },
+            )
+            .ok()
+        })
+    }
+
+    fn continue_with(&mut self, mut extended: Timeline, name: &str) {
+        let until = extended.end();
+        extended.take_bookmarks_of(self.timeline());
         let previous = std::mem::replace(self.timeline_mut(), extended);
         if self.branches[self.current].origin.is_some() {
             self.move_timeline_to_new_branch(previous, name);
@@ -180,22 +217,19 @@ impl OpenScenario {
         let until = format!("\"{}\"", until.since(SimTime::ZERO));
         let text = &mut self.branches[self.current].text;
         *text = text.as_deref().and_then(|text| with_field(text, &["until"], &until));
-        true
     }
 }
 
-/// Rebuilds the timeline with a new end time and the same cursor.
-fn replay_with_end(timeline: &Timeline, until: SimTime) -> Option<Timeline> {
-    let mut plan = Plan::clone(timeline.run().plan());
-    plan.until = until;
-    let options = RunOptions { seed: Some(timeline.run().sim().seed()), observe: true };
-    let mut extended = Timeline::new(Arc::new(plan), options).ok()?;
+/// Replays about `steps` steps of `timeline` in `extended`. Returns true once both have the same cursor.
+fn catch_up(extended: &mut Timeline, timeline: &Timeline, steps: u64) -> bool {
+    let start = extended.cursor().step;
     // Preserve the order, because an in-flight write is identified by its action's index.
-    for (at, action) in timeline.actions().iter() {
-        extended.seek(at.saturating_sub(Span::nanos(1)));
+    for (at, action) in timeline.actions().iter().skip(extended.actions().len()) {
+        let before = SeekTarget::Time(at.saturating_sub(Span::nanos(1)));
+        if extended.cursor().step.abs_diff(start) > steps || !extended.go_on(before, steps) {
+            return false;
+        }
         extended.act(action.clone());
     }
-    while !extended.go_on(SeekTarget::Back(timeline.cursor()), u64::MAX) {}
-    extended.take_bookmarks_of(timeline);
-    Some(extended)
+    extended.go_on(SeekTarget::Back(timeline.cursor()), steps)
 }
