@@ -19,6 +19,9 @@ let order = [];
 /** @param {string} text */
 const capitalize = (text) => text.charAt(0).toLocaleUpperCase(document.documentElement.lang) + text.slice(1);
 
+/** In every scene the buttons of nodes come first, then those of etcd's members, each by name. @param {string} key */
+const fixedPlace = (key) => (key.startsWith("node:") ? `a${key}` : key.startsWith("etcd-") ? `b${key}` : "c");
+
 /** @param {Workbench.Picture} picture */
 function parse(picture) {
   const svg = parseDrawing(picture.svg);
@@ -82,7 +85,7 @@ function draw() {
   say(instruction, document.querySelector(".sekil.shown figcaption")?.textContent ?? "");
   const breaks = picture.breaks.filter((own) => own.shown && !fork);
   order = [...new Set([...order, ...breaks.map((own) => own.key)])];
-  breaks.sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key));
+  breaks.sort((one, other) => fixedPlace(one.key).localeCompare(fixedPlace(other.key), "en", { numeric: true }) || order.indexOf(one.key) - order.indexOf(other.key));
   redraw(find("#breaks"), breaks, () => breaks.map(({ key, label, fault }) => button(label, () => send({ do: "press", key }), fault ? "danger" : "")));
   redraw(find("#views"), picture.views, () => picture.views.map(({ key, label, current }) => make("option", { value: key, selected: current }, capitalize(label))));
   find("#views").hidden = picture.views.length < 2;
