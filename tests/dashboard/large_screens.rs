@@ -103,10 +103,12 @@ fn enter_expands_collapsed_system_pods_in_machine_list() {
     let mut app =
         open("node-failure", DisplayOptions { size: (80, 40), ..DisplayOptions::default() });
     keys(&mut app, "g 30s enter t");
-    let folded = screen_text(&mut app);
+    // The preview below the list names the pods of the selected node.
+    let list = |text: String| text.split("Seçili satır").next().unwrap_or_default().to_owned();
+    let folded = list(screen_text(&mut app));
     assert!(folded.contains("+ 14 sistem podu") && !folded.contains("kube-system/"), "{folded}");
     keys(&mut app, &format!("{} enter", "down ".repeat(20)));
-    assert!(screen_text(&mut app).contains("kube-system/etcd-cp-1"));
+    assert!(list(screen_text(&mut app)).contains("kube-system/etcd-cp-1"));
     keys(&mut app, "t");
     assert!(app.screen().panels.iter().any(|panel| panel.page.picture().is_some()));
 }
