@@ -27,7 +27,7 @@ pub(super) struct Fork {
     is_behind: bool,
     reserved_height: i32,
     /// The player's range and time before the fork was opened.
-    scene: (FigureSpec, SimTime),
+    saved_player: (FigureSpec, SimTime),
 }
 
 impl Workbench {
@@ -52,10 +52,16 @@ impl Workbench {
         let timeline = original.vary(&remedy.variation()).map_err(|error| error.to_string())?;
         let (change, start) = (remedy.change(lang), remedy.diverges_at);
         let until = millis_of(self.evaluation_end().min(self.end()));
-        let earlier = self.open.fork.take().map(|fork| fork.scene);
-        let scene = earlier.unwrap_or_else(|| (self.open.spec.clone(), self.now()));
-        self.open.fork =
-            Some(Fork { timeline, change, results, is_behind: true, reserved_height: 0, scene });
+        let earlier = self.open.fork.take().map(|fork| fork.saved_player);
+        let saved_player = earlier.unwrap_or_else(|| (self.open.spec.clone(), self.now()));
+        self.open.fork = Some(Fork {
+            timeline,
+            change,
+            results,
+            is_behind: true,
+            reserved_height: 0,
+            saved_player,
+        });
         let spec = &mut self.open.spec;
         (spec.from, spec.until, spec.whole_chart) = (0, until, None);
         spec.pace = until.div_ceil(PLAYBACK_SECS);
@@ -66,11 +72,12 @@ impl Workbench {
 
     /// Closes the fork, and gives the player the scene's range again. Returns the time at which it was opened.
     pub(super) fn close_fork(&mut self) -> Option<SimTime> {
-        let (scene, at) = self.open.fork.take()?.scene;
+        let (saved_player, at) = self.open.fork.take()?.saved_player;
         (self.open.reserved_height, self.open.drawn) = (0, None);
         let spec = &mut self.open.spec;
-        (spec.from, spec.until, spec.pace) = (scene.from, scene.until, scene.pace);
-        spec.whole_chart = scene.whole_chart;
+        (spec.from, spec.until, spec.pace) =
+            (saved_player.from, saved_player.until, saved_player.pace);
+        spec.whole_chart = saved_player.whole_chart;
         Some(at)
     }
 
