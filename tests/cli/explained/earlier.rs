@@ -122,12 +122,30 @@ fn phases_name_the_quorum_the_back_off_and_the_repair() {
     let dir = folder("earlier-reasons");
     for (args, part, falsehood) in [
         (&["quorum-loss"][..], "etcd-1 is down, etcd-2 is down", "reached, because etcd-1 is down"),
+        (&["quorum-loss", "deployment/frontend"], "the command failed", "whatever the load"),
+        (&["scheduler-stopped", "scheduler"], "6–61 s", "Earlier problems: 6–45 s"),
         (&["pod-life", "pod/cokuyor"], "containerBackOffPeriod", "is starting"),
         (&["rolling-update", "deployment/frontend"], "before it ended, at 420 s", "Why?"),
         (&["missing-config", "pod/firin", "--at", "64s"], "became available", "cannot start"),
     ] {
         let answer = run_ok(&[&["explain"], args].concat(), &dir);
         assert!(answer.contains(part) && !answer.contains(falsehood), "{answer}");
+    }
+}
+
+#[test]
+fn time_between_two_outages_belongs_to_no_phase() {
+    let steps = r#"steps: [(at: "60s", do: memory_leak(of: "deployment/shop", by: "400Mi", over: "60s"))],"#;
+    let container = "resources: {limits: {memory: 256Mi}}, readinessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 3}";
+    let dir = scenario("gap", &shop(container, ""), &[BUYERS, steps].concat());
+    let document: Value = serde_json::from_str(&explain(&dir, &["buyers", "--json"])).unwrap();
+    let problems = document["earlier"].as_array().unwrap().iter();
+    let phases: Vec<&Value> = problems.flat_map(|one| one["phases"].as_array().unwrap()).collect();
+    assert!(!phases.is_empty(), "{document}");
+    // The client sends five requests a second, and loses all of them while its only pod is down.
+    for phase in phases {
+        let nanos = phase["until_ns"].as_u64().unwrap() - phase["since_ns"].as_u64().unwrap();
+        assert!(phase["lost"].as_u64().unwrap() >= 3 * (nanos / 1_000_000_000), "{phase}");
     }
 }
 
@@ -308,7 +326,8 @@ fn custom_resource_is_explained_through_its_operator() {
         let parts = ["wants 3 replicas", "still has 2", "prometheus-operator is scaled to zero"];
         assert_contains_all(&explain(subject, "220s"), &parts);
     }
-    assert!(!explain("prometheus/ana", "290s").contains("wants"));
+    let later = explain("prometheus/ana", "290s");
+    assert!(!later.split("Earlier problems").next().unwrap().contains("wants"), "{later}");
 }
 
 #[test]

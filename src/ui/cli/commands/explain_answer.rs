@@ -3,6 +3,7 @@
 
 use std::cell::Cell;
 
+use crate::api::Kind;
 use crate::ask::{Investigation, InvestigationResult};
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Condition, EarlierProblem, Explanation, Finding};
@@ -67,7 +68,13 @@ impl<'s> Answer<'s> {
     ) -> Self {
         let is_uneventful =
             explanation.is_well() && past.problems.iter().all(|one| one.client.is_none());
-        if if *subject == Subject::Cluster { is_uneventful } else { !options.has_time } {
+        let is_autoscaler = matches!(subject, Subject::Object(Kind::HorizontalPodAutoscaler, _));
+        let tells_scaling = if *subject == Subject::Cluster {
+            is_uneventful
+        } else {
+            !options.has_time || is_autoscaler && explanation.is_well()
+        };
+        if tells_scaling {
             explanation.remarks.splice(0..0, past.scaling.clone());
         }
         Answer {
@@ -83,10 +90,10 @@ impl<'s> Answer<'s> {
     /// Whether the answer includes past problems. With `--at`, it does so only if the subject would otherwise
     /// appear to have had none.
     fn has_past(&self) -> bool {
-        let has_no_chain = matches!(self.subject, Subject::Cluster | Subject::Client(_));
+        let is_group = matches!(self.subject, Subject::Group(_));
         !self.options.has_time
             || matches!(self.subject, Subject::Process(_))
-            || has_no_chain && self.explanation.is_well()
+            || !is_group && self.explanation.diagnosis.is_empty()
     }
 
     /// The ended problems that are printed, the most serious first. With `--at`, the latest is among them.
@@ -192,7 +199,7 @@ impl<'s> Answer<'s> {
     fn shorten(&mut self, run: &Run, is_verbose: bool) -> bool {
         let listed = self.listed().len();
         let has_blocks = listed > 0 || self.past.is_failure || !self.ongoing_losses().is_empty();
-        let has_scaling = !self.options.has_time && !self.past.scaling.is_empty();
+        let has_history = !self.options.has_time && (has_blocks || !self.past.scaling.is_empty());
         let explanation = &mut self.explanation;
         let is_client =
             matches!(self.subject, Subject::Client(_)) && explanation.diagnosis.is_empty();
@@ -200,9 +207,15 @@ impl<'s> Answer<'s> {
             explanation.remarks.truncate(1);
             explanation.remarks.iter_mut().for_each(|remark| remark.reasons.clear());
         }
+        if has_blocks {
+            // That no autoscaler sets the replicas would suggest a wrong reason beside a failed command.
+            explanation
+                .remarks
+                .retain(|remark| remark.field != "spec.replicas" || remark.cause.is_some());
+        }
         let is_secondary = match self.subject {
             Subject::Client(_) => has_blocks,
-            Subject::Object(..) => (has_blocks || has_scaling) && explanation.diagnosis.is_empty(),
+            Subject::Object(..) => has_history && explanation.diagnosis.is_empty(),
             Subject::Cluster => has_blocks || explanation.diagnosis.len() > 1,
             // The chain of a component is that of its latest election, which may precede all its problems.
             Subject::Group(_) | Subject::ApiServers | Subject::Process(_) | Subject::Fact(_) => {

@@ -55,8 +55,11 @@ pub(super) type Explained = (Explanation, Option<Link>);
 impl Impact {
     pub(super) fn of(finding: &Finding) -> Impact {
         use Condition::{EtcdUnreachable, NoControllers, NoEndpoints, NoScheduler};
+        // A component that loses its Lease in an outage of etcd is a symptom of that outage.
+        let is_symptom = finding.path().any(|part| part.condition <= EtcdUnreachable);
         let is_outage = finding.condition <= EtcdUnreachable
-            || [NoEndpoints, NoScheduler, NoControllers].contains(&finding.condition);
+            || finding.condition == NoEndpoints
+            || [NoScheduler, NoControllers].contains(&finding.condition) && !is_symptom;
         if is_outage { Impact::Outage } else { Impact::Degraded }
     }
 }
@@ -145,9 +148,9 @@ impl Episode {
     }
 
     pub(super) fn shares_root_with(&self, other: &Episode) -> bool {
-        let is_same = |left: &Reason, right: &Reason| match left.fault {
-            Some(_) => left.fault == right.fault,
-            None => left.root.is_some() && left.root == right.root,
+        let is_same = |left: &Reason, right: &Reason| {
+            left.faults.iter().any(|fault| right.faults.contains(fault))
+                || left.root.is_some() && left.root == right.root
         };
         self.reasons().any(|(left, _)| other.reasons().any(|(right, _)| is_same(left, right)))
     }

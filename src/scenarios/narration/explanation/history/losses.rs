@@ -21,6 +21,7 @@ const PROPAGATION: Span = Span::secs(1);
 /// Losses have stopped if none occurs for this long, and for `RECOVERY_GAPS` times their average interval.
 const MIN_RECOVERY_TIME: Span = Span::secs(5);
 const RECOVERY_GAPS: u64 = 12;
+const MIN_RATE_SAMPLE: u64 = 5;
 /// Losses that recur within this time belong to one problem, unless a step comes between them.
 const RECURRENCE: Span = Span::secs(60);
 
@@ -134,7 +135,12 @@ impl ClientLosses {
         let mut all: Vec<Series> = Vec::new();
         for loss in &losses {
             let same = all.iter_mut().rfind(|series| series.key == loss.attribution.0.key);
-            match same.filter(|series| series.is_continued_at(loss.sent, steps)) {
+            // The rate of a few losses says nothing about when they have stopped.
+            let continues = |series: &&mut Series| {
+                loss.sent.since(series.last) <= series.recovery_time()
+                    || series.count < MIN_RATE_SAMPLE && series.is_continued_at(loss.sent, steps)
+            };
+            match same.filter(continues) {
                 Some(series) => series.add(loss),
                 None => all.push(Series::new(loss)),
             }

@@ -36,8 +36,8 @@ pub(super) struct Reason {
     pub(super) finding: Finding,
     /// The root cause, unless the finding is only in progress.
     pub(super) root: Option<ProblemId>,
-    /// The root cause, if it is a fault that a step injected.
-    pub(super) fault: Option<FactId>,
+    /// The injected faults among the root causes. A lost quorum has one for each member.
+    pub(super) faults: Vec<FactId>,
     /// The time of the latest fact that brought this state about.
     pub(super) onset: Option<SimTime>,
     pub(super) chain_start: Option<FactId>,
@@ -141,12 +141,16 @@ impl Reason {
         };
         let above_pod = finding.path().take_while(|part| !std::ptr::eq(*part, symptom(&finding)));
         let service = above_pod.into_iter().find(has_no_endpoints).map(|part| part.text.clone());
-        let cause = finding.root().and_then(|root| root.cause);
+        let members =
+            finding.path().filter(|part| lacks_quorum(part)).flat_map(|part| &part.reasons);
+        let causes = finding.root().into_iter().chain(members).filter_map(|root| root.cause);
+        let faults =
+            causes.filter(|id| matches!(explainer.note(*id), Some(Note::Fault { .. }))).collect();
         Reason {
             key: explainer.reason_key(&finding),
             at: explainer.now,
             root: finding.root().map(|root| explainer.problem_id(root)),
-            fault: cause.filter(|id| matches!(explainer.note(*id), Some(Note::Fault { .. }))),
+            faults,
             onset: explainer.onset(&finding),
             chain_start: explainer.chain_start(&Subject::Cluster, std::slice::from_ref(&finding)),
             pod: pod.map(workload),
@@ -188,9 +192,10 @@ impl Explainer<'_> {
         if matches!(root.condition, Condition::ComponentUnauthorized(_)) {
             return ReasonKey::Root(self.problem_id(root), String::new());
         }
-        // A pod in a crash loop alternates between several states, which have one root cause.
-        let is_on_node = object_of_kind(root, Kind::Node).is_some();
-        let parts = [Some(root), is_on_node.then_some(symptom), obstacle(symptom)];
+        // A pod in a crash loop alternates between several unready states, which have one root cause.
+        let is_distinct =
+            object_of_kind(root, Kind::Node).is_some() || pod.is_some_and(Pod::is_ready);
+        let parts = [Some(root), is_distinct.then_some(symptom), obstacle(symptom)];
         let words: String = parts.into_iter().flatten().map(|part| wording(&part.text)).collect();
         ReasonKey::Root(self.problem_id(root), words)
     }

@@ -166,9 +166,7 @@ impl<'a> ProblemRecorder<'a> {
             (has_news, self.urgency) = (true, self.urgency.max(1 + u64::from(is_urgent)));
             self.has_waiting_pod |= matches!(note, Some(Note::Waits { .. }));
             self.steps.extend(is_step.then(|| explainer.time_of(id)));
-            if matches!(self.target, Target::Subject(Subject::Cluster)) {
-                self.refused_commands.extend(refused_command(explainer, id));
-            }
+            self.refused_commands.extend(refused_command(explainer, id, &self.target));
         }
         self.next_fact = explainer.end();
         if has_news {
@@ -267,9 +265,17 @@ impl<'a> ProblemRecorder<'a> {
     }
 }
 
-/// A command that failed, from its start to its answer.
-fn refused_command(explainer: &Explainer<'_>, id: FactId) -> Option<Episode> {
-    let reason = Arc::new(Reason::new(explainer, explainer.failed_command(id)?));
+/// A command that failed, from its start to its answer, if the target is the cluster or the command's object.
+fn refused_command(explainer: &Explainer<'_>, id: FactId, target: &Target<'_>) -> Option<Episode> {
+    let finding = explainer.failed_command(id)?;
+    let is_concerned = match (target.find(explainer.run)?, explainer.note(id)?) {
+        (Subject::Object(kind, key), Note::Kubectl { command, .. }) => {
+            let words: Vec<&str> = command.split([' ', '/']).collect();
+            words.windows(2).any(|pair| pair[0].parse().ok() == Some(kind) && key.name == pair[1])
+        }
+        (subject, _) => subject == Subject::Cluster,
+    };
+    let reason = Arc::new(Reason::new(explainer, is_concerned.then_some(finding)?));
     let start = explainer.latest_note(id, |note| {
         matches!((note, explainer.note(id)),
             (Note::Kubectl { command, outcome: None }, Some(Note::Kubectl { command: failed, .. })) if command == failed)

@@ -112,7 +112,9 @@ impl States {
         }
         let impact = if is_problem { Impact::of(&finding) } else { Impact::Degraded };
         let reason = Arc::new(Reason::new(explainer, finding));
-        if !is_problem && !reason.is_about_pod_or_node() {
+        let awaits_leader =
+            reason.finding.object.is_none() && Impact::of(&reason.finding) == Impact::Outage;
+        if !is_problem && !awaits_leader && !reason.is_about_pod_or_node() {
             return false;
         }
         let since = self.boundary(explainer, &reason.finding, reason.onset);
@@ -188,7 +190,7 @@ fn is_routine(episode: &Episode) -> bool {
     let length = Span::nanos(problems().map(|(_, weight)| weight).sum());
     let is_unscheduled =
         |finding: &Finding| finding.path().any(|part| part.condition == Condition::PodUnscheduled);
-    let has_fault = problems().any(|(reason, _)| reason.fault.is_some());
+    let has_fault = problems().any(|(reason, _)| !reason.faults.is_empty());
     let is_normal = length < MIN_LENGTH
         || episode.since() + length <= SimTime::ZERO + ROUTINE_WAIT
         || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_unscheduled(&reason.finding));
