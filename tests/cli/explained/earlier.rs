@@ -135,13 +135,13 @@ fn phases_name_the_quorum_the_back_off_and_the_repair() {
 
 #[test]
 fn time_between_two_outages_belongs_to_no_phase() {
-    let steps = r#"steps: [(at: "60s", do: memory_leak(of: "deployment/shop", by: "400Mi", over: "60s"))],"#;
+    let steps = r#"steps: [(at: "60s", do: memory_leak(of: "deployment/shop", by: "600Mi", over: "60s"))],"#;
     let container = "resources: {limits: {memory: 256Mi}}, readinessProbe: {httpGet: {path: /, port: 80}, initialDelaySeconds: 3}";
     let dir = scenario("gap", &shop(container, ""), &[BUYERS, steps].concat());
     let document: Value = serde_json::from_str(&explain(&dir, &["buyers", "--json"])).unwrap();
     let problems = document["earlier"].as_array().unwrap().iter();
     let phases: Vec<&Value> = problems.flat_map(|one| one["phases"].as_array().unwrap()).collect();
-    assert!(!phases.is_empty(), "{document}");
+    assert!(phases.len() >= 2, "{document}");
     // The client sends five requests a second, and loses all of them while its only pod is down.
     for phase in phases {
         let nanos = phase["until_ns"].as_u64().unwrap() - phase["since_ns"].as_u64().unwrap();
