@@ -69,7 +69,7 @@ fn tone_of(row: &ElectionRow) -> StatusColor {
 
 fn draw_time(canvas: &mut SvgCanvas, row: &ElectionRow, y: i32) {
     let time = format_timestamp(canvas.lang, row.at);
-    let class = if row.is_current { "s" } else { "q" };
+    let class = if row.is_current { "" } else { "q" };
     canvas.draw_text(class, (canvas.page.x, y), TIME_WIDTH - 4, time.trim_end_matches(" s"));
 }
 

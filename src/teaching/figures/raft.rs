@@ -69,7 +69,15 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         draw_member(canvas, &election, member, index, *centre, is_slow);
     }
     if is_raft {
-        draw_messages(canvas, &figure_models::raft_messages(cx, spec.message_lifetime()), centres);
+        let mut messages = figure_models::raft_messages(cx, spec.message_lifetime());
+        // A message from before a fault would seem to cross a cut link, or to come from a dead member.
+        messages.retain(|(_, message)| {
+            let is_down =
+                election.seats.get(message.from).is_some_and(|from| from.standing.is_down());
+            message.lost
+                || !is_down && !figure_models::is_partitioned(cx, [message.from, message.to])
+        });
+        draw_messages(canvas, &messages, centres);
         add_leader_toggles(canvas, &election);
     }
     let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);

@@ -111,7 +111,7 @@ fn playback_stops_on_the_finished_diagram_of_every_election() {
 fn stale_candidate_is_refused_and_the_isolated_leader_erases_its_write_with_any_seed() {
     let cases = [
         ("stale-candidate", "63s", "etcd-1, whose"),
-        ("isolated-leader", "92s", "(never committed)"),
+        ("isolated-leader", "90300ms", "(never committed)"),
     ];
     for seed in 1..=size::cases(4, 20) {
         for (name, at, part) in cases {
