@@ -160,11 +160,15 @@ async function readChapter(page) {
     await page.locator("#shell:not(.running)").waitFor();
     blocks++;
   }
-  assert.equal(blocks, await page.locator(".komutlar").count(), "every block of commands was offered");
+  const later = await page.locator(".alistirma ~ .komutlar").count();
+  assert.equal(blocks, await page.locator(".komutlar").count() - later, "every block of commands before the exercise was offered");
 }
 
 /** Returns a link to a changed scene. @param {Tab} page */
 async function reloadAndShare(page) {
+  // The scene below the exercise has no Kubernetes, so return to the commands above it.
+  await page.locator(".komutlar:has(~ [id^=alistirma-01-a])").last().evaluate((block) => block.scrollIntoView());
+  await page.locator(".komutlar.shown").waitFor();
   await setSheet(page, true);
   await enter(page, "kubectl create cm mine --from-literal 'a=<img src=x>'");
   await prints(page, "configmap/mine created");
@@ -190,7 +194,7 @@ async function reloadAndShare(page) {
 
 /** @param {Tab} page */
 async function solveExercise(page) {
-  await next(page, /01-a/);
+  await page.click("[id^=alistirma-01-a] a.button");
   await shows(page, "#task", "bilet.yaml");
   // The task is shown ahead of the engine, when there can be no verdict yet.
   await page.locator("#task > .actions button").first().waitFor();
@@ -220,13 +224,18 @@ async function solveExercise(page) {
   await next(page);
   await page.locator("#verdict .success").waitFor();
   await page.keyboard.press("Enter");
+  // The story of the shop stands between the first exercise and the second.
+  await page.waitForURL(/01-orkestra-sefi\.html#after-01-a/);
+  await page.locator("#an-before-kubernetes-29m .watch").waitFor();
+  await checkOnScreen(page, "#an-before-kubernetes-29m");
+  await page.click("[id^=alistirma-01-b] a.button");
   const option = page.locator(".questions [type=radio]").last();
   await option.check();
   await page.reload();
   await page.locator("#task > .actions button").first().waitFor();
   assert.ok(await option.isChecked(), "an answer that was not yet checked survives a reload");
   await checkSizes(page);
-  await page.evaluate(() => history.go(-2));
+  await page.evaluate(() => history.go(-3));
   await shows(page, ".alistirma .badge", "✓");
 }
 
