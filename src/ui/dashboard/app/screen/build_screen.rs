@@ -25,7 +25,7 @@ use crate::ui_texts::dashboard::views;
 
 use super::screen_frame::build_timeline_strip;
 use crate::dashboard::app::App;
-use crate::dashboard::app::menus::prompt_overlay::PromptOverlay;
+use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
 use replayed_pages::has_cause_chain;
 
@@ -130,6 +130,8 @@ impl App {
     fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
         let empty = DashboardText::NothingFits
             .fill(self.ui.display.lang, &[("word", overlay.typed.as_str())]);
+        // The go-to line takes any time, so a text that matches no bookmark is not wrong.
+        let empty = if overlay.kind == PromptKind::Goto { String::new() } else { empty };
         let (page, selection) = overlay.build_page_and_selection(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         OverlayView {
