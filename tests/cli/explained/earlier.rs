@@ -124,6 +124,11 @@ fn phases_name_the_quorum_the_back_off_and_the_repair() {
         (&["quorum-loss"][..], "etcd-1 is down, etcd-2 is down", "reached, because etcd-1 is down"),
         (&["quorum-loss", "deployment/frontend"], "the command failed", "whatever the load"),
         (&["scheduler-stopped", "scheduler"], "6–61 s", "Earlier problems: 6–45 s"),
+        (
+            &["stale-candidate", "--seed", "5"],
+            "the first campaign failed: ",
+            "cause: at 61 s: healed",
+        ),
         (&["pod-life", "pod/cokuyor"], "containerBackOffPeriod", "is starting"),
         (&["rolling-update", "deployment/frontend"], "before it ended, at 420 s", "Why?"),
         (&["missing-config", "pod/firin", "--at", "64s"], "became available", "cannot start"),

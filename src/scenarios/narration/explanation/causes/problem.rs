@@ -356,6 +356,10 @@ impl Problem {
             }
             Symptom::Diagnosis(subject, condition) => {
                 let is_same = |other: &Condition| match condition {
+                    // Without a quorum there is no leader either, so a step that restores one is no cause.
+                    Some(condition) if *condition == discriminant(&Condition::NoEtcdLeader) => {
+                        matches!(other, Condition::NoEtcdLeader | Condition::NoQuorum { .. })
+                    }
                     Some(condition) => discriminant(other) == *condition,
                     None => *other > Condition::EtcdUnreachable,
                 };

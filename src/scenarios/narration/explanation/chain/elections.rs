@@ -13,10 +13,16 @@ use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, Vo
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::group_of_lease;
-use super::{Args, Explainer, Step};
+use super::{Args, Explainer, Step, Wait};
 
 /// An election's chain lists at most this many kinds of refusal.
 const MAX_REFUSALS: usize = 6;
+
+crate::simulation_texts::texts! {
+    enum RetryText {
+        FailedCampaign { tr: "{text}; ilk deneme sonuçsuz kaldı: {refusal}", en: "{text}; the first campaign failed: {refusal}" },
+    }
+}
 
 fn member_name(id: u64) -> String {
     format!("etcd-{}", member_number(id))
@@ -62,35 +68,16 @@ impl Explainer<'_> {
         // Ignore a recovery at the same time as the fault, because the election did not have to wait for it.
         let is_later = |id: FactId| fault.is_none_or(|at| self.time_of(id) > self.time_of(at));
         let cause = recovery.filter(|id| *id > previous && is_later(*id)).max(fault);
-        let wait = cause.map(|cause| self.election_wait(self.time_of(cause)).ended(fact.at));
+        let wait = cause.map(|cause| self.finished_election_wait(self.time_of(cause), fact.at));
         if role != RaftRole::Leader {
             return Some(Step::to(cause?).after(wait));
         }
         let since = self.time_of(fault.or(cause).map_or(previous, |start| start.max(previous)));
-        let granted = self
-            .votes_between(self.time_of(previous), fact.at)
-            .map(|record| &record.note)
-            .filter(|vote| {
-                (vote.candidate.0, vote.term, vote.kind, vote.refusal)
-                    == (member, term, VoteKind::Vote, None)
-            });
-        let (mut voters, mut is_transfer) = (BTreeSet::from([member_name(member)]), false);
-        for vote in granted {
-            voters.insert(member_name(vote.voter.0));
-            is_transfer |= vote.is_transfer;
-        }
-        let args: Args<'_> = &[
-            ("process", &member_name(member)),
-            ("term", &term),
-            ("votes", &voters.len()),
-            ("voters", &Vec::from_iter(voters.iter().map(String::as_str)).join(", ")),
-            ("all", &self.voters().len().max(voters.len())),
-        ];
+        let (votes, transfer) =
+            self.describe_votes((member, term), self.time_of(previous), fact.at);
         let recorded =
             || self.graph_step(id).cause.filter(|cause| self.is_direct_cause(*cause, id));
-        let votes = self.text(ChainText::Votes, args);
-        let mut step = if is_transfer {
-            let transfer = self.text(ChainText::Transfer, args);
+        let mut step = if let Some(transfer) = transfer {
             Step::to(recorded().or(cause))
                 .reason(fact.at, votes, None)
                 .reason(fact.at, transfer, None)
@@ -106,6 +93,56 @@ impl Explainer<'_> {
         };
         step.remarks = self.refusals(since, fact.at);
         Some(step)
+    }
+
+    /// Names the voters of a member that won a term at `to`, and says if the previous leader transferred to it.
+    fn describe_votes(
+        &self,
+        (member, term): (u64, u64),
+        from: SimTime,
+        to: SimTime,
+    ) -> (String, Option<String>) {
+        let granted = self.votes_between(from, to).map(|record| &record.note).filter(|vote| {
+            (vote.candidate.0, vote.term, vote.kind, vote.refusal)
+                == (member, term, VoteKind::Vote, None)
+        });
+        let (mut voters, mut is_transfer) = (BTreeSet::from([member_name(member)]), false);
+        for vote in granted {
+            voters.insert(member_name(vote.voter.0));
+            is_transfer |= vote.is_transfer;
+        }
+        let args: Args<'_> = &[
+            ("process", &member_name(member)),
+            ("term", &term),
+            ("votes", &voters.len()),
+            ("voters", &Vec::from_iter(voters.iter().map(String::as_str)).join(", ")),
+            ("all", &self.voters().len().max(voters.len())),
+        ];
+        (
+            self.text(ChainText::Votes, args),
+            is_transfer.then(|| self.text(ChainText::Transfer, args)),
+        )
+    }
+
+    /// The wait for an election. One that outlasts the longest timeout also names its first refused vote.
+    fn finished_election_wait(&self, since: SimTime, until: SimTime) -> Wait {
+        let mut wait = self.election_wait(since).ended(until);
+        wait.reason = self.with_first_refusal(&wait.reason, since, until);
+        wait
+    }
+
+    /// Adds the first refused vote of a period to a sentence about the election timeout, if that timeout
+    /// alone is too short to explain the period.
+    pub(crate) fn with_first_refusal(&self, text: &str, since: SimTime, until: SimTime) -> String {
+        let is_long =
+            until.since(since) > self.duration_setting("etcd.election-timeout").saturating_mul(2);
+        let votes = self.votes_between(since, until).filter(|_| is_long);
+        match votes.filter_map(|record| self.refusal(&record.note)).last() {
+            Some(refusal) => {
+                self.text(RetryText::FailedCampaign, &[("text", &text), ("refusal", &refusal)])
+            }
+            None => text.to_owned(),
+        }
     }
 
     /// The decisions about votes in a period, latest first.

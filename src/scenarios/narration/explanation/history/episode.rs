@@ -6,7 +6,7 @@ use crate::api::Str;
 use crate::client_names::client_name;
 use crate::explanation::explainer::{Explainer, grouped, name};
 use crate::explanation::{Condition, Explanation, Finding, Link, Problem, Subject};
-use crate::explanation::{flatten, top_level_owner};
+use crate::explanation::{WaitKind, flatten, top_level_owner};
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
 use crate::wire::{FaultEffect, Note};
@@ -100,6 +100,10 @@ impl RecordedPhase {
         let groups = self.groups();
         let describe = |reasons: &[WeightedReason]| explainer.describe_reasons(reasons, summary);
         let mut text = groups.first().map(|(_, reasons)| describe(reasons)).unwrap_or_default();
+        let key = groups.first().and_then(|(_, reasons)| Some(&reasons.first()?.0.key));
+        if matches!(key, Some(ReasonKey::Wait(WaitKind::ElectionTimeout, _))) {
+            text = explainer.with_first_refusal(&text, self.since, self.until);
+        }
         if let Some((count, others)) =
             groups.get(1).filter(|(count, _)| is_loss && count * 5 >= self.weight())
         {
