@@ -174,12 +174,16 @@ fn main() {
     // Measure this in the map view, which reads every node for each frame.
     let step = time_key_press(&mut app, KeyPress::letter('.'));
     println!("one step on                {step:>8.2} ms");
+    print_key_times_during_playback(&mut app);
+}
+
+fn print_key_times_during_playback(app: &mut App) {
     for (faster, speed) in [("", 5), ("+", 10), ("+", 30), ("+", 60)] {
         for press in parse_key_sequence(faster) {
             app.press(press);
         }
         app.press(KeyPress::letter(' '));
-        let waits = (0..200).map(|_| time_key_press_during_playback(&mut app)).collect();
+        let waits = (0..200).map(|_| time_key_press_during_playback(app)).collect();
         app.press(KeyPress::letter(' '));
         print_percentiles(&format!("a key, playing {speed}×"), waits);
     }

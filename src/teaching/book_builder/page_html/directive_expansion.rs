@@ -248,8 +248,8 @@ fn render_correction(id: &str, book: &BookSources) -> String {
     };
     let run = Some(&correction.scenario).filter(|name| !name.is_empty());
     // The workbench shows this run beside the correction.
-    let scene = run.map(|name| format!(" data-run=\"{}\"", escape(name))).unwrap_or_default();
-    let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\"{scene}>");
+    let attribute = run.map(|name| format!(" data-run=\"{}\"", escape(name))).unwrap_or_default();
+    let mut out = format!("\n\n{CORRECTION_START} id=\"{id}\"{attribute}>");
     for (head, text) in
         [(note_label, &correction.claim), (reason, &correction.natural), (truth, &correction.truth)]
     {

@@ -105,7 +105,7 @@ pub fn resolve_link(link: &str) -> Option<Replay> {
         "sekil" => ("figures", "from"),
         "cizim" => ("drawings", "at"),
         "an" => {
-            let mut passages = scenes_of(page).iter().filter(|scene| scene.from.is_none());
+            let mut passages = scenes_of(page).iter().filter(|watch| watch.from.is_none());
             return passages.find_map(|WatchStep { scenario, to, marks, .. }| {
                 let at = to.clone()?;
                 (passage_anchor(scenario, &at) == id).then(|| Replay {
@@ -125,7 +125,7 @@ pub fn resolve_link(link: &str) -> Option<Replay> {
     let spec = specs.find(|spec| field(spec, "id").as_deref() == Some(id))?;
     let scenario = field(spec, "run")?;
     let stage =
-        scenes_of(page).iter().find(|scene| scene.scenario == scenario && scene.from.is_some());
+        scenes_of(page).iter().find(|watch| watch.scenario == scenario && watch.from.is_some());
     let view = stage.and_then(|stage| stage.marks.view.clone());
     let at = field(spec, time).unwrap_or_default();
     Some(Replay { scenario, at, marks: SceneMarks { view, ..SceneMarks::default() } })
@@ -146,7 +146,7 @@ fn scenes_of(page: &str) -> &'static [WatchStep] {
         let lesson = load_lesson(page.trim_end_matches(".md"), Lang::Tr).and_then(Result::ok);
         let steps = lesson.into_iter().flat_map(|lesson| lesson.steps);
         steps
-            .filter_map(|step| if let LessonStep::Watch(scene) = step { Some(scene) } else { None })
+            .filter_map(|step| if let LessonStep::Watch(watch) = step { Some(watch) } else { None })
             .collect()
     })
 }

@@ -166,7 +166,8 @@ impl OpenScenario {
         let bookmark_of = |passage: &ChapterPassage| {
             let (alias, marks) = (self.scene_name(passage)?.to_owned(), &passage.marks);
             let after = marks.after.as_deref()?;
-            let mut bookmark = plan.bookmarks.iter().find(|own| own.is_called(after))?.clone();
+            let mut bookmark =
+                plan.bookmarks.iter().find(|bookmark| bookmark.is_called(after))?.clone();
             let marker = markers.iter().find(|marker| marker.is_called(after))?.clone();
             let frame =
                 self.scenes.frames.get(&(marker.at, marks.view.clone(), marks.shows.clone()));
@@ -201,8 +202,9 @@ impl OpenScenario {
         self.lesson.as_ref()?;
         let (scenes, marks) = (self.scenes_of_notes(to), self.marks());
         // A scene that borrows the name of a bookmark replaces that bookmark's pause.
-        let own = self.bookmarks_of_scenes(Lang::Tr);
-        let is_replaced = |mark: &TimeMarker| own.iter().any(|(_, own)| mark.is_called(&own.name));
+        let borrowed = self.bookmarks_of_scenes(Lang::Tr);
+        let is_replaced =
+            |mark: &TimeMarker| borrowed.iter().any(|(_, bookmark)| mark.is_called(&bookmark.name));
         let bookmarks =
             marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark && !is_replaced(mark));
         let bookmarks = bookmarks.map(|mark| mark.at);

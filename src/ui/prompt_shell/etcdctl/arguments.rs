@@ -121,12 +121,12 @@ impl Arguments {
                     .split_once('=')
                     .map_or((word.as_str(), None), |(flag, value)| (flag, Some(value))),
                 _ => {
-                    if let Some(letter) =
+                    if let Some(shorthand) =
                         word.strip_prefix('-').and_then(|rest| rest.chars().next())
                     {
                         return Err(error(
                             1,
-                            &format!("unknown shorthand flag: '{letter}' in {word}"),
+                            &format!("unknown shorthand flag: '{shorthand}' in {word}"),
                         ));
                     }
                     words.push(word.clone());

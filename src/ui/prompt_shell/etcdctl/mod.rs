@@ -70,7 +70,7 @@ impl RunningStep {
     fn read_log(&mut self, timeline: &Timeline) -> String {
         let (log, mut text) = (timeline.run().sim().world().etcdctl_log(), String::new());
         for (id, entry) in log.from(self.log_position.min(log.len())) {
-            let Some(index) = self.ids.iter().position(|own| own == id) else { continue };
+            let Some(index) = self.ids.iter().position(|other| other == id) else { continue };
             match &**entry {
                 EtcdctlOutput::Started => {}
                 EtcdctlOutput::Events(events) => {

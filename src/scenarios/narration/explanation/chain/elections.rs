@@ -277,10 +277,11 @@ impl Explainer<'_> {
         let delays = faults.iter().filter(|(slot, _)| {
             is_needed || leader == Some(*slot) || self.serves_process(*slot, fact.actor, id)
         });
-        let own = self.process_fault(&[fact.actor], id).max(delays.map(|(_, fault)| *fault).max());
+        let fault =
+            self.process_fault(&[fact.actor], id).max(delays.map(|(_, delay)| *delay).max());
         let mut servers = self.api_servers();
-        servers.retain(|server| own.is_none() || machine.slots.contains(server));
-        let (cause, deadline) = (own.max(self.process_fault(&servers, id)), self.span(deadline));
+        servers.retain(|server| fault.is_none() || machine.slots.contains(server));
+        let (cause, deadline) = (fault.max(self.process_fault(&servers, id)), self.span(deadline));
         let text = self.text(ChainText::RenewDeadline, &[("value", &deadline)]);
         Some(Step::to(cause).reason(fact.at, text, None))
     }

@@ -390,11 +390,11 @@ impl Explainer<'_> {
             peers.into_iter().filter_map(|peer| Some(self.process_problem(peer)?.text)).collect();
         let (mut others, mut related): (Vec<_>, Vec<_>) =
             related.into_iter().partition(|finding| faults.contains(&finding.text));
-        let own = self.process_problem(slot);
-        others.retain(|other| own.as_ref().is_none_or(|own| own.text != other.text));
+        let problem = self.process_problem(slot);
+        others.retain(|other| problem.as_ref().is_none_or(|problem| problem.text != other.text));
         related.extend(
             others.into_iter().map(|other| other.at_level(FindingLevel::Remark).caused_by(None)),
         );
-        own.into_iter().chain(related).chain(self.stale_copy(slot)).collect()
+        problem.into_iter().chain(related).chain(self.stale_copy(slot)).collect()
     }
 }

@@ -14,10 +14,12 @@ impl OpenScenario {
     /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
     pub(in crate::app) fn later_scripted_faults(&self) -> impl Iterator<Item = &PlannedStep> {
         let mut actions = self.timeline().actions().iter().filter(|_| !self.is_unsolved);
-        let own = actions.find(|(_, action)| is_fault(action.action.word())).map(|(at, _)| at);
+        let first_fault =
+            actions.find(|(_, action)| is_fault(action.action.word())).map(|(at, _)| at);
         let steps = self.timeline().run().plan().steps.iter();
         steps.filter(move |step| {
-            own.is_some_and(|own| own < step.at) && is_fault(step.action.value.word())
+            first_fault.is_some_and(|first_fault| first_fault < step.at)
+                && is_fault(step.action.value.word())
         })
     }
 }

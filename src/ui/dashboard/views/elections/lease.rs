@@ -81,7 +81,7 @@ fn describe_lease(cx: &ViewContext<'_>, election: &Election<'_>) -> Option<Strin
     let spec = &Lease::of(object)?.spec;
     let (directory, machine) = (&cx.seen.directory, spec.holder_identity.split('_').next()?);
     let is_holder =
-        |slot: &&Slot| directory.machine_of(**slot).is_some_and(|own| own.name == machine);
+        |slot: &&Slot| directory.machine_of(**slot).is_some_and(|host| host.name == machine);
     let holder = election.slots.iter().find(is_holder).map(|slot| directory.name(*slot));
     let holder = holder.as_deref().unwrap_or(machine);
     let count = spec.lease_transitions.to_string();
