@@ -133,9 +133,7 @@ impl<'s> ContainerFs<'s> {
         let mounts = &self.container.volume_mounts;
         mounts.iter().zip(0_usize..).find_map(|(mount, number)| {
             let path = mount.mount_path.trim_end_matches('/');
-            let is_file = self.program_or_mirror().files.iter().any(|file| file == path)
-                || contains_word("/etc/group /etc/passwd", path) && self.has_known_contents();
-            (is_file && mount.sub_path.is_empty()).then_some(())?;
+            (mount.sub_path.is_empty() && self.is_image_file(path)).then_some(())?;
             let is_hidden =
                 mounts.iter().filter(|other| is_within_dir(path, &other.mount_path)).count() > 1;
             let is_directory = self.volume_source_field(mount, "hostPath/path").is_none()

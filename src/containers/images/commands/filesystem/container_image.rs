@@ -17,7 +17,7 @@ use crate::reference::{contains_word, parse_tag_version, tag};
 use crate::rules::default_user;
 use crate::servers::{ServerProcess, document_root};
 
-use super::container_filesystem::{ContainerFs, ROOT_DIRS};
+use super::container_filesystem::ContainerFs;
 use super::image_contents::is_named_like_utility;
 use crate::commands::command_duration_models::wrapper;
 use crate::commands::contacted_hosts::is_client;
@@ -29,11 +29,6 @@ use crate::commands::{ProgramHistory, ServiceLinks};
 
 /// Source: containerd/containerd:pkg/oci/spec.go `defaultUnixEnv`.
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-/// Source: buildroot/buildroot:system/skeleton/etc/passwd, which docker-library/busybox copies.
-const BUSYBOX_USERS: &str = "root:x:0:0:root:/root:/bin/sh\ndaemon:x:1:1:daemon:/usr/sbin:/bin/false\n\
-    bin:x:2:2:bin:/bin:/bin/false\nsys:x:3:3:sys:/dev:/bin/false\nsync:x:4:100:sync:/bin:/bin/sync\n\
-    mail:x:8:8:mail:/var/spool/mail:/bin/false\nwww-data:x:33:33:www-data:/var/www:/bin/false\n\
-    operator:x:37:37:Operator:/var:/bin/false\nnobody:x:65534:65534:nobody:/home:/bin/false\n";
 /// Simplified: every user that an image specifies by name has this UID.
 const NAMED_USER_ID: u32 = 1000;
 
@@ -366,85 +361,9 @@ impl<'p> ContainerImage<'p> {
         Launch { spawn: Spawn { argv, env, cwd, stdin }, unknown_variables, has_image_variables }
     }
 
-    /// Builds the root file system as it is when the container starts. If the image is unknown, its file
-    /// permissions are unknown too, so every user is given write access.
+    /// Builds the root file system as it is when the container starts.
     pub fn root_volume(&self, mtime: i64) -> Volume {
-        let image = self.fs.image_contents();
-        let inode = |content, mode| Inode { mtime, ..Inode::new(content, mode) };
-        let directory = |path: &str| {
-            let is_empty = self.fs.has_known_contents()
-                && contains_word("/ boot media mnt srv tmp", path)
-                || self.fs.has_no_variables() && contains_word("home opt root", path);
-            let mode = match path {
-                "tmp" | "var/tmp" => 0o1777,
-                _ if image.is_none() => 0o777,
-                "root" => 0o700,
-                _ => 0o755,
-            };
-            let is_empty = is_empty || path.ends_with("tmp");
-            inode(if is_empty { Content::Directory } else { Content::ImageDirectory }, mode)
-        };
-        let mut root = Volume::new(directory("/"));
-        let is_busybox = image.is_some_and(|image| image.base == BaseImage::Busybox);
-        let standard = if is_busybox {
-            "bin dev etc home lib lib64 proc root sys tmp usr var"
-        } else {
-            ROOT_DIRS
-        };
-        for path in standard.split(' ').chain(["usr/bin", "var/tmp"]) {
-            root.insert(path, directory(path));
-        }
-        for path in image.into_iter().flat_map(|image| &image.top_level) {
-            let content =
-                if path.ends_with(".sh") { Content::ImageFile } else { Content::ImageDirectory };
-            root.insert(path, inode(content, 0o777));
-        }
-        if is_busybox {
-            root.insert("etc", inode(Content::Directory, 0o755));
-            root.insert("var", inode(Content::Directory, 0o755));
-            for path in ["etc/network", "var/spool", "var/www"] {
-                root.insert(path, directory(path));
-            }
-            root.insert("etc/passwd", Inode { mtime, ..Inode::file(BUSYBOX_USERS.as_bytes()) });
-            for name in ["group", "localtime", "mtab", "nsswitch.conf", "shadow"] {
-                root.insert(&format!("etc/{name}"), inode(Content::ImageFile, 0o644));
-            }
-        } else {
-            for path in ["usr/local", "usr/local/bin", "usr/share", "var/lib", "var/log"] {
-                root.insert(path, directory(path));
-            }
-        }
-        if self.fs.is_nginx() {
-            image_files::add_to(&mut root, &self.container().image, mtime);
-        }
-        if let Some(path) = self.fs.working_dir().filter(|path| root.get(path).is_err()) {
-            let is_new = self.fs.has_file(&path) == Some(false);
-            root.insert(&path, if is_new { directory("/") } else { directory(&path) });
-        }
-        if let Some((path, index)) = document_root(self.fs.catalog, &self.container().image) {
-            root.insert(path, directory(path));
-            self.add_pages(&mut root, path, index, mtime);
-        }
-        root
-    }
-
-    /// Populates a web server's document root. If the catalogue lists the image's pages, the directory
-    /// contains only those files.
-    fn add_pages(&self, root: &mut Volume, path: &str, index: Option<&str>, mtime: i64) {
-        let mut insert =
-            |name: &str, inode| root.insert(&format!("{path}{name}"), Inode { mtime, ..inode });
-        let pages = self.fs.program_or_mirror().pages.as_ref();
-        if let Some(pages) = pages.filter(|pages| {
-            self.fs.has_known_contents() && pages.versions.matches_image(&self.container().image)
-        }) {
-            insert("", Inode::new(Content::Directory, 0o755));
-            for name in pages.paths.iter().filter(|name| name.contains('.')) {
-                insert(name, Inode::new(Content::ImageFile, 0o644));
-            }
-        }
-        if let Some(index) = index {
-            insert("/index.html", Inode::file(index.as_bytes()));
-        }
+        self.fs.root_volume(mtime)
     }
 
     /// The log lines that a known server prints when it starts successfully.
