@@ -185,7 +185,7 @@ impl Shell {
         offset: usize,
     ) -> Result<(), Stop> {
         let line = parse_line(&text[offset..], self.scope.syntax, false)
-            .map_err(|reason| self.syntax_error(cx, &reason))?;
+            .map_err(|reason| self.syntax_error(cx, &text[offset..], &reason))?;
         let (node, rest, end) = (line.node, line.rest, text.len() - line.rest.len());
         line.extension.into_iter().for_each(|extension| self.assume_extension(cx, extension));
         cx.charge(4 * (end - offset));
@@ -204,13 +204,18 @@ impl Shell {
         }
     }
 
-    fn syntax_error(&self, cx: &Context, reason: &SyntaxError) -> Stop {
+    fn syntax_error(&self, cx: &Context, text: &str, reason: &SyntaxError) -> Stop {
         // Bash has syntax that this parser lacks, such as `select` and `@(a|b)`, so the script may be valid.
         let may_be_bash = self.scope.is_bash() && !cx.current().is_interactive;
         if *reason == SyntaxError::TooDeep
             || may_be_bash && matches!(reason, SyntaxError::Unexpected(_) | SyntaxError::Invalid(_))
         {
             return cx.unsupported(format!("({reason})"));
+        }
+        if text.contains("\r\n")
+            && parse_line(&text.replace("\r\n", "\n"), self.scope.syntax, false).is_ok()
+        {
+            return error(format!("{reason}\n{}", crate::CRLF_NOTICE));
         }
         error(reason.to_string())
     }
@@ -250,7 +255,7 @@ impl Shell {
         };
         self.push(Frame::Lines(LineReader::default()));
         let parsed = parse_line(&text, self.scope.syntax, line.ends_with('\n'))
-            .map_err(|reason| self.syntax_error(cx, &reason))?;
+            .map_err(|reason| self.syntax_error(cx, &text, &reason))?;
         self.run_line(cx, parsed.node);
         Ok(Step::Continue)
     }

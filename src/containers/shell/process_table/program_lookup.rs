@@ -140,7 +140,9 @@ impl Context<'_> {
         // With Windows line endings, the carriage return becomes part of the interpreter's name, so the
         // interpreter is not found.
         if interpreter.is_some_and(|line| line.ends_with('\r') && !line.contains(" -")) {
-            return self.fail_to_start(name, FileError::NotFound);
+            let outcome = self.fail_to_start(name, FileError::NotFound);
+            self.eprint(format!("{} in {name}\n", crate::CRLF_NOTICE));
+            return outcome;
         }
         let words = interpreter.unwrap_or("sh").split([' ', '\t']).filter(|word| !word.is_empty());
         let argv: Vec<String> =

@@ -1,5 +1,7 @@
 //! Diagnoses why a container terminated.
 
+use prova_shell::CRLF_NOTICE;
+
 use crate::api::pod::ContainerStateTerminated;
 use crate::api::{Container, Kind, ObjectKey, Pod, well_known_constants as names};
 use crate::images::commands::{
@@ -8,7 +10,7 @@ use crate::images::commands::{
 use crate::images::crash::{CrashKind, CrashReason};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, is_system_pod};
-use crate::runtime::{ContainerRun, FileContent};
+use crate::runtime::{ContainerRun, LogCursor};
 use crate::simulation_texts::LocalizedText;
 use crate::simulation_texts::diagnosis::ContainerDiagnosis;
 use crate::wire::{FaultEffect, Note};
@@ -20,6 +22,17 @@ use super::{Args, Explainer, Finding, FindingLevel};
 
 /// The programs that read commands from their standard input if they get no arguments.
 const PROMPTS: [&str; 8] = ["ash", "bash", "dash", "node", "python", "python3", "sh", "zsh"];
+
+/// Whether a log line is an error about a word that ends with a carriage return. A line that a script merely
+/// prints has the character at its end, and does not begin with the name of a shell.
+fn rejects_carriage_return(line: &str) -> bool {
+    line.split_once(": ").is_some_and(|(program, message)| {
+        let name = program.rsplit('/').next().unwrap_or(program);
+        let is_shell = PROMPTS.contains(&name) && name.ends_with("sh") || name.ends_with(".sh");
+        is_shell && message.contains('\r')
+            || ["\r'", "\r\"", "\r:"].iter().any(|end| message.contains(end))
+    })
+}
 
 impl Explainer<'_> {
     /// How long a container ran. Its timestamps have a resolution of one second, so zero means less than that.
@@ -79,7 +92,7 @@ impl Explainer<'_> {
             let reason =
                 crash.filter(|reason| reason.kind != CrashKind::InvalidConfiguration).map(recorded);
             let inferred = || {
-                self.windows_line_ends(id)
+                self.windows_line_ends(id, started)
                     .or_else(|| self.mount_problem(id, &line))
                     .or_else(|| Some(self.failed_lookup(id, started)?.1))
                     .or_else(|| self.failed_dependency(pod, started))
@@ -201,23 +214,23 @@ impl Explainer<'_> {
         })
     }
 
-    /// Reports that the container's script has Windows (CRLF) line endings.
-    fn windows_line_ends(&self, (pod, container): PodContainer<'_>) -> Option<Finding> {
-        let (runtime, run) = self
-            .run
-            .sim()
-            .world()
-            .runtime(&pod.spec.node_name)
-            .zip(self.runs((pod, container)).pop())?;
-        let mut words = container.command.iter().chain(&container.args);
-        let has_crlf = |path: &&str| {
-            let content = path.starts_with('/').then(|| runtime.read_file(self.now, run.id, path));
-            let is_script = |bytes: &[u8]| bytes.starts_with(b"#!") || path.ends_with(".sh");
-            matches!(content, Some(FileContent::Bytes(bytes)) if is_script(&bytes) && bytes.windows(2).any(|pair| pair == b"\r\n"))
+    /// Reports that the error with which the container's log ends was caused by a carriage return.
+    fn windows_line_ends(&self, id: PodContainer<'_>, started: SimTime) -> Option<Finding> {
+        let (pod, container) = id;
+        let runtime = self.run.sim().world().runtime(&pod.spec.node_name)?;
+        let run = self.run_since(id, started)?;
+        let log = runtime.read_log(self.now, run.id, &mut LogCursor::default())?;
+        let line = String::from_utf8_lossy(&log.last()?.1).into_owned();
+        let notice = line.strip_prefix(CRLF_NOTICE);
+        (notice.is_some() || rejects_carriage_return(&line)).then_some(())?;
+        let is_mounted = |word: &&str| {
+            let mut mounts = container.volume_mounts.iter();
+            !word.contains(char::is_whitespace)
+                && mounts.any(|mount| word.starts_with(mount.mount_path.as_str()))
         };
-        let inline = words.clone().any(|word| word.contains("\r\n")).then_some("(command)");
-        let script = inline
-            .or_else(|| words.find_map(|word| word.split_whitespace().take(8).find(has_crlf)))?;
+        let mut words = container.command.iter().chain(&container.args).map(|word| word.as_str());
+        let named = notice.and_then(|rest| rest.trim_end().strip_prefix(" in "));
+        let script = named.or_else(|| words.find(is_mounted)).unwrap_or("(command)");
         Some(self.problem(ContainerDiagnosis::WindowsLineEnds, &[("script", &script)]))
     }
 
