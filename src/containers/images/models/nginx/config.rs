@@ -65,6 +65,8 @@ pub(super) struct Block {
     pub(super) locations: Vec<(Matcher, Block)>,
     /// The paths for which the block's effect is not simulated, each with the unsupported construct.
     pub(super) unknown_paths: Vec<(Regex, String)>,
+    /// The directives of which only the name is known. Nested blocks inherit them.
+    pub(super) other_directives: Vec<String>,
 }
 
 #[derive(Clone, Debug)]
@@ -171,7 +173,9 @@ impl NginxConfig {
             let mut result =
                 directives::check(directive, context, block.get(name).is_some(), &self.variables);
             if result.is_ok() {
-                if directives::is_assumed(name) {
+                let is_other = directives::is_other(name, context);
+                block.other_directives.extend(is_other.then(|| name.clone()));
+                if is_other || directives::is_assumed(name) {
                     self.assumed.get_or_insert_with(|| directive.location.0.to_string());
                 }
                 if contains_word("break if", name) {

@@ -6,6 +6,7 @@ use super::syntax::Directive;
 use crate::reference::contains_word;
 
 const TABLE: &str = include_str!("directives.txt");
+const OTHER_DIRECTIVES: &str = include_str!("other_directives.txt");
 /// The names of nginx's built-in variables. An entry that ends with `_` is a prefix, which matches any
 /// variable that starts with it.
 const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent connection connection_requests \
@@ -17,7 +18,8 @@ const VARIABLES: &str = "arg_ args binary_remote_addr body_bytes_sent bytes_sent
     request_uri scheme sent_http_ server_addr server_name server_port server_protocol ssl_cipher ssl_client_s_dn \
     ssl_client_verify ssl_protocol ssl_server_name ssl_session_id status time_iso8601 time_local upstream_addr \
     upstream_bytes_received upstream_cache_status upstream_connect_time upstream_cookie_ upstream_header_time \
-    upstream_http_ upstream_response_length upstream_response_time upstream_status uri";
+    upstream_http_ upstream_response_length upstream_response_time upstream_status uri \
+    ancient_browser invalid_referer modern_browser msie secure_link secure_link_expires slice_range uid_got uid_set";
 
 /// Why a directive is not accepted.
 pub(super) enum Rejection {
@@ -55,6 +57,13 @@ pub(super) fn is_assumed(name: &str) -> bool {
     let (_, last_part) = TABLE.split_once("is an assumption.").unwrap_or_default();
     let mut cells = last_part.lines().filter_map(|line| line.split_once(" :"));
     cells.any(|(names, _)| contains_word(names, name))
+}
+
+/// Whether nginx allows a directive in this context, although the table does not describe it.
+pub(super) fn is_other(name: &str, context: &str) -> bool {
+    let lines = OTHER_DIRECTIVES.lines().filter(|line| line.contains(name));
+    let mut rows = lines.filter_map(|line| line.split_once(" : "));
+    rows.any(|(contexts, names)| contains_word(contexts, context) && contains_word(names, name))
 }
 
 /// The variables that these directives define, such as `$name` in `set $name 1`.
@@ -236,6 +245,7 @@ pub(super) fn check(
     let named = || rows(name).filter(|row| contains_word(row.names, name));
     let message = match named().find(is_allowed) {
         None if named().next().is_some() => format!("\"{name}\" directive is not allowed here"),
+        None if block.is_none() && is_other(name, context) => return Ok(()),
         None if name.chars().all(|ch| matches!(ch, 'a'..='z' | '0'..='9' | '_')) => {
             return Err(Rejection::NotSimulated(name.clone()));
         }

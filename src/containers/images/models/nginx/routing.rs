@@ -12,6 +12,7 @@ use crate::servers::{HttpRequest, HttpResponse, Page, status_page, with_content_
 /// nginx answers 500 after this many internal redirects.
 const MAX_INTERNAL_REDIRECTS: usize = 10;
 const REDIRECTS: [u16; 5] = [301, 302, 303, 307, 308];
+const UPSTREAM_MODULES: [&str; 6] = ["fastcgi", "grpc", "memcached", "proxy", "scgi", "uwsgi"];
 /// The inherited directives whose effect on a request is not simulated.
 const NOT_SIMULATED: &str = "alias auth_basic auth_request dav_methods deny empty_gif fastcgi_pass grpc_pass \
     limit_conn limit_except limit_rate limit_req mirror scgi_pass ssi stub_status sub_filter uwsgi_pass";
@@ -334,6 +335,15 @@ impl<'a> Routing<'a> {
             block.unknown_paths.iter().find(|(paths, _)| paths.is_match(&self.path))
         {
             return Some(not_simulated(what));
+        }
+        // The directives of a module such as `fastcgi` concern only the requests that it passes on.
+        let applies = |name: &&String| {
+            let module = name.split('_').next().unwrap_or_default();
+            !UPSTREAM_MODULES.contains(&module) || block.get(&format!("{module}_pass")).is_some()
+        };
+        let mut others = self.blocks.iter().flat_map(|outer| &outer.other_directives);
+        if let Some(name) = others.find(applies) {
+            return Some(not_simulated(name));
         }
         let args = block.get("return")?;
         self.source.get_or_insert(StatusSource::Directive("return"));
