@@ -1,14 +1,11 @@
 //! The interpreters of Python, JavaScript, Perl, PHP and Ruby, whose scripts are not run.
 //!
 //! Invariant: a part of a script decides nothing. The exit code is known only if every statement is trivial:
-//! it prints literals, imports `os`, `sys` or `time`, or exits.
+//! it prints literals, imports `os`, `sys` or `time`, or exits. Such a script takes no time, like `echo`.
 
 use crate::kernel::Span;
 
 use super::command_duration_models::{Argument, CommandModel, contains_word};
-
-/// Simplified: every trivial script takes this long.
-const TRIVIAL_SCRIPT_TIME: Span = Span::secs(5);
 
 pub(super) struct Interpreter {
     names: &'static str,
@@ -132,7 +129,7 @@ impl Interpreter {
             [] => CommandModel::Done { duration: Span::ZERO, code: Some(0) },
             [Some(option), Some(script)] if contains_word(self.options, option) => {
                 self.trivial_exit_code(script).map_or(CommandModel::Unknown, |code| {
-                    CommandModel::Done { duration: TRIVIAL_SCRIPT_TIME, code: Some(code) }
+                    CommandModel::Done { duration: Span::ZERO, code: Some(code) }
                 })
             }
             [Some(file), ..] if !file.starts_with('-') => {

@@ -125,17 +125,19 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
 
 /// The caveats for a Job whose script, in a language such as Python, was assumed to succeed. The first makes
 /// every result inconclusive, because the Job expects failures. The second makes only a failure so, because
-/// a deadline or an expectation may depend on the assumed end.
+/// a deadline or an expectation may depend on the assumed end. Any other program whose duration is assumed
+/// gets the second caveat if the Job missed its deadline.
 fn script_caveats(
     run: &Run,
     workload: &WorkloadId,
     findings: &OrderedSet<&ProgramFinding>,
 ) -> (Option<Caveat>, Option<Caveat>) {
-    let interpreter = findings.iter().find_map(|finding| {
+    let programs = findings.iter().filter_map(|finding| {
         let ProgramFinding::Assumed(guess) = finding else { return None };
-        (guess.kind == GuessKind::Exit && is_interpreter(&guess.subject)).then_some(&guess.subject)
+        (guess.kind == GuessKind::Exit).then_some(&guess.subject)
     });
-    let Some(name) = interpreter.filter(|_| matches!(workload.0, Kind::Job | Kind::CronJob)) else {
+    let program = programs.min_by_key(|name| !is_interpreter(name));
+    let Some(name) = program.filter(|_| matches!(workload.0, Kind::Job | Kind::CronJob)) else {
         return (None, None);
     };
     let live = run.seen().and_then(|observation| observation.model.get(workload.0, &workload.1));
@@ -144,6 +146,11 @@ fn script_caveats(
     let spec = json.pointer("/spec/jobTemplate/spec").unwrap_or(&json["spec"]);
     let caveat =
         |field: &str| Caveat::about(workload, &format!("{field} ({name})"), CaveatKind::Fails);
+    if !is_interpreter(name) {
+        let mut conditions = json["status"]["conditions"].as_array().into_iter().flatten();
+        let is_late = conditions.any(|condition| condition["reason"] == "DeadlineExceeded");
+        return (None, is_late.then(|| caveat("spec.activeDeadlineSeconds")));
+    }
     let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
     let expects_failures = fields.find(|field| !spec[field].is_null());
     let has_deadline = [spec, &spec["template"]["spec"]]

@@ -91,7 +91,7 @@ fn only_a_wholly_trivial_script_has_a_known_exit_code() {
     for (command, code) in rows {
         let container = serde_json::json!({"image": "shop/tool", "command": command});
         let end = predict_container_behavior(container, "Never", &|_| Some(true)).end;
-        let expected = code.map_or(ProcessEnd::Unknown(Span::ZERO), |code| exits_after(5, code));
+        let expected = code.map_or(ProcessEnd::Unknown(Span::ZERO), |code| exits_after(0, code));
         assert_eq!(end, expected, "{command:?}");
     }
 }
