@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use super::{FAILED, INCONCLUSIVE, PASSED, dir_with_file, process_exit_code, prova, stdout_text};
 
 /// Runs `objects` in a scenario with the further `fields`, and compares its exit code and a part of its
-/// output.
+/// output. Returns the output.
 #[track_caller]
-fn assert_run(folder: &str, objects: &[Value], fields: &str, code: i32, part: &str) {
+fn assert_run(folder: &str, objects: &[Value], fields: &str, code: i32, part: &str) -> String {
     let objects: Vec<String> = objects.iter().map(Value::to_string).collect();
     let until = if fields.contains("until:") { "" } else { r#"until: "100s","# };
     let text = format!(
@@ -19,6 +19,7 @@ fn assert_run(folder: &str, objects: &[Value], fields: &str, code: i32, part: &s
     let all = stdout_text(&output) + &String::from_utf8_lossy(&output.stderr);
     let words = all.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(process_exit_code(&output) == code && words.contains(part), "{text}\n{part}\n{all}");
+    words
 }
 
 fn object(api_version: &str, kind: &str, mut fields: Value) -> Value {
@@ -82,6 +83,38 @@ fn job_that_depends_on_how_its_script_ends_is_inconclusive() {
     }
 }
 
+#[test]
+fn assumed_duration_fails_no_job() {
+    // The image pull takes more than four seconds of each deadline.
+    for (command, seconds, code, part) in [
+        (["python", "-c", "print('hi')"], 8, PASSED, ""),
+        (["sh", "-c", "python -c 'print(1)'; python -c 'print(2)'"], 8, PASSED, ""),
+        (["sh", "-c", "pip install a; pip install b"], 8, INCONCLUSIVE, "Seconds (pip)"),
+        (["sh", "-c", "python -c 'print(1)'; sleep 20"], 8, FAILED, "DeadlineExceeded"),
+    ] {
+        let spec = json!({"activeDeadlineSeconds": seconds});
+        assert_run("guess-duration", &[job(&command, spec)], "", code, part);
+    }
+}
+
+#[test]
+fn crlf_is_blamed_only_if_the_shell_failed_on_it() {
+    let shebang = "printf '#!/bin/sh\\r\\n' >/tmp/a; chmod +x /tmp/a; /tmp/a";
+    for (command, is_blamed) in [
+        (["python", "-c", "import sys\r\nprint('a')\r\nsys.exit(3)\r\n"], false),
+        (["sh", "-c", "echo error: a\r\nexit 3"], false),
+        (["sh", "-c", "echo a\r\nif true; then"], false),
+        (["sh", "-c", "if true; then\r\necho a\r\nfi\r\n"], true),
+        (["sh", "-c", "exit 0\r\n"], true),
+        (["sh", "-c", "sleep 1\r\n"], true),
+        (["sh", "-c", shebang], true),
+    ] {
+        let objects = [job(&command, json!({"backoffLimit": 0}))];
+        let output = assert_run("guess-crlf", &objects, "", FAILED, "exited with code");
+        assert_eq!(output.contains("has CRLF line ends"), is_blamed, "{command:?}\n{output}");
+    }
+}
+
 fn mounting(image: &str, mount: Value, data: Value) -> [Value; 2] {
     let probe = json!({"httpGet": {"path": "/", "port": 80}});
     let container =
@@ -97,6 +130,11 @@ fn whole_volume_on_a_known_file_keeps_its_container_from_starting() {
     for (image, path, sub_path, code, part) in [
         ("nginx", page, "", FAILED, "name it in subPath"),
         ("httpd", "/usr/local/apache2/conf/httpd.conf/", "", FAILED, "name it in subPath"),
+        ("mysql:8.4", "/etc/my.cnf", "", FAILED, "name it in subPath"),
+        ("nginx", "/etc/nginx/uwsgi_params", "", FAILED, "name it in subPath"),
+        ("httpd", "/usr/local/apache2/conf/mime.types", "", FAILED, "name it in subPath"),
+        ("caddy", "/usr/share/caddy/index.html", "", FAILED, "name it in subPath"),
+        ("nginx", "/etc/nginx/extra.conf", "", PASSED, ""),
         ("nginx", page, "k", PASSED, ""),
         ("shop/web:1", page, "", PASSED, ""),
     ] {
@@ -114,6 +152,13 @@ fn nginx_directive_is_inconclusive_only_if_a_request_reaches_it() {
         ("= / { fastcgi_pass 127.0.0.1:9000; }", INCONCLUSIVE, "nginx fastcgi_pass"),
         ("= / { if ($args) { return 403; } return 200; }", INCONCLUSIVE, "nginx if"),
         ("/x { if ($args) { retrn 403; } }", INCONCLUSIVE, "retrn"),
+        ("/x { mp4; secure_link $arg_a; memcached_pass 127.0.0.1:11211; }", PASSED, accepted),
+        ("/x { valid_referers none; if ($invalid_referer) { return 403; } }", PASSED, accepted),
+        ("/x { } uwsgi_cache_lock on; location /y { }", PASSED, accepted),
+        ("= / { mp4; }", INCONCLUSIVE, "nginx mp4"),
+        ("/x { } slice 1m; location /y { }", INCONCLUSIVE, "nginx slice"),
+        ("/x { secure_lnk $arg_a; }", INCONCLUSIVE, "secure_lnk"),
+        ("/x { memcached_pass cache:11211; }", FAILED, "host not found"),
         ("/x { fastcgi_pass php:9000; }", FAILED, "host not found"),
     ] {
         let text = format!("server {{ location / {{ return 200; }} location {location} }}");
