@@ -113,6 +113,53 @@ impl Replays<'_> {
         culprits
     }
 
+    /// The parts that give a failed rule a new rejected change, in order. The verdict names that of the last.
+    fn find_rejected_parts(&mut self, check: &str) -> Vec<usize> {
+        if !self.whole.rejected_changes.contains_key(check) {
+            return Vec::new();
+        }
+        let changes: Vec<Option<String>> = (0..=self.count)
+            .map(|length| self.get((1 << length) - 1)?.rejected_changes.get(check).cloned())
+            .collect();
+        let is_new =
+            |part: &usize| changes[part + 1].is_some() && changes[part + 1] != changes[*part];
+        (0..self.count).filter(is_new).collect()
+    }
+
+    /// Excuses and returns the parts whose rejected change leaves no trace, because a later part overwrites it.
+    fn excuse_overwritten(&mut self, check: &str, excused: &mut Excused) -> Selection {
+        let (parts, mut overwritten) = (self.find_rejected_parts(check), 0);
+        for (&part, &later) in parts.iter().zip(parts.iter().skip(1)) {
+            let without = self.faithful(self.all & !(1 << part));
+            if without.is_some_and(|without| without.state == self.whole.state) {
+                excused.insert(part, Finding::excused(Effect::Undone, Reason::Overwritten, later));
+                overwritten |= 1 << part;
+            }
+        }
+        overwritten
+    }
+
+    /// Names each rejected change at the part that made it. If the fault already fails the rule, leaving out
+    /// that part changes no check, and the reference repair overwrites it, so `blame` does not find it.
+    pub(super) fn blame_rejected_changes(&mut self, findings: &mut [Finding]) {
+        for (check, change) in self.whole.rejected_changes.clone() {
+            let Some(part) = self.find_rejected_parts(&check).pop() else { continue };
+            let finding = &mut findings[part];
+            if finding.has_no_merit() && finding.reason.is_none() {
+                (finding.effect, finding.blocks_repair) = (Effect::Harmful, true);
+                finding.requirements.extend(self.whole.failed_checks.get(&check).cloned());
+            } else if finding.effect != Effect::Partial {
+                continue;
+            }
+            finding.reason.get_or_insert(Reason::Rejected(change));
+        }
+        for finding in findings {
+            if finding.reason == Some(Reason::Overwritten) && finding.lost_requests > 0 {
+                finding.effect = Effect::Harmful;
+            }
+        }
+    }
+
     /// The findings for the parts that make the attempt fail.
     pub(super) fn blame(&mut self) -> OrderedMap<usize, Finding> {
         let (mut blamed, mut excused) = (OrderedMap::<usize, Finding>::new(), Excused::new());
@@ -126,6 +173,7 @@ impl Replays<'_> {
             if blocks_repair {
                 culprits = self.find_mistakes(&check, reference, &mut excused);
             }
+            culprits &= !self.excuse_overwritten(&check, &mut excused);
             for part in self.members(culprits) {
                 let finding = blamed.entry(part).or_insert_with(|| Finding::new(Effect::Harmful));
                 finding.requirements.push(requirement.clone());

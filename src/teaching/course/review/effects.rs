@@ -29,6 +29,8 @@ const SIMILAR_OUTAGE: u64 = 10;
 pub(super) struct Replay {
     /// The requirement of each failed check, by the check's name.
     pub(super) failed_checks: OrderedMap<String, String>,
+    /// The learner's own change that the verdict names for a failed rule, by the rule's name.
+    pub(super) rejected_changes: OrderedMap<String, String>,
     pub(super) lost_requests: u64,
     pub(super) requests_per_second: u64,
     /// The commands on pods that the API server rejected. This can happen in a replay because omitting an
@@ -89,6 +91,10 @@ pub(super) enum Reason {
     Replaced,
     /// The part only restarts pods, which then get the change of its counterpart.
     PutsIntoEffect,
+    /// The part sets a rejected value, which its counterpart replaces with another.
+    Overwritten,
+    /// The part makes this change, which the verdict rejects.
+    Rejected(String),
     Voids(VoidSafeguard),
     /// Without the part, a quota would refuse the next pods of these workloads.
     AdmitsPods(String),
@@ -139,7 +145,7 @@ impl Finding {
     }
 
     /// Whether the part was found neither to help nor to break a requirement.
-    fn has_no_merit(&self) -> bool {
+    pub(super) fn has_no_merit(&self) -> bool {
         matches!(self.effect, Effect::Harmless | Effect::Harmful | Effect::Unknown)
             && self.requirements.is_empty()
     }
@@ -261,6 +267,7 @@ impl<'r> Replays<'r> {
             }
         }
         if !self.whole.is_solved() {
+            self.blame_rejected_changes(&mut findings);
             findings.iter_mut().for_each(|finding| finding.keep_unmet(&self.whole));
         }
         findings

@@ -175,6 +175,12 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
         ["/pods/", " pod ", " pods ", " po ", " pod/"].iter().any(|word| command.contains(word))
     };
     let missed = answers.filter(|(command, outcome)| outcome.is_err() && is_about_pod(command));
+    let rejected = lines.iter().filter(|line| exercise.is_own_change(line)).filter_map(|line| {
+        let rule = exercise.rules.iter().find(|rule| rule.name == line.name)?;
+        let change = rule.that.find_rejected_change(inputs.as_ref()?, false, exercise.lang)?;
+        Some((line.name.clone(), change.description))
+    });
+    let rejected_changes = rejected.collect();
     let failed = lines.into_iter().filter(|line| !line.held);
     let (served, lost) =
         observation.map_or((0, 0), |observation| observation.metrics.all_requests());
@@ -191,6 +197,7 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
         void_safeguards: inputs.as_ref().map(find_void_safeguards).unwrap_or_default(),
         refused_workloads: find_refused_workloads(after),
         failed_checks: failed.map(|line| (line.name, line.demand)).collect(),
+        rejected_changes,
         lost_requests: lost,
         requests_per_second: (served + lost) / seconds.max(1),
         missed_pods: missed.map(|(command, _)| command.to_string()).collect(),

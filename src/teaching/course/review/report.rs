@@ -36,6 +36,7 @@ crate::texts! {
         PartOfRepair { tr: "onarımın bir parçası", en: "part of the repair" },
         Replaced { tr: "sildiği nesneyi {other}. komut yeniden yaratıyor; hata bu komutta değil", en: "command {other} creates again what it deletes; the mistake is not here" },
         PutsIntoEffect { tr: "yalnızca {other}. komuttaki değişikliği podlara yansıtıyor; hata bu komutta değil", en: "it only puts command {other} into effect; the mistake is not here" },
+        Rejected { tr: "yaptığı değişiklik kabul edilmiyor ({change})", en: "its change is rejected ({change})" },
         Voids { tr: "{object} artık etkili bir {kind} ile korunmuyor", en: "it leaves {object} without an effective {kind}" },
         AdmitsPods { tr: "bu komut olmasa kota şunların yeni podlarını reddederdi: {objects}", en: "without it, the quota would refuse the new pods of {objects}" },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
@@ -123,6 +124,8 @@ impl ReviewedCommand {
         };
         if let Some(Reason::Voids((kind, workload))) = &self.reason {
             clauses.push(ReviewText::Voids.fill(lang, &[("kind", *kind), ("object", workload)]));
+        } else if let Some(Reason::Rejected(change)) = &self.reason {
+            clauses.push(ReviewText::Rejected.fill(lang, &[("change", change)]));
         } else if let Some(Reason::AdmitsPods(workloads)) = &self.reason {
             clauses.push(ReviewText::AdmitsPods.fill(lang, &[("objects", workloads)]));
         }
