@@ -121,6 +121,13 @@ fn the_check_of_an_exam_names_the_students_change_and_no_cause() {
         (format!("{repair}{scale}"), "breaks it: kubectl -n media-btfd scale", "patch"),
         // A guess that does not work is named, but does not reveal the right value.
         (set_probe(r#"{"httpGet":{"path":"/guess"}}"#), "path is \"/guess\"", "/readyz"),
+        // A removed section is named without the faulty field in it.
+        (set_probe("null"), "readinessProbe was removed", "httpGet"),
+        (
+            set_probe(r#"{"httpGet":null,"tcpSocket":{"port":8080}}"#),
+            "httpGet was removed",
+            ".path",
+        ),
         ("kubectl create configmap notes\n".to_owned(), "Not met: Every request", "robe."),
     ];
     for (commands, named, hidden) in rows {
@@ -301,6 +308,25 @@ fn a_void_safeguard_is_harmful_and_the_command_with_the_mistake_is_blamed() {
             .collect();
         let grade = reviewed(id, &journal);
         assert_eq!(effects(&grade), expected, "{}", grade["review"]["commands"]);
+    }
+}
+
+#[test]
+fn the_command_that_holds_a_rejected_value_is_blamed() {
+    let (latest, old) = ("atlas/articles:latest", "atlas/articles:4.6.0");
+    let rows: [(&[&str], &[&str], &str); 3] = [
+        (&[latest, old], &["undone", "partial"], old),
+        (&["nginx:1.27"], &["harmful"], "nginx:1.27"),
+        (&["atlas/articles:4.6.1", latest, old], &["needed", "undone", "harmful"], "version 4.6.1"),
+    ];
+    for (images, expected, named) in rows {
+        let set_image = "kubectl -n daily set image deployment/articles articles=";
+        let journal: String =
+            images.iter().flat_map(|image| [set_image, image, "\nsleep 60\n"]).collect();
+        let grade = reviewed("practice-images-1-5", &journal);
+        let commands = &grade["review"]["commands"];
+        assert_eq!(effects(&grade), expected, "{commands}");
+        assert!(commands[images.len() - 1]["verdict"].to_string().contains(named), "{commands}");
     }
 }
 

@@ -3,6 +3,7 @@
 crate::texts! {
     pub enum GradingMessage {
         Differs { tr: "{object}: {path} alanı değişmiş: {before} → {after}", en: "{object}: {path} was {before} and is now {after}" },
+        Removed { tr: "{object}: {path} alanı kaldırılmış", en: "{object}: {path} was removed" },
         Unset { tr: "boş", en: "unset" },
         Missing { tr: "{object} yok", en: "{object} does not exist" },
         Present { tr: "{object}: {path} alanı tanımlı", en: "{object}: {path} is set" },

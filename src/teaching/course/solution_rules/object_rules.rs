@@ -343,6 +343,23 @@ pub(crate) fn find_same_object<'f>(
     objects.iter().find(|other| other.kind == object.kind && other.key == object.key)
 }
 
+/// Names the section that was removed together with the field at `path`, if it had other fields too. The
+/// learner did not single out that field, and naming it or its value could reveal the cause of an incident.
+pub(super) fn describe_removed_section(
+    old: &ObjectFields,
+    new: &ObjectFields,
+    path: &PathSegments,
+    lang: Lang,
+) -> Option<String> {
+    let count = |object: &ObjectFields, section: &[String]| {
+        object.values.keys().filter(|field| field.starts_with(section)).count()
+    };
+    let mut sections = (1..path.len()).map(|length| &path[..length]);
+    let section = sections.find(|section| count(new, section) == 0)?;
+    let args = [("object", new.name()), ("path", format_path(&section.to_vec()))];
+    (count(old, section) > 1).then(|| GradingMessage::Removed.fill(lang, &args))
+}
+
 /// Describes the first relevant field that differs between `old` and the same object in `after`.
 pub(crate) fn describe_first_difference(
     old: &ObjectFields,
@@ -367,7 +384,8 @@ pub(crate) fn describe_first_difference(
         ("before", value(old)),
         ("after", value(new)),
     ];
-    Some(GradingMessage::Differs.fill(lang, &args))
+    describe_removed_section(old, new, path, lang)
+        .or_else(|| Some(GradingMessage::Differs.fill(lang, &args)))
 }
 
 impl FieldSelection {

@@ -7,7 +7,9 @@ use crate::api::Kind;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::{ObjectFields, PathSegments, format_path};
-use super::object_rules::{FieldRequirement, ObjectRule, RuleInputs, find_same_object};
+use super::object_rules::{
+    FieldRequirement, ObjectRule, RuleInputs, describe_removed_section, find_same_object,
+};
 use crate::grader::grading_texts::GradingMessage;
 
 pub(crate) struct RejectedChange {
@@ -90,7 +92,10 @@ impl FieldRequirement {
                     && !is_named(&path[..path.len().saturating_sub(1)].to_vec())
                     && is_changed(object, path, &inputs.before)
             })?;
-            Some(RejectedChange::of_field(object, path, self.describe_wanted(false, lang), lang))
+            let change =
+                RejectedChange::of_field(object, path, self.describe_wanted(false, lang), lang);
+            let removal = old.and_then(|old| describe_removed_section(old, object, path, lang));
+            Some(RejectedChange { description: removal.unwrap_or(change.description), ..change })
         })
     }
 

@@ -18,7 +18,7 @@ use super::object_links::{
     Variable, find_named, governs, ingress_backends, leads_to, selects_pods_of, serves, text_at,
     variables, volume_of,
 };
-use super::object_rules::{RuleInputs, find_same_object};
+use super::object_rules::{RuleInputs, describe_removed_section, find_same_object};
 use super::typed_path::TypedPath;
 use crate::grader::grading_texts::GradingMessage;
 use safeguards::{Weakening, find_safeguard, kind_safeguard};
@@ -118,6 +118,9 @@ impl Comparison<'_> {
             let removed = if dropped.is_some() { 0 } else { removed };
             if self.allowances.allows(old, &path[..removed].to_vec()) {
                 return None;
+            }
+            if let Some(removal) = describe_removed_section(old, new, path, self.lang) {
+                return Some((weakening, removal));
             }
             let value = |object: &ObjectFields| match object.values.get(path) {
                 Some(_) if object.kind == Kind::Secret => "…".to_owned(),
