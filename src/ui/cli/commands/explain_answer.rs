@@ -7,7 +7,7 @@ use crate::api::Kind;
 use crate::ask::{Investigation, InvestigationResult};
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Condition, EarlierProblem, Explanation, Finding};
-use crate::narration::explanation::{FindingLevel, Past, Problem, Subject};
+use crate::narration::explanation::{FindingLevel, Link, Past, Problem, Subject};
 use crate::narration::{number_format, verdict};
 use crate::observe::FactKind;
 use crate::runner::{Run, VerdictStatus};
@@ -199,7 +199,12 @@ impl<'s> Answer<'s> {
     fn shorten(&mut self, run: &Run, is_verbose: bool) -> bool {
         let listed = self.listed().len();
         let has_blocks = listed > 0 || self.past.is_failure || !self.ongoing_losses().is_empty();
-        let has_history = !self.options.has_time && (has_blocks || !self.past.scaling.is_empty());
+        // The summary of the scaling replaces the chain of its last step, unless that chain leads to a step.
+        let is_step =
+            |link: &Link| run.seen().is_some_and(|seen| seen.facts.is_beginning(link.fact));
+        let has_scaling =
+            !self.past.scaling.is_empty() && !self.explanation.root().is_some_and(is_step);
+        let has_history = !self.options.has_time && (has_blocks || has_scaling);
         let explanation = &mut self.explanation;
         let is_client =
             matches!(self.subject, Subject::Client(_)) && explanation.diagnosis.is_empty();
