@@ -18,6 +18,12 @@ use super::explainer::grouped;
 use super::waits::WaitKind;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
+crate::simulation_texts::texts! {
+    enum RemovalText {
+        Removed { tr: "küme ölçekleyicisi {node} makinesini kaldırdı, ama Node nesnesi henüz silinmedi", en: "the cluster autoscaler has removed the machine {node}, but its Node is not deleted yet" },
+    }
+}
+
 /// The taint of a node that the cluster autoscaler is removing.
 pub(crate) const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
 
@@ -174,7 +180,9 @@ impl<'r> Explainer<'r> {
 
     pub(super) fn node_problem(&self, node_name: &Str) -> Option<Finding> {
         if self.is_removed(node_name) {
-            return None;
+            let finding = self.in_progress(RemovalText::Removed, &[("node", node_name)]);
+            let finding = finding.classified(Condition::Machine(MachineFault::Dead));
+            return Some(finding.about(Kind::Node, &ObjectKey::new("", node_name.clone())));
         }
         let key = ObjectKey::new("", node_name.clone());
         let fault = machine_fault(self.run, node_name);
