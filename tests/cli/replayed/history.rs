@@ -291,8 +291,15 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
     let mut files: Vec<String> =
         files.filter(|file| load_plan(root, file).cluster.nodes.len() <= MAX_NODES).collect();
     files.sort();
-    let main = ["node-failure", "leader-election", "front-door", "workloads"]
-        .map(|name| format!("scenarios/{name}.ron"));
+    let main = [
+        "node-failure",
+        "leader-election",
+        "front-door",
+        "workloads",
+        "with-kubernetes-six",
+        "api-flood",
+    ]
+    .map(|name| format!("scenarios/{name}.ron"));
     files.retain(|file| !main.contains(file));
     let (mut total, mut failed) = (Checked::default(), Vec::new());
     for file in main.into_iter().chain(crate::size::sample(files, 4)) {

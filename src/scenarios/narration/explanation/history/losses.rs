@@ -301,5 +301,11 @@ fn divide(stretches: &[(Series, Vec<&Loss>)]) -> Vec<RecordedPhase> {
             phases[index].since = loss.sent.min(until.saturating_sub(Span::nanos(1))).max(earliest);
         }
     }
+    // A last loss that directly follows another phase has no time of its own.
+    phases.dedup_by(|next, previous| {
+        let is_empty = next.since == next.until;
+        previous.reasons.extend(next.reasons.iter().filter(|_| is_empty).cloned());
+        is_empty
+    });
     phases
 }

@@ -143,7 +143,7 @@ impl<'a> ProblemRecorder<'a> {
                 && explainer.now >= FIRST_DIAGNOSIS
                 && self.limiters[0].pay(&explainer, bursts)
             || idle >= MIN_RECHECK.max(explainer.now.since(self.last_news) / RECHECK_DIVISOR)
-                && self.states.has_open_problem()
+                && self.states.has_recent_problem(explainer.now)
                 && self.limiters[1].pay(&explainer, 1);
         if is_due {
             self.diagnose(&explainer);

@@ -15,6 +15,8 @@ use super::reason::Reason;
 
 /// A shorter phase is a transition between two others, and a shorter problem is normal unless a fault caused it.
 const MIN_LENGTH: Span = Span::secs(1);
+/// How long after its end a problem is still looked for.
+const RELAPSE_TIME: Span = Span::secs(5);
 /// The longest wait of a pod for a node that counts as normal, and the time in which a cluster starts.
 const ROUTINE_WAIT: Span = Span::secs(10);
 
@@ -49,8 +51,11 @@ impl States {
         States { tracks: Vec::new(), last_diagnosis: SimTime::ZERO, next_fact: FactId(0) }
     }
 
-    pub(super) fn has_open_problem(&self) -> bool {
-        self.tracks.iter().any(|track| track.episode.is_ongoing)
+    /// Whether a problem is open, or has just ended and may return without a fact.
+    pub(super) fn has_recent_problem(&self, now: SimTime) -> bool {
+        self.tracks.iter().any(|track| {
+            track.episode.is_ongoing || now.since(track.episode.until()) <= RELAPSE_TIME
+        })
     }
 
     /// Extends, divides or ends each open problem, and opens new ones.
