@@ -113,8 +113,8 @@ const playFigure = async (page, base, step) => {
   const [machine, whole] = [picture.locator('[data-b="node:n1"]'), await picture.textContent()];
   await machine.focus();
   await page.keyboard.press("Enter");
-  await page.locator("#selection summary").waitFor();
-  await page.locator("#selection summary").press("Enter");
+  await page.locator("#selection > details > summary").waitFor();
+  await page.locator("#selection > details > summary").press("Enter");
   await page.locator("#selection .danger", { hasText: "öldür" }).first().press("Enter");
   await page.locator("#selection").waitFor({ state: "hidden" });
   await picture.locator('.lo[data-b="node:n1"]').waitFor();
