@@ -9,6 +9,12 @@ const BLOCK_ELEMENTS: &[&str] = &[
     "thead", "tr", "ul",
 ];
 
+/// SVG elements, after which a line break is insignificant.
+const SHAPES: [&str; 3] = ["circle", "path", "rect"];
+
+/// The namespace that a plot needs as a file of its own, but not inside a page.
+const SVG_NAMESPACE: &str = " xmlns=\"http://www.w3.org/2000/svg\" width=";
+
 /// End tags that HTML allows to be omitted.
 const OPTIONAL_END_TAGS: [&str; 9] =
     ["</li>", "</td>", "</th>", "</tr>", "</thead>", "</tbody>", "</head>", "</body>", "</html>"];
@@ -38,6 +44,7 @@ pub fn minify_html(page: &str) -> String {
     if !page.contains(" class=\"sekil") {
         page = page.replace(FIGURE_STYLES, "");
     }
+    page = page.replace(&format!("\"prova-plot\"{SVG_NAMESPACE}"), "\"prova-plot\" width=");
     let mut out = String::with_capacity(page.len());
     // `<` is escaped in code, so line breaks in code are preserved.
     for (index, part) in page.split('<').enumerate() {
@@ -47,6 +54,10 @@ pub fn minify_html(page: &str) -> String {
             out.truncate(out.trim_end_matches('\n').trim_end_matches("</p>").len());
         }
         match part.split_once('>').filter(|_| index > 0) {
+            Some((tag, text)) if SHAPES.contains(&name) => {
+                let tag = strip_optional_quotes(tag).replace("\" /", "\"/");
+                out.extend(["<", &tag, ">", text.trim_start_matches('\n')]);
+            }
             Some((tag, text)) => out.extend(["<", &strip_optional_quotes(tag), ">", text]),
             None => out.extend([if index == 0 { "" } else { "<" }, part]),
         }
@@ -119,6 +130,7 @@ mod tests {
                       <pre><code>a\n\n&lt;p&gt;\n</code></pre>";
         assert_eq!(minify_html(&page), expected);
         assert!(minify_html(&format!("{page}<div class=\"dosya\">")).contains("kopyala.js"));
+        assert_eq!(minify_html("<path d=\"M0 0\" />\n<g>"), "<path d=\"M0 0\"/><g>");
         let style = "<style>a{}</style>";
         assert_eq!(minify_html(&format!("{style}b{style}c")), format!("{style}bc"));
         let link = "<a href=\"a.html\" title=\"iki söz\" id=\"\">\"x\"</a>";

@@ -83,7 +83,7 @@ fn build_stylesheet() -> String {
         rule(".curve", "stroke-width:2"),
         rule(".given", "stroke-opacity:.55"),
         rule(".mark", "stroke-width:1.5"),
-        DASHES.iter().enumerate().map(dash).collect(),
+        DASHES.iter().enumerate().skip(1).map(dash).collect(),
         theme(0, ["#fff", "#e3eaf1", "#7d8b98", "#1d2730", "#4d5b68"]),
         "@media screen and (prefers-color-scheme:dark){".to_owned(),
         theme(1, ["#0e1318", "#1f2b38", "#6c7d8e", "#e3e9ef", "#a6b3c0"]),
@@ -174,7 +174,7 @@ pub(super) fn draw_grid(
     for tick in &axis.ticks {
         let (x, label) =
             (rect.x + axis.cell_index(*tick, rect.w), chart.format_value(*tick, canvas.lang));
-        canvas.draw_line("grid", (x, rect.y), (x, rect.bottom() + 4));
+        canvas.draw_path("grid", &format!("M{x} {}V{}", rect.y, rect.bottom() + 4));
         let half = text_width(&label, false) / 2;
         let middle = x.min(canvas.page.right() - half);
         if middle - half >= free {
@@ -184,10 +184,9 @@ pub(super) fn draw_grid(
     }
     for percent in [0, 25, 50, 75, 90, 100] {
         let y = y_for_fraction(rect, f64::from(percent) / 100.0);
-        canvas.draw_line(
+        canvas.draw_path(
             if percent == 0 { "rule" } else { "grid" },
-            (rect.x, y),
-            (rect.right(), y),
+            &format!("M{} {y}H{}", rect.x, rect.right()),
         );
         let label = SweepPlotText::Percent.fill(canvas.lang, &[("percent", percent.to_string())]);
         canvas.draw_text("e q", (rect.x - 6, y + 4), 44, &label);
@@ -203,14 +202,15 @@ pub(super) fn draw_curve(
 ) {
     let Some(shape) = &curve.stats else { return };
     let (first, last) = (axis.cell_index(shape.min, rect.w), axis.cell_index(shape.max, rect.w));
-    let mut y = rect.bottom();
+    // Relative steps are a third shorter, which keeps the pages with a plot below their size limit.
+    let (mut x, mut y) = (first, rect.bottom());
     let mut path = format!("M{} {y}", rect.x + first);
     for cell in first..=last {
         let next = y_for_fraction(rect, curve.cumulative_fraction(axis, cell, rect.w));
         if next != y {
             // Writing to a String cannot fail.
-            let _ = write!(path, "H{}V{next}", rect.x + cell);
-            y = next;
+            let _ = write!(path, "h{}v{}", cell - x, next - y);
+            (x, y) = (cell, next);
         }
     }
     canvas.draw_path(&line_class(number), &format!("{path}H{}", rect.x + last));
