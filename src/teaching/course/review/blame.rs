@@ -126,7 +126,7 @@ impl Replays<'_> {
         (0..self.count).filter(is_new).collect()
     }
 
-    /// Excuses and returns the parts whose rejected change leaves no trace, because a later part overwrites it.
+    /// Marks as undone each part that set a rejected value which a later part overwrote, and returns those parts.
     fn excuse_overwritten(&mut self, check: &str, excused: &mut Excused) -> Selection {
         let (parts, mut overwritten) = (self.find_rejected_parts(check), 0);
         for (&part, &later) in parts.iter().zip(parts.iter().skip(1)) {

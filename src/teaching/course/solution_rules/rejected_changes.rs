@@ -86,7 +86,7 @@ impl FieldRequirement {
             let is_named = |path: &PathSegments| object.is_field_under_path(path, &self.path);
             let old = find_same_object(object, &inputs.before);
             let mut paths = [object].into_iter().chain(old).flat_map(|fields| fields.values.keys());
-            // Of the fields below the rule's path, it is not known which one should have the value.
+            // Skip fields nested below the rule's path: the rule does not say which should have the value.
             let path = paths.find(|path| {
                 is_named(path)
                     && !is_named(&path[..path.len().saturating_sub(1)].to_vec())

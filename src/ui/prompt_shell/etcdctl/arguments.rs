@@ -49,7 +49,7 @@ pub(super) const PUT_NEEDS_VALUE: &str =
 
 /// The flags of every command. None of them reaches the step as it was typed.
 const GLOBAL_FLAGS: &str = "--endpoints=URL,… --write-out=simple|table|json --cacert=FILE --cert=FILE --key=FILE --insecure-skip-tls-verify --dial-timeout=2s";
-/// The flags of the real program that steps lack.
+/// The flags that the real etcdctl has and Prova does not simulate.
 const UNSIMULATED_FLAGS: &str = "--command-timeout --count-only --debug --discovery-srv --discovery-srv-name --hex --insecure-discovery --insecure-transport --keepalive-time --keepalive-timeout --order --password --physical --sort-by --user";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

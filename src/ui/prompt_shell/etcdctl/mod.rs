@@ -54,7 +54,7 @@ pub(super) struct RunningStep {
     ids: Vec<u64>,
     /// The last output of each command that has ended.
     exits: Vec<Option<Arc<EtcdctlOutput>>>,
-    /// The number of log entries that have been read.
+    /// How many entries of the cluster's log of etcdctl output this process has read.
     log_position: usize,
 }
 
