@@ -98,6 +98,28 @@ fn assumed_duration_fails_no_job() {
 }
 
 #[test]
+fn unknown_program_that_a_deadline_stops_fails_no_job() {
+    let unknown = |spec: Value| {
+        let mut job = job(&["/app/run"], spec);
+        job["spec"]["template"]["spec"]["containers"][0]["image"] = "shop/report:1".into();
+        job
+    };
+    let late_job = unknown(json!({"activeDeadlineSeconds": 20}));
+    let mut late_pod = unknown(json!({"backoffLimit": 0}));
+    late_pod["spec"]["template"]["spec"]["activeDeadlineSeconds"] = 20.into();
+    let schedule = json!({"schedule": "* * * * *", "jobTemplate": {"spec": late_job["spec"]}});
+    let cron_job = object("batch/v1", "CronJob", json!({"spec": schedule}));
+    for (object, code, part) in [
+        (late_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
+        (late_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
+        (cron_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
+        (unknown(json!({"activeDeadlineSeconds": 60})), PASSED, "/app/run exits with 0"),
+    ] {
+        assert_run("guess-stopped", &[object], "", code, part);
+    }
+}
+
+#[test]
 fn crlf_is_blamed_only_if_the_shell_failed_on_it() {
     let shebang = "printf '#!/bin/sh\\r\\n' >/tmp/a; chmod +x /tmp/a; /tmp/a";
     for (command, is_blamed) in [

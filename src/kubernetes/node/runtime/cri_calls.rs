@@ -262,6 +262,12 @@ impl Runtime {
     fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
         let now = cx.now();
         self.wake_pod_probes(cx, id);
+        // A program that is stopped before its assumed end, as at a deadline, might already have finished.
+        if self.containers.get(&id).is_some_and(|process| {
+            matches!(process.state, RunState::Running { .. }) && process.model.runs_for.is_some()
+        }) {
+            self.record_assumed_exit(id);
+        }
         let Some(process) = self.containers.get_mut(&id) else { return };
         match process.state {
             RunState::Exited { .. } => return,

@@ -146,20 +146,33 @@ fn script_caveats(
     let spec = json.pointer("/spec/jobTemplate/spec").unwrap_or(&json["spec"]);
     let caveat =
         |field: &str| Caveat::about(workload, &format!("{field} ({name})"), CaveatKind::Fails);
+    let has_deadline = [spec, &spec["template"]["spec"]]
+        .iter()
+        .any(|spec| !spec["activeDeadlineSeconds"].is_null());
     if !is_interpreter(name) {
-        let mut conditions = json["status"]["conditions"].as_array().into_iter().flatten();
-        let is_late = conditions.any(|condition| condition["reason"] == "DeadlineExceeded");
+        let is_late = has_deadline && missed_deadline(run, workload);
         return (None, is_late.then(|| caveat("spec.activeDeadlineSeconds")));
     }
     let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
     let expects_failures = fields.find(|field| !spec[field].is_null());
-    let has_deadline = [spec, &spec["template"]["spec"]]
-        .iter()
-        .any(|spec| !spec["activeDeadlineSeconds"].is_null());
     (
         expects_failures.map(|field| caveat(&format!("spec.{field}"))),
         (has_deadline || !run.plan().is_bare).then(|| caveat("spec.containers[].command")),
     )
+}
+
+/// Whether a Job or a pod of the workload has exceeded its `activeDeadlineSeconds`.
+fn missed_deadline(run: &Run, workload: &WorkloadId) -> bool {
+    let Some(observation) = run.seen() else { return false };
+    let objects = [Kind::Job, Kind::Pod]
+        .into_iter()
+        .flat_map(|kind| observation.model.in_namespace(kind, &workload.1.namespace));
+    // A CronJob owns its pods through a Job.
+    let owner = |object: &Object| top_owner(run, &top_owner(run, &(object.kind(), object.key())));
+    objects.filter(|object| owner(object) == *workload).map(Object::to_json).any(|json| {
+        let conditions = json["status"]["conditions"].as_array().into_iter().flatten();
+        conditions.chain([&json["status"]]).any(|entry| entry["reason"] == "DeadlineExceeded")
+    })
 }
 
 fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
