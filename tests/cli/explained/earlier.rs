@@ -123,6 +123,7 @@ fn phases_name_the_quorum_the_back_off_and_the_repair() {
     for (args, part, falsehood) in [
         (&["quorum-loss"][..], "etcd-1 is down, etcd-2 is down", "reached, because etcd-1 is down"),
         (&["quorum-loss", "deployment/frontend"], "the command failed", "whatever the load"),
+        (&["quorum-loss", "etcd"], "was elected leader", "between 1 s and 2 s"),
         (&["scheduler-stopped", "scheduler"], "6–61 s", "Earlier problems: 6–45 s"),
         (
             &["stale-candidate", "--seed", "5"],

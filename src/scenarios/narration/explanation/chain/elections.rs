@@ -68,7 +68,12 @@ impl Explainer<'_> {
         // Ignore a recovery at the same time as the fault, because the election did not have to wait for it.
         let is_later = |id: FactId| fault.is_none_or(|at| self.time_of(id) > self.time_of(at));
         let cause = recovery.filter(|id| *id > previous && is_later(*id)).max(fault);
-        let wait = cause.map(|cause| self.finished_election_wait(self.time_of(cause), fact.at));
+        // If an election follows a recovery sooner than the timeout allows, the timer was already running.
+        let timeout = self.duration_setting("etcd.election-timeout");
+        let starts_timer =
+            |id: &FactId| Some(*id) != recovery || fact.at.since(self.time_of(*id)) >= timeout;
+        let since = cause.filter(starts_timer).map(|cause| self.time_of(cause));
+        let wait = since.map(|since| self.finished_election_wait(since, fact.at));
         if role != RaftRole::Leader {
             return Some(Step::to(cause?).after(wait));
         }
