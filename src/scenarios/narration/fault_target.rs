@@ -83,7 +83,9 @@ fn describe_target(text: &str, lang: Lang) -> String {
         "kubelet" => FaultTargetText::Kubelet,
         "runtime" => FaultTargetText::Runtime,
         "proxy" => FaultTargetText::Proxy,
-        "leader" => FaultTargetText::Leader,
+        "leader" => {
+            return FaultTargetText::Leader.fill(lang, &[("name", &name.replace('_', "-"))]);
+        }
         "host_of" => FaultTargetText::HostOf,
         _ => return text.to_owned(),
     };
@@ -100,6 +102,8 @@ mod tests {
         assert_eq!(crash, (LineSeverity::Bad, "arıza: n2 adlı düğüm çöktü".to_owned()));
         let late = describe_fault("crash", "leader(etcd) = etcd-2", Lang::Tr).1;
         assert_eq!(late, "arıza: etcd lideri (etcd-2) çöktü");
+        let manager = describe_fault("crash", "leader(controller_manager)", Lang::En).1;
+        assert_eq!(manager, "fault: the leader of controller-manager crashed");
         let cut = describe_fault("partition", "zone(\"a\"), etcd(1) -/- outside", Lang::En).1;
         assert_eq!(
             cut,
