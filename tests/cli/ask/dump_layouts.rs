@@ -85,7 +85,11 @@ fn the_answer_names_the_kinds_that_the_dump_lacks() {
 #[test]
 fn commands_suggested_for_manifests_lead_to_an_answer() {
     let dir = crate::dir_with_file("ask-manifests", "web.yaml", crate::MANIFEST);
-    assert!(stderr_text(&run_in_english("ask missing.yaml", &dir)).contains("prova ask --how"));
+    let error = stderr_text(&run_in_english("ask missing.yaml", &dir));
+    assert!(
+        error.contains("prova ask --how") && error.contains("prova kubectl app.yaml"),
+        "{error}"
+    );
     let refused = run_in_english("ask web.yaml", &dir);
     assert_eq!(process_exit_code(&refused), 3);
     let advice = stderr_text(&refused);

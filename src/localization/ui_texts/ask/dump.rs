@@ -8,8 +8,8 @@ crate::texts! {
             en: "If you have only manifests, you need no cluster. Prova runs them on a simulated one; dump that, and ask about the dump:\n  prova kubectl {files} -- {get} cluster.yaml\n  prova ask cluster.yaml",
         },
         HowToDump {
-            tr: "Bir kümenin dökümünü alan komutu `prova ask --how` yazar. Kümeniz yoksa bildirim dosyalarınızla başlayın: prova ask dukkan.yaml",
-            en: "`prova ask --how` prints the command that dumps a cluster. If you have no cluster, start from your manifests: prova ask shop.yaml",
+            tr: "Bir kümenin dökümünü alan komutu `prova ask --how` yazar.",
+            en: "`prova ask --how` prints the command that dumps a cluster.",
         },
         MissingKinds {
             tr: "Dökümde şu türlerden hiç nesne yok: {names}. Kümede varsa yanıtı değiştirebilirler (prova ask --how).",

@@ -36,7 +36,8 @@ pub(super) fn load_inputs(
     let names = sources
         .resolve_dump_names(&windows_support::expand_input_wildcards(&args.dump_paths), lang);
     let names = names.map_err(|error| {
-        let text = format!("{}\n  {}", error.0, DumpText::HowToDump.text(lang));
+        let advice = manifest_advice(&["app.yaml".to_owned()], lang);
+        let text = format!("{}\n{}\n{advice}", error.0, DumpText::HowToDump.text(lang));
         print_error(&text, CliExit::Io, screen)
     })?;
     let mut resolve = |paths: &[String]| {
