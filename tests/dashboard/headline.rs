@@ -29,6 +29,34 @@ fn map_reports_degraded_states() {
 }
 
 #[test]
+fn diagram_never_covers_the_second_row_of_the_headline() {
+    for scenario in ["first-pod", "resource-quota", "node-failure"] {
+        for height in [24, 25, 28, 30] {
+            let options = DisplayOptions { size: (80, height), ..DisplayOptions::default() };
+            let mut app = open(scenario, options);
+            keys(&mut app, "g 20s enter 1");
+            let text = screen_text(&mut app);
+            let row = text.lines().nth(1).unwrap_or_default();
+            assert!(!row.contains(['╭', '┏', '╔', '═']), "{text}");
+        }
+    }
+}
+
+#[test]
+fn why_headline_dates_an_earlier_event_and_is_never_only_a_label() {
+    for (scenario, pressed, expected) in [
+        ("node-failure", "down enter esc g 109s enter w", "(3,675 s)"),
+        ("scale-up", "g 9m enter w", "İlk neden: "),
+    ] {
+        let mut app =
+            open(scenario, DisplayOptions { size: (80, 24), ..DisplayOptions::default() });
+        keys(&mut app, pressed);
+        let text = screen_text(&mut app);
+        assert!(text.lines().next().is_some_and(|row| row.contains(expected)), "{text}");
+    }
+}
+
+#[test]
 fn why_panel_defaults_to_object_in_status_headline() {
     let rows = [
         ("rolling-update", "70s", "Neden?  pod/frontend"),

@@ -133,7 +133,11 @@ pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> He
                 ViewHeadline::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
             ),
             [only] if only.at.is_empty() => new(text_without_icon(&only.text), ""),
-            [only] => new(text_without_icon(&only.text), ViewHeadline::NoCause.text(lang)),
+            // The clock beside the headline shows the present, so an earlier event needs its own time.
+            [only] => new(
+                format!("({}) {}", only.at, text_without_icon(&only.text)),
+                ViewHeadline::NoCause.text(lang),
+            ),
             [] => headline_for_page(page),
         },
         Some(Block::Prose(texts)) => {

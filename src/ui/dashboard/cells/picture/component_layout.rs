@@ -60,7 +60,8 @@ pub(super) fn draw_components(
     cluster: &ClusterPicture,
     components: &ComponentsLayer,
 ) {
-    let top = frame.top - usize::from(frame.bottom < frame.top + 21);
+    // A short screen also uses the blank row above the diagram, but never the two rows of the headline.
+    let top = (frame.top - usize::from(frame.bottom < frame.top + 21)).max(2);
     let rows = SectionHeights::new(
         frame.bottom.saturating_sub(top).max(MIN_ROWS),
         cluster,

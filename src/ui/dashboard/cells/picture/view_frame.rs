@@ -144,9 +144,8 @@ fn truncate_at_clause(text: &str, available_width: usize) -> String {
         .filter(|text| display_width(text) < available_width);
     // Do not cut the text after a label such as "Lost requests", which is meaningless without its value.
     let is_label = |start: &&str| {
-        let last_sentence = start.rsplit_once(". ").map(|(_, sentence)| sentence);
-        text[start.len()..].starts_with(':')
-            && last_sentence.is_some_and(|words| words.split(' ').count() < 3)
+        let last_sentence = start.rsplit_once(". ").map_or(*start, |(_, sentence)| sentence);
+        text[start.len()..].starts_with(':') && last_sentence.split(' ').count() < 3
     };
     let clause = fits.rfind(|start| !is_label(start));
     clause.map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
