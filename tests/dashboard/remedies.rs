@@ -10,7 +10,7 @@ use prova::kernel::Span;
 use prova::tell::explanation::Subject;
 
 use crate::exercises::open_exercise;
-use crate::stage::{English, digest_of, keys, open, open_text, wait_for_seek};
+use crate::stage::{English, digest_of, keys, open, open_text, screen_text, wait_for_seek};
 
 const SEARCHING: &str = "Replaying the run";
 const HELPED: &str = "What would have helped";
@@ -78,7 +78,10 @@ fn assert_saved_fork_is_the_same_run(app: &mut App) {
 #[test]
 fn one_key_opens_the_best_remedy_beside_the_original() {
     let mut app = ask_about_dead_node();
+    let key_bar = |app: &mut App| screen_text(app).lines().last().unwrap_or_default().to_owned();
+    assert!(key_bar(&mut app).contains("c fork"), "{}", key_bar(&mut app));
     let text = text_when_idle(&mut app);
+    assert!(key_bar(&mut app).contains("c try remedy"), "{}", key_bar(&mut app));
     assert!(text.contains("cause: at 60") && text.contains(HELPED), "{text}");
     assert!(text.contains("315 fewer requests lost (846 instead of 1,161 in all)"), "{text}");
     assert!(!text.contains("expectations"), "{text}");
@@ -139,6 +142,20 @@ fn card_begins_with_one_sentence_and_shows_the_whole_chain_on_request() {
         ["has been ready", "cause: at 60", "Phases", "109–409 s (300 s)", "tolerates", HELPED];
     let positions = parts.map(|part| text.find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
+}
+
+#[test]
+fn event_is_explained_by_the_object_that_it_concerns() {
+    let mut app = open("node-failure", English::options());
+    keys(&mut app, "g 200s enter");
+    let run = app.current_branch().expect("a branch").timeline.run();
+    let model = &run.seen().expect("observed").model;
+    let event = model.keys(Kind::Event).find(|key| key.name.starts_with("n2.")).cloned();
+    let event = event.expect("an Event about n2");
+    ask_why(&mut app, Kind::Event, event);
+    let text = text_when_idle(&mut app);
+    assert!(text.contains("node/n2") && text.contains("cause: at 60"), "{text}");
+    assert!(!text.contains("wrong with event/"), "{text}");
 }
 
 #[test]

@@ -85,6 +85,8 @@ pub const GOTO_BAR: LocalizedText = localized("git", "go");
 pub const WHY_BAR: LocalizedText = localized("neden?", "why?");
 /// The key bar label for forking.
 pub const FORK_BAR: LocalizedText = localized("çatalla", "fork");
+/// The key bar label for forking while the panel lists remedies.
+pub const REMEDY_BAR: LocalizedText = localized("çözümü dene", "try remedy");
 /// The key bar label for comparing.
 pub const COMPARE_BAR: LocalizedText = localized("fark", "compare");
 /// The key bar label for the action menu.

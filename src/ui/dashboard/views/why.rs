@@ -1,7 +1,7 @@
 //! The causes view (Neden?): renders the causal explanation of an object, a recorded event, a process or a
 //! message.
 
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Event, Kind, ObjectKey, Resource as _};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
 use crate::dashboard::picture::RecentEvent;
 use crate::dashboard::view_context::ViewContext;
@@ -22,6 +22,12 @@ pub(crate) fn whole_cluster() -> Target {
 /// Converts a target that the user can select into the subject to explain.
 pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> {
     match target {
+        // An Event has no state of its own, so the question is about the object that it concerns.
+        Target::Object(Kind::Event, key) => {
+            let object = &cx.seen.model.get(Kind::Event, key).and_then(Event::of)?.involved_object;
+            let key = ObjectKey::new(object.namespace.clone(), object.name.clone());
+            Some(Subject::Object(object.kind, key))
+        }
         Target::Object(kind, key) => Some(Subject::Object(*kind, key.clone())),
         Target::Fact(id) => Some(Subject::Fact(*id)),
         Target::Process(slot) => Some(Subject::Process(*slot)),
@@ -107,13 +113,18 @@ pub(crate) fn replayed_causes_page(
         }
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
-        _ if subject.is_some_and(|subject| has_card(cx, &subject)) => None,
+        _ if subject.as_ref().is_some_and(|subject| has_card(cx, subject)) => None,
         1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
         _ => Some(CauseViewText::HowToRead),
     };
     blocks.extend(note.map(|note| prose(note.text(cx.lang).to_owned())));
     let title = match target {
         Target::Object(kind, key) => {
+            let (kind, key) = if let Some(Subject::Object(kind, key)) = &subject {
+                (kind, key)
+            } else {
+                (kind, key)
+            };
             // Show the cluster's Events next to the simulator's explanation.
             blocks.extend(super::details::object_detail::latest_event_blocks(cx, *kind, key));
             fact_sentence::object_name(*kind, key)

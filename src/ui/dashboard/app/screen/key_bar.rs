@@ -227,6 +227,8 @@ impl App {
                 Focus::Why => command_labels::WHY_BAR,
                 Focus::Task => command_labels::TASK_PANEL_BAR,
             })
+        } else if command == Command::Fork && self.lists_remedies() {
+            Some(command_labels::REMEDY_BAR)
         } else {
             label
         };

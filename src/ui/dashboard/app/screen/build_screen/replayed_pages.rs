@@ -7,7 +7,7 @@ use crate::dashboard::page_model::{Block, Page, Target};
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::{
-    Replayed, VIEWS, fork_verdict_page, replayed_causes_page, target_subject,
+    Replayed, VIEWS, fork_verdict_page, remedy_index, replayed_causes_page, target_subject,
 };
 use crate::narration::explanation::Subject;
 
@@ -32,6 +32,13 @@ impl App {
         let replayed = target_subject(cx, target).map(|subject| session.replayed(&subject));
         let replayed = Replayed { fork_key, why_key, ..replayed.unwrap_or_default() };
         replayed_causes_page(cx, target, replayed)
+    }
+
+    /// Whether the focused panel lists remedies, which may be out of view. The fork key then opens one.
+    pub(in crate::app) fn lists_remedies(&self) -> bool {
+        let focus = self.ui.session.as_ref().map(|session| session.focus);
+        let page = self.ui.cache.pages.iter().find(|(panel, ..)| Some(*panel) == focus);
+        page.is_some_and(|(_, _, page)| page.targets().into_iter().find_map(remedy_index).is_some())
     }
 
     pub(super) fn verdict_page(&self, session: &OpenScenario, cx: &ViewContext<'_>) -> Page {
