@@ -234,7 +234,7 @@ crate::texts! {
         MoreRows { tr: "… ve {count} tane daha (-v hepsini gösterir)", en: "… and {count} more (-v shows all)" },
         AlreadyBroken { tr: "Dökümde zaten sorunlu olanlar", en: "Already wrong in the dump" },
         Assumptions { tr: "Varsayımlar", en: "Assumptions" },
-        Skipped { tr: "{question} sorulmadı: {why}", en: "{question} was not asked: {why}" },
+        Skipped { tr: "{question} sorusu atlandı: {why}", en: "{question} was not asked: {why}" },
         Total {
             tr: "{all} yanıt: {yes} evet, {no} hayır, {open} belirsiz",
             en: "{all} answer(s): {yes} yes, {no} no, {open} inconclusive",

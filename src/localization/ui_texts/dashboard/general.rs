@@ -169,7 +169,7 @@ crate::texts! {
         },
         HomeLessons { tr: "Dersler", en: "Lessons" },
         HomeNotes { tr: "Ek: ders notlarının her başlığından ilgili koşuya", en: "Appendix: from each heading of the course notes to its replay" },
-        NotesReplays { tr: "Koşular (Enter açar; iki kez Esc buraya döndürür)", en: "Replays (Enter opens one; Esc twice returns here)" },
+        NotesReplays { tr: "Koşular (Enter açar; Esc ile adım adım buraya dönülür)", en: "Replays (Enter opens one; Esc steps back here)" },
         NotesCorrections { tr: "Notların söylediği ve bizim eklediğimiz", en: "What the notes say, and what we add" },
         HomeScenarios { tr: "Senaryolar", en: "Scenarios" },
         HomeLesson { tr: "Bölüm", en: "Chapter" },

@@ -29,7 +29,7 @@ situations! {
     UnsyncedEntriesLost "diske yazılmamış girdiler çökmede kayboldu" "a crash lost unsynced entries";
     OldTermCommitted "önceki dönemin bir girdisi kesinleşti" "an entry of an earlier term was committed";
     MembershipChange "üyeler değişti" "the members changed";
-    MembershipChangeUnderPartition "üyeler ağ bölünmüşken değişti" "they changed during a partition";
+    MembershipChangeUnderPartition "üyeler ağ bölünmüşken değişti" "the members changed during a partition";
     LeaseExpired "bir kiranın süresi doldu" "a lease expired";
     WatchResumed "bir izleme akışı kaldığı yerden sürdü" "a watch resumed in the past";
     WatchCompacted "izlenmek istenen revizyon sıkıştırılmıştı" "a watch met a compacted revision";
