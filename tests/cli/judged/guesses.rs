@@ -109,7 +109,11 @@ fn unknown_program_that_a_deadline_stops_fails_no_job() {
     late_pod["spec"]["template"]["spec"]["activeDeadlineSeconds"] = 20.into();
     let schedule = json!({"schedule": "* * * * *", "jobTemplate": {"spec": late_job["spec"]}});
     let cron_job = object("batch/v1", "CronJob", json!({"spec": schedule}));
+    let deleted_job = unknown(json!({"activeDeadlineSeconds": 20, "ttlSecondsAfterFinished": 10}));
+    let bare_pod = object("v1", "Pod", json!({"spec": late_pod["spec"]["template"]["spec"]}));
     for (object, code, part) in [
+        (deleted_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
+        (bare_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (cron_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),

@@ -126,7 +126,7 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
 /// The caveats for a Job whose script, in a language such as Python, was assumed to succeed. The first makes
 /// every result inconclusive, because the Job expects failures. The second makes only a failure so, because
 /// a deadline or an expectation may depend on the assumed end. Any other program whose duration is assumed
-/// gets the second caveat if the Job missed its deadline.
+/// gets the second caveat if a deadline was missed, and so does any program of a bare pod.
 fn script_caveats(
     run: &Run,
     workload: &WorkloadId,
@@ -137,7 +137,8 @@ fn script_caveats(
         (guess.kind == GuessKind::Exit).then_some(&guess.subject)
     });
     let program = programs.min_by_key(|name| !is_interpreter(name));
-    let Some(name) = program.filter(|_| matches!(workload.0, Kind::Job | Kind::CronJob)) else {
+    let can_finish = matches!(workload.0, Kind::Job | Kind::CronJob | Kind::Pod);
+    let Some(name) = program.filter(|_| can_finish) else {
         return (None, None);
     };
     let live = run.seen().and_then(|observation| observation.model.get(workload.0, &workload.1));
@@ -149,8 +150,11 @@ fn script_caveats(
     let has_deadline = [spec, &spec["template"]["spec"]]
         .iter()
         .any(|spec| !spec["activeDeadlineSeconds"].is_null());
-    if !is_interpreter(name) {
-        let is_late = has_deadline && missed_deadline(run, workload);
+    if !is_interpreter(name) || workload.0 == Kind::Pod {
+        // The count of Events outlasts a Job that its TTL or its CronJob has deleted.
+        let events = run.seen().map(|observation| &observation.metrics.events);
+        let is_late =
+            has_deadline && events.is_some_and(|events| events.contains_key("DeadlineExceeded"));
         return (None, is_late.then(|| caveat("spec.activeDeadlineSeconds")));
     }
     let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
@@ -159,20 +163,6 @@ fn script_caveats(
         expects_failures.map(|field| caveat(&format!("spec.{field}"))),
         (has_deadline || !run.plan().is_bare).then(|| caveat("spec.containers[].command")),
     )
-}
-
-/// Whether a Job or a pod of the workload has exceeded its `activeDeadlineSeconds`.
-fn missed_deadline(run: &Run, workload: &WorkloadId) -> bool {
-    let Some(observation) = run.seen() else { return false };
-    let objects = [Kind::Job, Kind::Pod]
-        .into_iter()
-        .flat_map(|kind| observation.model.in_namespace(kind, &workload.1.namespace));
-    // A CronJob owns its pods through a Job.
-    let owner = |object: &Object| top_owner(run, &top_owner(run, &(object.kind(), object.key())));
-    objects.filter(|object| owner(object) == *workload).map(Object::to_json).any(|json| {
-        let conditions = json["status"]["conditions"].as_array().into_iter().flatten();
-        conditions.chain([&json["status"]]).any(|entry| entry["reason"] == "DeadlineExceeded")
-    })
 }
 
 fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
