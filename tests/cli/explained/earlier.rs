@@ -233,13 +233,25 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
         let Some(answer) = run_and_ask(&name, &dir).1 else { continue };
         let is_empty =
             answer.contains("Everything is as wanted") || answer.starts_with("endpointslice/");
-        assert!(
-            !is_empty
-                && (["Why?", " because ", "the command failed"]
-                    .iter()
-                    .any(|part| answer.contains(part))),
-            "{name}: {answer}"
+        // Without Kubernetes a lost request has no diagnosis, so its reason is the error that the client saw.
+        let reasons: &[&str] = if name.starts_with("before-kubernetes") {
+            &["the requests fail ("]
+        } else {
+            &["Why?", " because ", "the command failed"]
+        };
+        assert!(!is_empty && reasons.iter().any(|part| answer.contains(part)), "{name}: {answer}");
+    }
+}
+
+#[test]
+fn machines_that_fail_together_each_have_their_own_cause_and_recovery() {
+    let answer = run_ok(&["explain", "before-kubernetes-twenty"], &folder("two-machines"));
+    for name in ["n17", "n18"] {
+        let expected = format!(
+            "the machine {name} is down cause: at 300 s: fault: node {name} crashed \
+             the last step before it ended, at 600 s: started again: node {name}"
         );
+        assert_contains_all(&answer, &[&expected]);
     }
 }
 

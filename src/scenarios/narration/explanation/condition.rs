@@ -70,6 +70,14 @@ impl Condition {
 }
 
 impl Finding {
+    /// Whether the finding is about one process, or one machine without Kubernetes. Neither has an object, so
+    /// only the sentence or the fault distinguishes it from others with the same condition.
+    pub(super) fn is_about_process(&self) -> bool {
+        self.object.is_none()
+            && (self.condition.is_per_process()
+                || matches!(self.condition, Condition::Other | Condition::Machine(_)))
+    }
+
     /// Returns the first classified finding that is reached by following each finding's first reason, or else
     /// this finding. A remark is returned only if it is classified itself.
     pub(super) fn into_classified(self) -> Option<Finding> {

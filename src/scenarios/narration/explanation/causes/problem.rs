@@ -211,9 +211,7 @@ impl Problem {
         }
         // Several processes can have the same condition, so the condition alone does not identify one.
         if finding.object.is_none() && !matches!(subject, Subject::Object(..)) {
-            let is_process =
-                finding.condition.is_per_process() || finding.condition == Condition::Other;
-            let symptom = match fault_of(run, finding).filter(|_| is_process) {
+            let symptom = match fault_of(run, finding).filter(|_| finding.is_about_process()) {
                 Some(fault) => Some(Symptom::FaultyProcess(subject.clone(), fault)),
                 None => matches!(finding.condition, Condition::ComponentForbidden(_))
                     .then(|| Symptom::Forbidden(finding.condition.clone())),

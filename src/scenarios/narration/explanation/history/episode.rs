@@ -9,6 +9,7 @@ use crate::explanation::{Condition, Explanation, Finding, Link, Problem, Subject
 use crate::explanation::{WaitKind, flatten, top_level_owner};
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
+use crate::observe::FactId;
 use crate::wire::{FaultEffect, Note};
 
 use super::reason::{Reason, ReasonKey, WeightedReason, heaviest, root_text, wording};
@@ -278,7 +279,7 @@ impl Episode {
         // A client's last loss may precede the repair by the time between two requests.
         let period = from..=self.until() + self.client().map_or(Span::ZERO, |_| Span::secs(1));
         let ends = [self.phases.last()?.since, self.until()];
-        let (step, _) = explainer.notes(explainer.end()).find(|(id, note)| {
+        let mut repairs = explainer.notes(explainer.end()).filter(|(id, note)| {
             let at = explainer.time_of(*id);
             let is_at_end = ends.iter().any(|end| at <= *end && end.since(at) <= REACTION_TIME);
             let is_repair = if let Note::Kubectl { outcome: None, command } = note {
@@ -291,7 +292,22 @@ impl Episode {
                     && (is_fault || is_at_end)
             };
             is_repair && period.contains(&at)
-        })?;
+        });
+        // Among simultaneous recoveries, prefer that of a process which the fault in `chain` affected.
+        let processes = |id: FactId| {
+            if let Some(Note::Fault { actors, .. }) = explainer.note(id) {
+                &actors[..]
+            } else {
+                &[]
+            }
+        };
+        let is_affected = |slot| chain.iter().any(|link| processes(link.fact).contains(slot));
+        let (last, _) = repairs.next()?;
+        let simultaneous = repairs
+            .map(|(id, _)| id)
+            .take_while(|id| explainer.time_of(*id) == explainer.time_of(last));
+        let mut steps = std::iter::once(last).chain(simultaneous);
+        let step = steps.find(|id| processes(*id).iter().any(is_affected)).unwrap_or(last);
         explainer.chain(step, false).into_iter().next()
     }
 }

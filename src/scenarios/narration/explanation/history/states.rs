@@ -67,11 +67,9 @@ impl States {
     ) {
         let mut seen: Vec<TrackId> = Vec::new();
         for finding in findings {
-            let is_process = finding.object.is_none()
-                && (finding.condition.is_per_process() || finding.condition == Condition::Other);
             let id = (
                 explainer.problem_id(&finding).of_object(),
-                is_process.then(|| finding.text.clone()),
+                finding.is_about_process().then(|| finding.text.clone()),
             );
             if !seen.contains(&id) && self.record_finding(explainer, subject, &id, finding) {
                 seen.push(id);
