@@ -69,7 +69,7 @@ crate::texts! {
             en: "runs: {runs} · faults: {faults} · virtual time: {seconds} s",
         },
         Excused {
-            tr: "eski disk ya da yanlış saat yüzünden Raft'ın varsayımları dışında kalıp bir özelliği bozan koşular (ihlal sayılmaz): {runs}",
+            tr: "eski disk ya da yanlış saat yüzünden bir özelliğin bozulduğu koşular (ihlal sayılmaz): {runs}",
             en: "runs in which an old disk or a wrong clock broke a property (no violation): {runs}",
         },
         Reached {

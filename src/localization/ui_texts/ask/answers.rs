@@ -104,7 +104,7 @@ crate::texts! {
 crate::texts! {
     /// Descriptions of failures and their causes.
     pub enum ProblemText {
-        NoReadyPod { tr: "hazır podsuz kalıyor", en: "has no ready pod" },
+        NoReadyPod { tr: "hazır podu kalmıyor", en: "has no ready pod" },
         OnlyPod {
             tr: "hazır olan tek podu {nodes} üzerinde",
             en: "its only ready pod runs on {nodes}",
