@@ -43,12 +43,19 @@ impl ContainerFs<'_> {
             name.is_some_and(|name| pages.paths.iter().any(|page| page == name))
                 && pages.versions.matches_image(&self.container.image)
         });
+        // This runs for every mount of every container, and building the root file system is expensive. It has
+        // no file in an unknown image, and none where nearly every pod mounts its service account.
+        let may_be_in_root = !path.starts_with("/var/run/secrets/")
+            && (self.image_contents().is_some()
+                || self.is_nginx()
+                || document_root(self.catalog, &self.container.image).is_some());
         is_read
             || is_configuration
             || is_page
             || program.files.iter().any(|file| file == path)
             || contains_word("/bin/sh /etc/group /etc/passwd", path) && self.has_known_contents()
-            || self.root_volume(0).get(path).is_ok_and(|inode| !inode.is_directory())
+            || may_be_in_root
+                && self.root_volume(0).get(path).is_ok_and(|inode| !inode.is_directory())
     }
 
     /// Builds the root file system as it is when the container starts. If the image is unknown, its file
