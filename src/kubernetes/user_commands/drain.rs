@@ -155,8 +155,10 @@ impl DrainCommand {
     /// Reads the DaemonSet of the next pod that has one, or else begins to evict.
     fn read_daemon_sets(&mut self, now: SimTime) -> CommandAction {
         while let Some(pod) = self.listed.get(self.lookups.len()) {
-            let json = pod.to_json();
-            let name = owning_daemon_set_name(&json);
+            // Converting a pod to JSON is the main cost of a drain, and few pods belong to a DaemonSet.
+            let owner = pod.meta().controller().filter(|owner| owner.kind.name() == "DaemonSet");
+            let json = owner.map(|_| pod.to_json());
+            let name = json.as_ref().and_then(owning_daemon_set_name);
             if let Some(name) = name.filter(|_| !self.is_admin) {
                 self.step = DrainStep::GetDaemonSet;
                 let key = ObjectKey::new(pod.meta().namespace.clone(), name);
