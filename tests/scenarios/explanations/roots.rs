@@ -124,7 +124,7 @@ fn replay_without_roots(name: &str) -> (usize, Vec<(u64, String)>) {
 #[test]
 fn a_fact_does_not_happen_without_the_root_of_its_chain() {
     let mut names: BTreeSet<String> = sampled_scenario_names().into_iter().collect();
-    names.insert("node-failure".to_owned());
+    names.extend(["node-failure", "stale-candidate"].map(str::to_owned));
     let names: Vec<String> = names.into_iter().collect();
     let results = parallel_map(&names, |name| replay_without_roots(name));
     let checked: usize = results.iter().map(|(checked, _)| checked).sum();

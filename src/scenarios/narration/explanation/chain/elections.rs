@@ -48,11 +48,14 @@ impl Explainer<'_> {
             self.process_fault(&[self.fact(previous)?.actor], id).filter(|fault| *fault > previous);
         let fault = fault.or_else(|| self.process_fault(&[fact.actor], id));
         // Find the latest recovery of a member, because after a loss of quorum the election had to wait for
-        // it.
-        let members = self.members(ElectionGroup::Etcd);
+        // it. A pre-vote needs only the member's own timer, so only its own restart counts.
+        let is_pre_vote = role == RaftRole::PreCandidate;
+        let members =
+            if is_pre_vote { vec![fact.actor] } else { self.members(ElectionGroup::Etcd) };
         let recovery = self.latest_note(id, |note| {
             matches!(note, Note::Fault { effect, actors, .. }
-                if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && actors.iter().any(|actor| members.contains(actor)))
+                if *effect == FaultEffect::Heals && !is_pre_vote
+                    || *effect == FaultEffect::Mends && actors.iter().any(|actor| members.contains(actor)))
         });
         if role == RaftRole::Follower {
             // A member becomes a follower because it restarts, or because another member campaigns or leads.
