@@ -112,7 +112,6 @@ fn unknown_program_that_a_deadline_stops_fails_no_job() {
     let deleted_job = unknown(json!({"activeDeadlineSeconds": 20, "ttlSecondsAfterFinished": 10}));
     let bare_pod = object("v1", "Pod", json!({"spec": late_pod["spec"]["template"]["spec"]}));
     for (object, code, part) in [
-        (deleted_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (bare_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
@@ -121,6 +120,9 @@ fn unknown_program_that_a_deadline_stops_fails_no_job() {
     ] {
         assert_run("guess-stopped", &[object], "", code, part);
     }
+    let completes = r#"condition(of: "job/a", kind: "Complete", is: True)"#;
+    let fields = format!(r#"expect: [eventually(that: {completes}, within: "90s")],"#);
+    assert_run("guess-stopped", &[deleted_job], &fields, INCONCLUSIVE, "Seconds (/app/run)");
 }
 
 #[test]
