@@ -1,11 +1,15 @@
-//! Checks a directive's context and arguments against the table in `directives.txt`.
+//! Checks a directive's context and arguments against the tables of directives.
 
 use regex_lite::Regex;
 
 use super::syntax::Directive;
 use crate::reference::contains_word;
 
-const TABLE: &str = include_str!("directives.txt");
+/// Rows in the format that `directives.txt` describes.
+struct Table(&'static str);
+
+const FULLY_CHECKED: Table = Table(include_str!("directives.txt"));
+const PARTLY_CHECKED: Table = Table(include_str!("partly_checked_directives.txt"));
 const OTHER_DIRECTIVES: &str = include_str!("other_directives.txt");
 /// The names of nginx's built-in variables. An entry that ends with `_` is a prefix, which matches any
 /// variable that starts with it.
@@ -29,7 +33,7 @@ pub(super) enum Rejection {
     NotSimulated(String),
 }
 
-/// A row of `directives.txt`, which describes one valid syntax of a directive.
+/// A row of a table, which describes one valid syntax of a directive.
 struct Row {
     names: &'static str,
     contexts: &'static str,
@@ -37,29 +41,34 @@ struct Row {
     arguments: &'static str,
 }
 
-/// The rows that contain `text`.
-fn rows(text: &str) -> impl Iterator<Item = Row> {
-    TABLE.lines().filter(move |line| line.contains(text) && !line.starts_with('#')).filter_map(
-        |line| {
+impl Table {
+    /// The rows that contain `text`.
+    fn rows(self, text: &str) -> impl Iterator<Item = Row> {
+        let lines =
+            self.0.lines().filter(move |line| line.contains(text) && !line.starts_with('#'));
+        lines.filter_map(|line| {
             let mut cells = line.splitn(4, " :").map(str::trim);
             let (names, contexts, count) = (cells.next()?, cells.next()?, cells.next()?);
             Some(Row { names, contexts, is_single: count == "once", arguments: cells.next()? })
-        },
-    )
+        })
+    }
+}
+
+/// The rows of both tables that contain `text`.
+fn rows(text: &str) -> impl Iterator<Item = Row> {
+    FULLY_CHECKED.rows(text).chain(PARTLY_CHECKED.rows(text))
 }
 
 pub(super) fn known_names() -> impl Iterator<Item = &'static str> {
     rows("").flat_map(|row| row.names.split(' '))
 }
 
-/// Whether the table checks a directive only in part.
+/// Whether a directive is checked only in part.
 pub(super) fn is_assumed(name: &str) -> bool {
-    let (_, last_part) = TABLE.split_once("is an assumption.").unwrap_or_default();
-    let mut cells = last_part.lines().filter_map(|line| line.split_once(" :"));
-    cells.any(|(names, _)| contains_word(names, name))
+    PARTLY_CHECKED.rows(name).any(|row| contains_word(row.names, name))
 }
 
-/// Whether nginx allows a directive in this context, although the table does not describe it.
+/// Whether nginx allows a directive in this context, although no table describes it.
 pub(super) fn is_other(name: &str, context: &str) -> bool {
     let lines = OTHER_DIRECTIVES.lines().filter(|line| line.contains(name));
     let mut rows = lines.filter_map(|line| line.split_once(" : "));
