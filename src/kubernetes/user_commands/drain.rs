@@ -155,7 +155,7 @@ impl DrainCommand {
     /// Reads the DaemonSet of the next pod that has one, or else begins to evict.
     fn read_daemon_sets(&mut self, now: SimTime) -> CommandAction {
         while let Some(pod) = self.listed.get(self.lookups.len()) {
-            // Converting a pod to JSON is the main cost of a drain, and few pods belong to a DaemonSet.
+            // Converting pods to JSON is most of this command's own work, so only a DaemonSet's are converted here.
             let owner = pod.meta().controller().filter(|owner| owner.kind.name() == "DaemonSet");
             let json = owner.map(|_| pod.to_json());
             let name = json.as_ref().and_then(owning_daemon_set_name);
