@@ -1,4 +1,5 @@
-//! The number of parameters of the hidden functions of release 0.1.0. Never remove an entry from this list.
+//! The number of parameters of the functions that were public in 0.1.0 and have been hidden since 0.2.0.
+//! Never remove an entry from this list.
 
 /// Fails to compile if a function cannot be cast to a function pointer with the listed number of parameters.
 macro_rules! functions {

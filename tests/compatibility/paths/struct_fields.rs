@@ -1,4 +1,5 @@
-//! The public fields of the hidden structs of release 0.1.0, including those that releases up to 0.5.0 added.
+//! The public fields of the structs that were public in 0.1.0 and have been hidden since 0.2.0, including the
+//! fields that releases up to 0.5.0 added.
 //! Never change an entry of these lists: put new data into a new type.
 
 fn any_value<T>() -> T {
