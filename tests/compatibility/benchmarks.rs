@@ -59,3 +59,9 @@ mod timeline_0_3_0;
 #[rustfmt::skip]
 #[path = "0.3.0/benches/workloads/main.rs"]
 mod workloads_0_3_0;
+#[rustfmt::skip]
+#[path = "0.6.0/benches/dashboard.rs"]
+mod dashboard_0_6_0;
+#[rustfmt::skip]
+#[path = "0.6.0/benches/growth.rs"]
+mod growth_0_6_0;
