@@ -156,5 +156,6 @@ crate::texts! {
     pub enum ScriptedFaultText {
         Ahead { tr: "Senaryonun kendi arızası da gelecek ({at}): {fault}", en: "The scenario's own fault will follow at {at}: {fault}" },
         Added { tr: "Senaryo, sizinkine kendi arızasını ekledi ({at}): {fault}", en: "The scenario added its own fault to yours at {at}: {fault}" },
+        StoppedBefore { tr: "Saat, senaryonun kendi arızasından ({at}) hemen önce durdu: {fault}", en: "The clock stopped just before the scenario's own fault at {at}: {fault}" },
     }
 }

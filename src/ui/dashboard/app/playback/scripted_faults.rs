@@ -1,16 +1,41 @@
-//! Announces the scenario's own faults once the user has injected one, because the two add up.
+//! Announces the scenario's own faults once the user has changed the run, because the two add up.
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::action_menu::is_fault;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::page_model::Role;
+use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::compact_timestamp;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::action_label;
-use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::election::ScriptedFaultText;
+use crate::ui_texts::{Key as _, Lang};
+
+/// How long before a scripted fault the clock stops. The margin leaves time for a few requests.
+const STOP_MARGIN: Span = Span::millis(500);
+
+fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> String {
+    let action = &step.action.value;
+    let fault = match step.note.is_empty() {
+        true => format!("{} {}", action_label(action.word(), lang), action.whom()),
+        false => step.note.clone(),
+    };
+    key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", fault)])
+}
 
 impl OpenScenario {
+    pub(in crate::app) fn stop_before_scripted_fault(
+        &self,
+        lang: Lang,
+    ) -> Option<(SimTime, String)> {
+        let steps = self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved);
+        let step = steps
+            .filter(|step| step.at > self.now() + STOP_MARGIN && is_fault(step.action.value.word()))
+            .min_by_key(|step| step.at)?;
+        let notice = describe_fault(ScriptedFaultText::StoppedBefore, step, lang);
+        Some((step.at.saturating_sub(STOP_MARGIN), notice))
+    }
+
     /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
     pub(in crate::app) fn later_scripted_faults(&self) -> impl Iterator<Item = &PlannedStep> {
         let mut actions = self.timeline().actions().iter().filter(|_| !self.is_unsolved);
@@ -31,7 +56,9 @@ impl App {
         let session = self.ui.session.as_ref()?;
         let past = session.later_scripted_faults().filter(|step| step.at <= session.now());
         match past.max_by_key(|step| step.at) {
-            Some(step) => Some(self.describe_scripted_fault(ScriptedFaultText::Added, step)),
+            Some(step) => {
+                Some(describe_fault(ScriptedFaultText::Added, step, self.ui.display.lang))
+            }
             None => self.next_scripted_fault_notice(),
         }
     }
@@ -40,16 +67,14 @@ impl App {
         let session = self.ui.session.as_ref()?;
         let ahead = session.later_scripted_faults().filter(|step| step.at > session.now());
         let step = ahead.min_by_key(|step| step.at)?;
-        Some(self.describe_scripted_fault(ScriptedFaultText::Ahead, step))
+        Some(describe_fault(ScriptedFaultText::Ahead, step, self.ui.display.lang))
     }
 
-    fn describe_scripted_fault(&self, key: ScriptedFaultText, step: &PlannedStep) -> String {
-        let (lang, action) = (self.ui.display.lang, &step.action.value);
-        let fault = match step.note.is_empty() {
-            true => format!("{} {}", action_label(action.word(), lang), action.whom()),
-            false => step.note.clone(),
-        };
-        key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", fault)])
+    /// The time at which the clock stops when it plays after the student's change, and the announcement of the
+    /// scripted fault that follows. Once the clock has reached that time, this returns the next such stop.
+    #[doc(hidden)]
+    pub fn stop_before_scripted_fault(&self) -> Option<(SimTime, String)> {
+        self.ui.session.as_ref()?.stop_before_scripted_fault(self.ui.display.lang)
     }
 
     /// Warns of the next scripted fault. Called after the user has injected a fault.
