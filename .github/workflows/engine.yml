@@ -18,7 +18,7 @@ jobs:
         with:
           node-version: "22"
           package-manager-cache: false
-      - run: rustup update --no-self-update stable && rustup default stable && rustup target add wasm32-unknown-unknown
+      - run: bash .ci/install-toolchain --target wasm32-unknown-unknown
       - run: .ci/web-engine --out target/web-engine
       - uses: actions/upload-artifact@v7
         with:

@@ -17,6 +17,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # The other workflows pin their toolchain, so this one shows whether the newest Rust still works.
       - run: rustup update --no-self-update stable && rustup default stable
       - name: Fetch the interaction files of etcd-io/raft
         run: |

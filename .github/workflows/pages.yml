@@ -28,7 +28,7 @@ jobs:
         with:
           name: web-engine
           path: target/web-engine
-      - run: rustup update --no-self-update stable && rustup default stable
+      - run: bash .ci/install-toolchain
       - run: cargo run --locked --release --features book -- book build --engine target/web-engine --out target/site --lang en
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -1,5 +1,6 @@
 # Builds the archive and the wheel for each system, and checks that they install. For a tag, it attaches
-# them to the GitHub release, with the site and the checksums.
+# them to the GitHub release, with the site and the checksums. If a build for macOS or Windows fails, the run
+# fails and names it, but the other files are still published.
 name: release
 
 on:
@@ -33,13 +34,15 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"
-      - run: rustup update --no-self-update stable && rustup default stable
+      - run: bash .ci/install-toolchain
       - uses: actions/download-artifact@v8
         with:
           name: web-engine
           path: target/web-engine
       - run: python .ci/dist --engine target/web-engine
+        timeout-minutes: 150
       - run: python .ci/install-check archive wheel
+        timeout-minutes: 20
       - uses: actions/upload-artifact@v7
         with:
           name: prova-${{ runner.os }}-${{ runner.arch }}
@@ -54,12 +57,14 @@ jobs:
           # Cargo cannot fetch from a shallow clone.
           fetch-depth: 0
           persist-credentials: false
-      - run: rustup update --no-self-update stable && rustup default stable
+      - run: bash .ci/install-toolchain
       - run: .ci/install-check packages git
 
   # The released program builds the site from its embedded book and engine.
   site:
     needs: dist
+    # Only the Linux build is required. Without it, the download fails.
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     steps:
       - uses: actions/download-artifact@v8
@@ -83,8 +88,9 @@ jobs:
 
   # Only this job can publish, and it runs no code of the repository.
   publish:
-    if: github.ref_type == 'tag'
-    needs: [dist, site, cargo-install]
+    # Without a status function, one failed build of `dist` would skip this job.
+    if: ${{ !cancelled() && github.ref_type == 'tag' && needs.site.result == 'success' && needs.cargo-install.result == 'success' }}
+    needs: [site, cargo-install]
     runs-on: ubuntu-latest
     permissions:
       contents: write
@@ -93,6 +99,15 @@ jobs:
         with:
           pattern: prova-*
           merge-multiple: true
+      - name: Report missing builds
+        run: |
+          for platform in macos-aarch64 macos-x86_64 windows-x86_64; do
+            if ! compgen -G "prova-*-$platform.*" > /dev/null; then
+              message="The build for $platform failed, so the release has no archive or wheel for it."
+              echo "::warning::$message"
+              echo "- $message" >> "$GITHUB_STEP_SUMMARY"
+            fi
+          done
       - run: sha256sum prova-* > SHA256SUMS
       - name: Attach the files to the release
         env:

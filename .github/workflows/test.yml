@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: rustup update --no-self-update stable && rustup default stable
+      - run: bash .ci/install-toolchain
       - if: runner.os == 'Linux'
         run: rustup component add clippy rustfmt && rustup target add wasm32-unknown-unknown && .ci/run
       - if: runner.os != 'Linux'
