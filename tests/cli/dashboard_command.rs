@@ -146,6 +146,17 @@ fn plain_mode_selects_a_row_by_number() {
 }
 
 #[test]
+fn new_from_an_existing_manifest_says_what_the_option_takes() {
+    let dir = test_dir("new-from-manifest");
+    let error =
+        || stderr_text(&prova(&["new", "a.ron", "--from", "web.yaml", "--lang", "en"], &dir, ""));
+    assert!(error().contains("no file or folder"), "{}", error());
+    std::fs::write(dir.join("web.yaml"), "kind: Pod").unwrap();
+    assert!(error().contains("`apply`") && !error().contains("no file"), "{}", error());
+    assert!(!dir.join("a.ron").exists());
+}
+
+#[test]
 fn new_scenario_is_valid_and_never_overwritten() {
     let dir = test_dir("new");
     let first = prova(&["new", "benim.ron"], &dir, "");

@@ -331,6 +331,14 @@ crate::texts! {
             tr: "kaydedilmiş oturum yok ({file}); gösterge panelinde bir değişiklik yapıp (m tuşu) çıkarsanız kaydedilir",
             en: "there is no saved session ({file}); the dashboard saves one when you change something (key m)",
         },
+        NotBuiltInScenario {
+            tr: "--from hazır bir senaryonun adını (`prova list`) ya da kayıtlı bir oturumu alır; {file} ikisi de değil.\n  Bildirim dosyaları için komutu --from olmadan çalıştırın ve dosyaları senaryonun `apply` listesine yazın. Küme dökümü için --from-cluster kullanın; kendi senaryonuzu ise kopyalamanız yeter.",
+            en: "--from takes the name of a built-in scenario (`prova list`) or a saved session, and {file} is neither.\n  For manifests, run the command without --from and list them under `apply` in the scenario. For a cluster dump, use --from-cluster. To start from your own scenario, copy its file.",
+        },
+        NothingToShrink {
+            tr: "--shrink hiçbir adımı ayıklamadı: yalnızca başarısız olan bir koşuyu küçültür",
+            en: "--shrink removed no step, because it shrinks only a run that fails",
+        },
         NoDump {
             tr: "{file} bir küme dökümü değil: içinde kayıtlı düğüm yok",
             en: "{file} is not a cluster dump: it contains no registered node",

@@ -46,12 +46,13 @@ fn merged_series_match_an_unsharded_run_in_every_format() {
     let job = "a.ron --seeds 4..6 --measure events-delivered --measure write-gap --until 4s \
                --nodes 2 --set pre-vote=false --set node-monitor-period=4s --bug no-check-quorum \
                --vary election-timeout=500ms --vary election-timeout=1s";
-    let forms = ["--plot", "--json", "--csv", "--plot - --lang tr"];
+    let forms = ["--plot --shrink", "--json", "--csv", "--plot - --lang tr"];
     let all = assert_merge_matches_unsharded("shards-forms", SHORT, job, &forms, 0);
     for part in ["4 – 6 · election-timeout=1s", r#""setting":"election-timeout=500ms""#, "<svg"]
     {
         assert!(all.contains(part), "{part}\n{all}");
     }
+    assert_eq!(all.matches("--shrink removed no step").count(), 2, "one for each setting: {all}");
     assert!(all.contains(",digest,setting\n4,events-delivered,1,"), "{all}");
 }
 

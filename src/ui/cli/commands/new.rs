@@ -181,9 +181,12 @@ fn read_builtin_scenario(
     screen: &mut CliScreen,
 ) -> Result<(String, OrderedMap<String, String>), CliExit> {
     let Some(path) = built_in_path(name) else {
-        let text = not_found_error(name, screen.lang).0;
-        screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
-        return Err(CliExit::Io);
+        let text = if Path::new(name).exists() {
+            CliMessage::NotBuiltInScenario.fill(screen.lang, &[("file", name)])
+        } else {
+            not_found_error(name, screen.lang).0
+        };
+        return Err(report_error(&text, CliExit::Io, screen));
     };
     let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::EmbeddedSources);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);

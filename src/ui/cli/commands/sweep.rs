@@ -316,7 +316,7 @@ fn report_results(
                 if args.terminal_plot && all_series.len() == 1 {
                     plot::print_terminal_plots(&all_series, measures, screen);
                 }
-                text_report::print_verdicts(series, screen);
+                text_report::print_verdicts(series, args.shrink, screen);
             }
             if args.terminal_plot && all_series.len() > 1 {
                 screen.write_line("");

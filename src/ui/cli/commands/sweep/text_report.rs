@@ -2,6 +2,7 @@
 
 use crate::kernel::SimTime;
 use crate::runner::{DistributionSummary, SweepMeasure, summarize_distribution};
+use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::verdict::{SweepText, VerdictStatusText, VerdictText};
 use crate::ui_texts::{Key as _, Lang};
 
@@ -60,7 +61,7 @@ pub(super) fn format_title(series: &SweepSeries, lang: Lang) -> String {
 }
 
 /// Prints the seeds that did not pass, with the reasons.
-pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
+pub(super) fn print_verdicts(series: &SweepSeries, shrinks: bool, screen: &mut CliScreen) {
     let (lang, prepared) = (screen.lang, &series.prepared);
     let inconclusive = series.inconclusive_seeds();
     if !inconclusive.is_empty() {
@@ -79,6 +80,8 @@ pub(super) fn print_verdicts(series: &SweepSeries, screen: &mut CliScreen) {
     }
     if let Some((sample, steps)) = series.shrunk_failure() {
         print_counterexample(prepared, sample, steps, screen);
+    } else if shrinks {
+        screen.write_wrapped("· ", CliMessage::NothingToShrink.text(lang), CliTextStyle::Plain, 2);
     }
 }
 
