@@ -20,6 +20,11 @@ prova_ui_texts::texts! {
         },
         NoExam { tr: "Açık bir sınav yok. Önce kodunuzu girin.", en: "No exam is open. Enter your code first." },
         Undone { tr: "Son değişiklik geri alındı.", en: "The last change was undone." },
+        Discarded {
+            tr: "Geçmişte işlem yaptığınız için sonraki değişiklikleriniz koşudan çıkarıldı. “Geri al” onları geri getirir.",
+            en: "You acted at an earlier time, so your later changes were removed from the run. “Undo” brings them back.",
+        },
+        Restored { tr: "Son işlem geri alındı; çıkarılan değişiklikleriniz geri geldi.", en: "The last action was undone, and your removed changes are back." },
         RunOver {
             tr: "Koşu daha fazla uzatılamıyor. Devam etmek için baştan başlayın.",
             en: "The run cannot be extended any further. Start again to go on.",

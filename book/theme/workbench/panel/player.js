@@ -1,6 +1,7 @@
 // The one player of the workbench: play, seek and undo.
 import { find, say } from "../dom.js";
 import { on, send, state } from "../engine.js";
+import { dismiss } from "./notices.js";
 import { isVisible } from "./panel.js";
 
 const slider = /** @type {HTMLInputElement} */ (find("#time"));
@@ -41,4 +42,8 @@ slider.addEventListener("keydown", (event) => {
   seek();
 });
 find("#play").onclick = () => void (state.player && send({ do: "play", on: !state.player.playing }));
-find("#undo").onclick = () => send({ do: "undo" });
+find("#undo").onclick = () => {
+  // The notice may be the one that offers this button.
+  dismiss();
+  send({ do: "undo" });
+};

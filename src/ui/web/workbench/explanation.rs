@@ -54,7 +54,7 @@ impl Workbench {
     pub(super) fn evaluation_end(&self) -> SimTime {
         // A scene's run is extended for experiments, and replaying that extension would use up the search's
         // limit of events.
-        let last_step = self.open.last_step.as_ref().map(|(nanos, _)| SimTime::from_nanos(*nanos));
+        let last_step = self.open.known_steps.last().map(|(nanos, _)| SimTime::from_nanos(*nanos));
         let until = self.open.scenario_end.unwrap_or_else(|| self.end()).max(self.now());
         last_step.map_or(until, |at| until.max(at + AFTERMATH))
     }

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `request` `response` | the JSON messages exchanged with the page |
 //! | `opening` | opens scenes, exercises and links |
-//! | `player` | the clock, faults and undo |
+//! | `player` `undo` | the clock and faults; undo |
 //! | `picture` `objects` | the figure; the object tables and the selection |
 //! | `explanation` | the causal explanation of the selected object |
 //! | `fork` | the fork of a remedy, beside the run |
@@ -25,6 +25,7 @@ mod request;
 mod response;
 mod saved_work;
 mod terminal;
+mod undo;
 
 use std::collections::BTreeMap;
 
@@ -88,10 +89,14 @@ struct Activity {
     is_unscripted: bool,
     /// The pod whose containers are shown in the cluster diagram.
     opened_pod: Option<prova_dashboard::page_model::Target>,
-    /// The newest step that the player has reacted to.
-    last_step: Option<Step>,
+    /// The steps that the player has reacted to.
+    known_steps: Vec<Step>,
+    /// The announcement of the scripted fault before which the clock has stopped.
+    fault_notice: Option<String>,
     /// The undo stack: for each of the student's changes, the number of scenario steps that preceded it.
     undo_counts: Vec<usize>,
+    /// The steps that changes after a rewind have discarded, oldest first.
+    discarded: Vec<undo::DiscardedSteps>,
     /// Whether the student has made a change that must be stored. The next field holds what was last stored.
     is_touched: bool,
     saved: Option<saved_work::SavedWork>,

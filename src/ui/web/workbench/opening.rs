@@ -191,7 +191,7 @@ impl Workbench {
         self.open.spec.until = until;
         self.open.spec.pace =
             if is_incident { 5_000 } else { (until / (2 * PLAYBACK_SECS)).max(1) };
-        (self.open.last_step, self.open.undo_counts) = (None, Vec::new());
+        (self.open.known_steps, self.open.undo_counts, self.open.discarded) = Default::default();
         if is_first || is_incident {
             self.set_view(if !is_incident && self.is_raft_exercise() { "raft" } else { "" });
             if !self.restore_work() {

@@ -108,12 +108,12 @@ impl Workbench {
         let view = |(key, label)| json!({ "current": key == current, "key": key, "label": label });
         let replaced =
             self.open.has_rewritten_past.then(|| WebMessage::ScriptReplaced.text(cx.lang));
-        let note = replaced.map(str::to_owned).or_else(|| app.scripted_fault_notice());
+        let note = self.open.fault_notice.clone().or(replaced.map(str::to_owned));
         let picture = json!({
             "svg": frame.svg, "says": frame.headline, "more": frame.detail, "text": frame.text,
             "breaks": frame.toggles.iter().map(button).collect::<Value>(),
             "views": self.views(&cx).into_iter().map(view).collect::<Value>(),
-            "note": note,
+            "note": note.or_else(|| app.scripted_fault_notice()),
             "fork": fork,
         });
         (self.open.reserved_height, self.open.toggles) = (frame.reserved_height, frame.toggles);

@@ -1,9 +1,8 @@
-//! The clock of the open run, the faults that the student injects, and undo.
+//! The clock of the open run, and the faults that the student injects.
 //!
 //! In an incident, the dashboard advances the clock instead of this module, because the time must be recorded
 //! in the incident's journal.
 
-use prova_dashboard::page_model::Role;
 use prova_figures::format_clock;
 use prova_kernel::{SimTime, Span};
 use prova_prompt_shell::Status;
@@ -60,7 +59,7 @@ impl Workbench {
     pub(super) fn replace_steps(&mut self, steps: &[Step], end: SimTime) -> Result<(), String> {
         self.host.app.replace_actions(steps, end)?;
         self.forget_derived_runs();
-        self.open.last_step = steps.last().cloned();
+        self.open.known_steps = self.steps();
         self.open.undo_counts.retain(|count| *count < steps.len());
         Ok(())
     }
@@ -126,6 +125,8 @@ impl Workbench {
             let until = time_of(self.open.spec.until).min(self.end());
             let result = self.open.result_at.filter(|at| now < *at && !self.is_changed());
             let until = result.map_or(until, |at| at.min(until));
+            let stop = self.host.app.stop_before_scripted_fault().filter(|_| self.is_changed());
+            let until = stop.map_or(until, |(at, _)| at.min(until));
             let to = after(self.open.spec.pace).min(until).max(now);
             if self.open.spec.kind == "raft" && self.shows_picture {
                 self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
@@ -158,7 +159,9 @@ impl Workbench {
         }
         self.open.hold_millis = 0;
         self.open.is_playing = is_on && self.host.app.timeline().is_some();
-        if is_on && millis_of(self.now()) >= self.open.spec.until {
+        if is_on && self.open.fault_notice.is_some() {
+            self.play_aftermath();
+        } else if is_on && millis_of(self.now()) >= self.open.spec.until {
             if self.open.is_touched && self.open.spec.until + 1 < millis_of(self.end()) {
                 self.play_aftermath();
             } else {
@@ -191,23 +194,25 @@ impl Workbench {
     /// Moves the slider with the clock, and continues playback after a write so that its effect is visible.
     pub(super) fn follow_changes(&mut self) {
         self.open.spec.until = self.open.spec.until.max(millis_of(self.now()));
-        let last = self.steps().pop();
-        if self.open.last_step != last && !self.host.app.is_in_incident() {
-            self.open.last_step = last;
+        let steps = self.steps();
+        let imminent = self.host.app.imminent_fault_notice().filter(|_| self.is_changed());
+        if self.open.known_steps != steps && !self.host.app.is_in_incident() {
+            let pairs = steps.iter().zip(&self.open.known_steps);
+            let kept = pairs.take_while(|(new, old)| new == old).count();
+            self.keep_discarded_steps(kept);
+            self.open.known_steps = steps;
             self.forget_derived_runs();
-            self.adapt_pace(WRITE_PACE);
-            self.play_aftermath();
+            if self.host.app.has_changed_since(kept) {
+                self.adapt_pace(WRITE_PACE);
+                self.play_aftermath();
+            }
+            // The clock runs into a scripted fault only after it has been announced.
+            self.open.is_playing &= imminent.is_none() || imminent == self.open.fault_notice;
         }
-    }
-
-    /// Records an undo point before a command or a fault, so that `undo` reverts all of its steps together.
-    pub(super) fn begin_change(&mut self) {
-        (self.open.is_touched, self.host.expected_digest) = (true, None);
-        self.host.app.extend_run();
-        let now = self.now().as_nanos();
-        let count = self.steps().iter().filter(|(at, _)| *at <= now).count();
-        self.open.undo_counts.retain(|earlier| *earlier < count);
-        self.open.undo_counts.push(count);
+        let notice = imminent.filter(|_| !self.open.is_playing);
+        if self.open.fault_notice != notice {
+            (self.open.fault_notice, self.open.drawn) = (notice, None);
+        }
     }
 
     pub(super) fn remove_script(&mut self) {
@@ -238,6 +243,7 @@ impl Workbench {
         }
         if replaces_script || steps.iter().any(|(at, _)| *at > now.as_nanos()) {
             steps.retain(|(at, _)| *at <= now.as_nanos());
+            self.keep_discarded_steps(steps.len());
             self.replace_steps(&steps, self.end())?;
             self.host.app.seek(now, None);
         }
@@ -249,7 +255,7 @@ impl Workbench {
                 self.host.app.advance_to(self.now() + STEP_GAP);
             }
         }
-        self.open.last_step = self.steps().pop();
+        self.open.known_steps = self.steps();
         self.forget_derived_runs();
         self.open.has_rewritten_past = rewrites_past;
         let is_about_node = fault.iter().any(|step| step.contains("node("));
@@ -269,18 +275,7 @@ impl Workbench {
         }
     }
 
-    pub(super) fn undo(&mut self) -> Result<(), String> {
-        let steps = self.steps();
-        let count = self.open.undo_counts.iter().rfind(|count| **count < steps.len());
-        let Some(&count) = count.filter(|_| self.is_changed()) else { return Ok(()) };
-        self.replace_steps(&steps[..count], self.end())?;
-        self.host.app.seek(SimTime::from_nanos(steps[count].0.saturating_sub(1)), None);
-        self.open.is_playing = false;
-        self.host.app.print_at_prompt(Role::Faint, WebMessage::Undone.text(self.host.lang()));
-        Ok(())
-    }
-
-    fn is_changed(&self) -> bool {
+    pub(super) fn is_changed(&self) -> bool {
         !self.host.app.is_in_incident() && self.steps() != self.open.given_steps
     }
 

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::terminal::{role_of, style_of};
+use super::undo::DiscardedSteps;
 use super::{Source, Step, Workbench};
 use crate::effects::SESSION_BYTES_MAX;
 use crate::texts::WebMessage;
@@ -26,6 +27,8 @@ pub(super) struct SavedWork {
     transcript: Vec<(u8, String)>,
     steps: Vec<Step>,
     undo_counts: Vec<usize>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    discarded: Vec<DiscardedSteps>,
     at_nanos: u64,
     end_nanos: u64,
     until_millis: u64,
@@ -61,6 +64,7 @@ impl Workbench {
             }
             self.host.app.seek(SimTime::from_nanos(work.at_nanos), None);
             self.open.undo_counts.clone_from(&work.undo_counts);
+            self.open.discarded.clone_from(&work.discarded);
             self.open.spec.until = work.until_millis.min(super::player::millis_of(self.end()));
             (self.open.spec.pace, self.open.is_playing) = (work.pace.max(1), work.is_playing);
         }
@@ -97,6 +101,7 @@ impl Workbench {
         }
         if !matches!(self.open.source, Source::Exercise) {
             (work.steps, work.undo_counts) = (self.steps(), self.open.undo_counts.clone());
+            work.discarded.clone_from(&self.open.discarded);
             (work.pace, work.is_playing) = (self.open.spec.pace, self.open.is_playing);
             // While the clock runs, update the stored time only if something else changed, to avoid a write
             // on every tick.
@@ -110,7 +115,12 @@ impl Workbench {
             if self.open.saved.is_none() {
                 self.drop_oldest_work();
             }
-            self.store_bounded(&storage_name("run", &self.open.id), &json!(work).to_string());
+            let mut text = json!(work).to_string();
+            // Discarded steps must not keep the current ones from being stored.
+            if text.len() > SESSION_BYTES_MAX {
+                text = json!(SavedWork { discarded: Vec::new(), ..work.clone() }).to_string();
+            }
+            self.store_bounded(&storage_name("run", &self.open.id), &text);
             self.open.saved = Some(work);
         }
     }

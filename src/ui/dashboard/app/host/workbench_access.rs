@@ -12,7 +12,10 @@ use crate::dashboard::views::{capitalize_sentence, figure_models};
 use crate::kernel::{SimTime, Span};
 use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
+use crate::scenario::steps::Action;
 use crate::scenario::{Plan, parse_action, parse_live_action};
+use crate::wire::etcd::{AlarmAction, AlarmRequest, EtcdRequest};
+use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::action_menu::{action_command_line, is_fault, menu_entries};
@@ -20,6 +23,18 @@ use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_sc
 
 /// How long a run opened for experimenting (a scratch run) continues after the end of its scenario.
 const RUN_EXTENSION: Span = Span::mins(30);
+
+/// Whether an action is an etcdctl command that only reads. Unlike kubectl's reads, these are steps of the run.
+fn is_read(action: &Action) -> bool {
+    use EtcdRequest::{Alarm, HashKv, LeaseLeases, LeaseTimeToLive, MemberList, Range, Status};
+    let Action::Etcdctl(step) = action else { return false };
+    let Ok(command) = step.command.value.parse::<EtcdctlCommandLine>() else { return false };
+    let EtcdctlRequest::Plain(request) = command.request else {
+        return matches!(command.request, EtcdctlRequest::Watch(..));
+    };
+    matches!(request, Range(_) | Status | MemberList | HashKv(_) | LeaseLeases | LeaseTimeToLive(_))
+        || matches!(request, Alarm(AlarmRequest { action: AlarmAction::Get, .. }))
+}
 
 #[doc(hidden)]
 impl App {
@@ -97,6 +112,12 @@ impl App {
     /// Whether an election that replaced a leader has ended at the cursor's time.
     pub fn is_at_election_result(&self) -> bool {
         self.ui.session.as_ref().is_some_and(|session| session.is_at_election_result())
+    }
+
+    /// Whether any of the user's actions after the first `count` does more than read.
+    pub fn has_changed_since(&self, count: usize) -> bool {
+        let Some(session) = &self.ui.session else { return false };
+        session.timeline().actions().iter().skip(count).any(|(_, step)| !is_read(&step.action))
     }
 
     /// Extends a run that is about to end. Returns whether it was extended.

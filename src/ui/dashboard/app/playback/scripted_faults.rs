@@ -24,14 +24,18 @@ fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> Str
 }
 
 impl OpenScenario {
+    fn first_scripted_fault_after(&self, at: SimTime) -> Option<&PlannedStep> {
+        let steps = self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved);
+        steps
+            .filter(|step| step.at > at && is_fault(step.action.value.word()))
+            .min_by_key(|step| step.at)
+    }
+
     pub(in crate::app) fn stop_before_scripted_fault(
         &self,
         lang: Lang,
     ) -> Option<(SimTime, String)> {
-        let steps = self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved);
-        let step = steps
-            .filter(|step| step.at > self.now() + STOP_MARGIN && is_fault(step.action.value.word()))
-            .min_by_key(|step| step.at)?;
+        let step = self.first_scripted_fault_after(self.now() + STOP_MARGIN)?;
         let notice = describe_fault(ScriptedFaultText::StoppedBefore, step, lang);
         Some((step.at.saturating_sub(STOP_MARGIN), notice))
     }
@@ -75,6 +79,15 @@ impl App {
     #[doc(hidden)]
     pub fn stop_before_scripted_fault(&self) -> Option<(SimTime, String)> {
         self.ui.session.as_ref()?.stop_before_scripted_fault(self.ui.display.lang)
+    }
+
+    /// The announcement of a scripted fault whose stop the clock has reached, and which has yet to happen.
+    #[doc(hidden)]
+    pub fn imminent_fault_notice(&self) -> Option<String> {
+        let session = self.ui.session.as_ref()?;
+        let step = session.first_scripted_fault_after(session.now())?;
+        (step.at <= session.now() + STOP_MARGIN)
+            .then(|| describe_fault(ScriptedFaultText::StoppedBefore, step, self.ui.display.lang))
     }
 
     /// Warns of the next scripted fault. Called after the user has injected a fault.

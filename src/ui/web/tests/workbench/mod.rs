@@ -1,6 +1,7 @@
 //! Tests the workbench through a fake web page, which stores the latest value of each response field and
 //! emulates a terminal.
 
+mod changes;
 mod course;
 mod generated;
 mod scenes;

@@ -1,0 +1,72 @@
+//! Tests the clock after a student's change, and changes that follow a rewind.
+
+use serde_json::{Value, json};
+
+use super::{Bench, assert_has};
+
+/// The scenario crashes etcd's leader at 60 s, and the leading scheduler at 100 s.
+fn election_at(at: &str) -> Value {
+    json!({"do": "scene", "id": "a", "scenario": "leader-election", "kind": "raft", "at": at})
+}
+
+fn millis(bench: &Bench) -> u64 {
+    bench.state["player"]["at"].as_u64().expect("a time")
+}
+
+#[test]
+fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
+    for (at, change) in [
+        ("30s", "etcdctl move-leader 2"),
+        ("50s", "kubectl create configmap mine"),
+        ("59700ms", "kubectl create configmap mine"),
+    ] {
+        let mut bench = Bench::open(election_at(at));
+        for command in [change, "etcdctl member list", "kubectl get nodes"] {
+            bench.run(command);
+            bench.rest();
+            assert!((59_500..60_000).contains(&millis(&bench)), "{command}: {}", millis(&bench));
+            assert_has(&bench.state["picture"]["note"], "before the scenario's own fault at 60");
+        }
+        let mut bench = bench.reload(election_at(at));
+        assert_has(&bench.state["picture"]["note"], "own fault at 60");
+        bench.send(json!({"do": "play", "on": true}));
+        bench.rest();
+        assert_has(&bench.state["picture"]["says"], "It won 2 of 3 votes");
+        assert!(millis(&bench) > 60_000 && bench.state["picture"]["note"].is_null());
+    }
+}
+
+#[test]
+fn undo_restores_the_changes_that_an_action_after_a_rewind_discarded() {
+    for action in [
+        json!({"do": "run", "text": "etcdctl member list"}),
+        json!({"do": "run", "text": "kubectl create configmap earlier"}),
+        json!({"do": "press", "key": "etcd-1"}),
+    ] {
+        let mut bench = Bench::open(election_at("30s"));
+        bench.run("kubectl create configmap first; sleep 2");
+        bench.run("kubectl create configmap second");
+        bench.send(json!({"do": "seek", "at": 25_000}));
+        bench.run("kubectl get configmaps");
+        assert!(bench.events.is_empty(), "{:?}", bench.events);
+        bench.send(action);
+        assert_has(&bench.take_event("message"), "your later changes were removed");
+        let mut bench = bench.reload(election_at("30s"));
+        for expected in [[true, true, false], [true, false, false], [false; 3]] {
+            bench.send(json!({"do": "undo"}));
+            let listed = bench.run("kubectl get configmaps");
+            assert_eq!(["first", "second", "earlier"].map(|name| listed.contains(name)), expected);
+        }
+    }
+}
+
+#[test]
+fn only_the_path_to_a_node_that_serves_nothing_is_drawn_as_lost() {
+    for (at, lost) in [("80s", 1), ("300s", 0)] {
+        let bench =
+            Bench::open(json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": at}));
+        let svg = bench.state["picture"]["svg"].as_str().expect("a drawing");
+        let paths = |tone| svg.matches(&format!(r#"<g class="{tone}"><path class="flow""#)).count();
+        assert!(paths("lo") == lost && paths("wa") > 0, "{at}: {svg}");
+    }
+}
