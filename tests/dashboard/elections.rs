@@ -262,6 +262,18 @@ fn commit_mark_is_drawn_after_each_members_commit_index() {
 }
 
 #[test]
+fn write_without_a_majority_counts_as_waiting_and_its_signs_have_a_legend() {
+    for (name, at) in [("isolated-leader", "60s"), ("slow-disks", "180040ms")] {
+        let mut app = open(name, English::options());
+        keys(&mut app, &format!("g {at} enter 5"));
+        app.resize(80, 24);
+        let text = screen_text(&mut app);
+        assert!(text.contains("a majority") && text.contains("waiting: "), "{text}");
+        assert!(text.contains("┃ commit mark   ( ) not committed"), "{text}");
+    }
+}
+
+#[test]
 fn screen_reader_and_messages_view_tell_the_same_election() {
     let mut app = open_english("stale-candidate", 3, None);
     keys(&mut app, "g 64s enter 5");

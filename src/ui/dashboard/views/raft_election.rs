@@ -104,6 +104,13 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
     let is_recent = election.is_recent(cx.run.now());
     let rows = build_rows(cx, election, &voters);
     let shows_messages = !is_recent && rows.iter().all(|row| !row.is_current);
+    let shows_waiting_write = match writes::shown_write(cx, election) {
+        Some(write) => write.committed.is_none(),
+        None => {
+            election.phase.ended.is_none()
+                && rows.iter().any(|row| row.step == ElectionStep::Unreplicated)
+        }
+    };
     let mut picture = ElectionPicture {
         majority: world.etcd().next().map_or(0, |member| member.node().voters().majority()),
         columns: logs::log_columns(cx, &rows),
@@ -111,7 +118,7 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         is_recent,
         is_takeover: election.is_takeover(),
         messages: if shows_messages { in_flight_messages(cx, &election.slots) } else { Vec::new() },
-        waiting: waiting::describe_waiting(cx, election),
+        waiting: waiting::describe_waiting(cx, election, shows_waiting_write),
         first: *visible_log_index_range(cx, LOG_ENTRIES).start(),
         events: recent_events::recent_entries(cx),
         ..ElectionPicture::default()
@@ -208,9 +215,17 @@ fn winner_mark(rows: &[ElectionRow], voter: usize) -> VoteMark {
 }
 
 /// Shortens a list of more than two members to `etcd-1,3,4,5`, so that it fits in a headline.
-fn join_names<'a>(members: impl Iterator<Item = &'a ElectionMember>) -> String {
+fn join_names<'a>(
+    cx: &ViewContext<'_>,
+    members: impl Iterator<Item = &'a ElectionMember>,
+) -> String {
     let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
-    if names.len() > 2 { names.join(",").replace(",etcd-", ",") } else { names.join(", ") }
+    match names[..] {
+        [first, second] => {
+            ElectionText::Both.fill(cx.lang, &[("first", first), ("second", second)])
+        }
+        _ => names.join(",").replace(",etcd-", ","),
+    }
 }
 
 fn build_headline(
@@ -240,7 +255,7 @@ fn build_headline(
         }
         None => (PictureHeadline::Leaderless.text(lang).to_owned(), describe_timers(cx, picture)),
     };
-    let isolated = join_names(picture.seats.iter().filter(|member| member.is_cut));
+    let isolated = join_names(cx, picture.seats.iter().filter(|member| member.is_cut));
     let stale = picture.seats.iter().find(|member| member.led && member.is_cut);
     let is_open = election.phase.ended.is_none();
     let step = picture.rows.last().filter(|row| is_open && row.step >= ElectionStep::TimedOut);
@@ -283,7 +298,7 @@ fn describe_candidates(cx: &ViewContext<'_>, picture: &ElectionPicture) -> Strin
         .map(|(_, member)| member)
         .filter(|member| !member.asks_first && !member.is_cut);
     if rivals.clone().count() > 1 {
-        return ElectionText::Rivals.fill(cx.lang, &[("names", join_names(rivals))]);
+        return ElectionText::Rivals.fill(cx.lang, &[("names", join_names(cx, rivals))]);
     }
     let latest = candidates.max_by_key(|(index, member)| {
         (
@@ -309,7 +324,7 @@ fn describe_leader(
         .fill(lang, &[("name", leader.name.to_string()), ("term", leader.term.to_string())]);
     if leader.ballots.is_empty() || !picture.is_takeover {
         let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));
-        let slow = join_names(slow.map(|(_, member)| member));
+        let slow = join_names(cx, slow.map(|(_, member)| member));
         let key =
             if slow.is_empty() { PictureHeadline::LeadsMore } else { PictureHeadline::SlowMembers };
         return (summary, key.fill(lang, &[("names", slow)]));
@@ -325,7 +340,7 @@ fn describe_leader(
     let is_leader = |row: &&ElectionRow| picture.seats.get(row.lane) == Some(leader);
     let first_timeout = picture.rows.iter().find(|row| row.step == ElectionStep::TimedOut);
     let detail = if rivals.clone().count() > 1 {
-        ElectionText::SplitVote.fill(lang, &[("names", join_names(rivals))])
+        ElectionText::SplitVote.fill(lang, &[("names", join_names(cx, rivals))])
     } else if let Some(refusal) = refusals().max_by_key(|row| row.priority) {
         refusal.sentence.clone()
     } else {

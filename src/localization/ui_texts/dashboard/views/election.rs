@@ -107,11 +107,12 @@ crate::texts! {
 crate::texts! {
     /// The other texts of the election diagram.
     pub enum ElectionText {
+        Both { tr: "{first} ve {second}", en: "{first} and {second}" },
         Rivals { tr: "{names} aynı anda oy istiyor.", en: "{names} ask for votes at the same time." },
         WonVotes { tr: "{votes}/{all} oy aldı.", en: "It won {votes} of {all} votes." },
         WonUnrefused { tr: "{votes}/{all} oy aldı; reddeden olmadı.", en: "It won {votes} of {all} votes; nobody refused." },
         WonRace { tr: "Önce onun sayacı doldu.", en: "Its timer was full first." },
-        SplitVote { tr: "Oylar bölünmüştü: {names} kendine oy verip rakibini reddetti.", en: "Split vote before: {names} refused, each having voted for itself." },
+        SplitVote { tr: "Oylar bölünmüştü: {names} kendine oy verip rakibini reddetti.", en: "Split vote before: {names} each voted for itself." },
         StaleLeader { tr: "Ağdan kopan {name} kendini hâlâ lider sanıyor, ama çoğunluğu yok.", en: "{name} is cut off and still believes that it leads, without a majority." },
         Times { tr: "Bu adım {count} kez yinelendi.", en: "This happened {count} times." },
         Unreached { tr: "İletiyi alamayanlar: {names}.", en: "It does not reach {names}." },

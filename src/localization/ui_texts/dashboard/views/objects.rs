@@ -66,7 +66,7 @@ crate::texts! {
         Details { tr: "Ayrıntılar", en: "Details" },
         PodsOnNode { tr: "Bu düğümdeki podlar", en: "Pods on this node" },
         NodeSummary {
-            tr: "{node} düğümü {age} süredir {state} durumunda; üzerinde {count} pod var",
+            tr: "{node} düğümü {age} önce {state} oldu; üzerinde {count} pod var",
             en: "node {node} has been {state} for {age}, and has {count} pod(s)",
         },
         Revision { tr: "revizyon", en: "revision" },

@@ -20,6 +20,8 @@ const MEMBER_HEIGHT: usize = 4;
 const MAX_MEMBER_WIDTH: usize = 23;
 /// If fewer rows than this remain for the sequence diagram, members with equal logs share a row.
 const MIN_DIAGRAM_ROWS: usize = 7;
+/// The legend of the logs is left out if it would leave the sequence diagram fewer rows than this.
+const MIN_ROWS_WITH_LEGEND: usize = 3;
 /// The column where the text of the summary lines begins.
 const SUMMARY_COLUMN: usize = 14;
 
@@ -49,10 +51,10 @@ pub(super) fn draw_election(
     if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS.min(election.rows.len()) {
         logs = log_rows(election, true);
     }
-    // A tall screen has blank lines between the parts, and a legend.
+    // A tall screen has blank lines between the parts.
     let is_tall = room >= summary_rows(logs.len()) + 14;
-    let below =
-        summary_rows(logs.len()) + if is_tall { 2 + usize::from(!logs.is_empty()) } else { 0 };
+    let has_legend = !logs.is_empty() && room > summary_rows(logs.len()) + MIN_ROWS_WITH_LEGEND;
+    let below = summary_rows(logs.len()) + usize::from(has_legend) + 2 * usize::from(is_tall);
     let below = if room >= below + if election.is_recent { 3 } else { 0 } { below } else { 0 };
     let lanes: Vec<usize> = lefts.map(|left| left + width / 2).collect();
     let omitted =
@@ -75,7 +77,7 @@ pub(super) fn draw_election(
     {
         canvas.draw_right_aligned(canvas.width() - 2, y, &more, Tint::Quiet);
     }
-    if is_tall && !logs.is_empty() {
+    if has_legend {
         draw_summary(
             canvas,
             y + logs.len() + erased_rows + 1,

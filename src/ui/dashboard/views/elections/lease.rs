@@ -31,7 +31,7 @@ pub(in crate::dashboard::views) fn build_picture<'c>(
         is_recent: election.is_recent(cx.run.now()),
         is_takeover: election.is_takeover(),
         lease: Some(describe_lease(cx, election).unwrap_or_default()),
-        waiting: describe_waiting(cx, election),
+        waiting: describe_waiting(cx, election, false),
         ..ElectionPicture::default()
     };
     picture.head = build_headline(cx, election, &picture);

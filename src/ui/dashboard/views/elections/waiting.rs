@@ -13,10 +13,12 @@ use super::Election;
 const MIN_WAIT: Span = Span::millis(50);
 
 /// Returns whether anything is waiting for a leader, and a description of what is waiting. `None` if the run
-/// has no API server or does not record API requests.
+/// has no API server or does not record API requests, or if the picture `shows_waiting_write` and that write
+/// is no API request.
 pub(in crate::dashboard::views) fn describe_waiting(
     cx: &ViewContext<'_>,
     election: &Election<'_>,
+    shows_waiting_write: bool,
 ) -> Option<(bool, String)> {
     if cx.run.plan().is_etcd_alone() || cx.run.is_large() {
         return None;
@@ -31,7 +33,11 @@ pub(in crate::dashboard::views) fn describe_waiting(
     let count = |matches: &dyn Fn(&WaitingRequest) -> bool| {
         let requests = cx.seen.elections.waiting_requests();
         requests
-            .filter(|request| cx.run.now().since(request.at) >= MIN_WAIT && matches(request))
+            .filter(|request| {
+                cx.run.now().since(request.at) >= MIN_WAIT
+                    || shows_waiting_write && request.is_write
+            })
+            .filter(|request| matches(request))
             .count()
     };
     let requests = [
@@ -40,7 +46,8 @@ pub(in crate::dashboard::views) fn describe_waiting(
     ];
     let requests = requests.into_iter().flatten().collect::<Vec<_>>().join(", ");
     if requests.is_empty() {
-        return Some((false, ElectionText::NothingWaits.text(cx.lang).to_owned()));
+        let text = ElectionText::NothingWaits.text(cx.lang);
+        return (!shows_waiting_write).then(|| (false, text.to_owned()));
     }
     // Until a member campaigns, every member forwards its writes to the leader that it knows.
     let mut events = election.events.iter();
