@@ -229,6 +229,8 @@ declare namespace Workbench {
     state: ExerciseState;
     hints: Prose[];
     hints_left: number;
+    /** The cause of an incident that was given up. */
+    cause: Prose | null;
     /** The picture and the objects would show the cause, so they are hidden. */
     locked: boolean;
     /** Null until the student asks for it, unless the stored work passes. */

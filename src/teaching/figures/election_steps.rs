@@ -9,7 +9,7 @@ use super::text_fit::{LINE_HEIGHT, text_width};
 
 const DIAGRAM_ROWS: usize = 8;
 const LIST_ROWS: usize = 5;
-const ROW_HEIGHT: i32 = 22;
+const ROW_HEIGHT: i32 = 20;
 const TIME_WIDTH: i32 = 54;
 
 /// Draws the election's steps, and a line that says what in Kubernetes is waiting for a leader. Returns the y
@@ -31,7 +31,7 @@ pub(super) fn draw_steps(canvas: &mut SvgCanvas, election: &ElectionPicture, top
     let bottom = top + 26 + to_i32(DIAGRAM_ROWS) * ROW_HEIGHT;
     for (member, x) in election.seats.iter().zip(&lanes) {
         canvas.draw_text("m s", (*x, top + 14), area.w / to_i32(lanes.len()), &member.name);
-        canvas.draw_rect("track", Rect::new(x - 1, top + 20, 2, bottom - top - 20));
+        canvas.draw_rect("track lane", Rect::new(x - 1, top + 20, 2, bottom - top - 20));
     }
     for (row, y) in
         election.main_rows(DIAGRAM_ROWS).into_iter().zip((top + 36..).step_by(ROW_HEIGHT as usize))

@@ -319,15 +319,20 @@ pub(super) fn draw_requests(
     routes.truncate(if canvas.narrow { 1 } else { 3 });
     let band = page.with_y_and_height(top + 28, 44 + 18 * to_i32(routes.len()));
     for (node, column) in cluster.nodes().zip(columns).filter(|(node, _)| node.answers.all() > 0) {
-        let (x, is_lost) = (column.center_x(), node.answers.lost > 0);
+        let x = column.center_x();
+        let tone = match (node.answers.served, node.answers.lost) {
+            (_, 0) => StatusColor::Healthy,
+            (0, _) => StatusColor::Lost,
+            _ => StatusColor::Warning,
+        };
         let from = page.center_x() + (x - page.center_x()) / 3;
         let path =
             format!("M{from} {}C{from} {} {x} {} {x} {}", band.y, top + 12, top + 24, top + 4);
-        canvas.open_group(if is_lost { StatusColor::Lost } else { StatusColor::Healthy }, None);
+        canvas.open_group(tone, None);
         canvas.draw_path("flow", &path);
-        if is_lost {
+        if tone != StatusColor::Healthy {
             canvas.draw_circle("box", (x, top + 13), 10);
-            canvas.draw_cross("pen", (x, top + 13), 4);
+            canvas.draw_status_icon(tone, (x, top + 13));
         }
         canvas.close_group();
     }

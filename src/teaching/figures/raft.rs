@@ -23,11 +23,10 @@ pub(super) const KIND: FigureKind =
 
 const RADIUS: i32 = 43;
 /// The centre positions of the etcd members in the three-member and five-member layouts.
-const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 56), (56, 236), (274, 236)];
+const THREE_MEMBER_LAYOUT: &[Point] = &[(165, 50), (54, 160), (276, 160)];
 const FIVE_MEMBER_LAYOUT: &[Point] = &[(165, 54), (276, 150), (240, 296), (90, 296), (54, 150)];
-/// The layout on a phone, where the logs are drawn below the members and the members are closer together.
-const NARROW_THREE_MEMBER_LAYOUT: &[Point] = &[(165, 50), (54, 160), (276, 160)];
-const NARROW_FIVE_MEMBER_LAYOUT: &[Point] =
+/// The members are closer together if the logs or the steps are drawn below them.
+const COMPACT_FIVE_MEMBER_LAYOUT: &[Point] =
     &[(165, 50), (276, 116), (226, 236), (104, 236), (54, 116)];
 
 pub(super) fn supports_scenario(plan: &Plan) -> bool {
@@ -52,11 +51,14 @@ pub(super) fn draw_star(canvas: &mut SvgCanvas, (x, y): Point) {
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
     let election = figure_models::election_model(cx);
-    let centres = match (election.seats.len() <= THREE_MEMBER_LAYOUT.len(), canvas.narrow) {
-        (true, false) => THREE_MEMBER_LAYOUT,
-        (true, true) => NARROW_THREE_MEMBER_LAYOUT,
-        (false, false) => FIVE_MEMBER_LAYOUT,
-        (false, true) => NARROW_FIVE_MEMBER_LAYOUT,
+    // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
+    let has_steps = election.is_takeover
+        || (election.rows.iter())
+            .any(|row| matches!(row.step, ElectionStep::Isolated | ElectionStep::Replicates));
+    let centres = match election.seats.len() <= THREE_MEMBER_LAYOUT.len() {
+        true => THREE_MEMBER_LAYOUT,
+        false if canvas.narrow || has_steps => COMPACT_FIVE_MEMBER_LAYOUT,
+        false => FIVE_MEMBER_LAYOUT,
     };
     let centres = centres.get(..election.seats.len()).unwrap_or(centres);
     // The candidates for a Lease never talk to each other.
@@ -81,20 +83,16 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         add_leader_toggles(canvas, &election);
     }
     let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
-    // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
-    let has_steps = election.is_takeover
-        || (election.rows.iter())
-            .any(|row| matches!(row.step, ElectionStep::Isolated | ElectionStep::Replicates));
     let is_compact = canvas.narrow && has_steps;
-    if is_compact {
+    if has_steps {
         ring_bottom -= 13;
-    } else if is_raft && !has_steps {
+    } else if is_raft {
         canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     }
     let area = if canvas.narrow {
         canvas.page.with_y_and_height(ring_bottom + 4, 0)
     } else {
-        Rect::new(352, 50, 326, 0)
+        Rect::new(352, 24, 326, 0)
     };
     let mut height = match &election.lease {
         Some(lease) => draw_lease(canvas, lease, area),

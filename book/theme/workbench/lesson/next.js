@@ -26,7 +26,7 @@ function turnPage() {
   let index = blocks.findIndex((block) => boxOf(block).bottom > bottom);
   if (blocks[index - 1]?.matches("h2, h3")) index--;
   const toBlock = index < 0 ? 0 : boxOf(blocks[index]).top - top - MARGIN;
-  const scene = scenes.slice(scenes.indexOf(reachedScene()) + 1).find((own) => isShown(own) && boxOf(own).top > top + 2 * MARGIN);
+  const scene = scenes.slice(Math.max(scenes.indexOf(reachedScene()), scenes.indexOf(currentScene())) + 1).find((own) => isShown(own) && boxOf(own).top > top + 2 * MARGIN);
   const toScene = scene ? boxOf(scene).top - top - MARGIN : Infinity;
   const distance = Math.min(toBlock > 3 * MARGIN ? toBlock : (bottom - top) * 0.7, toScene);
   scrollBy({ top: distance, behavior: reducedMotion.matches ? "instant" : "smooth" });
@@ -70,7 +70,10 @@ export function updateNext() {
   /** Commands are offered once the first of them can be read. @param {HTMLElement} own */
   const isAhead = (own) => own.closest(".komutlar") && boxOf(own).bottom > bottom - 3 * MARGIN;
   const pending = all("main .due").filter((own) => isShown(own) && !isPassed(own) && !isAhead(own));
-  const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? pending.find(isOnScreen);
+  const first = pending.find(isOnScreen);
+  // The moments between the current scene and what is due come first.
+  const moment = first && scenes.slice(scenes.indexOf(currentScene()) + 1).find((own) => own.matches(".an") && isShown(own) && isOnScreen(own) && boxOf(own).top < boxOf(first).top);
+  const due = pending.find((own) => isOnScreen(own.closest("form")?.querySelector(":checked, :focus"))) ?? (moment ? find("button", moment) : first);
   const { player } = state;
   const isAtStage = currentScene().matches(".sahne:not(.kilitli)") && isOnScreen(currentScene().firstElementChild);
   if (state.opening && (isSheetOpen() || player && isAtStage)) setPrimary("{{Hazırlanıyor…|Preparing…}}", null);

@@ -21,8 +21,9 @@ function drawStages() {
 
 for (const scene of scenes.filter((own) => !own.matches(".komutlar"))) {
   const isMoment = scene.matches(".an");
-  const name = (scene.querySelector("b") ?? scene).textContent.split(":")[0].replace(/(\d+)ms/, (_, millis) => `${millis / 1000} s`.replace(".", "{{,|.}}")).replace(/^(\d+)m$/, "{{$1. dakika|minute $1}}");
-  const label = isMoment ? `{{O anı göster|Show the moment}}: ${name}` : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
+  // A moment plays on from its bookmark until the picture shows its subject, so a time in seconds would mislead.
+  const name = (scene.querySelector("b") ?? scene).textContent.split(":")[0].replace(/^\d+m?s$/, "").replace(/^(\d+)m$/, "{{$1. dakika|minute $1}}");
+  const label = isMoment ? `{{O anı göster|Show the moment}}${name && ": "}${name}` : scene.matches(".cizim") ? "{{Tezgâhta göster|Show in the workbench}}" : "{{Sahneyi oynat|Play the scene}}";
   const play = button(`▶ ${label}`, () => {
     play.classList.remove("due");
     if (scene.matches(".sahne")) reveal(scene, "start");

@@ -35,17 +35,17 @@ function parse(picture) {
   return svg;
 }
 
-/** If room is short, the instruction goes, then the headline's second sentence. A picture that is still too high scrolls to the selection. */
+/** If room is short, the instruction goes, then the headline's second sentence. A picture that is still too high scrolls to the selection or the marked step. */
 function fit() {
+  const selected = frame.querySelector(".selected") ?? [...frame.querySelectorAll("svg > .mark")].at(-1);
   const texts = ["#headline", "#breaks", "#instruction"].map((id) => find(id).textContent.length);
-  const layout = [...texts, find("#scene").style.cssText, bench.dataset.tab, innerWidth, innerHeight, state.selection?.key].join();
+  const layout = [...texts, find("#scene").style.cssText, bench.dataset.tab, innerWidth, innerHeight, state.selection?.key, selected?.getAttribute("y")].join();
   if (layout === fitted) return;
   fitted = layout;
   find("#scene").classList.remove("tight");
   instruction.hidden = !phone.matches || !instruction.textContent;
   instruction.hidden ||= frame.clientHeight < parseFloat(find("#scene").style.getPropertyValue("--height"));
   find("#scene").classList.toggle("tight", frame.scrollHeight > frame.clientHeight + 4);
-  const selected = frame.querySelector(".selected");
   const [part, view] = [selected?.getBoundingClientRect(), frame.getBoundingClientRect()];
   if (part && (part.top < view.top || part.bottom > view.bottom)) frame.scrollTop += Math.min(part.top - view.top, part.bottom - view.bottom + 4);
 }
@@ -55,6 +55,13 @@ function lacksRoom(height) {
   const card = find("#selection");
   const cardFits = card.hidden || card.scrollHeight + height + find("#headline").offsetHeight + find("#player").offsetHeight <= find("#panes").clientHeight;
   return (bench.dataset.tab !== "cluster" || !cardFits) && height > bench.clientHeight * STRIP_SHARE;
+}
+
+/** Tells a screen reader the headline. While the clock runs, a changed count is not news, but a changed name such as etcd-3 is. */
+function speak() {
+  const text = [state.picture?.says, state.picture?.note].filter(Boolean).join(" ");
+  const [before, after] = [find("#spoken").textContent, text].map((own) => own.replace(/(?<![\w-])\d+\b/g, ""));
+  if (before !== after || !state.player?.playing && !state.player?.running) say(find("#spoken"), text);
 }
 
 function draw() {
@@ -74,8 +81,7 @@ function draw() {
   find("#scene").style.setProperty("--height", `${height}px`);
   frame.ariaLabel = picture.text;
   find("#scene").classList.add("live");
-  // A headline that only counts is not news.
-  if (find("#spoken").textContent.replace(/\b\d+\b/g, "") !== picture.says.replace(/\b\d+\b/g, "")) say(find("#spoken"), picture.says);
+  speak();
   const hasObjects = frame.querySelector('[data-b^="node:"], [data-b^="pod:"]');
   const hint = frame.querySelector("[data-b]") ? "{{Çizimde bir kutu seçin.|Select a box in the picture.}}" : "{{Zamanda gezinmek için sürgüyü çekin.|Drag the slider to move through time.}}";
   say(find("#tip"), hasObjects ? "{{Bir düğüm ya da pod seçin.|Select a node or a pod.}}" : hint);
@@ -109,6 +115,7 @@ on("picture", () => {
   if (scene !== state.player?.scene) [scene, order] = [state.player?.scene, []];
   draw();
 });
+on("player", speak);
 on("selection", draw);
 on("layout", draw);
 addEventListener("resize", draw);

@@ -159,12 +159,13 @@ on("exercise", (exercise) => {
   if (preview && preview.id !== exercise?.id) return;
   find("#task").hidden = !exercise;
   if (!exercise) return;
-  const { id, hints, hints_left: left, solution } = exercise;
+  const { id, hints, hints_left: left, cause, solution } = exercise;
   drawSheet(exercise);
   preview = null;
   redraw(verdict, [id, exercise.verdict, exercise.debrief, exercise.review], () => [...drawVerdict(exercise), ...drawReview(exercise.review)]);
-  redraw(help, [hints, solution], () => [
+  redraw(help, [hints, cause, solution], () => [
     ...hints.map((hint, index) => make("div", "note hint", make("b", {}, `{{İpucu|Hint}} ${index + 1}`), make("p", {}, ...prose(hint)))),
+    cause && make("div", "note", make("p", {}, ...prose(cause))),
     solution && make("div", "note", make("b", {}, "{{Çözüm|Solution}}"), ...solution.split(FILE_SEPARATOR).flatMap((code) => drawSolution(code, exercise.form))),
   ]);
   const offers = state.exam ? [] : [left > 0 && exercise.verdict?.status !== "passed", !solution, exercise.form !== "questions"];

@@ -50,7 +50,7 @@ fn append_module(
     for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
         if let Some((names, module)) = parse_import(line) {
             let key = append_module(&file.with_file_name(module), seen, script)?;
-            body.extend(["const ", names, "=$[\"", &key, "\"];\n"]);
+            body.extend(["const", &compact_line(names), "=$[\"", &key, "\"];\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
             body.extend([&compact_line(item), "\n"]);
@@ -64,10 +64,10 @@ fn append_module(
     Ok(name)
 }
 
-/// Removes the spaces around the operators in a line of a script. A line that may hold a regular expression,
+/// Removes the spaces around the operators and brackets in a line. A line that may hold a regular expression,
 /// a template or an escaped quote stays as it is, so that only double quotes delimit its strings.
 fn compact_line(line: &str) -> String {
-    const OPERATORS: [char; 9] = ['=', ',', '&', '|', '?', ':', ';', '<', '>'];
+    const OPERATORS: [char; 13] = ['=', ',', '&', '|', '?', ':', ';', '<', '>', '(', ')', '{', '}'];
     if line.contains(['`', '/', '\'', '\\']) {
         return line.to_owned();
     }
