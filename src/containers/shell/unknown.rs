@@ -57,6 +57,8 @@ pub enum GuessKind {
     BindAddress,
     /// The loop takes as long as in the simulation, which is slower than a real shell.
     Duration,
+    /// The program takes as long as in the simulation, where it was stopped before its end.
+    RunTime,
 }
 
 impl GuessKind {

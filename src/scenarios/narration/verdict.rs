@@ -5,10 +5,12 @@
 
 mod command_errors;
 mod fold_repeats;
+mod past_failures;
 mod unhealthy_objects;
 
 use prova_shell::{Guess, GuessKind};
 
+use crate::api::{Kind, ObjectKey};
 use crate::observe::PropertyViolation;
 use crate::runner::{
     Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
@@ -22,6 +24,8 @@ use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
 pub(super) use command_errors::with_order_hint;
+use past_failures::OutcomeText;
+pub(super) use past_failures::describe_past_failure;
 pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
 
 use super::client_names::client_name;
@@ -36,6 +40,7 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
             VerdictCause::Command(_)
                 | VerdictCause::Drain(_)
                 | VerdictCause::Object(..)
+                | VerdictCause::Past(..)
                 | VerdictCause::Host(_)
         )
     };
@@ -191,12 +196,14 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
             let processes = unhealthy_objects::describe_processes((*kind, key), detail, run, lang);
             processes.or_else(status).unwrap_or_default()
         }
+        VerdictCause::Past(kind, key, failure) => describe_past_failure(*kind, key, failure, lang),
         VerdictCause::DownInDump(objects) => {
-            let names: Vec<String> =
-                objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
-            let names =
-                fold_repeats::format_name_list(names.iter().map(String::as_str), names.len(), lang);
+            let names = list_objects(objects.iter().map(|(kind, key)| (*kind, key)), lang);
             VerdictStatusText::DownInDump.fill(lang, &[("names", names)])
+        }
+        VerdictCause::DownWithNode(sets) => {
+            let names = list_objects(sets.iter().map(|key| (Kind::DaemonSet, key)), lang);
+            OutcomeText::DownWithNode.fill(lang, &[("names", names)])
         }
         VerdictCause::RequestsWaiting(client, count) => VerdictStatusText::RequestsWaiting.fill(
             lang,
@@ -217,6 +224,11 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         VerdictCause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),
         other => format!("{other:?}"),
     }
+}
+
+fn list_objects<'k>(objects: impl Iterator<Item = (Kind, &'k ObjectKey)>, lang: Lang) -> String {
+    let names: Vec<String> = objects.map(|(kind, key)| object_state::name(kind, key)).collect();
+    fold_repeats::format_name_list(names.iter().map(String::as_str), names.len(), lang)
 }
 
 /// Describes a violated etcd property with its time and evidence.
@@ -254,6 +266,11 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::CustomKindsHaveNoEffect { kinds } => {
             VerdictStatusText::CustomKindsAssumed.fill(lang, &[("kinds", kinds.join(", "))])
         }
+        Assumption::CronJobsWork(keys) => {
+            let names: Vec<String> =
+                keys.iter().map(|key| object_state::name(Kind::CronJob, key)).collect();
+            OutcomeText::Untried.fill(lang, &[("names", names.join(", "))])
+        }
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }
@@ -283,6 +300,9 @@ fn describe_guess(guess: &Guess, lang: Lang) -> String {
         GuessKind::File => ProgramAssumption::File,
         GuessKind::Response => ProgramAssumption::Response,
         GuessKind::Exit => ProgramAssumption::Exit,
+        GuessKind::RunTime => {
+            return OutcomeText::RunTime.fill(lang, &[("subject", &guess.subject)]);
+        }
         GuessKind::Output => ProgramAssumption::Output,
         GuessKind::Server => ProgramAssumption::Server,
         GuessKind::Variable => ProgramAssumption::Variable,
@@ -335,6 +355,9 @@ fn describe_caveat_for(objects: &str, caveat: &Caveat, lang: Lang) -> String {
         caveat.skipped_objects_text(lang).or(caveat.dump_controller_text(objects, lang))
     {
         return text;
+    }
+    if caveat.field == crate::runner::PULL_TIME_FIELD {
+        return OutcomeText::PullTime.fill(lang, &[("object", objects)]);
     }
     let key = match caveat.turn {
         CaveatKind::Waits => VerdictText::Waits,

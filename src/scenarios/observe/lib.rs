@@ -11,6 +11,7 @@
 //! | `unsettled_workloads` | pending or failing pods and unfinished rollouts |
 //! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
 //! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
+//! | `object_outcomes` | how applied objects ended, and what the Jobs of CronJobs did |
 //! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | matching of API requests and responses |
 //! | `service_requests_per_second` | requests per second, and recent requests by machine |
@@ -72,6 +73,8 @@ mod json_trace;
 mod latency_histogram;
 mod message_log;
 mod notable_changes;
+#[doc(hidden)]
+pub mod object_outcomes;
 mod operating_cost;
 mod pod_counts_by_node;
 mod pods_by_owner;
@@ -147,6 +150,8 @@ pub struct Observation {
     /// The reasons that components gave for their decisions.
     #[doc(hidden)]
     pub reasons: ReasonLog,
+    #[doc(hidden)]
+    pub outcomes: object_outcomes::ObjectOutcomes,
     /// Counters and latencies.
     pub metrics: Metrics,
     /// Manual commands and downtime.
@@ -196,6 +201,7 @@ impl Observation {
             folders: None,
             facts: FactStore::new(brief),
             reasons: ReasonLog::default(),
+            outcomes: object_outcomes::ObjectOutcomes::default(),
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
             flow: RequestsPerSecond::default(),
@@ -279,6 +285,7 @@ impl Observation {
         for change in self.model.apply(SimTime::ZERO, initial) {
             self.invariants.record_initial(&change);
             self.metrics.record_initial_object(&change);
+            self.outcomes.record_initial(&change, &self.model);
         }
         self.journal.invalidate();
     }
@@ -351,6 +358,7 @@ impl Observation {
         for change in self.model.apply(record.at, applied) {
             self.invariants.check_change(record.at, &change, &self.model);
             self.metrics.record_change(record.at, &change);
+            self.outcomes.record((record.at, false), &change, &self.model, &self.pending_commands);
             self.facts.record_change(record, &change, &self.directory);
             if let Some(at) = notable_changes::last_heartbeat(&change, world) {
                 self.last_heartbeats.insert((change.key.name.clone(), record.at), at);
@@ -415,6 +423,7 @@ impl Observation {
             for change in &changes {
                 self.invariants.check_change(record.at, change, &self.model);
                 self.metrics.update_unready_pod_count(record.at, change);
+                self.outcomes.record((record.at, true), change, &self.model, &[]);
             }
             self.journal.invalidate();
             self.facts.record_restore(record, restored.revision, &changes);
@@ -432,6 +441,9 @@ impl Observer<Cluster> for Observation {
         self.last_receiver = event.to.slot;
         self.facts.propagate_event_cause(event);
         self.tape.record_delivery(event);
+        if !self.pending_commands.is_empty() {
+            self.outcomes.record_message(event, &self.directory, &self.model);
+        }
         self.elections.record_delivery(event);
         self.alarm.track_handling_member(event);
         if let Some(checks) = &mut self.etcd_checks {

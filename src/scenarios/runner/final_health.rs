@@ -6,8 +6,11 @@
 mod broken_routes;
 mod dump_baseline;
 mod failed_commands;
-mod jobs;
+#[doc(hidden)]
+pub(crate) mod jobs;
 mod object_index;
+#[doc(hidden)]
+pub(crate) mod past_failures;
 #[doc(hidden)]
 pub(crate) mod pod_faults;
 #[doc(hidden)]
@@ -165,6 +168,9 @@ pub(super) struct FinalHealth {
     pub(super) unhealthy: OrderedMap<ObjectId, UnhealthyReason>,
     /// The objects that are exempt, because they were already unhealthy in the initial cluster dump.
     pub(super) exempt: Vec<ObjectId>,
+    /// The built-in DaemonSets that lack only the pods on nodes that a step took down.
+    pub(super) down_with_node: Vec<ObjectKey>,
+    pub(super) past_failures: Vec<(ObjectId, past_failures::PastFailure)>,
     pub(super) uncertain_ports: Vec<UncertainPort>,
 }
 
@@ -178,14 +184,14 @@ pub(super) struct UncertainPort {
 
 /// The unhealthy objects at the end of a run, keyed by top-level owner.
 ///
-/// In a plan with steps, a container may have been killed once on purpose, so only a second restart counts.
+/// A step may have killed a container on purpose, so the first restart after a step does not count.
 pub fn unhealthy_objects(run: &Run) -> OrderedMap<(Kind, ObjectKey), UnhealthyReason> {
     final_health(run).unhealthy
 }
 
 pub(super) fn final_health(run: &Run) -> FinalHealth {
     let Some(observation) = run.seen() else { return FinalHealth::default() };
-    let (plan, model, now) = (run.plan(), &observation.model, run.now());
+    let (model, now) = (&observation.model, run.now());
     let index = FinalStateIndex::new(model);
     let mut found = OrderedMap::new();
     for pod in model.of::<Pod>().filter(|pod| !is_left_on_removed_node(pod, model)) {
@@ -221,8 +227,11 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
         found.entry(root_owner(pod, model)).or_insert(UnhealthyReason::Pod(pod.metadata.key()));
     }
     let exempt =
-        dump_baseline::remove_preexisting_failures(&mut found, plan, (model, &unresponsive));
-    FinalHealth { unhealthy: found, exempt, uncertain_ports }
+        dump_baseline::remove_preexisting_failures(&mut found, run, (model, &unresponsive));
+    let down_with_node = stale_status::remove_daemon_sets_of_down_nodes(run, &mut found);
+    let mut past_failures = past_failures::past_failures(run, &index);
+    past_failures.retain(|(id, _)| !found.contains_key(id));
+    FinalHealth { unhealthy: found, exempt, down_with_node, past_failures, uncertain_ports }
 }
 
 /// Follows controller references to the pod's top-level owner.

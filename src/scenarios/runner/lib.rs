@@ -93,6 +93,8 @@ pub use final_health::{
 #[doc(hidden)]
 pub use final_health::{
     check_http_route, has_failed_recently,
+    jobs::recent_jobs,
+    past_failures::{PastFailure, cron_job_failure},
     pod_faults::{
         JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,
         is_left_on_removed_node, job_obstacle, node_of,
@@ -137,6 +139,8 @@ pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
 pub use unfinished_drains::{DrainStatus, UnfinishedDrain, unfinished_drains};
 #[doc(hidden)]
 pub use variation::{NumberedStep, Variation};
+#[doc(hidden)]
+pub use verdict::counterfactuals::PULL_TIME_FIELD;
 #[doc(hidden)]
 pub use verdict::empty_expectations::find_unknown_permission;
 #[doc(hidden)]

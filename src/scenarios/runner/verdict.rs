@@ -1,9 +1,10 @@
 //! The verdict of a run: passed, failed or inconclusive, with its reasons and assumptions.
 //!
 //! All front ends show the verdict computed here. If a run has expectations, they decide it. Otherwise every
-//! command must succeed and every applied object must be healthy at the end.
+//! command must succeed and every applied object must be healthy at the end, or have ended as intended.
 
 mod assumptions;
+pub(crate) mod counterfactuals;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod open_questions;
@@ -20,6 +21,7 @@ use crate::observe::{InvariantViolation, PropertyViolation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
+use super::final_health::past_failures::PastFailure;
 use super::final_health::{
     CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
     final_health, missing_ingress_classes,
@@ -92,6 +94,12 @@ pub enum VerdictCause {
     NotObserved,
     /// A step had no effect, or an expectation had nothing to evaluate.
     Untested(Untested),
+    /// An object failed or was lost, although the final state does not show it.
+    #[doc(hidden)]
+    Past(Kind, ObjectKey, PastFailure),
+    /// Built-in DaemonSets lack their pods on the nodes that a step took down.
+    #[doc(hidden)]
+    DownWithNode(Vec<ObjectKey>),
 }
 
 /// Why a run did not pass.
@@ -212,6 +220,7 @@ impl Verdict {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }
         program_findings::add_caveats(&mut verdict, run);
+        counterfactuals::doubt_pull_times(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict
     }
@@ -260,10 +269,24 @@ impl Verdict {
         let reported: OrderedSet<(Kind, ObjectKey)> = broken
             .filter_map(|(expected, _)| expectation_subject::subject_of(&expected.value))
             .collect();
-        let health = final_health(run);
+        let mut health = final_health(run);
+        counterfactuals::add_uncaused_restarts(run, &mut health);
         self.add_uncertain_ports(&health);
         if !health.exempt.is_empty() {
             self.remarks.push(VerdictCause::DownInDump(health.exempt));
+        }
+        if !health.down_with_node.is_empty() {
+            self.remarks.push(VerdictCause::DownWithNode(health.down_with_node));
+        }
+        for (id, failure) in health.past_failures {
+            let cause = VerdictCause::Past(id.0, id.1.clone(), failure);
+            if reported.contains(&id) {
+                // The failed expectation does not say when and why.
+                self.remarks.push(cause);
+            } else {
+                let is_up = expectation_subject::build_ready_expectation(&id);
+                self.add_reason(caveats.evaluate_unhealthy_status(&is_up), cause);
+            }
         }
         let down = health.unhealthy.into_iter().filter(|(id, _)| !reported.contains(id));
         for (id, reason) in down.chain(missing_ingress_classes(run)) {

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use prova_shell::GuessKind;
+
 use crate::api::{Container, Pod, Str};
 use crate::kernel::{Shared, Span, TimerToken};
 use crate::wire::Cx;
@@ -262,11 +264,11 @@ impl Runtime {
     fn stop_container(&mut self, cx: &mut Cx<'_>, id: ContainerId, timeout: Span) {
         let now = cx.now();
         self.wake_pod_probes(cx, id);
-        // A program that is stopped before its assumed end, as at a deadline, might already have finished.
+        // The duration of an unknown program is a guess, so the real one might have finished before this stop.
         if self.containers.get(&id).is_some_and(|process| {
             matches!(process.state, RunState::Running { .. }) && process.model.runs_for.is_some()
         }) {
-            self.record_assumed_exit(id);
+            self.record_assumed_end(id, GuessKind::RunTime);
         }
         let Some(process) = self.containers.get_mut(&id) else { return };
         match process.state {
@@ -306,7 +308,7 @@ impl Runtime {
         {
             let sandbox = process.sandbox;
             if end.code == 0 {
-                self.record_assumed_exit(id);
+                self.record_assumed_end(id, GuessKind::Exit);
             }
             self.notify_probes_may_fail(cx, sandbox, true);
             self.end_process(cx, id, end);

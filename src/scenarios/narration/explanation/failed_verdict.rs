@@ -2,9 +2,9 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::expectations;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, Span};
 use crate::observe::FactKind;
-use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, PastFailure, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::Lang;
 use crate::wire::Note;
@@ -62,7 +62,16 @@ pub(super) fn failed_subject(
             let subject = object.map_or(Subject::Cluster, |(kind, key)| Subject::Object(kind, key));
             return first_loss(run, &expectation).or(Some((failure.at, subject)));
         }
-        VerdictCause::Object(kind, key, _) => Subject::Object(*kind, key.clone()),
+        // The Job and its pods can be diagnosed only before their removal.
+        VerdictCause::Past(kind, key, PastFailure::Failed { removed, .. }) => {
+            return Some((
+                removed.saturating_sub(Span::nanos(1)),
+                Subject::Object(*kind, key.clone()),
+            ));
+        }
+        VerdictCause::Object(kind, key, _) | VerdictCause::Past(kind, key, _) => {
+            Subject::Object(*kind, key.clone())
+        }
         VerdictCause::Drain(drain) => {
             Subject::Object(Kind::Node, ObjectKey::new("", drain.node.clone()))
         }
@@ -71,6 +80,7 @@ pub(super) fn failed_subject(
         | VerdictCause::Property(_)
         | VerdictCause::Command(_)
         | VerdictCause::DownInDump(_)
+        | VerdictCause::DownWithNode(_)
         | VerdictCause::Host(_)
         | VerdictCause::RequestsWaiting(..)
         | VerdictCause::NeverExisted(..)

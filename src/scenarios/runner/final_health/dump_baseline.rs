@@ -2,13 +2,13 @@
 //! they get worse.
 
 use crate::Run;
-use crate::api::{Kind, Object, Pod, Resource as _, Uid};
+use crate::api::{Job, Kind, Object, Pod, Resource as _, Uid};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
-use crate::scenario::Plan;
 use crate::scenario::default_scenario::is_healthy;
 
+use super::jobs::failure_condition;
 use super::{ObjectId, UnhealthyReason};
 
 fn object_id(object: &Object) -> ObjectId {
@@ -30,6 +30,18 @@ pub(crate) fn is_unchanged_since_dump(run: &Run, object: &Object) -> bool {
         && !applied.any(|other| is_same(&other))
 }
 
+/// Whether an unchanged CronJob of the dump had a failing Job since its last successful one.
+pub(super) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
+    let dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+    let decided = dumped.filter_map(Job::of).filter(|job| {
+        job.metadata.controller().is_some_and(|owner| owner.uid == cron_job.meta().uid)
+            && (job.is_finished() || job.status.failed > 0 || job.status.ready == Some(0))
+    });
+    let newest = decided.max_by_key(|job| job.metadata.creation_timestamp);
+    newest.is_some_and(|job| !job.is_finished() || failure_condition(job).is_some())
+        && is_unchanged_since_dump(run, cron_job)
+}
+
 /// Whether a Service selects a pod that was ready in the dump.
 fn had_endpoints(object: &Object, snapshot: &InitialSnapshot) -> bool {
     let Object::Service(service) = object else { return false };
@@ -47,9 +59,10 @@ fn had_endpoints(object: &Object, snapshot: &InitialSnapshot) -> bool {
 /// are reported as ready but do not work.
 pub(super) fn remove_preexisting_failures(
     down: &mut OrderedMap<ObjectId, UnhealthyReason>,
-    plan: &Plan,
+    run: &Run,
     (model, unresponsive): (&CommittedState, &[&Pod]),
 ) -> Vec<ObjectId> {
+    let plan = run.plan();
     let Some(snapshot) = &plan.cluster.snapshot else { return Vec::new() };
     let later = plan.steps.iter().flat_map(|step| &step.objects);
     let applied: OrderedSet<ObjectId> = plan.objects.iter().chain(later).map(object_id).collect();
@@ -61,6 +74,9 @@ pub(super) fn remove_preexisting_failures(
         let Some(reason) = down.get_mut(&id).filter(|_| !applied.contains(&id)) else {
             continue;
         };
+        if plan.is_bare && id.0 == Kind::CronJob && !was_failing_in_dump(run, object) {
+            continue;
+        }
         let lost_its_pods = || {
             had_endpoints(object, snapshot)
                 && !model.pods_of(id.0, &id.1).into_iter().any(is_serving)

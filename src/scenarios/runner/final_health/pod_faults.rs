@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use crate::Run;
+use crate::api::pod_status::ContainerStatus;
 use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, FactKind};
 use crate::runtime::{CommandProgress, PodActivity};
 use crate::scenario::steps::Action;
@@ -74,19 +75,35 @@ fn is_of_job(pod: &Pod) -> bool {
     pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Job)
 }
 
-/// Whether a container has restarted and has not yet run for longer than it did before. In a plan with faults, a
-/// server may have been killed once on purpose, so only its second restart counts.
+/// The containers that have restarted and have not yet run for longer than they did before.
+pub(crate) fn recent_restarts(pod: &Pod, now: SimTime) -> impl Iterator<Item = &ContainerStatus> {
+    let all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    all.filter(move |container| {
+        container.restart_count > 0 && has_restarted_recently(container, now)
+    })
+}
+
+/// The numbers of the steps that ran between a container's previous start and its restart, other than those
+/// that supply workloads. In a run with expectations the time is ignored, so that grades stay as they are.
+pub(crate) fn steps_before_restart(run: &Run, container: &ContainerStatus) -> Vec<usize> {
+    let from = container.last_state.terminated.as_ref().map(|end| end.started_at.0);
+    let until = container.state.running.as_ref().map(|running| running.started_at.0);
+    let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
+    let manual = run.actions().iter().map(|(at, entry)| (at, &entry.action));
+    let steps = planned.chain(manual).enumerate().filter(|(_, (at, action))| {
+        !matches!(action, Action::CreateJob(_) | Action::Apply(_))
+            && (!run.plan().is_bare || (from..=until).contains(&Some(*at)))
+    });
+    steps.map(|(number, _)| number).collect()
+}
+
+/// Whether a container has restarted recently. A step may have killed a server on purpose, so its first
+/// restart after a step does not count here. The verdict checks that with a replay.
 pub fn has_recent_restart(run: &Run, pod: &Pod) -> bool {
-    let has_faults = || {
-        let manual = run.actions().iter().map(|(_, entry)| &entry.action);
-        let mut steps = run.plan().steps.iter().map(|step| &step.action.value).chain(manual);
-        steps.any(|step| !matches!(step, Action::CreateJob(_) | Action::Apply(_)))
-    };
-    let status = &pod.status;
-    status.init_container_statuses.iter().chain(&status.container_statuses).any(|container| {
-        container.restart_count > 0
-            && has_restarted_recently(container, run.now())
-            && (container.restart_count > 1 || is_of_job(pod) || !has_faults())
+    recent_restarts(pod, run.now()).any(|container| {
+        container.restart_count > 1
+            || is_of_job(pod)
+            || steps_before_restart(run, container).is_empty()
     })
 }
 

@@ -2,16 +2,16 @@
 
 use crate::Run;
 use crate::api::pod::RestartPolicy;
-use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::api::{Kind, Object, Pod};
+use crate::api::well_known_constants::{NS_KUBE_SYSTEM, READY};
+use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, OrderedMap, Slot};
 use crate::observe::{CommittedState, is_system_pod};
 use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
-use super::UnhealthyReason;
-use super::pod_faults::{degradation, is_left_on_removed_node};
+use super::pod_faults::{degradation, has_recent_restart, is_left_on_removed_node, node_of};
+use super::{ObjectId, UnhealthyReason};
 
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +86,40 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
         }
     }
     (unresponsive, degraded)
+}
+
+/// Removes and returns the built-in DaemonSets whose only unhealthy pods are on nodes that a step took down.
+pub(super) fn remove_daemon_sets_of_down_nodes(
+    run: &Run,
+    unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,
+) -> Vec<ObjectKey> {
+    let Some(observation) = run.seen().filter(|_| run.plan().is_bare) else { return Vec::new() };
+    let (model, plan, sim) = (&observation.model, run.plan(), run.sim());
+    let is_node_down = |pod: &Pod| {
+        let runtime = sim.world().runtime_of(&pod.spec.node_name);
+        runtime.is_some_and(|slot| sim.state(slot) != ActorState::Running)
+            || node_of(pod, model).is_none_or(|node| !node.status.conditions.is_true(&READY))
+    };
+    let is_excused = |id: &&ObjectId| {
+        let dumped = plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+        let is_built_in = !observation.outcomes.applied.contains_key(*id)
+            && !dumped
+                .chain(&plan.objects)
+                .any(|object| object.kind() == id.0 && object.key() == id.1);
+        let (down, up): (Vec<&Pod>, Vec<&Pod>) =
+            model.pods_of(id.0, &id.1).into_iter().partition(|pod| is_node_down(pod));
+        let progress = model.get(id.0, &id.1).and_then(Object::progress);
+        let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
+        is_built_in
+            && !down.is_empty()
+            && desired <= Some(down.len() + up.len())
+            && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))
+            && observation.facts.first_fault().is_some()
+    };
+    let sets = unhealthy.keys().filter(|(kind, _)| *kind == Kind::DaemonSet);
+    let excused: Vec<ObjectKey> = sets.filter(is_excused).map(|(_, key)| key.clone()).collect();
+    unhealthy.retain(|(kind, key), _| *kind != Kind::DaemonSet || !excused.contains(key));
+    excused
 }
 
 /// Checks a workload by counting its pods, for when no controller updates its status.

@@ -3,6 +3,7 @@
 use crate::judge::{ExpectationEvaluator, ExpectationOutcome};
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
+use crate::verdict::expectation_subject::subject_of;
 
 use super::Run;
 
@@ -45,6 +46,14 @@ impl Run {
             if self.ends_before_window(&expectation.value) {
                 // The run ended before the expectation's time window began, so nothing violated it. The
                 // verdict reports it as untested.
+                *outcome = ExpectationOutcome::Held(None);
+            } else if self.plan.is_bare
+                && outcome.is_broken()
+                && let Some(id) = subject_of(&expectation.value)
+                && let Some((uid, Some(_))) = observation.outcomes.applied.get(&id)
+                && observation.outcomes.excused.contains(uid)
+            {
+                // An implicit expectation ends when its object has completed or a step deletes it.
                 *outcome = ExpectationOutcome::Held(None);
             }
         }

@@ -45,14 +45,19 @@ pub enum Assumption {
     /// The controllers of these unknown custom kinds are assumed to create and change nothing.
     #[doc(hidden)]
     CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
+    /// These CronJobs ran no Job, and are assumed to work.
+    #[doc(hidden)]
+    CronJobsWork(Vec<crate::api::ObjectKey>),
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
+    let untried = crate::final_health::past_failures::untried_cron_jobs(run);
     dns.into_iter()
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
+        .chain((!untried.is_empty()).then_some(Assumption::CronJobsWork(untried)))
         .chain(sidecar_assumption(run))
         .chain(custom_kind_assumption(run))
         .chain(super::program_findings::assumptions(run))

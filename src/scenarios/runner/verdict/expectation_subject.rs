@@ -9,7 +9,7 @@ use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 /// Returns the object or Service that an implicit expectation checks.
-pub(super) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
+pub(crate) fn subject_of(expectation: &Expectation) -> Option<(Kind, ObjectKey)> {
     if let Some((namespace, name)) = service_of(expectation) {
         return Some((Kind::Service, ObjectKey::new(namespace, name)));
     }

@@ -5,6 +5,7 @@ use prova_shell::{Guess, GuessKind};
 
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::final_health::jobs::cron_job_history;
 use crate::final_health::pod_faults::job_container_with;
 use crate::final_health::ports::PortEvidence;
 use crate::final_health::{FinalHealth, is_unchanged_since_dump, root_owner};
@@ -111,7 +112,7 @@ fn looping_jobs(run: &Run, model: &CommittedState) -> OrderedMap<String, String>
         let (kind, key) = root_owner(pod, model);
         let owner = model.get(kind, &key)?;
         let has_succeeded =
-            matches!(owner, Object::CronJob(cron) if cron.status.last_successful_time.is_some());
+            matches!(owner, Object::CronJob(cron) if cron.status.last_successful_time.is_some()) || cron_job_history(run, owner.meta()).is_some_and(|history| history.has_completed);
         (!has_succeeded && !is_unchanged_since_dump(run, owner))
             .then(|| (object_name(kind, &key), container.to_string()))
     });

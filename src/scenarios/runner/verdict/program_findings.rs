@@ -1,10 +1,11 @@
 //! Converts the program behavior that Prova could not simulate into the verdict's assumptions and its reasons
 //! for being inconclusive.
 
-use prova_shell::GuessKind;
+use prova_shell::{Guess, GuessKind};
 
 use crate::api::ingress::IngressRules;
 use crate::api::{Kind, Object, ObjectKey};
+use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::run::Run;
@@ -31,10 +32,21 @@ fn declared(run: &Run) -> impl Iterator<Item = &Object> {
     run.plan().objects.iter().chain(run.plan().steps.iter().flat_map(|step| &step.objects))
 }
 
+/// An existing object, or the last state of an applied one.
+fn last_state<'r>(run: &'r Run, id: &WorkloadId) -> Option<&'r Object> {
+    let observation = run.seen()?;
+    let removed = || Some(&observation.outcomes.applied.get(id)?.1.as_ref()?.object);
+    observation.model.get(id.0, &id.1).or_else(removed)
+}
+
+fn has_timed_out(run: &Run, workload: &WorkloadId) -> bool {
+    run.seen().is_some_and(|observation| observation.outcomes.timed_out.contains_key(workload))
+}
+
 /// Returns the top-level workload: the Deployment of a ReplicaSet, or the CronJob of a Job. If the ReplicaSet
 /// or Job has been deleted, the owner is inferred from its name.
 fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
-    let find = |kind: Kind, key: &ObjectKey| run.seen()?.model.get(kind, key);
+    let find = |kind: Kind, key: &ObjectKey| last_state(run, &(kind, key.clone()));
     let named = |name: &str| ObjectKey::new(key.namespace.clone(), name);
     let owner = match find(*kind, key) {
         Some(object) => object.meta().controller().map(|owner| (owner.kind, named(&owner.name))),
@@ -62,8 +74,18 @@ fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
 }
 
 pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
-    findings(run).into_iter().filter_map(|((kind, key), findings)| {
+    findings(run).into_iter().filter_map(|(workload, findings)| {
+        // A script records the assumed exit of a program when it starts it, before anything can stop it.
+        let removal = run.seen().and_then(|seen| seen.outcomes.applied.get(&workload)?.1.as_ref());
+        let was_stopped = has_timed_out(run, &workload)
+            || removal.is_some_and(
+                |removal| matches!(&removal.object, Object::Job(job) if !job.is_finished()),
+            );
+        let (kind, key) = workload;
         let guesses = findings.into_iter().filter_map(|finding| match finding {
+            ProgramFinding::Assumed(guess) if was_stopped && guess.kind == GuessKind::Exit => {
+                Some(Guess::new(GuessKind::RunTime, &guess.subject))
+            }
             ProgramFinding::Assumed(guess) | ProgramFinding::ReliedOn(_, guess) => {
                 Some(guess.clone())
             }
@@ -100,8 +122,10 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         let Some(caveat) = skipped.or(guessed) else { continue };
         let is_expected =
             run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
-        let is_relevant = is_expected || declared.contains(&workload);
-        if is_relevant && (verdict.doubt_failures(run, &caveat) || is_skipped) {
+        let is_relevant = is_expected
+            || declared.contains(&workload)
+            || run.plan().is_bare && has_timed_out(run, &workload);
+        if is_relevant && (verdict.doubt_failures(run, &workload, &caveat) || is_skipped) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat));
         }
     }
@@ -126,7 +150,8 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
 /// The caveats for a Job whose script, in a language such as Python, was assumed to succeed. The first makes
 /// every result inconclusive, because the Job expects failures. The second makes only a failure so, because
 /// a deadline or an expectation may depend on the assumed end. Any other program whose duration is assumed
-/// gets the second caveat if a deadline was missed, and so does any program of a bare pod.
+/// gets the second caveat if its own deadline was missed or its Job was replaced, and so does any program of a
+/// bare pod.
 fn script_caveats(
     run: &Run,
     workload: &WorkloadId,
@@ -134,15 +159,14 @@ fn script_caveats(
 ) -> (Option<Caveat>, Option<Caveat>) {
     let programs = findings.iter().filter_map(|finding| {
         let ProgramFinding::Assumed(guess) = finding else { return None };
-        (guess.kind == GuessKind::Exit).then_some(&guess.subject)
+        matches!(guess.kind, GuessKind::Exit | GuessKind::RunTime).then_some(&guess.subject)
     });
     let program = programs.min_by_key(|name| !is_interpreter(name));
     let can_finish = matches!(workload.0, Kind::Job | Kind::CronJob | Kind::Pod);
     let Some(name) = program.filter(|_| can_finish) else {
         return (None, None);
     };
-    let live = run.seen().and_then(|observation| observation.model.get(workload.0, &workload.1));
-    let job = live.or_else(|| declared(run).find(|job| (job.kind(), job.key()) == *workload));
+    let job = last_state(run, workload);
     let json = job.map(Object::to_json).unwrap_or_default();
     let spec = json.pointer("/spec/jobTemplate/spec").unwrap_or(&json["spec"]);
     let caveat =
@@ -150,27 +174,50 @@ fn script_caveats(
     let has_deadline = [spec, &spec["template"]["spec"]]
         .iter()
         .any(|spec| !spec["activeDeadlineSeconds"].is_null());
+    let is_late = has_timed_out(run, workload);
     if !is_interpreter(name) || workload.0 == Kind::Pod {
-        // The count of Events outlasts a Job that its TTL or its CronJob has deleted.
-        let events = run.seen().map(|observation| &observation.metrics.events);
-        let is_late =
-            has_deadline && events.is_some_and(|events| events.contains_key("DeadlineExceeded"));
-        return (None, is_late.then(|| caveat("spec.activeDeadlineSeconds")));
+        let field =
+            if has_deadline { "spec.activeDeadlineSeconds" } else { "spec.concurrencyPolicy" };
+        return (None, (is_late && (has_deadline || run.plan().is_bare)).then(|| caveat(field)));
     }
     let mut fields = ["backoffLimitPerIndex", "podFailurePolicy"].into_iter();
     let expects_failures = fields.find(|field| !spec[field].is_null());
     (
         expects_failures.map(|field| caveat(&format!("spec.{field}"))),
-        (has_deadline || !run.plan().is_bare).then(|| caveat("spec.containers[].command")),
+        (has_deadline || is_late || !run.plan().is_bare)
+            .then(|| caveat("spec.containers[].command")),
     )
 }
 
 fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
-    if let VerdictCause::Object(kind, key, _) = cause {
+    // No guess about a program explains a lost object or a Job that was never created.
+    if let VerdictCause::Object(kind, key, _)
+    | VerdictCause::Past(kind, key, PastFailure::Failed { .. } | PastFailure::Replaced(_)) =
+        cause
+    {
         return Some(build_ready_expectation(&(*kind, key.clone())));
     }
     let VerdictCause::Expectation(number) = cause else { return None };
     Some(run.plan().expect.get(*number)?.value.clone())
+}
+
+pub(super) fn subject_of_cause(run: &Run, cause: &VerdictCause) -> Option<WorkloadId> {
+    subject_of(&expectation_of(run, cause)?)
+}
+
+/// Whether `other` is a Service that selects the workload's pods, or a custom resource, which may own them.
+fn depends_on(run: &Run, other: &WorkloadId, workload: &WorkloadId) -> bool {
+    let (Some(Object::Service(service)), Some(object)) =
+        (last_state(run, other), last_state(run, workload))
+    else {
+        return matches!(other.0, Kind::Custom(_));
+    };
+    let labels =
+        object.template().map_or(&object.meta().labels, |template| &template.metadata.labels);
+    // A StatefulSet adds labels that its template does not have.
+    let pods = run.seen().map(|seen| seen.model.pods_of(workload.0, &workload.1));
+    let mut all = pods.iter().flatten().map(|pod| &pod.metadata.labels).chain([labels]);
+    all.any(|labels| labels.contains_all(&service.spec.selector))
 }
 
 fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
@@ -180,9 +227,11 @@ fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
 impl Verdict {
     /// Marks as inconclusive each failure that may result from the unsimulated behavior in `caveat`. Returns
     /// whether there was such a failure.
-    fn doubt_failures(&mut self, run: &Run, caveat: &Caveat) -> bool {
+    fn doubt_failures(&mut self, run: &Run, workload: &WorkloadId, caveat: &Caveat) -> bool {
+        let is_bare = run.plan().is_bare;
         let is_own = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
+                && (!is_bare || subject_of_cause(run, cause).as_ref() == Some(workload))
         };
         let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
         // A failure about a Service or a client may result from this workload's unsimulated behavior. A
@@ -190,13 +239,16 @@ impl Verdict {
         let is_dependent = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| {
                 caveat.turns(&expected, true)
-                    && subject_of(&expected).is_none_or(|(kind, _)| !WORKLOAD_KINDS.contains(&kind))
+                    && subject_of(&expected).is_none_or(|other| {
+                        !WORKLOAD_KINDS.contains(&other.0)
+                            && (!is_bare || depends_on(run, &other, workload))
+                    })
             })
         };
-        self.doubt(|cause| is_own(cause) || (has_own || !run.plan().is_bare) && is_dependent(cause))
+        self.doubt(|cause| is_own(cause) || (has_own || !is_bare) && is_dependent(cause))
     }
 
-    fn doubt(&mut self, is_affected: impl Fn(&VerdictCause) -> bool) -> bool {
+    pub(super) fn doubt(&mut self, is_affected: impl Fn(&VerdictCause) -> bool) -> bool {
         let mut has_changed = false;
         for reason in self
             .reasons

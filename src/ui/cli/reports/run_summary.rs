@@ -167,8 +167,15 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
     add_findings(&mut value, prepared, report, lang);
     if let Some(observation) = run.seen() {
         let remarks = report.verdict.remarks.iter();
-        let idle = remarks
-            .filter(|cause| matches!(cause, VerdictCause::Object(..) | VerdictCause::Host(_)));
+        let idle = remarks.filter(|cause| {
+            matches!(
+                cause,
+                VerdictCause::Object(..)
+                    | VerdictCause::Past(..)
+                    | VerdictCause::DownWithNode(_)
+                    | VerdictCause::Host(_)
+            )
+        });
         value["idle"] =
             idle.map(|cause| words::describe_cause(cause, run, report, Lang::En)).collect();
         value["counts"] = counts_json(observation, run.now());
@@ -253,7 +260,10 @@ fn implicit_expectation_json(
         ("accepted", VerdictText::Accepted, words::describe_failure(failure, run, Lang::En))
     } else if matches!(reason.cause, VerdictCause::Drain(_)) {
         ("drained", VerdictText::Drained, observed())
-    } else if matches!(reason.cause, VerdictCause::Object(..) | VerdictCause::Host(_)) {
+    } else if matches!(
+        reason.cause,
+        VerdictCause::Object(..) | VerdictCause::Past(..) | VerdictCause::Host(_)
+    ) {
         ("up", VerdictText::Up, observed())
     } else {
         return None;

@@ -135,9 +135,9 @@ impl Runtime {
         Some(())
     }
 
-    /// Records that an unknown program's successful exit was only assumed from its container's role, such as
-    /// init container.
-    pub(in crate::runtime) fn record_assumed_exit(&mut self, id: ContainerId) {
+    /// Records that an unknown program's successful exit or its duration was only assumed from its container's
+    /// role, such as init container.
+    pub(in crate::runtime) fn record_assumed_end(&mut self, id: ContainerId, kind: GuessKind) {
         let Some(((process, sandbox), image)) = self.process_and_sandbox(id).zip(self.image_of(id))
         else {
             return;
@@ -150,7 +150,7 @@ impl Runtime {
             && !self.is_exit_overridden(&sandbox.pod, container)
         {
             let name = container.command.first().unwrap_or(&container.image).clone();
-            self.record_guess(id, GuessKind::Exit, &name);
+            self.record_guess(id, kind, &name);
         }
     }
 }

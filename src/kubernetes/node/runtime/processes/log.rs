@@ -113,7 +113,8 @@ impl Log {
                 | GuessKind::Program
                 | GuessKind::Configuration
                 | GuessKind::BindAddress
-                | GuessKind::Duration => {}
+                | GuessKind::Duration
+                | GuessKind::RunTime => {}
             }
         }
     }

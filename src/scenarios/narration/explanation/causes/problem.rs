@@ -143,9 +143,10 @@ fn count_problems(explanation: &Explanation, condition: Discriminant<Condition>)
 /// Whether two verdict reasons describe the same failure. Their details may name different pods.
 fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
     use HostFailure::{Client, Containers};
-    use VerdictCause::{Drain, Host, Object, Property};
+    use VerdictCause::{Drain, Host, Object, Past, Property};
     match (left, right) {
-        (Object(left_kind, left, _), Object(right_kind, right, _)) => {
+        (Object(left_kind, left, _), Object(right_kind, right, _))
+        | (Past(left_kind, left, _), Past(right_kind, right, _)) => {
             (left_kind, left) == (right_kind, right)
         }
         (Drain(left), Drain(right)) => left.node == right.node,

@@ -8,9 +8,9 @@ use crate::controllers::job::pod_failure_backoff::{
     BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
 };
 use crate::kernel::{SimTime, StableSort as _};
-use crate::runner::{has_recent_restart, job_obstacle};
+use crate::runner::{cron_job_failure, has_recent_restart, job_obstacle, recent_jobs};
 use crate::simulation_texts::diagnosis::JobDiagnosis;
-use crate::verdict::describe_job_obstacle;
+use crate::verdict::{describe_job_obstacle, describe_past_failure};
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::waits::seconds;
@@ -145,15 +145,17 @@ impl Explainer<'_> {
         let latest = jobs.first().map_or("", |job| &job.metadata.name);
         let args: Args<'_> =
             &[("job", &name(Kind::CronJob, &key)), ("schedule", &spec.schedule), ("name", &latest)];
-        // Check the latest finished Job as well as all newer Jobs, which may not have run long enough to fail
-        // in the same way.
-        let count =
-            jobs.iter().position(|job| job.is_finished()).map_or(jobs.len(), |index| index + 1);
-        let recent = jobs.iter().take(count);
+        let recent = recent_jobs(self.run, &cron_job.metadata, jobs.clone()).into_iter();
         if let Some(problem) =
             worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))
         {
             return Some(self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem]));
+        }
+        if let Some(failure) =
+            cron_job_failure(self.run, self.model.get(Kind::CronJob, &key)?, &jobs)
+        {
+            let text = describe_past_failure(Kind::CronJob, &key, &failure, self.lang);
+            return Some(Finding::new(FindingLevel::Problem, text));
         }
         if spec.suspend {
             return Some(self.remark(JobDiagnosis::Suspended, args).field("spec.suspend"));

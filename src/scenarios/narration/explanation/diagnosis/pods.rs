@@ -7,7 +7,7 @@ use crate::api::{ConditionStatus, EventType, Kind, Node, ObjectKey, Pod, PodPhas
 use crate::controllers::taint_eviction::no_execute_taints;
 use crate::kernel::SimTime;
 pub use crate::runner::OVERLOAD_LATENCY;
-use crate::runner::{has_failed_recently, has_recent_restart};
+use crate::runner::{UnhealthyReason, VerdictCause, has_failed_recently, has_recent_restart};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::PodDiagnosis;
 use crate::wire::Note;
@@ -212,9 +212,16 @@ impl Explainer<'_> {
     /// Reports a recent restart or pod replacement. In a run without expectations, this fails the verdict
     /// because the failure may recur.
     fn recent_failure(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        // Only the verdict's replay shows that the steps before a restart did not cause it.
+        let is_in_verdict = || {
+            let again = UnhealthyReason::Again(pod.metadata.key());
+            let is_again = |cause: &VerdictCause| matches!(cause, VerdictCause::Object(_, _, found) if *found == again);
+            self.past_restart(pod).is_some()
+                && self.run.report().verdict.reasons.iter().any(|reason| is_again(&reason.cause))
+        };
         let reason = if !self.run.plan().is_bare {
             return None;
-        } else if has_recent_restart(self.run, pod) {
+        } else if has_recent_restart(self.run, pod) || self.run.is_over() && is_in_verdict() {
             self.past_restart(pod)?
         } else {
             let owner =

@@ -1,0 +1,50 @@
+//! Describes the failures that the final state does not show, and what a verdict leaves out.
+
+use crate::api::{Kind, ObjectKey};
+use crate::number_format::compact_timestamp;
+use crate::object_state::name;
+use crate::runner::PastFailure;
+use crate::simulation_texts::{Key as _, Lang, texts};
+
+texts! {
+    pub(super) enum OutcomeText {
+        Failed { tr: "{job}, {at} anında başarısız oldu ({why}) ve sonra silindi", en: "{job} failed at {at} ({why}), and was deleted afterwards" },
+        Lost { tr: "{object}, {at} anında kaybedildi; onu bir adım değil, küme sildi{why}", en: "{object} was lost at {at}: the cluster deleted it, and no step asked for that{why}" },
+        Restored { tr: "{object}, {at} anında kaybedildi: geri yüklenen anlık görüntüde yoktu", en: "{object} was lost at {at}: the restored snapshot did not contain it" },
+        Replaced { tr: "{object}: art arda {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) in a row (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
+        NeverCompleted { tr: "{object}: zamanı geldiği hâlde hiçbir Job tamamlanmadı{why}", en: "{object}: it was due, but no Job completed{why}" },
+        Untried { tr: "Koşu boyunca hiç Job başlatmadığı için çalıştığı varsayıldı: {names}. Denemek için bir create_job adımı ekleyin.", en: "Assumed to work, as no Job was started during the run: {names}. To try one, add a create_job step." },
+        DownWithNode { tr: "Yalnızca bir adımın devre dışı bıraktığı düğümlerde çalışmadığı için sonuca katılmadı: {names}", en: "Not counted, as only pods on nodes that a step took down are affected: {names}" },
+        PullTime { tr: "{object}: imaj daha hızlı çekilirse zamanında bitebilir; çekme süresi bir tahmindir. Gerçek süreyi senaryoda cluster.images altındaki pull alanına yazın", en: "{object}: it could finish in time with a faster image pull, whose duration is a guess. Give the real one as pull in a scenario's cluster.images" },
+        RunTime { tr: "{subject} benzetimdeki kadar uzun sürüyor", en: "{subject} takes as long as in the simulation" },
+    }
+}
+
+pub(crate) fn describe_past_failure(
+    kind: Kind,
+    key: &ObjectKey,
+    failure: &PastFailure,
+    lang: Lang,
+) -> String {
+    let object = ("object", name(kind, key));
+    let time = |at| ("at", compact_timestamp(lang, at));
+    let detail =
+        |text: Option<&str>| ("why", text.map(|text| format!(" ({text})")).unwrap_or_default());
+    match failure {
+        PastFailure::Failed { job, at, reason, .. } => {
+            let args = [("job", name(Kind::Job, job)), time(*at), ("why", reason.to_string())];
+            let text = OutcomeText::Failed.fill(lang, &args);
+            if kind == Kind::Job { text } else { format!("{}: {text}", object.1) }
+        }
+        PastFailure::Lost(at, reason) => {
+            OutcomeText::Lost.fill(lang, &[object, time(*at), detail(reason.as_deref())])
+        }
+        PastFailure::Restored(at) => OutcomeText::Restored.fill(lang, &[object, time(*at)]),
+        PastFailure::Replaced(count) => {
+            OutcomeText::Replaced.fill(lang, &[object, ("count", count.to_string())])
+        }
+        PastFailure::NeverCompleted(error) => {
+            OutcomeText::NeverCompleted.fill(lang, &[object, detail(error.as_deref())])
+        }
+    }
+}

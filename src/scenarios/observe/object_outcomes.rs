@@ -1,0 +1,257 @@
+//! Remembers how applied objects ended and what the Jobs of CronJobs did, so that a cleanup does not change
+//! the verdict.
+//!
+//! Invariant: memory grows with the number of applied objects and of steps, not with the number of Jobs.
+
+use std::sync::Arc;
+
+use crate::api::job::COMPLETE;
+use crate::api::pod::RestartPolicy;
+use crate::api::{CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, PodPhase, Str, Uid};
+use crate::cluster::{ActorRole, Directory};
+use crate::kernel::{Event, OrderedMap, OrderedSet, Shared, SimTime};
+use crate::wire::Msg;
+use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, StatusReason};
+use crate::wire::apiserver_messages::ApiServerIn;
+
+use super::{CommittedState, ObjectChange};
+
+type ObjectId = (Kind, ObjectKey);
+
+const MAX_SCHEDULES: usize = 64;
+const DEADLINE_EXCEEDED: &str = "DeadlineExceeded";
+
+/// The beginning of an object's deletion.
+#[derive(Clone, Debug)]
+pub struct Removal {
+    pub at: SimTime,
+    /// The state at that time. The final state would mislead, because an evicted server exits with 0.
+    pub object: Object,
+    pub is_restore: bool,
+}
+
+/// What a CronJob did during the run.
+#[derive(Clone, Debug, Default)]
+pub struct CronJobHistory {
+    /// The CronJob at its creation, and after each change of its schedule or of `suspend`.
+    pub schedules: Vec<(SimTime, Arc<CronJob>)>,
+    /// The newest finished Job that was removed, but not by a step.
+    pub cleaned_up: Option<Removal>,
+    pub has_started: bool,
+    pub has_completed: bool,
+    /// The number of unfinished Jobs that were replaced since a Job last completed.
+    pub replaced: usize,
+    /// The message of the latest `FailedCreate` Event.
+    pub refusal: Option<Str>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct ObjectOutcomes {
+    /// The last instance of each object that a step or a manifest created.
+    pub applied: Shared<OrderedMap<ObjectId, (Uid, Option<Removal>)>>,
+    /// The objects that a step deleted, or that had completed when they were removed, and their dependents.
+    pub excused: Shared<OrderedSet<Uid>>,
+    pub cron_jobs: Shared<OrderedMap<Uid, CronJobHistory>>,
+    /// The top-level workloads that last ended at a deadline or by replacement, with the Job or pod that did.
+    pub timed_out: Shared<OrderedMap<ObjectId, Uid>>,
+    /// The unanswered calls of steps: a deletion with its target, or a creation.
+    calls: OrderedMap<CallId, Option<ObjectId>>,
+}
+
+impl Removal {
+    pub fn has_completed(&self) -> bool {
+        matches!(&self.object, Object::Job(job) if job.status.conditions.is_true(&COMPLETE))
+            || matches!(&self.object, Object::Pod(pod) if pod.status.phase == PodPhase::Succeeded
+                && pod.spec.restart_policy != RestartPolicy::Always)
+    }
+}
+
+impl ObjectOutcomes {
+    /// Records an object of the initial state. Nothing would replace a dump's working bare pod, so it counts
+    /// as applied.
+    pub(super) fn record_initial(&mut self, change: &ObjectChange, model: &CommittedState) {
+        if let Some(Object::CronJob(cron_job)) = &change.new {
+            self.record_schedule(SimTime::ZERO, cron_job);
+        } else if let Some(Object::Pod(pod)) = &change.new
+            && pod.metadata.owner_references.is_empty()
+            && pod.is_ready()
+            && !pod.metadata.is_terminating()
+            && (model.get(Kind::Namespace, &ObjectKey::new("", change.key.namespace.clone())))
+                .is_none_or(|namespace| !namespace.meta().is_terminating())
+        {
+            self.applied.insert((Kind::Pod, change.key.clone()), (pod.metadata.uid, None));
+        }
+    }
+
+    /// Records a message from or to kubectl while a command runs.
+    pub(super) fn record_message(
+        &mut self,
+        event: &Event<Msg>,
+        directory: &Directory,
+        model: &CommittedState,
+    ) {
+        if ![event.from.slot, event.to.slot].contains(&directory.slot(ActorRole::Kubectl)) {
+            return;
+        }
+        if let Msg::ApiServer(ApiServerIn::Request(request)) = &event.msg {
+            let call = &request.call;
+            if matches!(call, ApiCall::Delete { .. } | ApiCall::Evict { .. }) {
+                self.calls.insert(request.id, Some((call.kind(), call.key())));
+            } else if matches!(call, ApiCall::Create { .. }) {
+                self.calls.insert(request.id, None);
+            }
+        }
+        let Msg::Api(ApiReply::Response(response)) = &event.msg else { return };
+        // A dry run succeeds too, so the committed state must confirm the response.
+        match (self.calls.remove(&response.id), &response.result) {
+            (Some(None), Ok(ApiOk::Object(object))) => {
+                if let Some(stored) = model.get(object.kind(), &object.key()) {
+                    self.applied.insert((object.kind(), object.key()), (stored.meta().uid, None));
+                }
+            }
+            (Some(Some(id)), Ok(_)) => {
+                let meta = model.get(id.0, &id.1).map(Object::meta);
+                self.excused.extend(meta.filter(|meta| meta.is_terminating()).map(|meta| meta.uid));
+            }
+            // It does not matter whether the TTL or the step was first to delete a Job.
+            (Some(Some(id @ (Kind::Job, _))), Err(status))
+                if status.reason == StatusReason::NotFound =>
+            {
+                self.excused.extend(self.applied.get(&id).map(|(uid, _)| *uid));
+            }
+            _ => {}
+        }
+    }
+
+    /// Records a committed change. `commands` are the running commands.
+    pub(super) fn record(
+        &mut self,
+        (at, is_restore): (SimTime, bool),
+        change: &ObjectChange,
+        model: &CommittedState,
+        commands: &[(SimTime, Str)],
+    ) {
+        let Some(object) = change.either() else { return };
+        let is_live = |state: &Option<Object>| {
+            state.as_ref().is_some_and(|object| !object.meta().is_terminating())
+        };
+        let id = || (change.kind, change.key.clone());
+        if is_live(&change.new) {
+            if is_restore && let Some(instance) = self.applied.get_mut(&id()) {
+                *instance = (object.meta().uid, None);
+                self.excused.remove(&object.meta().uid);
+            }
+            return self.record_state(at, object, change.old.as_ref(), model);
+        }
+        let id = id();
+        let is_etcd_deletion = |(_, command): &(SimTime, Str)| {
+            command.starts_with("etcdctl") && command.contains(" del ") && change.new.is_none()
+        };
+        let is_by_step = self.calls.values().flatten().any(|target| *target == id)
+            || commands.iter().any(is_etcd_deletion);
+        if is_by_step {
+            self.excused.insert(object.meta().uid);
+        }
+        if is_by_step && change.kind == Kind::Namespace {
+            let inside = self.applied.iter().filter(|((_, key), _)| key.namespace == id.1.name);
+            self.excused.extend(inside.map(|(_, (uid, _))| *uid));
+        }
+        if is_live(&change.old) {
+            self.record_removal(&id, Removal { at, object: object.clone(), is_restore });
+        }
+    }
+
+    fn record_state(
+        &mut self,
+        at: SimTime,
+        new: &Object,
+        old: Option<&Object>,
+        model: &CommittedState,
+    ) {
+        if let Object::Pod(pod) = new
+            && pod.status.reason == DEADLINE_EXCEEDED
+        {
+            let (kind, key) = owner_or_self(Kind::Pod, &pod.metadata);
+            let meta = model.get(kind, &key).map_or(&pod.metadata, Object::meta);
+            self.timed_out.insert(owner_or_self(kind, meta), meta.uid);
+        } else if let Object::Job(job) = new
+            && !matches!(old, Some(Object::Job(old)) if old.is_finished())
+        {
+            self.record_job(job);
+        } else if let Object::CronJob(cron_job) = new {
+            self.record_schedule(at, cron_job);
+        } else if let Object::Event(event) = new
+            && event.reason == "FailedCreate"
+            && let Some(history) = self.cron_jobs.get_mut(&event.involved_object.uid)
+        {
+            history.refusal = Some(event.message.clone());
+        }
+    }
+
+    fn record_schedule(&mut self, at: SimTime, cron_job: &Arc<CronJob>) {
+        let schedules = &mut self.cron_jobs.entry(cron_job.metadata.uid).or_default().schedules;
+        let timing = |CronJob { spec, .. }: &CronJob| {
+            (spec.suspend, spec.schedule.clone(), spec.time_zone.clone())
+        };
+        if schedules.last().is_none_or(|(_, last)| timing(last) != timing(cron_job)) {
+            schedules.push((at, cron_job.clone()));
+            schedules.drain(..schedules.len().saturating_sub(MAX_SCHEDULES));
+        }
+    }
+
+    fn record_job(&mut self, job: &Job) {
+        let (meta, conditions) = (&job.metadata, &job.status.conditions);
+        let (workload, is_complete) =
+            (owner_or_self(Kind::Job, meta), conditions.is_true(&COMPLETE));
+        if conditions.0.iter().any(|condition| condition.reason == DEADLINE_EXCEEDED) {
+            self.timed_out.insert(workload, meta.uid);
+        } else if is_complete
+            || job.is_finished() && self.timed_out.get(&workload) != Some(&meta.uid)
+        {
+            self.timed_out.remove(&workload);
+        }
+        if let Some(history) =
+            meta.controller().and_then(|owner| self.cron_jobs.get_mut(&owner.uid))
+        {
+            history.has_started = true;
+            if is_complete {
+                (history.has_completed, history.replaced) = (true, 0);
+            }
+        }
+    }
+
+    fn record_removal(&mut self, id: &ObjectId, removal: Removal) {
+        let meta = removal.object.meta();
+        let is_applied = self.applied.get(id).is_some_and(|(uid, _)| *uid == meta.uid);
+        let is_dependent =
+            meta.owner_references.iter().any(|owner| self.excused.contains(&owner.uid));
+        if let (Object::Job(job), Some(owner)) = (&removal.object, meta.controller())
+            && let Some(history) = self.cron_jobs.get_mut(&owner.uid)
+        {
+            let is_by_step = self.excused.contains(&meta.uid);
+            let newest =
+                history.cleaned_up.as_ref().and_then(|last| last.object.meta().creation_timestamp);
+            if job.is_finished() && newest <= meta.creation_timestamp {
+                history.cleaned_up = (!is_by_step).then(|| removal.clone());
+            } else if !job.is_finished() && !is_by_step && !removal.is_restore {
+                history.replaced += 1;
+                if job.status.failed == 0 {
+                    self.timed_out.insert(owner_or_self(Kind::Job, meta), meta.uid);
+                }
+            }
+            // A Job that was started manually counts with its CronJob.
+            self.applied.remove(id);
+        } else if is_applied {
+            self.excused.extend((is_dependent || removal.has_completed()).then_some(meta.uid));
+            self.applied.insert(id.clone(), (meta.uid, Some(removal)));
+        } else if is_dependent && id.0 != Kind::Pod {
+            self.excused.insert(meta.uid);
+        }
+    }
+}
+
+fn owner_or_self(kind: Kind, meta: &ObjectMeta) -> ObjectId {
+    let (kind, name) =
+        meta.controller().map_or((kind, &meta.name), |owner| (owner.kind, &owner.name));
+    (kind, ObjectKey::new(meta.namespace.clone(), name.clone()))
+}

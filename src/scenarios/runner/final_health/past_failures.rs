@@ -1,0 +1,126 @@
+//! Finds the failures that the final state does not show: applied objects that are gone, and CronJobs whose
+//! Jobs were removed or never created.
+
+use crate::Run;
+use crate::api::meta::EPOCH_UNIX_SECS;
+use crate::api::well_known_constants::DISRUPTION_TARGET;
+use crate::api::{CronJob, Job, Kind, Object, ObjectKey, PodPhase, Resource as _, Str};
+use crate::controllers::WallClock;
+use crate::kernel::SimTime;
+use crate::observe::object_outcomes::{CronJobHistory, Removal};
+use crate::wire::setting_definition::SettingValue as _;
+
+use super::dump_baseline::was_failing_in_dump;
+use super::jobs::{cron_job_history, failure_condition, recent_jobs};
+use super::object_index::FinalStateIndex;
+use super::{ObjectId, is_top_level};
+
+/// A failure that no object shows any more.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PastFailure {
+    /// This Job failed, and was removed later.
+    Failed { job: ObjectKey, at: SimTime, reason: Str, removed: SimTime },
+    /// The cluster deleted the object, for this reason if it gave one.
+    Lost(SimTime, Option<String>),
+    /// A snapshot without the object was restored.
+    Restored(SimTime),
+    /// This many Jobs in a row were replaced before they finished.
+    Replaced(usize),
+    /// A CronJob was due, but completed no Job. Holds the error of the last refused creation.
+    NeverCompleted(Option<Str>),
+}
+
+pub(super) fn past_failures(
+    run: &Run,
+    index: &FinalStateIndex<'_>,
+) -> Vec<(ObjectId, PastFailure)> {
+    let Some(outcomes) = run.seen().map(|seen| &seen.outcomes) else { return Vec::new() };
+    let gone = outcomes.applied.iter().filter_map(|(id, (uid, removal))| {
+        let removal = removal.as_ref().filter(|_| !outcomes.excused.contains(uid))?;
+        let (object, current) = (&removal.object, index.model.get(id.0, &id.1));
+        // Any other removal is a controller's routine, as for the volume of a deleted claim.
+        let is_loss = removal.is_restore
+            || object.pod_spec().is_some()
+            || !object.meta().owner_references.is_empty() && id.0 != Kind::PersistentVolumeClaim;
+        (is_loss && current.is_none_or(|current| current.meta().uid == *uid))
+            .then(|| (id.clone(), describe_removal(removal)))
+    });
+    let cron_jobs = index.model.all(Kind::CronJob).filter_map(|object| {
+        let jobs = index.jobs.get(&object.meta().uid).map_or(&[][..], Vec::as_slice);
+        Some(((Kind::CronJob, object.key()), cron_job_failure(run, object, jobs)?))
+    });
+    gone.chain(cron_jobs).collect()
+}
+
+fn describe_removal(Removal { at, object, is_restore }: &Removal) -> PastFailure {
+    if let Some(failure) = Job::of(object).and_then(|job| failure_condition(job)) {
+        let failed = failure.last_transition_time.map_or(*at, |time| time.0);
+        return PastFailure::Failed {
+            job: object.key(),
+            at: failed,
+            reason: failure.reason.clone(),
+            removed: *at,
+        };
+    }
+    if *is_restore {
+        return PastFailure::Restored(*at);
+    }
+    let owner = object.meta().owner_references.first();
+    let mut reason =
+        owner.map(|owner| format!("ownerReferences: {} {}", owner.kind.name(), owner.name));
+    if let Object::Pod(pod) = object {
+        let disruption = pod.status.conditions.get(&DISRUPTION_TARGET);
+        let failure = (pod.status.phase == PodPhase::Failed).then(|| "phase: Failed".to_owned());
+        reason = disruption.map(|condition| condition.message.to_string()).or(failure).or(reason);
+    }
+    PastFailure::Lost(*at, reason)
+}
+
+/// The failure of a CronJob that its existing `jobs` do not show.
+pub fn cron_job_failure(run: &Run, object: &Object, jobs: &[&Job]) -> Option<PastFailure> {
+    let history = cron_job_history(run, object.meta()).filter(|_| is_top_level(object.meta()))?;
+    if was_failing_in_dump(run, object) {
+        return None;
+    }
+    let recent = recent_jobs(run, object.meta(), jobs.to_vec());
+    if let Some(removal) = history.cleaned_up.as_ref().filter(|removal| !removal.has_completed())
+        && !recent.iter().any(|job| job.is_finished())
+    {
+        return Some(describe_removal(removal));
+    }
+    let is_overdue = !history.has_completed && due_times(run, history).nth(1).is_some();
+    if history.replaced > 1 || is_overdue && history.replaced > 0 {
+        return Some(PastFailure::Replaced(history.replaced));
+    }
+    let is_refused = !history.has_started && history.refusal.is_some();
+    ((is_overdue || is_refused) && jobs.iter().all(|job| job.is_finished()))
+        .then(|| PastFailure::NeverCompleted(history.refusal.clone()))
+}
+
+/// The Unix times within the run at which a CronJob was due.
+fn due_times(run: &Run, history: &CronJobHistory) -> impl Iterator<Item = i64> {
+    let setting = run.plan().cluster.settings.get("kube-controller-manager.wall-clock");
+    let clock = setting.and_then(|text| WallClock::read(text));
+    let epoch = clock.map_or(EPOCH_UNIX_SECS.cast_signed(), |clock| clock.0);
+    let to_unix = move |at: SimTime| epoch.saturating_add(at.as_secs().cast_signed());
+    let ends = history.schedules.iter().skip(1).map(|(at, _)| *at).chain([run.now()]);
+    history.schedules.iter().zip(ends).flat_map(move |((start, cron_job), end)| {
+        let schedule = cron_job.spec.times().ok().filter(|_| !cron_job.spec.suspend);
+        std::iter::successors(Some(to_unix(*start)), move |time| schedule.as_ref()?.next(*time))
+            .skip(1)
+            .take_while(move |time| *time < to_unix(end))
+    })
+}
+
+/// The CronJobs that ran no Job, and were not due often enough to fail for that.
+pub(crate) fn untried_cron_jobs(run: &Run) -> Vec<ObjectKey> {
+    let all = run.seen().into_iter().flat_map(|observation| observation.model.of::<CronJob>());
+    let untried = all.filter(|cron_job| {
+        cron_job_history(run, &cron_job.metadata).is_some_and(|history| {
+            !history.has_started
+                && history.refusal.is_none()
+                && due_times(run, history).nth(1).is_none()
+        })
+    });
+    untried.map(|cron_job| cron_job.metadata.key()).collect()
+}
