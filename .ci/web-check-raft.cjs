@@ -9,7 +9,10 @@ const FONT_PIXELS_MIN = 11;
 /** Waits until the scene has opened and come to rest. @param {Tab} page */
 async function rest(page) {
   await page.waitForTimeout(400);
-  await page.locator("#panes:not([data-opening]) #scene[aria-busy=false]:not(.playing)").waitFor();
+  await page.locator("#panes:not([data-opening]) #scene[aria-busy=false]").waitFor();
+  await page.waitForTimeout(400);
+  if (await page.innerText("#next") === "Sonuca atla") await page.click("#next");
+  await page.locator("#scene[aria-busy=false]:not(.playing)").waitFor();
   await page.waitForTimeout(200);
 }
 

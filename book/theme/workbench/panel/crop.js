@@ -22,7 +22,8 @@ function cropElection(svg) {
   if (!lane) return;
   const top = Number(lane.getAttribute("y")) - LANE_TITLE_HEIGHT;
   if (svg.querySelector(".selected") || !svg.querySelector(".lane ~ .mark")) return keep(svg, 0, top);
-  keep(svg, top, svg.viewBox.baseVal.height);
+  // Both parts get the same height, so that the shell does not jump when one replaces the other.
+  keep(svg, top, Math.max(2 * top, svg.viewBox.baseVal.height));
   for (const part of svg.querySelectorAll("[data-b]")) part.setAttribute("visibility", "hidden");
 }
 

@@ -20,7 +20,7 @@ const LEAD_IN_MILLIS: u64 = 10_000;
 /// How long before its bookmark a scene starts, if the scene continues past the bookmark.
 const SHORT_LEAD_IN_MILLIS: u64 = 2_000;
 /// The default playback duration of a scene in real time. It applies if the scene sets no playback speed.
-const PLAYBACK_SECS: u64 = 8;
+pub(super) const PLAYBACK_SECS: u64 = 8;
 /// The time by which the first pods are running.
 const STARTUP_MILLIS: u64 = 15_000;
 

@@ -9,7 +9,8 @@ use prova_prompt_shell::Status;
 use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
 
-use super::request::Script;
+use super::opening::PLAYBACK_SECS;
+use super::request::{Moment, Script};
 use super::{Source, Step, Workbench};
 use crate::texts::WebMessage;
 
@@ -127,7 +128,7 @@ impl Workbench {
             let until = result.map_or(until, |at| at.min(until));
             let stop = self.host.app.stop_before_scripted_fault().filter(|_| self.is_changed());
             let until = stop.map_or(until, |(at, _)| at.min(until));
-            let to = after(self.open.spec.pace).min(until).max(now);
+            let to = after(self.pace_toward(result)).min(until).max(now);
             if self.open.spec.kind == "raft" && self.shows_picture {
                 self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
             } else {
@@ -143,6 +144,17 @@ impl Workbench {
         } else if host.app.advance_replays() {
             self.open.drawn = None;
         }
+    }
+
+    /// The playback speed. A stage in slow motion speeds up after its end, because its result may be far ahead.
+    fn pace_toward(&self, result: Option<SimTime>) -> u64 {
+        if let (Source::Scene(scene), Some(result)) = (&self.open.source, result)
+            && let Some(Moment::Millis(end)) = scene.until
+            && millis_of(self.now()) >= end
+        {
+            return self.open.spec.pace.max(millis_of(result).saturating_sub(end) / PLAYBACK_SECS);
+        }
+        self.open.spec.pace
     }
 
     fn advance_for_command(&mut self, to: SimTime) {

@@ -1,4 +1,4 @@
-//! Tests the clock after a student's change, and changes that follow a rewind.
+//! Tests where and how fast the clock plays, changes that follow a rewind, and the paths of requests.
 
 use serde_json::{Value, json};
 
@@ -61,12 +61,24 @@ fn undo_restores_the_changes_that_an_action_after_a_rewind_discarded() {
 }
 
 #[test]
+fn a_stage_in_slow_motion_reaches_a_distant_result_within_a_minute() {
+    let shows = json!({"conditions": "stage Erased", "view": "raft", "since": "91s"});
+    let mut bench = Bench::open(json!({
+        "do": "scene", "id": "a", "scenario": "isolated-leader", "kind": "raft", "shows": shows,
+        "at": 59_800, "from": 59_800, "until": 62_400, "pace": 186,
+    }));
+    bench.send(json!({"do": "play", "on": true}));
+    (0..150).for_each(|_| bench.call(json!({"do": "tick", "millis": 400})));
+    assert_eq!(millis(&bench), 91_000);
+}
+
+#[test]
 fn only_the_path_to_a_node_that_serves_nothing_is_drawn_as_lost() {
-    for (at, lost) in [("80s", 1), ("300s", 0)] {
+    for (at, expected) in [("80s", [2, 0, 1]), ("408700ms", [0, 2, 0])] {
         let bench =
             Bench::open(json!({"do": "scene", "id": "a", "scenario": "node-failure", "at": at}));
         let svg = bench.state["picture"]["svg"].as_str().expect("a drawing");
         let paths = |tone| svg.matches(&format!(r#"<g class="{tone}"><path class="flow""#)).count();
-        assert!(paths("lo") == lost && paths("wa") > 0, "{at}: {svg}");
+        assert_eq!(["ok", "wa", "lo"].map(paths), expected, "{at}");
     }
 }
