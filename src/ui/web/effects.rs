@@ -187,11 +187,17 @@ impl BrowserHost {
         if files.is_empty() { Err(not_found_message(name)) } else { Ok(files) }
     }
 
-    /// Saves the user's actions, so that they survive a closed tab or a crash. Each run has its own file.
+    /// Saves the user's actions, so that they survive a closed tab or a crash. Each run has its own file,
+    /// and so has a branch that the user has left.
     pub(crate) fn autosave_session(&mut self) {
         let saved = self.session.as_ref().map(|(done, _)| *done);
         let Some(done) = self.app.done().filter(|done| Some(*done) != saved) else { return };
-        let same_run = self.session.take().filter(|(before, _)| before[0] == done[0]);
+        let is_continued =
+            |branch| branch == done[1] || self.app.left_branches("session.ron").is_empty();
+        let same_run = self
+            .session
+            .take()
+            .filter(|(before, _)| before[0] == done[0] && is_continued(before[1]));
         let name = same_run
             .map_or_else(|| self.store.unused_name(".prova/oturum", ".ron"), |session| session.1);
         let text = self.app.session("session.ron");

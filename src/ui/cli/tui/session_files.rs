@@ -1,7 +1,8 @@
 //! Saves dashboard sessions to disk.
 //!
 //! `.prova/oturum.ron` holds the most recently changed session. The session that it replaces is moved to
-//! `.prova/oturum-N.ron`, even if its dashboard is still open.
+//! `.prova/oturum-N.ron`, even if its dashboard is still open. A branch that the user has left gets such a
+//! file too.
 
 use std::io::{self, ErrorKind};
 use std::path::Path;
@@ -37,12 +38,31 @@ impl SessionAutosave {
             return;
         };
         // Opening another scenario starts a new session.
-        if self.saved_version.replace(version).is_some_and(|before| before[0] != version[0]) {
+        let before = self.saved_version.replace(version);
+        if before.is_some_and(|before| before[0] != version[0]) {
             self.written = None;
         }
         if let Some(text) = app.session(SESSION_FILE) {
             let _ = self.write(text);
         }
+        if before.is_none_or(|before| before[..2] != version[..2]) {
+            let _ = self.archive_left_branches(app);
+        }
+    }
+
+    /// Saves each branch that the user has left, unless a file already holds it.
+    fn archive_left_branches(&mut self, app: &App) -> io::Result<()> {
+        for text in app.left_branches(SESSION_FILE) {
+            let _lock = atomic_write::acquire_state_dir_lock()?;
+            let archived = archived_sessions();
+            let mut names = archived.iter().map(|(_, name)| name.as_str()).chain([SESSION_FILE]);
+            if !names.any(|name| std::fs::read(name).is_ok_and(|bytes| bytes == text.as_bytes())) {
+                let archive = next_archive_path(&archived);
+                create_session_file(Path::new(&archive), text.as_bytes())?;
+                self.moved.push(archive);
+            }
+        }
+        Ok(())
     }
 
     /// Saves this session as the most recent one. Returns `false` if there is nothing to save.
@@ -50,6 +70,7 @@ impl SessionAutosave {
     /// Errors: the file cannot be written.
     pub(crate) fn close(&mut self, app: &App) -> Result<bool, FileAccessError> {
         self.save_if_changed(app);
+        self.archive_left_branches(app).map_err(write_error_mapper(SESSION_FILE))?;
         let Some(text) = app.session(SESSION_FILE) else { return Ok(false) };
         self.write(text).map(|()| true).map_err(write_error_mapper(SESSION_FILE))
     }
@@ -74,8 +95,7 @@ impl SessionAutosave {
             return Ok(());
         };
         let archived = archived_sessions();
-        let number = archived.last().map_or(2, |(number, _)| number.saturating_add(1));
-        let archive = archive_path(number);
+        let archive = next_archive_path(&archived);
         if let Err(error) =
             crate::cli::output::newer_format_files::check_session_version(SESSION_FILE, &other)
         {
@@ -125,6 +145,10 @@ pub(crate) fn create_session_file(path: &Path, session: &[u8]) -> io::Result<()>
 
 fn archive_path(number: u64) -> String {
     format!(".prova/oturum-{number}.ron")
+}
+
+fn next_archive_path(archived: &[(u64, String)]) -> String {
+    archive_path(archived.last().map_or(2, |(number, _)| number.saturating_add(1)))
 }
 
 fn archive_number(file_name: &str) -> Option<u64> {

@@ -2,7 +2,9 @@
 //! would overwrite.
 
 use crate::runner::{Timeline, TimelinePosition};
+use crate::scenario::insert_source_entry::rebase_paths;
 
+use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::{Branch, OpenScenario};
 use crate::dashboard::app::ui_state::UiState;
 
@@ -20,6 +22,22 @@ pub(in crate::app) struct ClientPosition {
 pub(in crate::app) struct TimelineChanges {
     pub(in crate::app) has_written: bool,
     pub(in crate::app) has_branched: bool,
+}
+
+impl App {
+    /// The branches whose actions the current branch lacks, each as scenario source for the file `file_name`.
+    #[doc(hidden)]
+    pub fn left_branches(&self, file_name: &str) -> Vec<String> {
+        let Some(session) = &self.ui.session else { return Vec::new() };
+        let current = session.timeline().actions();
+        let source = |branch: &Branch| {
+            let actions = branch.timeline.actions();
+            let is_left = actions.iter().ne(current.iter().take(actions.len()));
+            let source = actions.written_into(branch.text.as_deref().filter(|_| is_left)?)?;
+            rebase_paths(&source, &session.name, file_name)
+        };
+        session.branches.iter().filter_map(source).collect()
+    }
 }
 
 impl UiState {
