@@ -30,6 +30,8 @@ mod notes;
 mod notes_appendix;
 mod picture;
 mod practice;
+#[path = "../common/program.rs"]
+mod program;
 mod random_input;
 mod remedies;
 mod seeking;
@@ -38,6 +40,7 @@ mod sessions;
 #[path = "../common/size.rs"]
 pub mod size;
 mod stage;
+mod student_actions;
 mod view_pages;
 mod views;
 

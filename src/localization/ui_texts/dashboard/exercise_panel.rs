@@ -35,7 +35,7 @@ crate::texts! {
         SeedsSome { tr: "{all} denemenin {passed:possessive} geçti: sonuç şansa bağlı", en: "it passes on {passed} of {all} seed(s): the result is flaky" },
         SeedsFirst { tr: "ilk koşuda geçmedi, öteki {all} denemenin hepsinde geçti: sonuç şansa bağlı", en: "only the first seed fails (all {all} others passed): the result is flaky" },
         SeedBroken { tr: "{seed} numaralı tohumla geçmedi; şansa bağlı olmayan bir çözüm arayın", en: "it breaks on seed {seed}; look for a solution that needs no luck" },
-        Done { tr: "Bitti. Enter sıradakini açar; {key_solution} çözümü, {key_exercises} bütün alıştırmaları gösterir.", en: "Done. Enter opens the next; {key_solution} shows our solution, {key_exercises} all exercises." },
+        Done { tr: "Bitti. {key_solution} çözümü, {key_exercises} bütün alıştırmaları gösterir.", en: "Done. {key_solution} shows our solution, {key_exercises} all exercises." },
         WhyItWorked { tr: "Neden böyle oldu?", en: "Why did it work?" },
         InRealClusters { tr: "Gerçek kümelerde", en: "In real clusters" },
         FirstGuess { tr: "ilk tahmininiz: {answer}", en: "your first guess: {answer}" },

@@ -95,6 +95,10 @@ crate::texts! {
             en: "Enter runs the suggested command. You can also type your own.",
         },
         Slept { tr: "(sanal saatte {span} geçti)", en: "({span} of virtual time passed)" },
+        ClockPlayed {
+            tr: "(komutunuzun ardından saat {span} ilerledi; daha fazlası için: sleep 30)",
+            en: "(the clock played for {span} after your command; for more, type sleep 30)",
+        },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },
 
@@ -113,6 +117,7 @@ crate::texts! {
         Later { tr: "Şimdilik atla", en: "Skip it for now" },
         Continue { tr: "Derse devam et", en: "Continue the lesson" },
         KeepWorking { tr: "Çözmeyi sürdür", en: "Keep working on it" },
+        SolvedUnplayed { tr: "Çözüldü. Açıklaması görev bölmesinde; Enter koşuyu oynatır.", en: "Solved. Enter plays the run; the task panel says why it worked." },
         Stuck { tr: "Alıştırma henüz çözülmedi", en: "The exercise is not solved yet" },
 
         QuestionOf { tr: "Soru {number}/{all}", en: "Question {number}/{all}" },

@@ -15,6 +15,7 @@ crate::texts! {
             tr: "{number} saniye olarak anlaşıldı; dakika demek istediyseniz “{number} dk” yazın",
             en: "read as {number} seconds; if you meant minutes, write “{number} min”",
         },
+        WhyWrong { tr: "“{answer}” neden yanlış? {note}", en: "Why is “{answer}” wrong? {note}" },
         TwoWay { tr: "{count} yanıtınızdan en az biri yanlış", en: "At least one of your {count} answers is wrong" },
         SomeWrong { tr: "{answers}. Hangisi olduğunu söylemek doğru yanıtı ele verirdi.", en: "{answers}. Saying which would give its answer away." },
     }

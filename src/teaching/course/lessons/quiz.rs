@@ -4,11 +4,11 @@ use serde::Deserialize;
 
 use crate::kernel::StableSort as _;
 use crate::scenario::LoadOutcome;
-use crate::simulation_texts::{Lang, fold_case_and_diacritics, localize_decimal};
+use crate::simulation_texts::{Key as _, Lang, fold_case_and_diacritics, localize_decimal};
 
 use super::option_order::{display_order, displayed};
 use crate::assets::{embedded_assets, ron_loader};
-use crate::exercises::typed_answers::{parse_quantity, remove_thousands_separator};
+use crate::exercises::typed_answers::{AnswerText, parse_quantity, remove_thousands_separator};
 use crate::grader::prediction_checks::shuffled_options;
 
 #[doc(hidden)]
@@ -154,13 +154,17 @@ impl Quiz {
         self.kind.is_right(&answer.split(',').map(word).collect::<Vec<_>>().join(","))
     }
 
-    /// Returns the feedback for each incorrect option that the learner chose.
-    pub fn notes(&self, answer: &str) -> Vec<&str> {
+    /// Returns the feedback for each incorrect option that the learner chose, and names that option.
+    pub fn notes(&self, answer: &str, lang: Lang) -> Vec<String> {
         let options = self.choices();
         let chosen = answer.split(',').filter_map(|part| part.trim().parse::<usize>().ok());
         let chosen = chosen.filter_map(|number| options.get(number.checked_sub(1)?).copied());
         let wrong_options = chosen.filter(|option| !option.right && !option.note.is_empty());
-        wrong_options.map(|option| option.note.as_str()).collect()
+        let note = |option: &QuizOption| {
+            let args = [("answer", option.text.trim_end_matches('.')), ("note", &option.note)];
+            AnswerText::WhyWrong.fill(lang, &args)
+        };
+        wrong_options.map(note).collect()
     }
 
     /// Formats the correct answer.

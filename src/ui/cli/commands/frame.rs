@@ -4,7 +4,7 @@
 use clap::ArgMatches;
 
 use crate::dashboard::app::App;
-use crate::dashboard::key_press::parse_key_sequence;
+use crate::dashboard::key_press::{Key, parse_key_sequence};
 use crate::dashboard::plain_text_renderer::numbered_sentences;
 use crate::dashboard::screen_export::{
     cells, export_animation, export_ansi_text, export_svg, text,
@@ -152,6 +152,9 @@ fn print_frame(args: &FrameArgs, screen: &mut CliScreen) -> CliExit {
     for word in std::iter::once("").chain(args.keys.split_whitespace()) {
         for press in parse_key_sequence(word) {
             app.press(press);
+            if press.key == Key::Enter {
+                app.settle_lesson_prompt();
+            }
             settle(&mut app);
         }
         if args.format == FrameFormat::Animation {

@@ -210,7 +210,7 @@ fn check_and_explain_answer(question: &Quiz, answer: &str, screen: &mut CliScree
     };
     screen.write_line(&format!("  {sign}{verdict}"));
     if !is_correct {
-        for note in question.notes(answer) {
+        for note in question.notes(answer, lang) {
             let text = CourseMessage::Note.fill(lang, &[("note", note)]);
             screen.write_wrapped("    ", &text, CliTextStyle::Warning, 10);
         }

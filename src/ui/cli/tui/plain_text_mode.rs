@@ -118,6 +118,7 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
         while app.is_prompt_busy() || app.is_at_prompt() && app.is_chasing() {
             app.tick(Span::ZERO);
         }
+        app.settle_lesson_prompt();
         host.watch.wait_until_idle(app);
         if !app.wants() {
             return false;
@@ -133,29 +134,39 @@ fn print_key_help(app: &mut App, screen: &mut CliScreen) -> bool {
 }
 
 fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
-    // An open prompt takes the whole line as its input. An empty line closes it.
-    if let Some(overlay) = app.screen().overlay
+    // An open prompt takes the whole line as its input. An empty line closes it, unless it holds an answer
+    // that has not been rejected.
+    let content = app.screen();
+    let (text, has_enter) = match line.rsplit_once(' ') {
+        Some((text, last)) if last.eq_ignore_ascii_case("enter") => (text, true),
+        _ => (line, false),
+    };
+    if let Some(overlay) = &content.overlay
         && overlay.input.is_some()
     {
         let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let number = rest.trim().parse::<usize>();
         if let ("sec" | "select", Ok(number)) = (fold_case_and_diacritics(word).as_str(), number) {
             select_item(app, number, screen);
+        } else if line.is_empty()
+            && app.has_pending_answer()
+            && (overlay.chosen.is_some() || content.notice.is_none())
+        {
+            app.press(KeyPress::of(Key::Enter));
         } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
             app.press(KeyPress::of(Key::Esc));
         } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
             parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
         } else {
             // Clear any previously rejected input, so that the new line replaces it.
-            if overlay.input.is_some_and(|(_, typed)| !typed.is_empty()) {
+            if overlay.input.as_ref().is_some_and(|(_, typed)| !typed.is_empty()) {
                 app.press(KeyPress::ctrl('u'));
             }
-            app.paste(line);
+            app.paste(text);
             app.press(KeyPress::of(Key::Enter));
         }
         return;
     }
-    let content = app.screen();
     let console = content.console.filter(|_| content.overlay.is_none());
     if let Some(command) = line.strip_prefix(':') {
         // The palette always has a key binding, but an open prompt would treat that key as text.
@@ -191,11 +202,24 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
     } else if line.is_empty() {
         return app.press(KeyPress::of(Key::Enter));
     }
+    // The answer to a quiz question may contain spaces, or be the name of a key, such as `Delete`.
+    let is_control = |press: &KeyPress| {
+        press.ctrl || [Key::Enter, Key::Esc, Key::Backspace].contains(&press.key)
+    };
+    let is_text = content.overlay.is_none() && !parse_key_sequence(text).iter().any(is_control);
+    if is_text && app.has_text_input_focus() && !app.is_at_prompt() {
+        app.paste(text);
+        return press_keys(app, if has_enter { "enter" } else { "" });
+    }
     // Input arrives as whole lines, so a single letter is a keyboard shortcut, not the start of an answer.
     // Press Esc first to leave answer input.
     if app.are_letters_answers() && line.parse().is_ok_and(char::is_alphabetic) {
         app.press(KeyPress::of(Key::Esc));
     }
+    press_keys(app, line);
+}
+
+fn press_keys(app: &mut App, line: &str) {
     for press in parse_key_sequence(line) {
         app.press(press);
         // Unless the cluster is being served, play for one second and then pause.

@@ -144,7 +144,7 @@ impl Workbench {
         let is_right = question.accepts(answer);
         self.update_chapter(chapter, |record| record.answered(id, AnswerOutcome::of(is_right)));
         self.events.push(json!({
-            "do": "quiz", "id": id, "right": is_right, "notes": question.notes(answer),
+            "do": "quiz", "id": id, "right": is_right, "notes": question.notes(answer, lang),
             "solution": question.solution(lang), "why": question.why,
         }));
         Ok(())

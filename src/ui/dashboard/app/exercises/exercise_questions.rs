@@ -5,7 +5,7 @@ use crate::course::prediction_checks::shuffled_options;
 use crate::course::typed_answers::parse_quantity;
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::menus::prompt_actions::MenuAction;
-use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind, PromptOverlay};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::GradingStatus;
 use crate::dashboard::page_model::{Role, Text};
@@ -16,6 +16,13 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::Exercises;
 use super::open_exercise::ExerciseSession;
+
+impl PromptOverlay {
+    pub(in crate::app) fn has_answer(&self) -> bool {
+        matches!(self.kind, PromptKind::Answer(_))
+            && (self.selected.is_some() || !self.typed.is_empty())
+    }
+}
 
 impl Exercises {
     pub(super) fn has_unanswered_question(&self) -> bool {
@@ -97,6 +104,11 @@ impl Exercises {
         let unwritable = || ui.words().text(ExercisePanelText::AnswerUnwritable);
         let question = session.exercise.questions.iter().find(|question| question.name == name);
         let question = question.ok_or_else(unwritable)?;
+        // The number of a choice arrives as text if it was pasted, or typed in plain mode.
+        let choices = session.exercise.choices(question);
+        let choice =
+            input.parse::<usize>().ok().and_then(|number| choices.get(number.checked_sub(1)?));
+        let input = choice.map_or(input, String::as_str);
         session.exercise.check_choice(question, input)?;
         let value = parse_answer(question, input).map_err(|message| {
             let count = match &question.is {

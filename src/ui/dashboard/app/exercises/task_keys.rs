@@ -93,7 +93,7 @@ impl Exercises {
         self.is_solved() && ui.overlay.is_none() && !is_typing && !is_pending
     }
 
-    fn has_unplayed_run(&self) -> bool {
+    pub(super) fn has_unplayed_run(&self) -> bool {
         self.exercise_session.as_ref().is_some_and(|session| session.has_unplayed_run)
     }
 

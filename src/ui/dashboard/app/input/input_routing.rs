@@ -5,7 +5,6 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::console_height_and_panel_fit;
-use crate::kernel::Span;
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use crate::dashboard::app::lessons::{KeyOutcome, LessonNavigator};
@@ -46,6 +45,12 @@ impl App {
         }
         if press.typed().is_some_and(|ch| ch != ' ') {
             self.kubectl.dismiss_text_overlay(&mut self.ui);
+        }
+        // A lesson's command runs at the same virtual time however fast the student types.
+        let enters_line =
+            !self.kubectl.has_running_command() || !self.kubectl.input_line().is_empty();
+        if press.key == Key::Enter && enters_line {
+            self.settle_lesson_prompt();
         }
         match self.with_lessons(|lessons, cx| lessons.handle_guided_key(cx, press)) {
             KeyOutcome::Handled => {}
@@ -96,6 +101,12 @@ impl App {
         self.on_playback_paused();
     }
 
+    /// Whether an exercise's answer box holds an answer that Enter would submit.
+    #[doc(hidden)]
+    pub fn has_pending_answer(&self) -> bool {
+        self.ui.overlay.as_ref().is_some_and(PromptOverlay::has_answer)
+    }
+
     /// Inserts pasted text into the open input line, if there is one.
     pub fn paste(&mut self, text: &str) {
         self.kubectl.dismiss_text_overlay(&mut self.ui);
@@ -105,6 +116,9 @@ impl App {
             return;
         }
         let mut chars = text.chars().filter(|ch| !ch.is_control());
+        if self.ui.overlay.is_none() && self.has_text_input_focus() {
+            return chars.for_each(|ch| self.press(KeyPress::letter(ch)));
+        }
         let has_input = self.ui.overlay.as_ref().is_some_and(|overlay| overlay.label.is_some());
         // The first character is a key press, because it may dismiss a prediction.
         if let Some(first) = chars.next().filter(|_| has_input) {
@@ -143,10 +157,6 @@ impl App {
     }
 
     fn run_lesson_command(&mut self, line: &str) {
-        // Finish seeking first, so that the command always runs at the step's time.
-        while self.is_chasing() {
-            self.tick(Span::ZERO);
-        }
         self.kubectl.clear_line();
         self.kubectl.queue_line(line);
     }

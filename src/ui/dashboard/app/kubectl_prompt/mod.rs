@@ -127,6 +127,10 @@ impl KubectlPrompt {
         self.output.print_line(role, text);
     }
 
+    pub(super) fn print_wrapped(&mut self, role: Role, text: &str, columns: u16) {
+        self.output.print_wrapped(role, text, columns.into());
+    }
+
     /// Prints `text` with its backticks removed.
     pub(super) fn print_course_text(&mut self, role: Role, text: &str) {
         self.print(role, &text.replace('`', ""));

@@ -9,7 +9,7 @@ use crate::course::lesson_steps::LessonStep;
 use crate::course::quiz::{Quiz, QuizKind};
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::menus::prompt_actions::MenuAction;
-use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind};
+use crate::dashboard::app::menus::prompt_overlay::{MenuItem, PromptKind, PromptOverlay};
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
@@ -111,7 +111,8 @@ impl AnswerForm {
         } else if command == Some(Command::Up) {
             self.cursor = Some(self.cursor.map_or(last, |index| index.saturating_sub(1)));
         } else {
-            return false;
+            // A comma between digits must not turn the page, which would discard them.
+            return press.typed() == Some(',') && !self.marked.is_empty();
         }
         self.is_warned = false;
         true
@@ -241,8 +242,9 @@ impl LessonNavigator {
 
     /// Whether the learner has only pressed Enter in the open exercise and made no attempt.
     pub(super) fn is_learner_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
-        let accepts_enter =
-            ui.overlay.as_ref().is_none_or(|overlay| matches!(overlay.kind, PromptKind::Answer(_)));
+        let accepts_enter = ui.overlay.as_ref().is_none_or(|overlay| {
+            matches!(overlay.kind, PromptKind::Answer(_)) && !overlay.has_answer()
+        });
         let id = exercises.open_exercise();
         let record = id.and_then(|id| exercises.progress().exercises.get(id));
         // Saving in the editor counts as activity, although the dashboard receives no key press.
@@ -269,7 +271,9 @@ impl LessonNavigator {
             return KeyOutcome::Ignored;
         };
         form.is_warned = true;
-        form.is_working |= press.key != Key::Enter || is_stuck;
+        form.is_working |= press.key != Key::Enter
+            || is_stuck
+            || cx.ui.overlay.as_ref().is_some_and(PromptOverlay::has_answer);
         if press.key == Key::Enter && can_advance {
             self.go_to_next_step(cx);
         } else if press.key == Key::Enter && has_focus && cx.exercises.play_predicted_run(cx.ui) {

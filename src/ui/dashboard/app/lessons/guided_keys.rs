@@ -148,8 +148,10 @@ impl LessonNavigator {
             Some(ui.fixed_key_hint("Enter", enter)),
             kind.filter(|kind| !kind.is_text_input())
                 .map(|_| ui.fixed_key_hint("↑↓", GuidedPathText::BarChoose)),
-            kind.filter(|kind| *kind == AnswerInputKind::MultipleChoice)
-                .map(|_| ui.fixed_key_hint("Space", GuidedPathText::BarMark)),
+            kind.filter(|kind| {
+                matches!(kind, AnswerInputKind::MultipleChoice | AnswerInputKind::Order)
+            })
+            .map(|_| ui.fixed_key_hint("Space", GuidedPathText::BarMark)),
             (!is_first).then(|| ui.fixed_key_hint("Backspace", GuidedPathText::BarBack)),
             ui.key_hint(Command::Play, None)
                 .filter(|_| has_run && enter != GuidedPathText::BarPrompt),

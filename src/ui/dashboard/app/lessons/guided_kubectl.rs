@@ -112,9 +112,8 @@ impl LessonNavigator {
     ) -> KeyOutcome {
         let (is_waiting, typed) = (cx.kubectl.has_running_command(), cx.kubectl.input_line());
         let suggested = self.suggested_command().map(str::to_owned);
-        let Some(state) = self.guide.as_mut().map(|guide| &mut guide.kubectl_step) else {
-            return KeyOutcome::Ignored;
-        };
+        let Some(guide) = self.guide.as_deref_mut() else { return KeyOutcome::Ignored };
+        let state = &mut guide.kubectl_step;
         state.has_typed |= !typed.is_empty();
         match (press.key, suggested) {
             _ if cx.kubectl.is_reading() => return KeyOutcome::Ignored,
@@ -136,7 +135,8 @@ impl LessonNavigator {
                         .split_whitespace()
                         .eq(strip_kubectl_prefix(&line).split_whitespace())
                 };
-                state.done += usize::from(suggested.as_ref().is_some_and(is_same));
+                guide.change_playback.is_suggested = suggested.as_ref().is_some_and(is_same);
+                state.done += usize::from(guide.change_playback.is_suggested);
                 let follows = line.contains("logs") && line.contains(" -f");
                 state.enter_stops = follows || line.contains(" -w") || line.contains("watch");
                 return KeyOutcome::Entered(line.trim().to_owned());

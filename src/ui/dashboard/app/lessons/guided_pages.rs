@@ -221,7 +221,10 @@ impl LessonNavigator {
         let open = earlier.clone().take_while(|step| !is_result(step)).find_map(|step| {
             if let LessonStep::Predict(prediction) = step { Some(prediction) } else { None }
         });
-        let mut paragraphs = match (open, earlier.next()) {
+        // The passage about another scenario would contradict the picture.
+        let scenario = guide.current_step().scene().map(|scene| scene.0);
+        let is_same = |step: &&LessonStep| step.scene().is_none_or(|run| Some(run.0) == scenario);
+        let mut paragraphs = match (open, earlier.next().filter(is_same)) {
             (Some(prediction), _) => {
                 let guess = self
                     .saved_prediction(guide, prediction)
@@ -490,7 +493,8 @@ fn build_question_paragraphs(ui: &UiState, guide: &GuidedPath, question: &Quiz) 
         Role::Strong,
         &question.solution(lang),
     ));
-    let notes = question.notes(answer).into_iter().map(|note| Text::new(Role::Warning, note));
-    paragraphs.extend(notes.chain([Text::plain(question.why.as_str())]).map(Paragraph::new));
+    paragraphs.push(Paragraph::new(Text::plain(question.why.as_str())));
+    let notes = question.notes(answer, lang).into_iter();
+    paragraphs.extend(notes.map(|note| Paragraph::new(Text::new(Role::Warning, note))));
     paragraphs
 }

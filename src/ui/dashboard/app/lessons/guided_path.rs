@@ -13,6 +13,7 @@ use crate::dashboard::page_model::{Role, Text};
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::change_playback::ChangePlayback;
 use super::guided_answers::AnswerForm;
 use super::guided_kubectl::KubectlStepState;
 use super::guided_run::WatchPhase;
@@ -29,6 +30,7 @@ pub(super) struct GuidedPath {
     pub(super) form: AnswerForm,
     pub(super) phase: WatchPhase,
     pub(super) kubectl_step: KubectlStepState,
+    pub(super) change_playback: ChangePlayback,
     /// Why the step's run or exercise cannot be opened.
     pub(super) error: Option<String>,
     /// The most recently watched run, kept for reuse by the next step with the same scenario.
@@ -147,6 +149,7 @@ impl LessonNavigator {
                     form: AnswerForm::default(),
                     phase: WatchPhase::Idle,
                     kubectl_step: KubectlStepState::default(),
+                    change_playback: ChangePlayback::default(),
                     error: None,
                     cached_session: None,
                 }));
@@ -212,6 +215,7 @@ impl LessonNavigator {
         guide.page = if direction == EntryDirection::Back { usize::MAX } else { 0 };
         (guide.form, guide.kubectl_step) = (AnswerForm::default(), KubectlStepState::default());
         (guide.phase, guide.error) = (WatchPhase::Idle, None);
+        guide.change_playback = ChangePlayback::default();
         self.lessons.last.clone_from(&lesson.front_matter.id);
         let record = self.lessons.of(&lesson.front_matter.id);
         (record.step, record.reached) = (guide.step, record.reached.max(guide.step));
@@ -345,7 +349,10 @@ impl LessonNavigator {
             }
             return false;
         }
-        self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl)
+        let has_changed =
+            self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl);
+        let guide = self.guide.as_mut().filter(|guide| guide.phase == WatchPhase::Idle);
+        guide.is_some_and(|guide| guide.change_playback.update(cx.ui, cx.kubectl)) || has_changed
     }
 
     pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {

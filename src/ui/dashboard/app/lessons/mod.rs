@@ -1,5 +1,6 @@
 //! The guided path through the course, and the course overview.
 
+mod change_playback;
 mod guided_answers;
 mod guided_keys;
 mod guided_kubectl;

@@ -247,7 +247,8 @@ impl OpenScenario {
     /// cluster is being served, because API clients expect the clock to keep running.
     pub(super) fn next_pause_time(&mut self, to: SimTime) -> Option<SimTime> {
         if let Some(at) = self.stop_at {
-            return (at <= to).then_some(at);
+            // A `sleep` at the prompt may have passed the stop.
+            return (at <= to).then_some(at.max(self.now()));
         }
         if self.is_served { None } else { self.next_stop(self.now(), to) }
     }

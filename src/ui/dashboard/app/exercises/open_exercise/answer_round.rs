@@ -113,7 +113,10 @@ impl Exercises {
     /// A letter or digit starts a round of questions, unless it follows Esc. Returns whether the key was
     /// consumed.
     pub(crate) fn handle_answer_key(&mut self, ui: &mut UiState, press: KeyPress) -> bool {
-        let is_guarded = self.are_letters_answers(ui);
+        // The panel of a solved exercise names these keys.
+        let is_named = self.is_solved()
+            && matches!(ui.keys.command_of(press), Some(Command::Solution | Command::Exercises));
+        let is_guarded = self.are_letters_answers(ui) && !is_named;
         let is_in_box = ui
             .overlay
             .as_ref()

@@ -14,6 +14,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::super::Exercises;
 use super::{close_stale_overlay, save_notice, scenario_for_attempt};
@@ -89,7 +90,9 @@ impl Exercises {
         if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
             // Acknowledge a save regardless of which panel has focus.
             let solved = self.is_solved();
-            let toast = if solved {
+            let toast = if solved && self.has_unplayed_run() {
+                (Role::Good, ui.words().text(GuidedPathText::SolvedUnplayed))
+            } else if solved {
                 (Role::Good, ui.words().text(ExercisePanelText::SolvedNow))
             } else {
                 toast

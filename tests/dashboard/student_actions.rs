@@ -1,0 +1,248 @@
+//! Does what a lesson's screen tells the student to do, and checks that the promised result appears.
+
+use std::path::{Path, PathBuf};
+
+use prova::course::exercise_schema::{ExpectedAnswer, localized_exercise};
+use prova::course::grading::load_embedded;
+use prova::course::lesson_steps::{LessonStep, load_lesson};
+use prova::course::prediction_checks::shuffled_options;
+use prova::course::{Exercise, LearnerProgress, Submission};
+use prova::dashboard::app::App;
+use prova::dashboard::hosting::chapter_ids;
+use prova::kernel::Span;
+use prova::texts::Lang;
+
+use crate::stage::{English, keys, screen_text};
+use crate::{program, size};
+
+fn steps(chapter: &str, lang: Lang) -> Vec<LessonStep> {
+    load_lesson(chapter, lang).expect(chapter).expect(chapter).steps
+}
+
+fn keys_to_step(index: usize) -> String {
+    format!("g {}enter", "down ".repeat(index))
+}
+
+fn new_folder() -> PathBuf {
+    let folder = program::unique_unused_path();
+    std::fs::create_dir_all(&folder).expect("a folder");
+    folder
+}
+
+/// Types `input` in plain mode, and returns each screen as one line.
+fn plain_screens(folder: &Path, args: &[&str], input: &str) -> Vec<String> {
+    let file = folder.join("input.txt");
+    std::fs::write(&file, format!("{input}\n")).expect("the input is written");
+    let mut command = program::command();
+    command.args(["dashboard", "--plain"]).args(args).current_dir(folder);
+    let output =
+        command.stdin(std::fs::File::open(file).expect("the input")).output().expect("it runs");
+    assert!(output.status.success(), "{output:?}");
+    let text = String::from_utf8_lossy(&output.stdout);
+    text.split("\n1. ")
+        .map(|screen| screen.split_whitespace().collect::<Vec<_>>().join(" "))
+        .collect()
+}
+
+fn lesson_screens(chapter: &str, lang: Lang, input: &str) -> Vec<String> {
+    plain_screens(&new_folder(), &["--lesson", chapter, "--lang", lang.code()], input)
+}
+
+/// The inputs that give the right answers in each way that the answer box names. A line that is entered
+/// outside the box reaches the dashboard as single key presses, as in a terminal.
+fn answer_inputs(exercise: &Exercise) -> Vec<String> {
+    let Some(Submission::Answers(solution)) = load_embedded(exercise, "solution.ron").value else {
+        panic!("{} has no answers", exercise.id)
+    };
+    let answers = exercise.questions.iter().map(|question| {
+        let text = if let ExpectedAnswer::Order(order) = &question.is {
+            let offered = shuffled_options(&order.is);
+            let indices =
+                order.is.iter().filter_map(|word| offered.iter().position(|other| other == word));
+            indices.map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(",")
+        } else if let ExpectedAnswer::Text(text) = &question.is {
+            text.is.clone()
+        } else {
+            solution.get(&question.name).expect("an answer").shown()
+        };
+        let index = exercise.choices(question).iter().position(|choice| *choice == text);
+        let digit = index.map_or(text.clone(), |index| (index + 1).to_string());
+        let arrows = index.map(|index| "down ".repeat(index + 1));
+        [
+            format!(" {digit} enter"),
+            format!(" {} enter", arrows.as_ref().unwrap_or(&text)),
+            format!("\n{text}"),
+            format!("\n{digit}"),
+            arrows.map_or(format!("\n{text} enter"), |arrows| format!("\n{arrows}\n")),
+        ]
+    });
+    let mut inputs = vec!["enter".to_owned(); 5];
+    for ways in answers {
+        inputs.iter_mut().zip(ways).for_each(|(input, answer)| input.push_str(&answer));
+    }
+    inputs.dedup();
+    inputs
+}
+
+#[test]
+fn every_way_of_answering_solves_an_exercise_in_its_lesson() {
+    let mut cases = Vec::new();
+    for (lang, solved) in [(Lang::Tr, "Çözüldü."), (Lang::En, "Solved.")] {
+        for chapter in chapter_ids() {
+            for (index, step) in steps(&chapter, lang).iter().enumerate() {
+                let LessonStep::Exercise(id) = step else { continue };
+                let exercise =
+                    localized_exercise(id, lang).and_then(|loaded| loaded.value).expect(id);
+                if !exercise.questions.is_empty() {
+                    cases.push((chapter.clone(), index, exercise, lang, solved));
+                }
+            }
+        }
+    }
+    let cases = size::sample_by_kind(cases, 1, |(_, _, exercise, ..)| {
+        exercise.choices(&exercise.questions[0]).is_empty()
+    });
+    let mut failures = Vec::new();
+    for (chapter, index, exercise, lang, solved) in cases {
+        for answers in answer_inputs(&exercise) {
+            let input = format!("{}\nenter\n{answers}", keys_to_step(index));
+            let screen = lesson_screens(&chapter, lang, &input).pop().expect("a screen");
+            if !screen.contains(solved) {
+                failures.push(format!("{} {answers:?}: {screen}", exercise.id));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// The keys that open a chapter's last prompt, and the number of commands that it suggests.
+fn last_prompt(chapter: &str, lang: Lang) -> (String, usize) {
+    let prompt = |(index, step): (usize, &LessonStep)| {
+        let LessonStep::Kubectl(commands) = step else { return None };
+        Some((keys_to_step(index), commands.lines.len()))
+    };
+    steps(chapter, lang).iter().enumerate().rev().find_map(prompt).expect(chapter)
+}
+
+#[test]
+fn closing_task_of_each_chapter_shows_its_result() {
+    let tasks: Vec<&str> = include_str!("closing_tasks.txt").split("\n== ").skip(1).collect();
+    assert_eq!(tasks.len(), chapter_ids().len());
+    let langs = if size::is_full() { &[Lang::En, Lang::Tr][..] } else { &[Lang::En] };
+    let mut failures = Vec::new();
+    for task in size::sample(tasks, 4) {
+        let (chapter, task) = task.split_once('\n').expect("a chapter");
+        let (commands, result) = task.trim().split_once("\n=> ").expect("a result");
+        for lang in langs {
+            let (keys, count) = last_prompt(chapter, *lang);
+            let input = format!("{keys}\n{}{commands}", "enter\n".repeat(count));
+            let screen = lesson_screens(chapter, *lang, &input).pop().expect("a screen");
+            let output = screen.split_once(commands.lines().last().expect("a command"));
+            if !output.is_some_and(|(_, output)| output.contains(result)) {
+                failures.push(format!("{chapter} lacks `{result}`: {screen}"));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn enter_command(app: &mut App, line: &str) {
+    app.paste(line);
+    keys(app, "enter");
+}
+
+/// Lets real time pass until the clock stops, and returns the virtual time in seconds.
+fn wait_for_pause(app: &mut App) -> u64 {
+    for _ in 0..100 {
+        app.tick(Span::millis(100));
+    }
+    assert!(!app.is_playing());
+    app.timeline().expect("a run").1.cursor().at.as_secs()
+}
+
+#[test]
+fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
+    let (mut app, chapter) =
+        (App::new(English::options(), LearnerProgress::default()), "01-orkestra-sefi");
+    app.resume_course(Some(chapter));
+    keys(&mut app, &format!("{} enter", last_prompt(chapter, Lang::En).0));
+    assert!(wait_for_pause(&mut app) < 23 && !screen_text(&mut app).contains("clock played"));
+    keys(&mut app, "enter enter");
+    for line in [
+        "kubectl get pods",
+        "etcdctl member list",
+        "kubectl scale deploy sef --replicas=1 --dry-run=server",
+    ] {
+        enter_command(&mut app, line);
+        assert!(!app.is_playing(), "{line}");
+    }
+    enter_command(&mut app, "kubectl scale deploy sef --replicas=7");
+    assert!(screen_text(&mut app).contains("· playing"));
+    let settled = wait_for_pause(&mut app);
+    assert!(settled < 45 && screen_text(&mut app).contains("the clock played for"), "{settled}");
+    enter_command(&mut app, &format!("sleep {}", 58 - settled));
+    enter_command(&mut app, "kubectl scale deploy sef --replicas=8");
+    assert_eq!(wait_for_pause(&mut app), 59);
+    assert!(screen_text(&mut app).contains("just before the scenario's own fault at 60 s"));
+    enter_command(&mut app, "kubectl scale deploy sef --replicas=9");
+    assert!((61..=89).contains(&wait_for_pause(&mut app)), "an announced fault is passed");
+}
+
+#[test]
+fn quiz_feedback_names_the_answer_that_it_is_about() {
+    let (chapter, lang) = ("01-orkestra-sefi", Lang::En);
+    let wrong_answer = |(index, step): (usize, &LessonStep)| {
+        let LessonStep::Question(question) = step else { return None };
+        let (number, option) = (1..10)
+            .zip(question.choices())
+            .find(|(_, option)| !option.right && !option.note.is_empty())?;
+        Some((format!("{}\n{number} enter", keys_to_step(index)), option.text.replace('`', "")))
+    };
+    let (input, answer) =
+        steps(chapter, lang).iter().enumerate().find_map(wrong_answer).expect("a note");
+    let screen = lesson_screens(chapter, lang, &input).pop().expect("a screen");
+    assert!(
+        screen.contains(&format!("Why is “{}” wrong?", answer.trim_end_matches('.'))),
+        "{screen}"
+    );
+}
+
+#[test]
+fn quiz_answer_keeps_its_spaces_in_plain_mode() {
+    let accepts = |step: &LessonStep| matches!(step, LessonStep::Question(question) if question.accepts("API sunucusu"));
+    let find =
+        |chapter: String| Some((steps(&chapter, Lang::Tr).iter().position(accepts)?, chapter));
+    let (index, chapter) = chapter_ids().into_iter().find_map(find).expect("the question");
+    let input = format!("{}\nAPI sunucusu\n", keys_to_step(index));
+    let screen = lesson_screens(&chapter, Lang::Tr, &input).pop().expect("a screen");
+    assert!(screen.contains("● Doğru "), "{screen}");
+}
+
+#[test]
+fn solved_prediction_names_only_keys_that_work() {
+    let id = "16-c-kac-olaya-dayanir";
+    let mut app = crate::exercises::open_exercise(id, "start.ron", English::options());
+    keys(&mut app, "enter 0 enter 1 enter 2 enter 3 enter");
+    crate::exercises::save(&mut app, id, "(kendi: 0, gecici: 1, makine: 2, sunucu: 3)", 0);
+    let text = screen_text(&mut app);
+    assert!(text.contains("Enter plays the run") && !text.contains("opens the next"), "{text}");
+    keys(&mut app, "s");
+    assert!(app.screen().overlay.is_some_and(|overlay| overlay.title.contains("olution")));
+    keys(&mut app, "esc enter");
+    assert!(app.is_playing());
+}
+
+#[test]
+fn each_branch_left_by_rewinding_is_saved_once() {
+    let input = ":do crash(node(\"n1\"))\n:go 25s\nK\netcdctl member list\n:go 20s\nkubectl create ns third\nkubectl create ns fourth";
+    let folder = new_folder();
+    plain_screens(&folder, &["leader-election", "--at", "30s"], input);
+    let read = |name| std::fs::read_to_string(folder.join(format!(".prova/{name}.ron"))).ok();
+    for (name, action) in
+        [("oturum-2", "crash(node(\"n1\"))"), ("oturum-3", "member list"), ("oturum", "fourth")]
+    {
+        assert!(read(name).is_some_and(|text| text.contains(action)), "{name}");
+    }
+    assert_eq!(read("oturum-4"), None);
+    plain_screens(&folder, &[".prova/oturum-2.ron"], "q");
+}
