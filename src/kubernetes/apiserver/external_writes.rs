@@ -40,10 +40,10 @@ impl ApiServer {
         }
     }
 
-    /// Whether the response to an external write is available.
+    /// The response to an external write, if it is available.
     #[doc(hidden)]
-    pub fn has_result(&self, id: u64) -> bool {
-        self.external_results.contains_key(&id)
+    pub fn result(&self, id: u64) -> Option<&ExternalResult> {
+        self.external_results.get(&id)
     }
 
     /// Collects the response to an external write.

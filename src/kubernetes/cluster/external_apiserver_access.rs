@@ -21,13 +21,20 @@ impl Cluster {
         servers
     }
 
+    /// The response to an external write, until it is collected.
+    #[doc(hidden)]
+    pub fn external_result(&self, slot: Slot, id: u64) -> Option<&ExternalResult> {
+        let ActorRole::ApiServer(number) = self.directory.role(slot)? else { return None };
+        self.api_servers.get(number as usize)?.result(id)
+    }
+
     /// Collects the response to an external write from the API server in `slot`.
     #[doc(hidden)]
     pub fn take_external_result(&mut self, slot: Slot, id: u64) -> Option<ExternalResult> {
         let ActorRole::ApiServer(number) = self.directory.role(slot)? else { return None };
         let server = self.api_servers.get_mut(number as usize)?;
         // Check first, to avoid copying a server that is shared with a checkpoint.
-        if server.has_result(id) { server.take_result(id) } else { None }
+        if server.result(id).is_some() { server.take_result(id) } else { None }
     }
 
     /// The credentials of kubectl's current context.

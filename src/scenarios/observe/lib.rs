@@ -462,6 +462,7 @@ impl Observer<Cluster> for Observation {
             }
         }
         notes.clear();
+        self.outcomes.record_external_results(world, &self.model);
         self.check_nospace_alarm(world);
     }
 }

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use crate::api::job::COMPLETE;
 use crate::api::pod::RestartPolicy;
 use crate::api::{CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, PodPhase, Str, Uid};
-use crate::cluster::{ActorRole, Directory};
-use crate::kernel::{Event, OrderedMap, OrderedSet, Shared, SimTime};
+use crate::cluster::{ActorRole, Cluster, Directory};
+use crate::kernel::{Event, EventId, OrderedMap, OrderedSet, Shared, SimTime, Slot};
 use crate::wire::Msg;
-use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, StatusReason};
+use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, Status, StatusReason};
 use crate::wire::apiserver_messages::ApiServerIn;
 
 use super::{CommittedState, ObjectChange};
@@ -54,8 +54,9 @@ pub struct ObjectOutcomes {
     pub cron_jobs: Shared<OrderedMap<Uid, CronJobHistory>>,
     /// The top-level workloads that last ended at a deadline or by replacement, with the Job or pod that did.
     pub timed_out: Shared<OrderedMap<ObjectId, Uid>>,
-    /// The unanswered calls of steps: a deletion with its target, or a creation.
-    calls: OrderedMap<CallId, Option<ObjectId>>,
+    /// The unanswered calls of steps: a deletion with its target, or a creation. The slot is where the
+    /// response will appear.
+    calls: OrderedMap<(Slot, CallId), Option<ObjectId>>,
 }
 
 impl Removal {
@@ -83,32 +84,59 @@ impl ObjectOutcomes {
         }
     }
 
-    /// Records a message from or to kubectl while a command runs.
+    /// Records the API calls of steps.
     pub(super) fn record_message(
         &mut self,
         event: &Event<Msg>,
         directory: &Directory,
         model: &CommittedState,
     ) {
-        if ![event.from.slot, event.to.slot].contains(&directory.slot(ActorRole::Kubectl)) {
-            return;
+        let kubectl = directory.slot(ActorRole::Kubectl);
+        if let Msg::ApiServer(ApiServerIn::Request(request)) = &event.msg
+            && event.from.slot == kubectl
+        {
+            self.record_call((kubectl, request.id), &request.call);
+        } else if let Msg::Api(ApiReply::Response(response)) = &event.msg
+            && event.to.slot == kubectl
+        {
+            self.record_result((kubectl, response.id), &response.result, model);
+        } else if let Msg::ApiServer(ApiServerIn::External(write)) = &event.msg
+    // The writes of a kubectl in a pod have no step as their cause.
+    && event.cause != EventId::NONE && !write.dry_run
+        {
+            self.record_call((event.to.slot, write.request.id), &write.request.call);
         }
-        if let Msg::ApiServer(ApiServerIn::Request(request)) = &event.msg {
-            let call = &request.call;
-            if matches!(call, ApiCall::Delete { .. } | ApiCall::Evict { .. }) {
-                self.calls.insert(request.id, Some((call.kind(), call.key())));
-            } else if matches!(call, ApiCall::Create { .. }) {
-                self.calls.insert(request.id, None);
-            }
+    }
+
+    fn record_call(&mut self, id: (Slot, CallId), call: &ApiCall) {
+        if matches!(call, ApiCall::Delete { .. } | ApiCall::Evict { .. }) {
+            self.calls.insert(id, Some((call.kind(), call.key())));
+        } else if matches!(call, ApiCall::Create { .. }) {
+            self.calls.insert(id, None);
         }
-        let Msg::Api(ApiReply::Response(response)) = &event.msg else { return };
-        // A dry run succeeds too, so the committed state must confirm the response.
-        match (self.calls.remove(&response.id), &response.result) {
+    }
+
+    /// Records the responses to `kubectl` and `request` steps, which are not messages.
+    #[inline]
+    pub(super) fn record_external_results(&mut self, world: &Cluster, model: &CommittedState) {
+        let answered = |id: &(Slot, CallId)| Some((*id, world.external_result(id.0, id.1)?));
+        while !self.calls.is_empty() {
+            let Some((id, response)) = self.calls.keys().find_map(answered) else { break };
+            self.record_result(id, &response.result, model);
+        }
+    }
+
+    fn record_result(
+        &mut self,
+        id: (Slot, CallId),
+        result: &Result<ApiOk, Status>,
+        model: &CommittedState,
+    ) {
+        match (self.calls.remove(&id), result) {
             (Some(None), Ok(ApiOk::Object(object))) => {
-                if let Some(stored) = model.get(object.kind(), &object.key()) {
-                    self.applied.insert((object.kind(), object.key()), (stored.meta().uid, None));
-                }
+                self.applied.insert((object.kind(), object.key()), (object.meta().uid, None));
             }
+            // The deletion of an object that is already terminating may change nothing.
             (Some(Some(id)), Ok(_)) => {
                 let meta = model.get(id.0, &id.1).map(Object::meta);
                 self.excused.extend(meta.filter(|meta| meta.is_terminating()).map(|meta| meta.uid));

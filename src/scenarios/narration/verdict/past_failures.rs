@@ -9,7 +9,7 @@ use crate::simulation_texts::{Key as _, Lang, texts};
 texts! {
     pub(super) enum OutcomeText {
         Failed { tr: "{job}, {at} anında başarısız oldu ({why}) ve sonra silindi", en: "{job} failed at {at} ({why}), and was deleted afterwards" },
-        Lost { tr: "{object}, {at} anında kaybedildi; onu bir adım değil, küme sildi{why}", en: "{object} was lost at {at}: the cluster deleted it, and no step asked for that{why}" },
+        Lost { tr: "{object}, {at} anında kaybedildi: hiçbir adım istemediği hâlde silindi{why}", en: "{object} was lost at {at}: it was deleted, but not by a step{why}" },
         Restored { tr: "{object}, {at} anında kaybedildi: geri yüklenen anlık görüntüde yoktu", en: "{object} was lost at {at}: the restored snapshot did not contain it" },
         Replaced { tr: "{object}: art arda {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) in a row (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
         NeverCompleted { tr: "{object}: zamanı geldiği hâlde hiçbir Job tamamlanmadı{why}", en: "{object}: it was due, but no Job completed{why}" },

@@ -17,8 +17,12 @@ use super::{Verdict, VerdictCause, VerdictStatus};
 /// How far an exit may shift in a replay and still count as the same one.
 const TIME_MARGIN: Span = Span::secs(15);
 
-/// The range from which the size of an image is guessed, unless the scenario gives its size or pull time.
-const SIZE_SETTINGS: [&str; 2] = ["containerd.image-size-min", "containerd.image-size-max"];
+/// The settings from which a pull time is guessed, and the values with which a pull takes no time.
+const INSTANT_PULLS: [(&str, &str); 3] = [
+    ("containerd.image-size-min", "0"),
+    ("containerd.image-size-max", "0"),
+    ("containerd.image-registry-latency", "0s"),
+];
 
 /// Plays to the end of the plan, with bounded memory.
 fn play_to_end(mut replay: Run) -> Run {
@@ -59,7 +63,7 @@ pub(super) fn add_uncaused_restarts(run: &Run, health: &mut FinalHealth) {
     }
 }
 
-/// Makes a missed deadline inconclusive if the workload does not fail when its images are tiny.
+/// Makes a missed deadline inconclusive if the workload does not fail when guessed pulls take no time.
 pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
     let Some(observation) = run.seen().filter(|_| run.plan().is_bare && run.is_over()) else {
         return;
@@ -73,13 +77,13 @@ pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
     late.retain(|workload| observation.outcomes.timed_out.contains_key(workload));
     // The replay has these settings, so it starts no further replay.
     if late.is_empty()
-        || SIZE_SETTINGS.iter().all(|name| run.plan().cluster.settings.contains_key(*name))
+        || INSTANT_PULLS.iter().all(|(name, _)| run.plan().cluster.settings.contains_key(*name))
     {
         return;
     }
     let mut plan = Plan { until: run.now(), ..Plan::clone(run.plan()) };
-    for name in SIZE_SETTINGS {
-        plan.cluster.settings.entry(name.to_owned()).or_insert("0".to_owned());
+    for (name, value) in INSTANT_PULLS {
+        plan.cluster.settings.entry(name.to_owned()).or_insert(value.to_owned());
     }
     let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
     let Ok(mut replay) = Run::new(Arc::new(plan), options) else { return };
