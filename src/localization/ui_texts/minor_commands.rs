@@ -3,6 +3,7 @@
 crate::texts! {
     #[non_exhaustive]
     pub enum MinorCommandText {
+        Replaying { tr: "nedeni bulmak için yeniden oynatılıyor", en: "replaying to find the cause" },
         Help { tr: "Genel yardımı ya da bir komutun yardımını gösterir", en: "Print help for Prova or for a command" },
         HelpTopic { tr: "yardımı gösterilecek komut", en: "Command to describe" },
         Version { tr: "Sürümü gösterir", en: "Print the version" },

@@ -84,13 +84,42 @@ fn steps_that_are_needed_together_are_all_named() {
     assert_eq!(scenario.blamed(&["run"]), [20, 21, 22, 40]);
 }
 
+fn with_labels(scenario: Scenario, times: std::ops::Range<u64>) -> Scenario {
+    let label = |number: u64| kubectl(&format!("label deployment web step{number}=x"));
+    times.fold(scenario, |scenario, at| scenario.step(at, &label(at)))
+}
+
 #[test]
 fn search_beyond_the_limit_claims_no_cause() {
-    let label = |number: u64| kubectl(&format!("label deployment web step{number}=x"));
-    let long = Scenario { fields: r#"until: "30m""#.to_owned(), ..web("limit") };
-    let scenario = (41..341).fold(long, |scenario, at| scenario.step(at, &label(at)));
-    let text = scenario.step(40, &kubectl(TOO_LARGE)).text(&["run"]);
+    let long = Scenario { fields: r#"until: "8h""#.to_owned(), ..web("limit") };
+    let text = with_labels(long, 41..60).step(40, &kubectl(TOO_LARGE)).text(&["run"]);
     assert!(text.contains("cause: not determined") && !text.contains("cause: at"), "{text}");
+}
+
+#[test]
+fn search_among_many_steps_names_only_a_confirmed_cause_and_says_that_it_stopped_early() {
+    let harmless = with_labels(web("many"), 20..80);
+    for at in [10, 47, 90] {
+        let text = harmless.clone().step(at, &kubectl(TOO_LARGE)).text(&["run"]);
+        assert!(text.contains(&format!("cause: at {at} s: kubectl set resources")), "{text}");
+        assert!(text.contains("The search stopped early"), "{text}");
+    }
+    let twice = harmless.step(30, &kubectl(TOO_LARGE)).step(60, &kubectl(TOO_LARGE));
+    let cause = twice.json(&["run"])["causes"][0].take();
+    assert!(cause["status"] == "over-limit" && cause["stopped_early"] == true, "{cause}");
+}
+
+#[test]
+fn stopped_component_is_a_cause_beside_the_step_that_needs_it() {
+    for (question, cause) in [
+        ("harmless-alone --at 741s customers", "cause: at 480 s"),
+        ("operator --at 220s prometheus/ana", "cause: at 180 s"),
+    ] {
+        let args: Vec<&str> =
+            ["explain", "--lang", "en"].into_iter().chain(question.split(' ')).collect();
+        let answer = crate::stdout_text(&crate::prova(&args, &crate::folder("replayed-stopped")));
+        assert!(answer.contains(cause), "{answer}");
+    }
 }
 
 #[test]

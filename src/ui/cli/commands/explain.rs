@@ -213,6 +213,7 @@ fn explain_subject(
     };
     let mut answer = Answer::new(subject, explain(run, subject, lang), past, options);
     if !screen.hides_answers {
+        let _progress = ProgressIndicator::start(MinorCommandText::Replaying, screen);
         answer.investigate(run, lang);
     }
     if args.json {

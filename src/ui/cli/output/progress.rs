@@ -13,7 +13,7 @@ use super::console::CliScreen;
 use crate::cli::number_format;
 use crate::kernel::SimTime;
 use crate::ui_texts::cli::CliMessage;
-use crate::ui_texts::{Key as _, Lang};
+use crate::ui_texts::{Key, Lang};
 
 /// The delay before the progress line appears.
 const DELAY: Duration = Duration::from_millis(700);
@@ -35,7 +35,7 @@ pub(crate) struct ProgressLine(Option<ProgressBar>);
 
 impl ProgressIndicator {
     /// Starts showing progress with this label.
-    pub(crate) fn start(label: CliMessage, screen: &mut CliScreen) -> ProgressIndicator {
+    pub(crate) fn start(label: impl Key, screen: &mut CliScreen) -> ProgressIndicator {
         // A program that reads our piped stdout may write to the same terminal without clearing the line.
         let is_visible = std::io::stderr().is_terminal() && std::io::stdout().is_terminal();
         if !is_visible || screen.is_json || screen.options.quiet || screen.options.plain {

@@ -15,11 +15,13 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::diagnosis::ExplanationText;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::story::StoryEnding;
 use crate::ui_texts::verdict::{VerdictStatusText, VerdictText};
 
 use crate::cli::explanation_text::{print_causes, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::reports::final_state::{self, print_row};
 use crate::cli::reports::next_commands::print_next_commands;
@@ -160,7 +162,9 @@ fn print_diagnosis(
         print_findings(explanation, screen);
     }
     let problems = Problem::of_verdict(run, report);
+    let progress = ProgressIndicator::start(MinorCommandText::Replaying, screen);
     let causes = find_causes(run, problems.clone()).lines(&problems, false, run, lang);
+    drop(progress);
     print_causes(&causes, screen);
     if explanation.is_some() || !causes.is_empty() {
         screen.write_line(&screen.styled(StoryEnding::NotMet.text(lang), CliTextStyle::Bold));

@@ -81,7 +81,7 @@ pub(crate) fn causes_json(causes: &Causes, problems: &[Problem], run: &Run, lang
         json!({
             "object": problem.object().map(|(kind, key)| object_name(*kind, key)),
             "expectation": problem.expectation(), "status": causes.status_of(problem),
-            "steps": steps.collect::<Value>(),
+            "steps": steps.collect::<Value>(), "stopped_early": causes.has_stopped_early(problem),
         })
     };
     problems.iter().map(entry).collect()

@@ -1,6 +1,7 @@
 //! Finds the steps that cause a problem, by replaying the run without each of them.
 //!
-//! Invariant: a step is named only if the replay without it does not have the problem.
+//! Invariant: a step is named only if the replay without it does not have the problem, or loses almost none of
+//! its requests.
 //!
 //! | File | Contents |
 //! |---|---|
@@ -10,7 +11,7 @@
 mod problem;
 mod report;
 
-use crate::kernel::{SimTime, StableSort as _};
+use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
@@ -22,6 +23,14 @@ pub use report::{BlamedStep, Causes};
 /// The minimum number of lost requests for attributing some of them to a step. With fewer, the difference
 /// between replays may be noise.
 const MIN_SHARED_LOSSES: u64 = 10;
+/// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
+/// harmless drain loses a few.
+const NEGLIGIBLE_LOSS_PERCENT: u64 = 1;
+/// A replay without each step costs the square of the number of steps, so a run with more steps than this gets a
+/// partial search of at most this many replays.
+const REPLAY_BUDGET: usize = 20;
+/// How many of the last steps before a problem a partial search tries first.
+const RECENT_STEPS: usize = 2;
 
 /// What the replays show about the cause of one problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +45,8 @@ enum Attribution {
     NoSingleStep,
     /// The replays would exceed the event limit.
     OverLimit,
+    /// A partial search has found no cause.
+    OverBudget,
     /// An unchanged replay does not reproduce the problem, for example a pod's problem that its workload does
     /// not report. Every step would then appear to be a cause.
     NotReproduced,
@@ -56,6 +67,8 @@ struct Conclusion {
     attribution: Attribution,
     /// The steps that account for some of the lost requests, the largest contribution first.
     contributions: Vec<Contribution>,
+    /// Whether some earlier steps were never omitted alone, and so may be causes too.
+    is_partial: bool,
 }
 
 /// An incremental search for the causes of some problems of a run.
@@ -66,6 +79,8 @@ pub struct CauseSearch {
     /// The times at which every replay is inspected. All problems share the same replays.
     stops: Vec<SimTime>,
     replays: Replays<Vec<Sighting>>,
+    /// The omitted steps of each replay so far.
+    replayed: OrderedSet<Vec<usize>>,
 }
 
 /// Whether Prova generated the step for a run of plain manifests, for example to trigger a CronJob's first
@@ -98,7 +113,13 @@ impl CauseSearch {
         stops.dedup();
         let mut steps = run.numbered_steps();
         steps.retain(|step| step.at <= run.now() && !is_generated(run, step));
-        CauseSearch { problems, steps, stops, replays: Replays::new(run) }
+        CauseSearch {
+            problems,
+            steps,
+            stops,
+            replays: Replays::new(run),
+            replayed: OrderedSet::new(),
+        }
     }
 
     /// Replays at most `events` events. Returns the result if the search has ended.
@@ -108,26 +129,37 @@ impl CauseSearch {
         for index in 0..self.problems.len() {
             let problem = self.problems[index].clone();
             let earlier = self.steps.iter().filter(|step| step.at <= problem.at);
-            let steps: Vec<usize> = earlier.map(|step| step.number).collect();
+            let mut steps: Vec<usize> = earlier.map(|step| step.number).collect();
             if steps.is_empty() {
                 continue;
             }
-            let attribution = match self.attribute(index, &steps) {
+            let step_count = steps.len();
+            let attribution = match self.attribute(index, &mut steps) {
                 Ok(attribution) => attribution,
                 Err(Interruption::Paused) => return None,
+                Err(_) if self.is_budget_spent() => Attribution::OverBudget,
                 Err(_) => Attribution::OverLimit,
             };
             let contributions = match self.contributions(index, &steps, &attribution) {
                 Err(Interruption::Paused) => return None,
                 found => found.unwrap_or_default(),
             };
-            conclusions.push(Conclusion { problem, attribution, contributions });
+            let is_partial = steps.len() < step_count && !attribution.is_undetermined();
+            conclusions.push(Conclusion { problem, attribution, contributions, is_partial });
         }
         Some(Causes::new(self.replays.original(), &self.steps, conclusions))
     }
 
+    fn is_budget_spent(&self) -> bool {
+        self.steps.len() > REPLAY_BUDGET && self.replayed.len() >= REPLAY_BUDGET
+    }
+
     /// Returns the observations about the problem at `index` in a replay that omits these steps.
     fn without(&mut self, index: usize, omitted: &[usize]) -> Result<Sighting, Interruption> {
+        let key = omitted.to_vec();
+        if self.is_budget_spent() && !self.replayed.contains(&key) {
+            return Err(Interruption::OverLimit);
+        }
         let (problems, original) = (&self.problems, self.replays.original().clone());
         let examine = |replay: &Run, stop: SimTime, sightings: &mut Vec<Sighting>| {
             sightings.resize(problems.len(), Sighting::default());
@@ -137,20 +169,64 @@ impl CauseSearch {
         };
         let variation = Variation::without(omitted.iter().copied());
         let sightings = self.replays.result(&variation, &self.stops, &examine)?;
-        Ok(sightings.get(index).cloned().unwrap_or_default())
+        self.replayed.insert(key);
+        let mut sighting = sightings.get(index).cloned().unwrap_or_default();
+        if sighting.lost > 0 && !omitted.is_empty() && !self.problems[index].is_failure() {
+            let lost_with = self.without(index, &[])?.lost;
+            sighting.is_present = sighting.lost * 100 > lost_with * NEGLIGIBLE_LOSS_PERCENT;
+        }
+        Ok(sighting)
     }
 
-    fn attribute(&mut self, index: usize, steps: &[usize]) -> Result<Attribution, Interruption> {
-        if !self.replays.can_afford(steps.len()) {
+    /// Finds the cause among `steps`. A partial search leaves only the steps that it has tried in that list.
+    fn attribute(
+        &mut self,
+        index: usize,
+        steps: &mut Vec<usize>,
+    ) -> Result<Attribution, Interruption> {
+        if !self.replays.can_afford(steps.len().min(REPLAY_BUDGET)) {
             return Err(Interruption::OverLimit);
         }
         if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
             return Ok(Attribution::NotReproduced);
         }
-        self.compare_replays(index, steps)
+        if self.steps.len() <= REPLAY_BUDGET || steps.len() <= RECENT_STEPS {
+            return self.compare_replays(index, steps);
+        }
+        let candidates = self.candidates(index, steps)?;
+        let all_steps = std::mem::replace(steps, candidates);
+        let attribution = self.compare_replays(index, steps)?;
+        Ok(if !attribution.steps().is_empty() {
+            attribution
+        } else if self.needs_no_step(index, &all_steps)? {
+            Attribution::NoStep
+        } else {
+            Attribution::OverBudget
+        })
     }
 
-    /// Finds the steps that are not causes, but account for at least a third of the lost requests.
+    /// The steps that a partial search tries: the most recent ones and, unless one of them is needed, the step
+    /// with which the problem first appears, which is found by bisection.
+    fn candidates(&mut self, index: usize, steps: &[usize]) -> Result<Vec<usize>, Interruption> {
+        let (older, recent) = steps.split_at(steps.len() - RECENT_STEPS);
+        for &step in recent {
+            if !has_problem(&self.without(index, &[step])?) {
+                return Ok(recent.to_vec());
+            }
+        }
+        let (mut healthy, mut broken) = (0, older.len());
+        while broken - healthy > 1 {
+            let kept = usize::midpoint(healthy, broken);
+            if has_problem(&self.without(index, &steps[kept..])?) {
+                broken = kept;
+            } else {
+                healthy = kept;
+            }
+        }
+        Ok([&older[healthy..broken], recent].concat())
+    }
+
+    /// Finds the steps that account for at least a third of the lost requests, but not for all of them.
     fn contributions(
         &mut self,
         index: usize,
@@ -163,10 +239,15 @@ impl CauseSearch {
         {
             return Ok(found);
         }
-        for &step in steps.iter().filter(|step| !attribution.steps().contains(step)) {
+        let is_exact =
+            self.problems[index].is_failure() || matches!(attribution, Attribution::HidingStep(_));
+        for &step in steps {
             let (lost_with, lost_without) =
                 (self.without(index, &[])?.lost, self.without(index, &[step])?.lost);
-            if lost_with >= MIN_SHARED_LOSSES && lost_without * 3 <= lost_with * 2 {
+            let is_explained =
+                attribution.steps().contains(&step) && (is_exact || lost_without == 0);
+            if !is_explained && lost_with >= MIN_SHARED_LOSSES && lost_without * 3 <= lost_with * 2
+            {
                 found.push(Contribution { step, lost_without, lost_with });
             }
         }
@@ -219,13 +300,18 @@ impl CauseSearch {
         if let Some(position) = sightings.iter().rposition(has_other_losses) {
             return Ok(Attribution::HidingStep(steps[position]));
         }
-        let bare = self.without(index, steps)?;
-        let needs_no_step = has_problem(&bare) && is_same_class(&bare, &original);
+        let needs_no_step = self.needs_no_step(index, steps)?;
         Ok(if needs_no_step { Attribution::NoStep } else { Attribution::NoSingleStep })
     }
 
+    fn needs_no_step(&mut self, index: usize, steps: &[usize]) -> Result<bool, Interruption> {
+        let bare = self.without(index, steps)?;
+        Ok(has_problem(&bare) && is_same_class(&bare, &self.without(index, &[])?))
+    }
+
     /// Removes the needed steps that only undo an earlier step, such as the scale-up after a scale to zero.
-    /// Without both, the problem still occurs.
+    /// Without both, the other needed steps still break a healthy object. Stopping an operator that a step
+    /// installed is no such repair, because the object is never healthy without the operator.
     fn without_repairs(
         &mut self,
         index: usize,
@@ -239,8 +325,12 @@ impl CauseSearch {
             if omitted.len() == 1 || kept.len() == 1 {
                 continue;
             }
-            match self.without(index, &omitted) {
-                Ok(sighting) => kept.retain(|other| *other != position || !has_problem(&sighting)),
+            let is_repair = self.without(index, &omitted).and_then(|sighting| {
+                let is_healthy = |bare: Sighting| !bare.is_present && !bare.lacks_object;
+                Ok(has_problem(&sighting) && is_healthy(self.without(index, steps)?))
+            });
+            match is_repair {
+                Ok(is_repair) => kept.retain(|other| *other != position || !is_repair),
                 Err(Interruption::Paused) => return Err(Interruption::Paused),
                 Err(_) => break,
             }

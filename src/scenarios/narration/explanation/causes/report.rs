@@ -25,6 +25,8 @@ crate::simulation_texts::texts! {
         NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
         NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
         OverLimit { tr: "neden: belirlenmedi; koşuyu her adımı tek tek çıkararak yinelemek {limit} olaylık sınırı aşıyor", en: "cause: not determined, because a replay without each step would exceed the limit of {limit} events" },
+        OverBudget { tr: "neden: belirlenmedi; adım sayısı çok olduğu için arama erken durduruldu", en: "cause: not determined; the search stopped early, because the run has too many steps" },
+        Partial { tr: "Adım sayısı çok olduğu için arama erken durduruldu; denenmeyen adımların da payı olabilir.", en: "The search stopped early, because the run has too many steps; those that it did not try may matter too." },
         Large { tr: "neden: belirlenmedi; bu büyüklükte bir küme yeniden çalıştırılmaz", en: "cause: not determined, because a cluster of this size is not replayed" },
     }
 }
@@ -55,6 +57,10 @@ fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
 }
 
 impl Attribution {
+    pub(super) const fn is_undetermined(&self) -> bool {
+        matches!(self, Attribution::OverLimit | Attribution::OverBudget)
+    }
+
     pub(super) fn steps(&self) -> &[usize] {
         match self {
             Attribution::Steps(steps) => steps,
@@ -62,6 +68,7 @@ impl Attribution {
             Attribution::NoStep
             | Attribution::NoSingleStep
             | Attribution::OverLimit
+            | Attribution::OverBudget
             | Attribution::NotReproduced => &[],
         }
     }
@@ -83,6 +90,13 @@ impl Causes {
     /// Whether the search has a result for a problem. It has none if no step came before the problem.
     pub fn has_searched(&self, problem: &Problem) -> bool {
         self.conclusion(problem).is_some()
+    }
+
+    /// Whether the search for a problem's causes ended before it had tried every step.
+    pub fn has_stopped_early(&self, problem: &Problem) -> bool {
+        self.conclusion(problem).is_some_and(|conclusion| {
+            conclusion.is_partial || conclusion.attribution.is_undetermined()
+        })
     }
 
     /// The steps that cause a problem, earliest first.
@@ -115,7 +129,7 @@ impl Causes {
             Some(Attribution::Steps(_) | Attribution::HidingStep(_)) => "replayed",
             Some(Attribution::NoStep) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
-            Some(Attribution::OverLimit) => "over-limit",
+            Some(Attribution::OverLimit | Attribution::OverBudget) => "over-limit",
             Some(Attribution::NotReproduced) => "not-determined",
         }
     }
@@ -153,6 +167,7 @@ impl Causes {
             lines.extend(is_joint.then(|| CauseText::Together.text(lang).to_owned()));
         }
         let conclusions = problems.iter().filter_map(|problem| self.conclusion(problem));
+        let is_partial = conclusions.clone().any(|conclusion| conclusion.is_partial);
         let contributions = conclusions.flat_map(|conclusion| &conclusion.contributions);
         for contribution in contributions.take(MAX_CONTRIBUTIONS) {
             let Some(step) = self.describe_steps(&[contribution.step], run, lang).pop() else {
@@ -167,6 +182,7 @@ impl Causes {
             let line = CauseText::Contributes.fill(lang, &args);
             lines.extend((!lines.contains(&line)).then_some(line));
         }
+        lines.extend(is_partial.then(|| CauseText::Partial.text(lang).to_owned()));
         lines
     }
 
@@ -193,6 +209,7 @@ impl Causes {
             Attribution::NoSingleStep => CauseText::NoSingleStep,
             Attribution::OverLimit if self.is_large => CauseText::Large,
             Attribution::OverLimit => CauseText::OverLimit,
+            Attribution::OverBudget => CauseText::OverBudget,
         };
         vec![text.fill(lang, &[("limit", format_count(lang, MAX_REPLAYED_EVENTS))])]
     }
@@ -222,7 +239,7 @@ impl Causes {
         let chain = &mut explanation.chain;
         let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
         let is_misleading = match attribution {
-            Attribution::OverLimit | Attribution::NotReproduced => return,
+            Attribution::OverLimit | Attribution::OverBudget | Attribution::NotReproduced => return,
             Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
             Attribution::NoStep => chain.iter().any(is_cleared),
             // Any of several steps may cause the problem alone, so keep the chain from its step to the
