@@ -22,9 +22,14 @@ crate::texts! {
         UseHelp { tr: "Buradaki komutlar için: help", en: "For the commands here, type: help" },
         UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
         UseEtcdctlHelp { tr: "Buradaki komutlar ve seçenekler için: etcdctl --help", en: "For the commands and options here, type: etcdctl --help" },
+        UseEtcdctlAtPrompt { tr: "etcdctl'yi kubectl exec olmadan, doğrudan bu kabukta çalıştırın: etcdctl member list", en: "Run etcdctl at this prompt, without kubectl exec: etcdctl member list" },
+        UseRestoreStep {
+            tr: "Yedekten dönmek için senaryoya snapshot_restore(\"DOSYA\") adımını ekleyin (örnek: prova run etcd-backup). Veritabanının boyutu ve revizyonu için: etcdctl endpoint status -w json",
+            en: "To restore a snapshot, add the step snapshot_restore(\"FILE\") to the scenario (example: prova run etcd-backup). For the database's size and revision: etcdctl endpoint status -w json",
+        },
         EtcdctlHelp {
-            tr: "Komutlar:\n{commands}\nÜyelerin adları etcd-1, etcd-2, …, kimlikleri 1, 2, … biçimindedir. Lideri bulmak için:\n  etcdctl endpoint status --cluster -w table",
-            en: "Commands:\n{commands}\nThe members are etcd-1, etcd-2, …, with the IDs 1, 2, …. To find the leader:\n  etcdctl endpoint status --cluster -w table",
+            tr: "Komutlar:\n{commands}\nÜyelerin adları etcd-1, etcd-2, …, kimlikleri 1, 2, … biçimindedir. Adres, kimlik, lider olup olmadığı ve dönem için:\n  etcdctl endpoint status --cluster | cut -d, -f1,2,9,11\nYeter çoğunluk yokken --cluster çalışmaz; üyeleri --endpoints ile sıralayın.",
+            en: "Commands:\n{commands}\nThe members are etcd-1, etcd-2, …, with the IDs 1, 2, …. To see each address, ID, whether it leads, and term:\n  etcdctl endpoint status --cluster | cut -d, -f1,2,9,11\n--cluster needs a quorum; without one, list the members in --endpoints.",
         },
         NoEtcdctlInIncident {
             tr: "etcdctl: vakalarda ve sınavlarda kullanılamaz; kümeyi kubectl ile onarın",

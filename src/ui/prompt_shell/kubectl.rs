@@ -140,7 +140,10 @@ impl Workstation {
         let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         let (first, last) =
             stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
-        let stderr = self.translate(&stderr);
+        let advice = |output: &[u8]| refusals::etcd_tool_advice(output, self.lang);
+        let advice =
+            advice(stderr.as_bytes()).or_else(|| advice(&stdout)).filter(|_| !self.is_incident);
+        let stderr = self.translate(&stderr) + &advice.unwrap_or_default();
         let outputs =
             [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];
         for (stream, bytes) in outputs.iter().filter(|(_, bytes)| !bytes.is_empty()) {

@@ -14,6 +14,9 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
         NotSimulated::Feature { command, .. } if command == "minikube" => {
             ShellText::UseMinikubeEquivalents
         }
+        NotSimulated::Feature { .. } if subject.starts_with("etcdctl snapshot ") => {
+            ShellText::UseRestoreStep
+        }
         NotSimulated::Feature { command, .. } if command == "etcdctl" => ShellText::UseEtcdctlHelp,
         NotSimulated::Feature { .. } | NotSimulated::Output(_) => ShellText::UseCommonOptions,
         NotSimulated::File(_) => ShellText::UseWorkingFolder,
@@ -23,12 +26,23 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
             "docker" | "podman" | "crictl" | "nerdctl" => ShellText::UsePods,
             "helm" | "kustomize" => ShellText::UseRenderedManifests,
             "kind" | "kubeadm" | "ssh" | "systemctl" | "journalctl" => ShellText::UseNodeObjects,
+            "etcdutl" => ShellText::UseRestoreStep,
             "less" | "more" => ShellText::UseHead,
             word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
             _ => ShellText::UseHelp,
         },
     };
     ShellText::NotSimulated.fill(lang, &[("what", subject.as_str()), ("advice", advice.text(lang))])
+}
+
+/// What to use instead, if `output` has a container's refusal of one of etcd's tools.
+pub(super) fn etcd_tool_advice(output: &[u8], lang: Lang) -> Option<String> {
+    let output = String::from_utf8_lossy(output);
+    let tools =
+        [("etcdctl", ShellText::UseEtcdctlAtPrompt), ("etcdutl", ShellText::UseRestoreStep)];
+    let is_refused = |tool: &str| output.contains(&format!("{tool} is not simulated"));
+    let (_, advice) = tools.into_iter().find(|(tool, _)| is_refused(tool))?;
+    Some(format!("[prova] {}\n", advice.text(lang)))
 }
 
 /// Rewords kubectl's errors about unsupported commands. The original errors suggest `prova serve`, which

@@ -22,11 +22,20 @@ fn output(args: &str, script: &str, dir: &std::path::Path) -> String {
 
 #[test]
 fn output_errors_and_exit_codes_are_those_of_the_real_etcdctl() {
-    let dir = empty_folder("recording");
+    check_dialogue("recording", include_str!("recording.txt"));
+}
+
+#[test]
+fn what_changed_since_the_recording_follows_the_reported_version() {
+    check_dialogue("reported", include_str!("changed-in-3.7.txt"));
+}
+
+fn check_dialogue(name: &str, dialogue: &str) {
+    let dir = empty_folder(name);
     let scenario = r#"(title: "etcd", until: "5m", cluster: (control_planes: 0, etcd: 3, nodes: []),
         steps: [(at: "100s", do: crash(etcd(2))), (at: "100s", do: crash(etcd(3)))])"#;
     fs::write(dir.join("etcd.ron"), scenario).unwrap();
-    let recorded = include_str!("recording.txt").split("\n$ ").skip(1);
+    let recorded = dialogue.split("\n$ ").skip(1);
     let cases: Vec<(&str, &str)> = recorded.map(|case| case.split_once('\n').unwrap()).collect();
     let mut script = "E1=https://etcd-1:2379 E2=https://etcd-2:2379 E3=https://etcd-3:2379
 lose_quorum() { sleep 100; }\n"
@@ -89,7 +98,22 @@ fn what_cannot_run_is_refused_with_a_way_out() {
     for (args, line, message) in [
         ("shell first-pod", "etcdctl user list", "is not simulated"),
         ("shell first-pod", "etcdctl get k --hex", "etcdctl --help"),
-        ("shell first-pod", "ETCDCTL_API=2 etcdctl get k", "is not simulated"),
+        ("shell first-pod", "etcdctl get k --min-mod-rev=2", "is not simulated"),
+        ("shell first-pod", "etcdctl watch -i", "is not simulated"),
+        ("shell first-pod", "etcdctl --data-dir /x snapshot restore a.db", "snapshot_restore("),
+        ("shell first-pod", "etcdutl snapshot restore a.db", "snapshot_restore("),
+        (
+            "shell first-pod --at 30s",
+            "kubectl exec -n kube-system etcd-cp-1 -- etcdctl version",
+            "at this prompt",
+        ),
+        ("shell first-pod", "yes | etcdctl txn", "out of memory"),
+        (
+            "shell leader-election --at 65s",
+            "etcdctl --endpoints=etcd-3 snapshot save a.db",
+            "deadline exceeded",
+        ),
+        ("shell etcd-full --at 550s", "etcdctl endpoint health", "Active Alarm(s): NOSPACE"),
         ("shell first-pod", "etcdctl get k --endpoints=etcd-2", "are at: https://etcd-1:2379"),
         ("shell before-kubernetes-two", "etcdctl get k", "has no etcd"),
         ("learn 05-x --line", "etcdctl del '' --prefix", "not allowed in incidents"),

@@ -1,7 +1,7 @@
 //! Checks etcdctl's arguments as the real program does, and translates them into the text of a step.
 //!
 //! Simplified: a usage error prints no usage text, and certificates are neither read nor checked.
-//! Source: etcdctl 3.4.16, as recorded in `tests/cli/etcdctl/recording.txt`.
+//! Source: etcd-io/etcd v3.7.1:etcdctl/ctlv3/ctl.go and command/*_command.go; pkg/flags/flag.go.
 
 use crate::programs::Turn;
 
@@ -12,8 +12,8 @@ const BAD_FEATURE: i32 = 4;
 pub(super) const INTERRUPTED: i32 = 5;
 pub(super) const BAD_ARGUMENTS: i32 = 128;
 
-/// Each command with its operands and flags, as the help shows them, and its error for a missing operand.
-const COMMANDS: [(&str, &str, &str); 21] = [
+/// Each command with its operands and flags, as the help shows them, and its error for a wrong number of operands.
+const COMMANDS: [(&str, &str, &str); 23] = [
     (
         "get",
         "KEY [END] --prefix --from-key --keys-only --print-value-only --limit=N --rev=N --consistency=l|s",
@@ -22,10 +22,10 @@ const COMMANDS: [(&str, &str, &str); 21] = [
     ("put", "KEY [VALUE] --lease=ID --prev-kv --ignore-value --ignore-lease", PUT_NEEDS_VALUE),
     (
         "del",
-        "KEY [END] --prefix --from-key --prev-kv",
+        "KEY [END] --prefix --from-key --prev-kv --range",
         "del command needs one argument as key and an optional argument as range_end",
     ),
-    ("txn", "--interactive", ""),
+    ("txn", "--interactive", "txn command does not accept argument"),
     ("watch", "KEY [END] --prefix --prev-kv --rev=N --progress-notify", "bad number of arguments"),
     ("lease grant", "TTL", "lease grant command needs TTL argument"),
     ("lease revoke", "ID", "lease revoke command needs 1 argument"),
@@ -34,15 +34,17 @@ const COMMANDS: [(&str, &str, &str); 21] = [
     ("lease list", "", ""),
     ("compaction", "REVISION", "compaction command needs 1 argument"),
     ("defrag", "--cluster", ""),
-    ("alarm list", "", ""),
-    ("alarm disarm", "", ""),
+    ("alarm list", "", "alarm list command accepts no arguments"),
+    ("alarm disarm", "", "alarm disarm command accepts no arguments"),
+    ("endpoint health", "--cluster", ""),
     ("endpoint status", "--cluster", ""),
     ("move-leader", "ID", "move-leader command needs 1 argument"),
-    ("member list", "", ""),
+    ("member list", "--consistency=l|s", ""),
     ("member add", "NAME --peer-urls=URL --learner", "member name not provided"),
     ("member promote", "ID", "member ID is not provided"),
     ("member remove", "ID", "member ID is not provided"),
-    ("snapshot save", "FILE", "snapshot save expects one argument"),
+    ("snapshot save", "FILE", "snapshot save expects one argument <filename>"),
+    ("version", "", ""),
 ];
 pub(super) const PUT_NEEDS_VALUE: &str =
     "put command needs 1 argument and input from stdin or 2 arguments";
@@ -50,7 +52,7 @@ pub(super) const PUT_NEEDS_VALUE: &str =
 /// The flags of every command. None of them reaches the step as it was typed.
 const GLOBAL_FLAGS: &str = "--endpoints=URL,… --write-out=simple|table|json --cacert=FILE --cert=FILE --key=FILE --insecure-skip-tls-verify --dial-timeout=2s";
 /// The flags that the real etcdctl has and Prova does not simulate.
-const UNSIMULATED_FLAGS: &str = "--command-timeout --count-only --debug --discovery-srv --discovery-srv-name --hex --insecure-discovery --insecure-transport --keepalive-time --keepalive-timeout --order --password --physical --sort-by --user";
+const UNSIMULATED_FLAGS: &str = "--auth-jwt-token --command-timeout --count-only --debug --discovery-srv --discovery-srv-name --hex --insecure-discovery --insecure-transport --keepalive-time --keepalive-timeout --max-create-rev --max-mod-rev --max-recv-bytes --max-request-bytes --min-create-rev --min-mod-rev --order --password --physical --sort-by --stream --user";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Format {
@@ -71,6 +73,39 @@ pub(super) struct Arguments {
 
 pub(super) fn error(code: i32, message: &str) -> Turn {
     Turn::Fail(code, format!("Error: {message}"))
+}
+
+/// The refusal of a transaction that a step cannot parse.
+pub(super) fn refuse_txn(input: &str, why: &str) -> Turn {
+    let is_real = |word: &&str| {
+        UNSIMULATED_FLAGS
+            .split(' ')
+            .chain(["--range", "--print-value-only"])
+            .any(|flag| flag == *word)
+    };
+    let flag = input.split([' ', '=', '\n']).find(is_real);
+    flag.map_or_else(|| error(INVALID_INPUT, why), |flag| Turn::NotSimulated(format!("txn {flag}")))
+}
+
+/// Adds the global flags that variables such as `ETCDCTL_ENDPOINTS` set. `ETCDCTL_API` is ignored.
+fn add_variables(flags: &mut Vec<(String, String)>, env: &[(String, String)]) -> Result<(), Turn> {
+    for (variable, value) in env.iter().filter(|(_, value)| !value.is_empty()) {
+        let Some(name) = variable.strip_prefix("ETCDCTL_") else { continue };
+        let flag = format!("--{}", name.to_lowercase().replace('_', "-"));
+        if takes_value(UNSIMULATED_FLAGS, &flag).is_some() {
+            return Err(Turn::NotSimulated(variable.clone()));
+        } else if takes_value(GLOBAL_FLAGS, &flag).is_some() {
+            if flags.iter().any(|(typed, _)| *typed == flag) {
+                let why = "is shadowed by corresponding command-line flag (either unset environment variable or disable flag)";
+                return Err(error(
+                    1,
+                    &format!("conflicting environment variable {variable} {why}"),
+                ));
+            }
+            flags.push((flag, value.clone()));
+        }
+    }
+    Ok(())
 }
 
 /// The commands and flags, for `etcdctl --help`.
@@ -108,13 +143,20 @@ fn quote(word: &str) -> String {
 
 impl Arguments {
     /// Returns `None` if the arguments ask for help.
-    pub(super) fn parse(args: &[String]) -> Result<Option<Arguments>, Turn> {
-        let (mut words, mut flags, mut args) = (Vec::new(), Vec::new(), args.iter());
+    pub(super) fn parse(
+        args: &[String],
+        env: &[(String, String)],
+    ) -> Result<Option<Arguments>, Turn> {
+        let (mut words, mut flags, mut args) = (Vec::<String>::new(), Vec::new(), args.iter());
         while let Some(word) = args.next() {
             let (flag, value) = match (word.as_str(), word.strip_prefix("-w")) {
+                ("--", _) if words.first().is_some_and(|command| command == "watch") => {
+                    return Err(Turn::NotSimulated("watch -- COMMAND".to_owned()));
+                }
                 ("--", _) => break,
                 ("-h" | "--help", _) => return Ok(None),
                 ("-i", _) => ("--interactive", None),
+                _ if word.starts_with("-d") => ("--discovery-srv", None),
                 ("-w", _) => ("--write-out", None),
                 (_, Some(format)) => ("--write-out", Some(format.trim_start_matches('='))),
                 _ if word.starts_with("--") => word
@@ -150,10 +192,14 @@ impl Arguments {
         }
         words.extend(args.cloned());
         match words.first().map(String::as_str) {
-            None | Some("help") => return Ok(None),
+            None | Some("help" | "options") => return Ok(None),
+            Some("alarm" | "endpoint" | "lease" | "member" | "snapshot") if words.len() == 1 => {
+                return Ok(None);
+            }
             Some("compact") => "compaction".clone_into(&mut words[0]),
             Some(_) => {}
         }
+        add_variables(&mut flags, env)?;
         Arguments::for_command(words, flags).map(Some)
     }
 
@@ -162,16 +208,27 @@ impl Arguments {
         let is_typed = |name: &str| name.split(' ').eq(words.iter().take(length(name)));
         let Some(&(command, syntax, missing)) = COMMANDS.iter().find(|(name, ..)| is_typed(name))
         else {
-            return Err(Turn::NotSimulated(words[..words.len().min(2)].join(" ")));
+            // In `--data-dir DIR snapshot restore`, the value of an unknown flag comes first.
+            let start = words.iter().position(|word| word == "snapshot").unwrap_or(0);
+            return Err(Turn::NotSimulated(words[start..words.len().min(start + 2)].join(" ")));
         };
         let is_known =
             |flag: &str| takes_value(syntax, flag).or(takes_value(GLOBAL_FLAGS, flag)).is_some();
         if let Some((flag, _)) = flags.iter().find(|(flag, _)| !is_known(flag)) {
+            if command == "watch" && flag == "--interactive" {
+                return Err(Turn::NotSimulated(format!("watch {flag}")));
+            }
             return Err(error(1, &format!("unknown flag: {flag}")));
         }
         let mut operands = words.split_off(length(command));
         let max = syntax.split_whitespace().filter(|word| !word.starts_with('-')).count();
-        if max > 0 && operands.is_empty() || max == 1 && operands.len() > 1 {
+        let is_strict = !missing.is_empty() && !["get", "put", "watch"].contains(&command);
+        if command == "member add" && operands.len() > max {
+            let url = operands.iter().find(|operand| operand.starts_with("http"));
+            let hint =
+                url.map(|url| format!(", did you mean --peer-urls={url}")).unwrap_or_default();
+            return Err(error(BAD_ARGUMENTS, &format!("too many arguments{hint}")));
+        } else if max > 0 && operands.is_empty() || is_strict && operands.len() > max {
             return Err(error(BAD_ARGUMENTS, missing));
         }
         if command == "watch" && operands.len() > max {
@@ -182,7 +239,15 @@ impl Arguments {
         arguments.format = arguments.parse_format()?;
         arguments.check_flags()?;
         arguments.parse_operand()?;
+        arguments.check_dashes()?;
         Ok(arguments)
+    }
+
+    /// A step has no `--`, and would take an operand that begins with two dashes for a flag.
+    pub(super) fn check_dashes(&self) -> Result<(), Turn> {
+        let operand = self.operands.iter().find(|operand| operand.starts_with("--"));
+        let line = operand.and_then(|operand| operand.lines().next());
+        line.map_or(Ok(()), |line| Err(Turn::NotSimulated(format!("{} -- {line}", self.command))))
     }
 
     pub(super) fn value(&self, flag: &str) -> Option<&str> {
@@ -201,9 +266,14 @@ impl Arguments {
     /// Simplified: the real program rejects `table` only after it has sent the request.
     fn parse_format(&self) -> Result<Format, Turn> {
         Ok(match (self.value("--write-out").unwrap_or("simple"), self.command) {
-            ("simple", _) | ("table", "snapshot save" | "defrag" | "compaction") => Format::Simple,
-            ("table", "endpoint status" | "member list") => Format::Table,
-            ("json", "get" | "endpoint status") => Format::Json,
+            ("simple", _)
+            | (_, "version")
+            | (
+                "table" | "json" | "fields" | "protobuf",
+                "snapshot save" | "defrag" | "compaction",
+            ) => Format::Simple,
+            ("table", "endpoint status" | "endpoint health" | "member list") => Format::Table,
+            ("json", "get" | "endpoint status" | "endpoint health" | "member list") => Format::Json,
             ("table", _) => return Err(error(BAD_FEATURE, "table not supported as output format")),
             (format @ ("json" | "fields" | "protobuf"), command) => {
                 return Err(Turn::NotSimulated(format!("{command} -w {format}")));
@@ -236,6 +306,10 @@ impl Arguments {
         let (is_prefix, is_from_key) = (self.has("--prefix"), self.has("--from-key"));
         let message = if is_prefix && is_from_key {
             "`--prefix` and `--from-key` cannot be set at the same time, choose one"
+        } else if self.command == "watch" && is_prefix && self.operands.len() > 1 {
+            "`range_end` and `--prefix` are mutually exclusive"
+        } else if self.has("--ignore-value") && self.operands.len() > 1 {
+            "put command needs only 1 argument when 'ignore-value' is set"
         } else if (is_prefix || is_from_key) && self.operands.len() > 1 {
             "too many arguments, only accept one argument when `--prefix` or `--from-key` is set"
         } else if self.has("--print-value-only") && self.format != Format::Simple {
@@ -280,12 +354,12 @@ impl Arguments {
         Ok(())
     }
 
-    /// The command line of the step, without standard input. With no `members`, the step chooses one.
-    pub(super) fn step_text(&self, members: &[u64]) -> String {
+    /// The command line of the step, without endpoints and standard input.
+    pub(super) fn step_text(&self) -> String {
         let mut words = vec![self.command.to_owned()];
         words.extend(self.operands.iter().map(|operand| quote(operand)));
-        for (flag, value) in &self.flags {
-            let is_local = ["--print-value-only", "--interactive", "--cluster", "--peer-urls"];
+        for (flag, value) in self.flags.iter().filter(|_| self.command != "member list") {
+            let is_local = ["--print-value-only", "--interactive", "--range", "--peer-urls"];
             if takes_value(GLOBAL_FLAGS, flag).is_none() && !is_local.contains(&flag.as_str()) {
                 words.push(if value.is_empty() {
                     flag.clone()
@@ -293,10 +367,6 @@ impl Arguments {
                     format!("{flag}={}", quote(value))
                 });
             }
-        }
-        if !members.is_empty() {
-            let names: Vec<String> = members.iter().map(|id| format!("etcd-{id}")).collect();
-            words.push(format!("--endpoints={}", names.join(",")));
         }
         words.join(" ")
     }

@@ -1,33 +1,43 @@
 //! Prints etcd's responses in etcdctl's output formats.
 //!
 //! Simplified: a member's ID is its number, and an API object is printed as the strings that it contains.
-//! Source: etcd-io/etcd:etcdctl/ctlv3/command/printer_simple.go; etcdctl 3.4.16, as recorded in
-//! `tests/cli/etcdctl/recording.txt`.
+//! Source: etcd-io/etcd v3.7.1:etcdctl/ctlv3/command/printer{,_simple,_table,_json}.go; olekukonko/tablewriter v1.1.4.
 
 use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 
+use crate::kernel::Span;
 use crate::wire::etcd::{
     DeleteRangeResponse, EtcdError, EtcdResponse, Event, EventType, KeyValue, MemberInfo,
     PutResponse, ResponseHeader, ResponseOp, StatusResponse, format_stored_value,
 };
 
+use super::Reply;
 use super::arguments::{Arguments, Format};
 
 /// The version of the image that kubeadm's etcd pods run.
-const VERSION: &str = "3.7.1";
+pub(super) const VERSION: &str = "3.7.1";
+pub(super) const MINOR_VERSION: &str = "3.7";
 const CLUSTER_ID: u64 = 0xc4a7_e3bf_f4bf_61c0;
 
 const MEMBER_COLUMNS: &str = "ID,STATUS,NAME,PEER ADDRS,CLIENT ADDRS,IS LEARNER";
-const STATUS_COLUMNS: &str = "ENDPOINT,ID,VERSION,DB SIZE,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS";
+const STATUS_COLUMNS: &str = "ENDPOINT,ID,VERSION,STORAGE VERSION,DB SIZE,IN USE,PERCENTAGE NOT IN USE,QUOTA,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS,DOWNGRADE TARGET VERSION,DOWNGRADE ENABLED";
 
 /// The response of one endpoint to `endpoint status`.
 pub(super) struct EndpointStatus<'a> {
     pub(super) endpoint: &'a str,
-    pub(super) status: &'a StatusResponse,
+    pub(super) status: StatusResponse,
     pub(super) is_learner: bool,
+    pub(super) quota_bytes: u64,
+}
+
+/// The result of `endpoint health` for one endpoint, which is healthy if `error` is empty.
+pub(super) struct EndpointHealth<'a> {
+    pub(super) endpoint: &'a str,
+    pub(super) took: String,
+    pub(super) error: String,
 }
 
 pub(super) fn client_url(member: u64) -> String {
@@ -67,7 +77,7 @@ pub(super) fn format_response(args: &Arguments, response: &EtcdResponse, answer:
             }));
             parts.join("\n")
         }
-        (EtcdResponse::Members(list), _) => format_members(args, &list.members),
+        (EtcdResponse::Members(list), _) => format_members(args, &list.header, &list.members),
         (EtcdResponse::Alarm(_) | EtcdResponse::LeaseLeases(_), _) => {
             answer.split_terminator("; ").map(|line| line.to_owned() + "\n").collect()
         }
@@ -93,7 +103,16 @@ fn format_delete(delete: &DeleteRangeResponse) -> String {
     format!("{}\n{}", delete.deleted, format_pairs(&delete.prev_kvs))
 }
 
-fn format_members(args: &Arguments, members: &[MemberInfo]) -> String {
+pub(super) fn format_members(
+    args: &Arguments,
+    header: &ResponseHeader,
+    members: &[MemberInfo],
+) -> String {
+    if args.format == Format::Json {
+        let header = header_json(&ResponseHeader { revision: 0, ..*header });
+        return object(&[("header", header), ("members", array(members.iter().map(member_json)))])
+            + "\n";
+    }
     let Some(name) = args.operands.first() else {
         let rows = members.iter().map(|&MemberInfo { id, learner, started }| {
             let if_started = |text: String| if started { text } else { String::new() };
@@ -115,7 +134,7 @@ fn format_members(args: &Arguments, members: &[MemberInfo]) -> String {
         _ => format!(
             "{}\nETCD_NAME={name:?}\nETCD_INITIAL_CLUSTER={:?}\nETCD_INITIAL_ADVERTISE_PEER_URLS={:?}\n\
              ETCD_INITIAL_CLUSTER_STATE=\"existing\"\n",
-            line("added to"),
+            line(if args.has("--learner") { "added as learner to" } else { "added to" }),
             peers.join(","),
             peer_url(id)
         ),
@@ -124,21 +143,73 @@ fn format_members(args: &Arguments, members: &[MemberInfo]) -> String {
 
 pub(super) fn format_statuses(format: Format, statuses: &[EndpointStatus<'_>]) -> String {
     if format == Format::Json {
-        return format!("[{}]\n", statuses.iter().map(status_json).collect::<Vec<_>>().join(","));
+        let json = array(statuses.iter().map(status_json));
+        return if statuses.is_empty() { "null\n".to_owned() } else { json + "\n" };
     }
-    let rows = statuses.iter().map(|EndpointStatus { endpoint, status, is_learner }| {
-        let ResponseHeader { member_id, raft_term, .. } = status.header;
-        let mut row = vec![(*endpoint).to_owned(), format!("{member_id:x}"), VERSION.to_owned()];
-        row.push(format_size(status.db_size));
-        row.extend([status.leader == member_id, *is_learner].map(|flag| flag.to_string()));
-        row.extend(
-            [raft_term, status.raft_index, status.raft_applied_index]
-                .map(|number| number.to_string()),
-        );
-        row.push(status_errors(status).collect::<Vec<_>>().join(", "));
-        row
-    });
+    let rows =
+        statuses.iter().map(|EndpointStatus { endpoint, status, is_learner, quota_bytes }| {
+            let ResponseHeader { member_id, raft_term, .. } = status.header;
+            let mut row =
+                vec![(*endpoint).to_owned(), format!("{member_id:x}"), VERSION.to_owned()];
+            let unused =
+                100_u64.saturating_sub(status.db_size_in_use * 100 / status.db_size.max(1));
+            row.push(format!("{MINOR_VERSION}.0"));
+            row.extend([status.db_size, status.db_size_in_use].map(format_size));
+            row.extend([format!("{unused}%"), format_size(*quota_bytes)]);
+            row.extend([status.leader == member_id, *is_learner].map(|flag| flag.to_string()));
+            row.extend(
+                [raft_term, status.raft_index, status.raft_applied_index]
+                    .map(|number| number.to_string()),
+            );
+            row.push(status_errors(status).collect::<Vec<_>>().join(", "));
+            row.extend(["", "false"].map(str::to_owned));
+            row
+        });
     format_rows(format, STATUS_COLUMNS, &rows.collect::<Vec<_>>())
+}
+
+/// The standard output of `endpoint health`.
+pub(super) fn format_health(format: Format, results: &[EndpointHealth<'_>]) -> String {
+    let (mut lines, mut rows, mut objects) = (String::new(), Vec::new(), Vec::new());
+    for EndpointHealth { endpoint, took, error } in results {
+        let is_healthy = error.is_empty();
+        if is_healthy {
+            lines +=
+                &format!("{endpoint} is healthy: successfully committed proposal: took = {took}\n");
+        }
+        rows.push(
+            [*endpoint, &is_healthy.to_string(), took, error.trim_end()]
+                .map(str::to_owned)
+                .to_vec(),
+        );
+        let error = if is_healthy { String::new() } else { format!(r#","error":{error:?}"#) };
+        objects.push(format!(
+            r#"{{"endpoint":{endpoint:?},"health":{is_healthy},"took":{took:?}{error}}}"#
+        ));
+    }
+    match format {
+        Format::Simple => lines,
+        Format::Table => format_rows(format, "ENDPOINT,HEALTH,TOOK,ERROR", &rows),
+        Format::Json => array(objects.into_iter()) + "\n",
+    }
+}
+
+/// The error of `endpoint health` for this reply to `alarm list`. It is empty if no alarm is active.
+pub(super) fn alarm_error(reply: &Reply) -> String {
+    let Ok(answer) = &reply.answer else { return "Unable to fetch the alarm list".to_owned() };
+    let alarms = answer.split("; ").filter_map(|alarm| alarm.rsplit_once(':'));
+    let kinds: String = alarms.flat_map(|(_, kind)| [kind, " "]).collect();
+    if kinds.is_empty() { kinds } else { format!("Active Alarm(s): {kinds}") }
+}
+
+/// Formats a duration of less than a minute as Go does, such as `2.5ms`.
+pub(super) fn format_duration(span: Span) -> String {
+    let (size, unit) = match span.as_nanos() {
+        1..1_000_000 => (1e3, "µs"),
+        1_000_000..1_000_000_000 => (1e6, "ms"),
+        _ => (1e9, "s"),
+    };
+    format!("{}{unit}", span.as_nanos() as f64 / size)
 }
 
 fn status_errors(status: &StatusResponse) -> impl Iterator<Item = String> {
@@ -162,18 +233,20 @@ fn format_rows(format: Format, columns: &str, rows: &[Vec<String>]) -> String {
     if format != Format::Table {
         return rows.iter().map(|row| row.join(", ") + "\n").collect();
     }
-    let (mut rule, mut titles, mut lines) =
-        (String::new(), String::new(), vec![String::new(); rows.len()]);
+    let (mut rules, mut titles, mut lines) =
+        (Vec::new(), String::new(), vec![String::new(); rows.len()]);
     for (index, title) in columns.split(',').enumerate() {
-        let width = rows.iter().map(|row| row[index].len()).fold(title.len(), usize::max);
-        rule += &format!("+-{}-", "-".repeat(width));
-        titles += &format!("| {title:^width$} ");
+        let width = rows.iter().map(|row| row[index].chars().count()).fold(title.len(), usize::max);
+        rules.push("─".repeat(width + 2));
+        titles += &format!("│ {title:^width$} ");
         for (line, row) in lines.iter_mut().zip(rows) {
-            *line += &format!("| {:>width$} ", row[index]);
+            *line += &format!("│ {:>width$} ", row[index]);
         }
     }
-    let lines: String = lines.into_iter().map(|line| line + "|\n").collect();
-    format!("{rule}+\n{titles}|\n{rule}+\n{lines}{rule}+\n")
+    let lines: String = lines.into_iter().map(|line| line + "│\n").collect();
+    let body =
+        if rows.is_empty() { lines } else { format!("├{}┤\n{lines}", rules.join("┼")) };
+    format!("┌{}┐\n{titles}│\n{body}└{}┘\n", rules.join("┬"), rules.join("┴"))
 }
 
 /// Joins fields that are already JSON. Like Go's encoder, it keeps their order and omits zero values.
@@ -211,7 +284,20 @@ fn pair_json(pair: &Arc<KeyValue>) -> String {
     ])
 }
 
-fn status_json(EndpointStatus { endpoint, status, is_learner }: &EndpointStatus<'_>) -> String {
+fn member_json(&MemberInfo { id, learner, started }: &MemberInfo) -> String {
+    let if_started = |json: String| if started { json } else { String::new() };
+    object(&[
+        ("ID", id.to_string()),
+        ("name", if_started(format!("\"etcd-{id}\""))),
+        ("peerURLs", format!("[{:?}]", peer_url(id))),
+        ("clientURLs", if_started(format!("[{:?}]", client_url(id)))),
+        ("isLearner", learner.to_string()),
+    ])
+}
+
+fn status_json(
+    EndpointStatus { endpoint, status, is_learner, quota_bytes }: &EndpointStatus<'_>,
+) -> String {
     let status = object(&[
         ("header", header_json(&status.header)),
         ("version", format!("{VERSION:?}")),
@@ -223,6 +309,9 @@ fn status_json(EndpointStatus { endpoint, status, is_learner }: &EndpointStatus<
         ("errors", array(status_errors(status).map(|error| format!("{error:?}")))),
         ("dbSizeInUse", status.db_size_in_use.to_string()),
         ("isLearner", is_learner.to_string()),
+        ("storageVersion", format!("\"{MINOR_VERSION}.0\"")),
+        ("dbSizeQuota", quota_bytes.to_string()),
+        ("downgradeInfo", "{}".to_owned()),
     ]);
     object(&[("Endpoint", format!("{endpoint:?}")), ("Status", status)])
 }
