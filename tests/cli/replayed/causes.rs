@@ -84,6 +84,15 @@ fn steps_that_are_needed_together_are_all_named() {
     assert_eq!(scenario.blamed(&["run"]), [20, 21, 22, 40]);
 }
 
+#[test]
+fn later_step_that_breaks_the_same_expectation_does_not_clear_the_first() {
+    let fields = r#"until: "90s", expect: [always(that: ready("deployment/web", 2), from: "30s")]"#;
+    let scenario = Scenario { fields: fields.to_owned(), ..web("broken-again") }
+        .step(40, r#"scale("deployment/web", 1)"#)
+        .step(60, r#"scale("deployment/web", 0)"#);
+    assert_eq!(with_labels(scenario, 35..36).blamed(&["run"]), [40]);
+}
+
 fn with_labels(scenario: Scenario, times: std::ops::Range<u64>) -> Scenario {
     let label = |number: u64| kubectl(&format!("label deployment web step{number}=x"));
     times.fold(scenario, |scenario, at| scenario.step(at, &label(at)))

@@ -25,7 +25,7 @@ pub use report::{BlamedStep, Causes};
 const MIN_SHARED_LOSSES: u64 = 10;
 /// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
 /// harmless drain loses a few.
-const NEGLIGIBLE_LOSS_PERCENT: u64 = 1;
+const NEGLIGIBLE_LOSS_PERCENT: u64 = 5;
 /// A replay without each step costs the square of the number of steps, so a run with more steps than this gets a
 /// partial search of at most this many replays.
 const REPLAY_BUDGET: usize = 20;
@@ -190,18 +190,20 @@ impl CauseSearch {
         if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
             return Ok(Attribution::NotReproduced);
         }
-        if self.steps.len() <= REPLAY_BUDGET || steps.len() <= RECENT_STEPS {
+        if self.steps.len() <= REPLAY_BUDGET || steps.len() <= REPLAY_BUDGET / 4 {
             return self.compare_replays(index, steps);
         }
         let candidates = self.candidates(index, steps)?;
         let all_steps = std::mem::replace(steps, candidates);
         let attribution = self.compare_replays(index, steps)?;
-        Ok(if !attribution.steps().is_empty() {
-            attribution
-        } else if self.needs_no_step(index, &all_steps)? {
-            Attribution::NoStep
-        } else {
+        if !attribution.steps().is_empty() {
+            return Ok(attribution);
+        }
+        let attribution = self.attribute_without_all(index, &all_steps)?;
+        Ok(if attribution == Attribution::NoSingleStep {
             Attribution::OverBudget
+        } else {
+            attribution
         })
     }
 
@@ -300,13 +302,35 @@ impl CauseSearch {
         if let Some(position) = sightings.iter().rposition(has_other_losses) {
             return Ok(Attribution::HidingStep(steps[position]));
         }
-        let needs_no_step = self.needs_no_step(index, steps)?;
-        Ok(if needs_no_step { Attribution::NoStep } else { Attribution::NoSingleStep })
+        self.attribute_without_all(index, steps)
     }
 
-    fn needs_no_step(&mut self, index: usize, steps: &[usize]) -> Result<bool, Interruption> {
+    /// Attributes a problem that remains whichever of `steps` is omitted.
+    fn attribute_without_all(
+        &mut self,
+        index: usize,
+        steps: &[usize],
+    ) -> Result<Attribution, Interruption> {
         let bare = self.without(index, steps)?;
-        Ok(has_problem(&bare) && is_same_class(&bare, &self.without(index, &[])?))
+        if !has_problem(&bare) || !is_same_class(&bare, &self.without(index, &[])?) {
+            return Ok(Attribution::NoSingleStep);
+        }
+        // A step after the failure may break the same expectation again, and so hide the first cause.
+        let later = self.steps.iter().filter(|step| step.at > self.problems[index].at);
+        let later: Vec<usize> = later.map(|step| step.number).collect();
+        if !self.problems[index].is_failure()
+            || self.without(index, &[steps, &later].concat())?.is_present
+        {
+            return Ok(Attribution::NoStep);
+        }
+        for &step in steps.iter().rev() {
+            if self.without(index, &later)?.is_present
+                && !self.without(index, &[&[step], &later[..]].concat())?.is_present
+            {
+                return Ok(Attribution::HidingStep(step));
+            }
+        }
+        Ok(Attribution::NoSingleStep)
     }
 
     /// Removes the needed steps that only undo an earlier step, such as the scale-up after a scale to zero.
