@@ -27,7 +27,7 @@ crate::texts! {
             tr: "kodların türetildiği gizli sözcük; her sınavda yenisini seçin",
             en: "The secret word that the codes are derived from; choose a new one for each exam",
         },
-        TopicsHelp { tr: "`prova practice` konuları; verilmezse hepsi", en: "Topics of `prova practice`; default: any" },
+        TopicsHelp { tr: "`prova practice` konuları; sorulara alfabetik sırayla dağıtılır; verilmezse hepsi", en: "Topics of `prova practice`, which the parts take in alphabetical order; default: any" },
         LevelHelp { tr: "zorluk düzeyi, 1-3; verilmezse 1", en: "The difficulty, 1-3; default: 1" },
         PartsHelp {
             tr: "öğrenci başına vaka sayısı; verilmezse her konudan bir tane, konu da yoksa 3",
@@ -42,8 +42,8 @@ crate::texts! {
             en: "Grade exam files against this list of codes, which `prova exam` wrote",
         },
         PointsHelp {
-            tr: "her sınav sorusunun puanı: 10 ya da 20,30,50; verilmezse 100 puan eşit bölünür",
-            en: "Points for each part of an exam: 10, or 20,30,50; default: equal shares of 100",
+            tr: "her sınav sorusunun puanı, konuların alfabetik sırasıyla: 10 ya da 20,30,50; verilmezse 100 puan eşit bölünür",
+            en: "Points for each part of an exam, with the topics in alphabetical order: 10, or 20,30,50; default: equal shares of 100",
         },
         NeedsSecret {
             tr: "kod üretmek için gizli bir sözcük gerekir: prova exam LİSTE --secret SÖZCÜK\n  sınava girmek için kodunuzu yazın: prova exam KOD",
@@ -108,6 +108,22 @@ crate::texts! {
         OutHasOtherCodes {
             tr: "{file} yeni listede bulunmayan kodlar içeriyor ve bunlar notlandırma için gerekli; üzerine yazılmaz, başka bir ad verin",
             en: "{file} holds codes that the new list lacks, and grading needs them, so it is not overwritten; give another name",
+        },
+        OutMovesCode {
+            tr: "{file} dosyasının üzerine yazılmadı: {student} adlı öğrencinin kodu {other} adlı öğrenciye geçecekti. Listede herkesin eski numarasını ve adresini koruyun, yeni öğrenciye kullanılmamış bir numara verin; kodları henüz dağıtmadıysanız bu dosyayı silmeniz yeter",
+            en: "{file} is not overwritten, because the code of {student} would go to {other}. Keep everybody's earlier number and address in the list, and give a new student an unused one; if you have sent no code yet, delete this file",
+        },
+        RowNumbers {
+            tr: "uyarı: numaralar sıra numarasına benziyor ve kodlar bunlardan türetiliyor; satırlar yeniden numaralanırsa kodlar değişir. Kodları dağıtmadıysanız bunların yerine öğrenci numaralarını yazın; dağıttıysanız numaraları değiştirmeyin",
+            en: "warning: the IDs look like row numbers, and the codes are derived from them, so renumbering the rows changes the students' codes. Replace them with student IDs before you send the codes; afterwards, keep every number",
+        },
+        ReformattedId {
+            tr: "uyarı: {id} numarasının biçimini hesap tablosu değiştirmiş olabilir (böyle {count} satır var). Numaralar kodlarda ve not tablosunda yazıldığı gibi kullanılır; doğrusu {plain} ise sütunu düzeltip metin olarak biçimlendirin",
+            en: "warning: the ID {id} looks reformatted by a spreadsheet ({count} such row(s)). Codes and grade tables use an ID as it is written; if it should be {plain}, correct the column and format it as text",
+        },
+        NotAStudent {
+            tr: "uyarı: “{student}” öğrenci sayıldı, ama bir başlık, alt bilgi ya da imza satırı olabilir; öyleyse satırı silin",
+            en: "warning: “{student}” counts as a student, but may be a title, a footer or a signature line; if so, remove the row",
         },
         DamagedArchive {
             tr: "{file} bozuk ya da eksik bir zip arşivi; yeniden indirin",

@@ -242,10 +242,10 @@ fn check_rules(
     checks: &[CheckResult],
     lang: Lang,
 ) -> Vec<CheckResult> {
-    // In an exam, a wrong guess must not reveal the right value. It is named only once the cluster works,
+    // In an exam, a guess must not reveal the right value. A limit is named, but only once the cluster works,
     // when nothing else could explain the rejection.
     let is_exam = Request::from_id(&exercise.id).is_some_and(|id| id.purpose == Purpose::Exam);
-    let names_wanted = !is_exam || checks.iter().all(|line| line.held);
+    let is_working = checks.iter().all(|line| line.held);
     let results = exercise.rules.iter().map(|rule| {
         let violation = rule.that.find_violation(evidence, lang);
         let mut line = build_untimed_check_result(&rule.name, &rule.note, violation);
@@ -255,7 +255,7 @@ fn check_rules(
         let change = rule.that.find_rejected_change(evidence, false, lang);
         if let Some(change) = change.filter(|change| is_concealed || change.wanted.is_some()) {
             line.object = Some(change.object);
-            line.seen = match change.wanted.filter(|_| names_wanted) {
+            line.seen = match change.wanted.filter(|_| !is_exam || is_working && !change.is_exact) {
                 Some(wanted) => GradingMessage::Wanted
                     .fill(lang, &[("change", change.description), ("wanted", wanted)]),
                 None => change.description,

@@ -17,6 +17,8 @@ pub(crate) struct RejectedChange {
     pub(crate) description: String,
     /// What the rule accepts in place of the learner's value.
     pub(crate) wanted: Option<String>,
+    /// Whether `wanted` is the right value itself, and not only a limit.
+    pub(crate) is_exact: bool,
 }
 
 impl RejectedChange {
@@ -29,6 +31,7 @@ impl RejectedChange {
             description: GradingMessage::FieldValue.fill(lang, &args),
             // Removing a field is no attempt at its value, so it must not reveal the value.
             wanted: (value.is_some() && object.kind != Kind::Secret).then_some(wanted),
+            is_exact: false,
         }
     }
 }
@@ -72,7 +75,12 @@ impl ObjectRule {
                 let mut objects = inputs.before.iter().filter(|object| object.matches(&rule.of));
                 objects.find_map(|old| {
                     let description = rule.describe_change(old, &inputs.after, true, lang)?;
-                    Some(RejectedChange { object: old.name(), description, wanted: None })
+                    Some(RejectedChange {
+                        object: old.name(),
+                        description,
+                        wanted: None,
+                        is_exact: false,
+                    })
                 })
             }
             _ => None,
@@ -95,7 +103,8 @@ impl FieldRequirement {
             let change =
                 RejectedChange::of_field(object, path, self.describe_wanted(false, lang), lang);
             let removal = old.and_then(|old| describe_removed_section(old, object, path, lang));
-            Some(RejectedChange { description: removal.unwrap_or(change.description), ..change })
+            let description = removal.unwrap_or(change.description);
+            Some(RejectedChange { description, is_exact: self.is.is_some(), ..change })
         })
     }
 

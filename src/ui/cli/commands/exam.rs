@@ -2,6 +2,7 @@
 
 pub(super) mod class_list;
 mod class_list_checks;
+mod class_list_warnings;
 mod session;
 pub(super) mod storage;
 mod student;
@@ -27,6 +28,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::{integer_value, string_value, string_values};
 use class_list::{STUDENT_COLUMNS, read_class_list};
+use class_list_warnings::{find_row_numbers, find_stray_rows};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "exam", alias: "sinav", define, run };
@@ -143,6 +145,11 @@ fn issue_codes(
             return Err(report_failure(screen, &error, CliExit::Invalid));
         }
         text += &csv_line(student.cells().into_iter().chain([code.to_string().as_str()]));
+    }
+    for (line, warning) in
+        find_row_numbers(&students, lang).into_iter().chain(find_stray_rows(&students, lang))
+    {
+        screen.error(&format!("{list}:{line}: {warning}"));
     }
     table_file::write_table(&text, &[list], matches, screen)?;
     let args = [("count", students.len().to_string()), ("parts", settings.parts.to_string())];

@@ -9,11 +9,12 @@ use std::path::Path;
 use clap::{Arg, ArgMatches};
 
 use crate::course::embedded_assets;
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::exam::class_list::{STUDENT_COLUMNS, split_rows};
+use super::exam::class_list::{STUDENT_COLUMNS, folded_words, split_rows};
 use super::grade::table::escape_csv_cell;
 use crate::cli::clap_command_tree::{flag, option};
 use crate::cli::exit_codes::CliExit;
@@ -169,6 +170,33 @@ fn refuse(reason: ExamText, file: &str, screen: &mut CliScreen) -> CliExit {
     report_failure(screen, &reason.fill(screen.lang, &[("file", file)]), CliExit::Io)
 }
 
+fn names_by_code(table: &str) -> OrderedMap<String, String> {
+    let has_semicolons = table.lines().next().is_some_and(|headings| headings.contains(';'));
+    let rows = split_rows(table, if has_semicolons { b';' } else { b',' }).into_iter().skip(1);
+    let rows = rows.filter_map(|(_, cells)| cells.last().cloned().zip(cells.first().cloned()));
+    rows.filter(|(code, _)| !code.is_empty()).collect()
+}
+
+/// The old and the new owner of a code that goes to another student. A corrected spelling is no such move,
+/// because then neither name has another code in the other table.
+fn find_moved_code<'t>(
+    old: &'t OrderedMap<String, String>,
+    new: &'t OrderedMap<String, String>,
+) -> Option<(&'t String, &'t String)> {
+    let words = |name: &String| Vec::from_iter(OrderedSet::from_iter(folded_words(name)));
+    let [losers, gainers] = [(old, new), (new, old)].map(|(table, other)| {
+        let changed =
+            table.iter().filter(|(code, name)| other.get(*code).map(words) != Some(words(name)));
+        changed
+            .map(|(_, name)| words(name))
+            .filter(|name| !name.is_empty())
+            .collect::<OrderedSet<_>>()
+    });
+    old.iter().filter_map(|(code, name)| Some((name, new.get(code)?))).find(|(from, to)| {
+        words(from) != words(to) && (gainers.contains(&words(from)) || losers.contains(&words(to)))
+    })
+}
+
 /// Writes to `file`, or to standard output if `file` is `None`. Fails if [`check_target`] refuses the file.
 pub(super) fn write_text(
     file: Option<String>,
@@ -182,12 +210,16 @@ pub(super) fn write_text(
     };
     let kind = OutputKind::of(text);
     let old = check_target(&file, kind, inputs, screen)?;
-    // A code list may be reissued with more students, but it must keep all existing codes.
-    let mut old_codes = old.lines().skip(1).filter_map(|row| row.rsplit([',', ';']).next());
-    if kind == Some(OutputKind::Codes)
-        && old_codes.any(|code| !text.contains(code.trim_matches('"')))
-    {
-        return Err(refuse(ExamText::OutHasOtherCodes, &file, screen));
+    // A code list may be reissued with more students, but every code must stay, and stay with its student.
+    if kind == Some(OutputKind::Codes) {
+        let (old, new) = (names_by_code(&old), names_by_code(text));
+        if let Some((student, other)) = find_moved_code(&old, &new) {
+            let args = [("file", &file), ("student", student), ("other", other)];
+            let error = ExamText::OutMovesCode.fill(screen.lang, &args);
+            return Err(report_failure(screen, &error, CliExit::Io));
+        } else if old.keys().any(|code| !new.contains_key(code)) {
+            return Err(refuse(ExamText::OutHasOtherCodes, &file, screen));
+        }
     }
     atomic_write::replace_file(Path::new(&file), text.as_bytes())
         .map_err(|error| write_error_mapper(&file)(error).report(screen))?;

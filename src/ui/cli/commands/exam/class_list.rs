@@ -10,6 +10,7 @@ use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 use super::class_list_checks::{
     find_missed_column, find_unreadable, has_second_block, is_recipient_line,
 };
+use super::class_list_warnings::{find_reformatted_ids, plain_id};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
@@ -144,11 +145,14 @@ impl ListedStudent {
 
     /// The values that [`ListedStudent::key`] may have had when the code was issued. The teacher may have
     /// filled a column since, a list of codes has a `'` before a cell that looks like a formula, and releases
-    /// up to 0.5.0 took a placeholder for an identifier.
+    /// up to 0.5.0 took a placeholder for an identifier. A spreadsheet may also have reformatted the ID.
     pub(crate) fn possible_keys(&self) -> impl Iterator<Item = String> {
         let cells = self.cells().into_iter().chain(self.placeholders.iter().map(String::as_str));
         let cells = cells.flat_map(|cell| [cell, cell.trim_start_matches('\'')]);
-        cells.filter(|cell| !cell.is_empty()).map(fold_case_and_diacritics)
+        cells
+            .filter(|cell| !cell.is_empty())
+            .map(fold_case_and_diacritics)
+            .chain(plain_id(&self.id))
     }
 }
 
@@ -200,9 +204,13 @@ pub(crate) fn read_class_list(
         Some((line, cause)) => Err((line, cause.text(screen.lang).to_owned())),
         None => parse_class_list(&decoded.text, screen.lang),
     };
-    students.map_err(|(line, error)| {
+    let students = students.map_err(|(line, error)| {
         report_failure(screen, &format!("{file}:{line}: {error}"), CliExit::Invalid)
-    })
+    })?;
+    if let Some((line, warning)) = find_reformatted_ids(&students, screen.lang) {
+        screen.error(&format!("{file}:{line}: {warning}"));
+    }
+    Ok(students)
 }
 
 fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
