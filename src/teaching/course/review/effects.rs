@@ -43,6 +43,8 @@ pub(super) struct Replay {
     pub(super) void_safeguards: OrderedSet<VoidSafeguard>,
     /// The workloads whose next pod a quota would refuse.
     pub(super) refused_workloads: OrderedSet<String>,
+    /// The workloads whose pods have an `fsGroup`.
+    pub(super) fs_groups: OrderedSet<String>,
 }
 
 impl Replay {
@@ -98,6 +100,8 @@ pub(super) enum Reason {
     Voids(VoidSafeguard),
     /// Without the part, a quota would refuse the next pods of these workloads.
     AdmitsPods(String),
+    /// The part gives this workload an `fsGroup`, as the reference repair does.
+    AllowsWrites(String),
 }
 
 #[derive(Clone, Debug)]
@@ -270,16 +274,42 @@ impl<'r> Replays<'r> {
             self.blame_rejected_changes(&mut findings);
             findings.iter_mut().for_each(|finding| finding.keep_unmet(&self.whole));
         }
+        for (part, finding) in findings.iter_mut().enumerate() {
+            if finding.effect == Effect::Partial
+                && self.completes_one_cause(1 << part, [1 << part, smallest, innocent])
+            {
+                finding.requirements.clear();
+            }
+        }
         findings
     }
 
-    /// Recognizes a repair that changes no check: that of a workload whose next pod would be refused, or
-    /// that of one cause while the other fails the same checks.
+    /// Whether one of the selections passes with the reference repair of the other cause, but not without
+    /// the part. What still fails then belongs to that other cause.
+    fn completes_one_cause(&mut self, bit: Selection, selections: [Selection; 3]) -> bool {
+        let (count, causes) = (self.count, self.separate_repairs);
+        let mut passes = |selection| self.get(selection).is_some_and(|replay| replay.is_solved());
+        (0..causes).map(|cause| 2 << (count + cause)).any(|other: Selection| {
+            selections.iter().any(|parts| passes(parts | other) && !passes(parts & !bit | other))
+        })
+    }
+
+    /// The workload to which both the part and the reference repair give an `fsGroup`.
+    fn find_added_fs_group(&mut self, bit: Selection) -> Option<String> {
+        let without = self.get(self.all & !bit)?;
+        let workload = self.whole.fs_groups.difference(&without.fs_groups).next()?.clone();
+        self.get(1 << self.count)?.fs_groups.contains(&workload).then_some(workload)
+    }
+
+    /// Recognizes a repair that changes no check: that of a workload whose next pod would be refused or could
+    /// not write to its volume, or that of one cause while the other fails the same checks.
     fn credit_hidden_repair(&mut self, finding: &mut Finding, bit: Selection, innocent: Selection) {
         let refused = self.faithful(self.all & !bit).map(|without| without.refused_workloads);
         let saved =
             refused.iter().flat_map(|names| names.difference(&self.whole.refused_workloads));
         let saved: Vec<String> = saved.cloned().collect();
+        let reason = (!saved.is_empty()).then(|| Reason::AdmitsPods(saved.join(", ")));
+        let reason = reason.or_else(|| self.find_added_fs_group(bit).map(Reason::AllowsWrites));
         let (count, causes) = (self.count, self.separate_repairs);
         let mut improves = |better: Selection, worse: Selection| {
             let pair = self.faithful(worse).zip(self.faithful(better));
@@ -291,10 +321,10 @@ impl<'r> Replays<'r> {
                     && (improves(bit | other, other)
                         || improves(innocent | other, innocent & !bit | other))
             });
-        if repairs_cause || !saved.is_empty() {
+        if repairs_cause || reason.is_some() {
             *finding = Finding {
                 lost_requests: finding.lost_requests,
-                reason: (!saved.is_empty()).then(|| Reason::AdmitsPods(saved.join(", "))),
+                reason,
                 ..Finding::helping(&self.whole)
             };
         }

@@ -188,7 +188,11 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     let after = inputs.as_ref().map_or(&[][..], |inputs| &inputs.after);
     let mut objects = OrderedMap::new();
     after.iter().for_each(|object| *objects.entry(identity(object)).or_default() += 1);
+    let has_fs_group = |object: &&ObjectFields| {
+        object.values.keys().any(|path| path.last().is_some_and(|field| field == "fsGroup"))
+    };
     Ok(Replay {
+        fs_groups: after.iter().filter(has_fs_group).map(ObjectFields::name).collect(),
         objects,
         state: fnv::hash_64(&format!(
             "{:?}",
