@@ -22,7 +22,7 @@ const PROBE_EXAM: &str = "01FA-ZB50-SKH4-0PKB-RS67-5XHT";
 /// An exam whose first part has a wrong Role, and loses no request.
 const ROLE_EXAM: &str = "HCNP-K757-W8WP-X436-ZH25-Y78D";
 
-fn workspace(id: &str, journal: &str) -> PathBuf {
+pub(crate) fn workspace(id: &str, journal: &str) -> PathBuf {
     let dir = test_dir(&format!("fairness-{:x}", fnv::hash_64(&format!("{id}{journal}"))));
     write_file(&dir, &format!("alistirmalar/{id}/journal.txt"), journal);
     dir
@@ -38,7 +38,7 @@ fn grade(id: &str, journal: &str) -> Value {
 }
 
 /// The grade of an attempt that was given up, which has a review.
-fn reviewed(id: &str, journal: &str) -> Value {
+pub(crate) fn reviewed(id: &str, journal: &str) -> Value {
     let dir = workspace(id, journal);
     run_prova(&format!("learn {id} --skip"), &[], &dir);
     json_of(&format!("learn {id} --once"), &dir)["exercises"][0].take()
@@ -121,6 +121,7 @@ fn the_check_of_an_exam_names_the_students_change_and_no_cause() {
         (format!("{repair}{scale}"), "breaks it: kubectl -n media-btfd scale", "patch"),
         // A guess that does not work is named, but does not reveal the right value.
         (set_probe(r#"{"httpGet":{"path":"/guess"}}"#), "path is \"/guess\"", "/readyz"),
+        (set_probe(r#"{"httpGet":{"path":"/"}}"#), "path is \"/\"", "/readyz"),
         // A removed section is named without the faulty field in it.
         (set_probe("null"), "readinessProbe was removed", "httpGet"),
         (
@@ -186,7 +187,7 @@ fn the_grade_table_has_the_remark_on_an_outage() {
     write_file(&dir, "in/a.json", &file_with(code, &journal).to_text());
     let table = run_prova("grade in --exam codes.csv --csv --lang en", &[], &dir).1;
     assert!(
-        table.contains(",33,33,0,0,graded,\"#1: Remark: your commands caused an outage"),
+        table.contains(",33,33,0,0,graded,\"#1: Remark: the commands caused an outage"),
         "{table}"
     );
 }
@@ -251,6 +252,7 @@ fn the_repair_of_one_of_two_causes_is_partial() {
         for repair in repairs.lines() {
             let grade = reviewed(id, &format!("{repair}\nkubectl create configmap notes\n"));
             assert_eq!(effects(&grade), ["partial", "harmless"], "{repair}: {grade}");
+            assert_eq!(grade["review"]["commands"][0]["verdict"], "part of the repair");
         }
     }
 }

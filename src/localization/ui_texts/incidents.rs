@@ -19,6 +19,8 @@ crate::texts! {
             en: "Each command moves the cluster's clock by 2 seconds. All commands: ? · quit: q",
         },
         Headline { tr: "Kümede bir arıza var; nedenini kubectl ile bulun.", en: "The cluster has a fault; find its cause with kubectl." },
+        Solved { tr: "Çözüldü.", en: "Solved." },
+        GivenUp { tr: "Atlandı.", en: "Skipped." },
         Untried { tr: "Önce görevi okuyun; bu koşu, dosyanın ilk hâline ait.", en: "Read the task first; this is the run of your unchanged file." },
         Bar { tr: "kubectl", en: "kubectl" },
         Checking { tr: "Küme bir süre kendi hâline bırakılıp sınanıyor…", en: "The cluster is left alone for a while, then tested…" },

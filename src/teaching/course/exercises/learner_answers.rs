@@ -3,9 +3,11 @@
 
 use crate::kernel::OrderedMap;
 use crate::scenario::LoadOutcome;
+use crate::scenario::diagnostic::{Diagnostic, Diagnostics};
 use crate::scenario::scalar_types::Duration;
-use crate::scenario::source::Sources;
+use crate::scenario::source::{SourceLocation, Sources, Span};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
+use crate::simulation_texts::diagnostics::ron_syntax::RON_SINGLE_QUOTES;
 use crate::simulation_texts::fold_case_and_diacritics;
 
 use crate::assets::ron_loader::RonLoader;
@@ -53,7 +55,28 @@ pub fn load(name: &str, sources: &dyn Sources) -> LoadOutcome<LearnerAnswers> {
     let answers = tree.map(|tree| {
         tree.entries().iter().map(|entry| (entry.key.clone(), parse_answer(&entry.value))).collect()
     });
+    if let Some(error) = find_unquoted_name(&reading) {
+        reading.diagnostics = Diagnostics::new();
+        reading.diagnostics.push(error);
+    }
     reading.finish(answers)
+}
+
+/// Explains a syntax error inside an answer such as `etcd-1`, which RON reads as several values.
+fn find_unquoted_name(reading: &RonLoader) -> Option<Diagnostic> {
+    let SourceLocation { file, span } = reading.diagnostics.iter().next()?.place;
+    let text = &reading.files.get(file)?.text;
+    let is_in_name = |ch: char| ch.is_alphanumeric() || "-./_".contains(ch);
+    let (before, after) = text.split_at_checked(span.start)?;
+    let (before, after) =
+        (before.trim_end_matches(is_in_name), after.trim_start_matches(is_in_name));
+    let span = Span::new(before.len(), text.len() - after.len());
+    let name = &text[span.start..span.end];
+    let error = Diagnostic::error(&RON_SINGLE_QUOTES, SourceLocation { file, span });
+    (name.starts_with(char::is_alphabetic)
+        && name.contains(['-', '.', '/'])
+        && !after.starts_with(':'))
+    .then(|| error.arg("found", format!("\"{name}\"")))
 }
 
 #[expect(clippy::cast_precision_loss, reason = "learners' answers are small numbers")]

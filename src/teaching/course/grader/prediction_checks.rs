@@ -156,7 +156,7 @@ struct CorrectAnswer {
 }
 
 /// The path of the scenario that the questions are about.
-pub(crate) fn scenario_path(exercise: &Exercise) -> String {
+pub fn scenario_path(exercise: &Exercise) -> String {
     let named = exercise.scenario.as_deref().unwrap_or("stage.ron");
     let local = embedded_assets::exercise_file_path(&exercise.id, named);
     if embedded_assets::EmbeddedSources.read(&local).is_ok() {

@@ -3,6 +3,9 @@
 
 use super::learner_progress::{ExerciseState, LearnerProgress};
 use crate::exercises::exercise_schema::Exercise;
+use crate::grader::grading_texts::GradingMessage;
+use crate::practice::Request;
+use crate::simulation_texts::Key as _;
 
 /// A marker file in the exercise's folder that also records that the solution was shown. It is needed because
 /// students do not hand in their progress file.
@@ -24,6 +27,20 @@ impl LearnerProgress {
     pub fn is_solution_shown(&self, id: &str) -> bool {
         let record = self.exercises.get(id);
         record.is_some_and(|record| record.rest.iter().any(|(name, _)| name == FIELD))
+    }
+
+    /// The explanation that a pass shows, once the learner has solved or given up an incident. An exam has
+    /// none. That of a course's incident describes the repair, so it counts as a part of the solution.
+    pub fn revealed_cause(&self, exercise: &Exercise) -> Option<String> {
+        let (state, why) = (self.state(&exercise.id), exercise.debrief.why.text(exercise.lang));
+        let is_practice = Request::from_practice_id(&exercise.id).is_some();
+        let is_revealed = state == ExerciseState::Done
+            || state == ExerciseState::Skipped && is_practice
+            || self.is_solution_shown(&exercise.id);
+        let key =
+            if is_practice { GradingMessage::Cause } else { GradingMessage::WhySolutionWorks };
+        (is_revealed && exercise.incident.is_some() && !why.is_empty())
+            .then(|| key.fill(exercise.lang, &[("why", why)]))
     }
 }
 

@@ -20,7 +20,7 @@ use crate::cli::clap_command_tree::{flag, number_option, option, positional_arg,
 use crate::cli::environment::env_var;
 use crate::cli::exercises::learn_subcommands::{
     GradingOptions, grade_and_save, load_exercise, print_list, print_next_hint, print_solution,
-    print_task, reset_exercise_files,
+    print_task, reset_exercise_files, skip_exercise,
 };
 use crate::cli::exercises::{
     grade_workspace, incident_review, incident_shell, learner_program_runner, learner_workspace,
@@ -202,13 +202,7 @@ fn run_action(
 ) -> Result<CliExit, CliExit> {
     let exercise = load_exercise(id, screen)?;
     if args.skip {
-        if progress.state(id) != ExerciseState::Done {
-            progress.of(id).state = ExerciseState::Skipped;
-        }
-        learner_workspace::save_record(&progress, id).map_err(|error| error.report(screen))?;
-        screen.write_line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
-        incident_review::print_review(&exercise, false, screen);
-        return Ok(CliExit::Success);
+        return skip_exercise(&exercise, &mut progress, false, screen);
     }
     if let Some(number) = args.retry {
         return incident_review::retry(
@@ -225,7 +219,7 @@ fn run_action(
         return print_next_hint(&exercise, &mut progress, screen);
     }
     if args.solution {
-        return Ok(print_solution(&exercise, &progress, screen));
+        return Ok(print_solution(&exercise, &progress, false, screen));
     }
     if !args.kubectl_args.is_empty() {
         return incident_shell::run_command(&exercise, &args.kubectl_args, screen);

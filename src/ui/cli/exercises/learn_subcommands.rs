@@ -4,7 +4,8 @@
 use crate::course;
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed, grade_with_seed};
-use crate::course::exercise_schema::{Exercise, localized_exercise};
+use crate::course::exercise_schema::{Exercise, ExerciseKind, ExpectedAnswer, localized_exercise};
+use crate::course::prediction_checks::{scenario_path, shuffled_options};
 
 use crate::course::grading_seeds::find_failing_seed;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
@@ -123,14 +124,41 @@ pub(crate) fn reset_exercise_files(
     Ok(CliExit::Success)
 }
 
+/// Marks the exercise as skipped. For an incident, also prints the cause and the review.
+///
+/// Errors: the exit code, after reporting a failure to save the progress.
+pub(crate) fn skip_exercise(
+    exercise: &Exercise,
+    progress: &mut LearnerProgress,
+    line_mode: bool,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
+    let id = &exercise.id;
+    if progress.state(id) != ExerciseState::Done {
+        progress.of(id).state = ExerciseState::Skipped;
+    }
+    learner_workspace::save_record(progress, id).map_err(|error| error.report(screen))?;
+    screen.write_line(&CourseMessage::WasSkipped.fill(screen.lang, &[("id", id)]));
+    super::incident_review::print_review(exercise, line_mode, screen);
+    if let Some(cause) = progress.revealed_cause(exercise) {
+        screen.write_wrapped("", &cause, CliTextStyle::Plain, 2);
+    }
+    let tip = if line_mode { LineModeText::SolutionHere } else { LineModeText::SolutionHow };
+    screen.write_line(&tip.fill(screen.lang, &[("id", id)]));
+    Ok(CliExit::Success)
+}
+
 /// Prints the reference solution if the exercise is solved or skipped.
 pub(crate) fn print_solution(
     exercise: &Exercise,
     progress: &LearnerProgress,
+    line_mode: bool,
     screen: &mut CliScreen,
 ) -> CliExit {
     if !matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped) {
         screen.write_line(CourseMessage::SolutionLater.text(screen.lang));
+        let tip = if line_mode { LineModeText::SkipHere } else { LineModeText::SkipHow };
+        screen.write_line(&tip.fill(screen.lang, &[("id", &exercise.id)]));
         return CliExit::Failed;
     }
     let mut marked = progress.clone();
@@ -143,6 +171,10 @@ pub(crate) fn print_solution(
     let program =
         embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, "solution.rs"));
     let program = program.filter(|_| exercise.program.is_some()).map(str::to_owned);
+    // The cause is a comment, so that the output remains a script.
+    for line in marked.revealed_cause(exercise).unwrap_or_default().lines() {
+        screen.write_line(&format!("# {line}"));
+    }
     screen.write(&program.unwrap_or_else(|| exercise.solution_text()));
     CliExit::Success
 }
@@ -168,6 +200,18 @@ pub(crate) fn print_task(exercise: &Exercise, screen: &mut CliScreen) {
             &CourseMessage::Edit
                 .fill(lang, &[("file", program.unwrap_or_else(|| files.join(", ")))]),
         );
+    }
+    for question in &exercise.questions {
+        let unit =
+            if question.unit.is_empty() { String::new() } else { format!(" ({})", question.unit) };
+        let text = format!("{}: {}{unit}", exercise.shown_name(&question.name), question.ask);
+        screen.write_wrapped("  ", &text, CliTextStyle::Plain, 4);
+        if let ExpectedAnswer::Order(order) = &question.is {
+            screen.write_line(&format!("    {}", shuffled_options(&order.is).join(" · ")));
+        }
+    }
+    if exercise.kind == ExerciseKind::B {
+        screen.write_line(&LineModeText::WatchRun.fill(lang, &[("file", scenario_path(exercise))]));
     }
     let handouts: Vec<String> =
         exercise.starter_files().into_iter().skip(files.len()).map(|handout| handout.0).collect();
@@ -241,12 +285,18 @@ pub(crate) fn grade_and_save(
     }
     if !verdict.open.is_empty() {
         let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
-        screen.write_line(&CourseMessage::Open.fill(lang, &[("names", names.join(", "))]));
+        let is_prediction = exercise.kind == ExerciseKind::T;
+        let text = if is_prediction {
+            CourseMessage::Open.pair()
+        } else {
+            LineModeText::Unanswered.pair()
+        };
+        screen.write_line(&text.fill(lang, &[("names", names.join(", "))]));
         learner_workspace::save_record(progress, &exercise.id)
             .map_err(|error| error.report(screen))?;
         return Ok(CliExit::Failed);
     }
-    print_exercise_verdict(exercise, &verdict, options.line_mode, screen);
+    print_exercise_verdict(exercise, submission, &verdict, options.line_mode, screen);
     let mut solved = verdict.passed();
     if solved {
         solved = confirm_on_more_seeds(exercise, submission, screen)

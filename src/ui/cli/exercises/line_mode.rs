@@ -38,6 +38,7 @@ enum LineAction {
     List,
     Next,
     Reset,
+    Skip,
     Solution,
     Help,
     Quit,
@@ -62,12 +63,14 @@ const fn line_command(
 }
 
 /// All commands, in the order of the help.
-const COMMANDS: [LineCommand; 9] = [
+const COMMANDS: [LineCommand; 10] = [
     line_command(LineAction::Hint, &["h"], LineModeText::HintWord, LineModeText::HintHelp),
     line_command(LineAction::Task, &["t", "g"], LineModeText::TaskWord, LineModeText::TaskHelp),
     line_command(LineAction::Verdict, &["v"], LineModeText::VerdictWord, LineModeText::VerdictHelp),
     line_command(LineAction::Next, &["n"], LineModeText::NextWord, LineModeText::NextHelp),
     line_command(LineAction::List, &["l"], LineModeText::ListWord, LineModeText::ListHelp),
+    // There is no shortcut, because a mistyped letter must not reveal an incident's cause.
+    line_command(LineAction::Skip, &[], LineModeText::SkipWord, LineModeText::SkipHelp),
     line_command(
         LineAction::Solution,
         &["s"],
@@ -251,8 +254,13 @@ impl<'p> LineModeSession<'p> {
                     2,
                 );
             }
+            LineAction::Skip => {
+                learn_subcommands::skip_exercise(&self.exercise, self.progress, true, screen)?;
+                // Grading the abandoned work at the end of a script would count as a new attempt.
+                self.last_graded = watcher::file_stamp(&self.exercise);
+            }
             LineAction::Solution => {
-                learn_subcommands::print_solution(&self.exercise, self.progress, screen);
+                learn_subcommands::print_solution(&self.exercise, self.progress, true, screen);
             }
             LineAction::Help => {
                 print_help(screen);
@@ -271,7 +279,8 @@ impl<'p> LineModeSession<'p> {
         // Opening an exercise does not count as an attempt.
         self.last_graded = watcher::file_stamp(&self.exercise);
         if self.exercise.incident.is_some() {
-            screen.write_line(IncidentText::AtPrompt.text(screen.lang));
+            let words = [IncidentText::AtPrompt, IncidentText::SkipWord];
+            screen.write_line(&words.map(|text| text.text(screen.lang)).join(" · "));
             screen.write_line(IncidentText::InLines.text(screen.lang));
             self.exit = CliExit::Failed;
         }

@@ -1,8 +1,8 @@
 //! Prints the grading result of an exercise and the explanation of its solution.
 
-use crate::course::exercise_attempt::MORE_SEEDS;
+use crate::course::exercise_attempt::{FIRST_SEED, MORE_SEEDS};
 use crate::course::grading_texts::GradingMessage;
-use crate::course::{CheckResult, Exercise, GradeReport};
+use crate::course::{CheckResult, Exercise, GradeReport, Submission};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::course::CourseMessage;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -51,6 +51,7 @@ pub(super) fn print_failing_seed(seed: u64, lines: &[CheckResult], screen: &mut 
 /// Prints the verdict: the note on a known misconception, if any, then each check.
 pub(super) fn print_exercise_verdict(
     exercise: &Exercise,
+    submission: &Submission,
     verdict: &GradeReport,
     line_mode: bool,
     screen: &mut CliScreen,
@@ -84,7 +85,9 @@ pub(super) fn print_exercise_verdict(
         let case = line.case.clone().filter(|_| exercise.incident.is_none());
         print_check(&CheckResult { case, ..line.clone() }, screen);
     }
-    let failed_at = verdict.lines.iter().filter(|line| !line.held).find_map(|line| line.at);
+    // The learner's file lacks the steps of the further runs, so it cannot show their failures.
+    let failed_at =
+        verdict.lines.iter().find_map(|line| line.at.filter(|_| !line.held && line.case.is_none()));
     if exercise.has_hidden_scenario() {
         let key = if exercise.incident.is_some() {
             IncidentText::FromShell
@@ -97,13 +100,14 @@ pub(super) fn print_exercise_verdict(
                 .lines()
                 .for_each(|line| screen.write_line(line));
         }
-    } else if let (Some(at), false) = (failed_at, exercise.kind.answers()) {
+    } else if let (Some(at), Submission::Scenario(scenario)) = (failed_at, submission) {
         let args = [
             ("file", exercise.desk_file()),
             ("at", format!("{}ms", at.as_nanos().div_ceil(1_000_000))),
         ];
+        let seed = (scenario.0.seed != FIRST_SEED).then(|| format!(" --seed {FIRST_SEED}"));
         let text = CourseMessage::GoThere.fill(lang, &args);
-        screen.write_wrapped("  ", &text, CliTextStyle::Plain, 4);
+        screen.write_line(&format!("  {text}{}", seed.unwrap_or_default()));
     }
 }
 

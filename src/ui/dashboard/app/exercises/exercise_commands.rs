@@ -127,12 +127,14 @@ impl Exercises {
         }
         self.progress.mark_solution_shown(id);
         ui.effects.push(HostEffect::Progress(id.clone()));
-        let text = exercise_session.exercise.solution_text();
+        ui.cache = PageCache::default();
+        let cause = self.revealed_cause().map(|cause| cause.replace('`', "") + "\n\n");
+        let text = cause.unwrap_or_default() + &exercise_session.exercise.solution_text();
         ui.show_text(PromptKind::Text, ExercisePanelText::SolutionTitle.text(lang), &text);
     }
 
-    /// Marks an incident as skipped, and shows its solution in an overlay. The review then appears in the
-    /// task panel.
+    /// Marks an incident as skipped, and shows its cause and solution in an overlay. The review then appears
+    /// in the task panel.
     pub(super) fn give_up(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
         let Some(session) = &self.exercise_session else { return };
         let record = self.progress.of(&session.exercise.id);
@@ -145,6 +147,9 @@ impl Exercises {
         kubectl.close();
         ui.set_playing(false);
         self.show_solution(ui);
+        self.revealed_cause()
+            .iter()
+            .for_each(|cause| kubectl.print_course_text(Role::Plain, cause));
     }
 
     /// Marks the exercise as skipped and opens the next one.

@@ -66,6 +66,7 @@ impl App {
         view["locked"] = json!(self.exercises.are_views_locked());
         view["verdict"] = verdict;
         view["review"] = json!(session.review.review.as_ref().map(|review| review.to_json(lang)));
+        view["cause"] = json!(self.exercises.revealed_cause().filter(|_| passed.is_none()));
         view["next"] = json!(panel.next);
         view["debrief"] = json!(passed.map(|attempt| json!({
             "why": attempt.verdict.why(exercise, lang), "real": exercise.debrief.real.text(lang),

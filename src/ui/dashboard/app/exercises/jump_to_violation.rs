@@ -58,12 +58,17 @@ impl Exercises {
         }
     }
 
+    /// An incident is checked in a replay that runs ahead, so its open cluster has no such time.
     pub(crate) fn selected_check_has_time(&self, ui: &UiState) -> bool {
-        ui.session.is_some() && self.selected_check(ui).is_some_and(|(_, line)| line.at.is_some())
+        ui.session.is_some()
+            && !self.is_in_incident()
+            && self.selected_check(ui).is_some_and(|(_, line)| line.at.is_some())
     }
 
+    /// Whether the selected check has failed in a run that can be opened.
     pub(crate) fn has_selected_check_failed(&self, ui: &UiState) -> bool {
-        ui.session.is_none() || self.selected_check(ui).is_some_and(|(_, line)| !line.held)
+        ui.session.is_none()
+            || !self.is_in_incident() && self.selected_check(ui).is_some_and(|(_, line)| !line.held)
     }
 
     /// Whether the submission might pass with a different seed, which would provide a run to compare the

@@ -256,7 +256,17 @@ impl Exercises {
         let mut page = task.page();
         // The review is inserted above the link to the next exercise, or else above the hints.
         let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
-        let review = self.review_blocks(ui);
+        let mut review = self.review_blocks(ui);
+        let title = ExercisePanelText::WhyItWorked.text(ui.display.lang);
+        let is_cause =
+            |block: &Block| matches!(block, Block::Heading(text) if text.letters() == title);
+        match page.blocks.iter().position(is_cause) {
+            Some(_) if review.is_empty() || self.cause_for_headline(ui).is_some() => {}
+            // A cause that the headline does not show follows the review, which would push it off the screen.
+            Some(heading) => review.extend(page.blocks.drain(heading..heading + 2)),
+            None => review
+                .extend(self.revealed_cause().map(|cause| Block::Prose(vec![Text::plain(cause)]))),
+        }
         // Move the link below the hints. Otherwise they would push the review's heading off a small screen
         // when the link is selected.
         if let Some(next) = page.blocks.iter().position(is_next).filter(|_| !review.is_empty()) {

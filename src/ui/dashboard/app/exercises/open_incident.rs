@@ -21,13 +21,15 @@ use crate::prompt_shell::with_kubectl;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::incidents::IncidentText;
-use crate::ui_texts::{Key as _, fold_case_and_diacritics};
+use crate::ui_texts::{Key as _, fold_case_and_diacritics, wrap_words};
 
 use super::Exercises;
 
 /// The hint level that unlocks the dashboard views. They are locked until then because they reveal the
 /// incident's cause.
 const UNLOCK_VIEWS_HINT_LEVEL: u64 = 3;
+/// The columns of the headline's first row that the clock, the margins and the word "Solved." take.
+const HEADLINE_PREFIX_COLUMNS: usize = 28;
 /// The run is extended when it reaches this length.
 const INITIAL_RUN_LENGTH: Span = Span::mins(30);
 /// The clock pauses this long after the last command, because grading replays the whole run.
@@ -81,10 +83,12 @@ impl IncidentJournal {
     /// Whether `text` differs from the incident's journal of commands only by advancing the clock, as happens
     /// after a read-only command in another terminal.
     pub(super) fn only_clock_differs(&self, text: &str) -> bool {
+        self.checked.is_none() && text != self.text && self.has_same_requests(text)
+    }
+
+    fn has_same_requests(&self, text: &str) -> bool {
         let is_request = |line: &&str| !line.is_empty() && !line.starts_with("at ");
-        self.checked.is_none()
-            && text != self.text
-            && text.lines().filter(is_request).eq(self.text.lines().filter(is_request))
+        text.lines().filter(is_request).eq(self.text.lines().filter(is_request))
     }
 }
 
@@ -109,7 +113,41 @@ impl Exercises {
         self.is_in_exam()
             || self.is_in_incident()
                 && !self.is_done()
+                && self.revealed_cause().is_none()
                 && record.is_none_or(|record| record.hint < UNLOCK_VIEWS_HINT_LEVEL)
+    }
+
+    pub(super) fn revealed_cause(&self) -> Option<String> {
+        self.progress.revealed_cause(self.exercise()?)
+    }
+
+    /// The headline above the task of an incident that is solved or given up. The cluster's own headline
+    /// could report one of its harmless oddities.
+    pub(crate) fn finished_incident_headline(&self, ui: &UiState) -> Option<Headline> {
+        let session = self
+            .exercise_session
+            .as_ref()
+            .filter(|_| self.is_in_incident() && self.is_task_focused(ui))?;
+        let key = if self.is_solved() && session.journal.has_same_requests(&session.text) {
+            IncidentText::Solved
+        } else {
+            self.revealed_cause().filter(|_| !self.is_done()).map(|_| IncidentText::GivenUp)?
+        };
+        let says = format!(
+            "{} {}",
+            key.text(ui.display.lang),
+            self.cause_for_headline(ui).unwrap_or_default()
+        );
+        Some(Headline { says: says.trim_end().to_owned(), ..Headline::default() })
+    }
+
+    /// The cause of a practice incident, if it fits into the two rows of the headline.
+    pub(super) fn cause_for_headline(&self, ui: &UiState) -> Option<String> {
+        let exercise = self.exercise().filter(|exercise| exercise.chapter.is_empty())?;
+        let cause = exercise.debrief.why.text(ui.display.lang).replace('`', "");
+        let columns = usize::from(ui.display.size.0);
+        let rows = wrap_words(&cause, columns.saturating_sub(HEADLINE_PREFIX_COLUMNS).max(1));
+        (rows.get(1..)?.join(" ").chars().count() + 3 <= columns).then_some(cause)
     }
 
     /// Returns the headline to show while the learner still has to find the cause, either in an incident
@@ -317,6 +355,7 @@ impl Exercises {
         // As with a run that is served to API clients, an incident is not simulated in advance, and its end
         // time is extended as needed.
         (session.is_served, session.saved) = (true, true);
+        session.is_unsolved &= self.progress.revealed_cause(&exercise_session.exercise).is_none();
         session.extend_run("");
         if are_views_locked {
             session.focus = Focus::Task;

@@ -37,6 +37,15 @@ fn a_seed_gives_the_incident_of_the_program_and_its_repair_passes() {
 }
 
 #[test]
+fn the_solution_of_an_incident_comes_with_its_cause() {
+    let mut bench = Bench::open(json!({"do": "practice", "seed": 7}));
+    assert!(bench.state["exercise"]["cause"].is_null());
+    bench.send(json!({"do": "solution"}));
+    let exercise = generate(&Request::new(None, 1, 7), Lang::En).unwrap();
+    assert_has(&bench.state["exercise"]["cause"], &exercise.debrief.why.en);
+}
+
+#[test]
 fn an_exam_gives_nothing_away_and_its_file_is_graded_by_part() {
     let (code, open) = exam();
     let (mut bench, request) = (Bench::open(open), code.requests().unwrap().remove(0));
@@ -48,6 +57,8 @@ fn an_exam_gives_nothing_away_and_its_file_is_graded_by_part() {
         (&json!("failed"), &json!([]))
     );
     assert!(bench.state["exercise"]["solution"].is_null() && !bench.terminal.text().contains('✖'));
+    bench.run("skip");
+    assert!(bench.state["exercise"]["cause"].is_null());
     bench.run(&format!("{}\ncheck", repair_script(&request).unwrap()));
     assert_eq!(bench.verdict()["status"], "passed");
     assert!(bench.state["picture"].is_null());

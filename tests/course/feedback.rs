@@ -1,0 +1,91 @@
+//! Tests what the command line tells a student who gives up, repairs a part, or follows a printed command.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use prova::course::practice::{self, Request};
+use prova::texts::Lang;
+
+use crate::fairness::{reviewed, workspace};
+use crate::review::incident;
+use crate::teachers::{run_prova, test_dir, write_file};
+
+#[test]
+fn giving_up_names_the_cause_and_the_solution_remains_a_script() {
+    for (level, lang, word, skip) in [(1, Lang::En, "en", "skip"), (3, Lang::Tr, "tr", "atla")] {
+        let request = Request::new(None, level, 32);
+        let exercise = practice::generate(&request, lang).unwrap();
+        let (id, cause) = (request.id(), exercise.debrief.why.text(lang));
+        let (line, dir) = (format!("practice {id} --lang {word}"), workspace(&id, ""));
+        let outputs =
+            ["--solution", "--skip", "--solution"].map(|flag| run_prova(&line, &[flag], &dir).1);
+        assert_eq!(
+            outputs.each_ref().map(|text| text.contains(cause)),
+            [false, true, true],
+            "{outputs:?}"
+        );
+        assert_eq!(run_prova(&line, &["--once"], &workspace(&id, &outputs[2])).0, 0);
+
+        let dir = test_dir(&format!("feedback-{skip}"));
+        write_file(&dir, "script", &format!("get pods\n{skip}\n"));
+        let mut command = crate::program::command();
+        command.args(line.split(' ')).arg("--line").current_dir(&dir);
+        let output = command.stdin(std::fs::File::open(dir.join("script")).unwrap()).output();
+        assert!(String::from_utf8(output.unwrap().stdout).unwrap().contains(cause));
+        assert_eq!(run_prova(&line, &["--solution"], &dir).0, 0, "it stays skipped");
+    }
+}
+
+#[test]
+fn the_reference_makes_the_volume_writable_and_a_later_fs_group_is_credited() {
+    let (id, stock) = ("practice-storage-2-81301_2", "-n market sts/stock");
+    let repair = practice::repair_script(&Request::from_id(id).unwrap()).unwrap() + "sleep 60\n";
+    let group = r#""securityContext":{"fsGroup":1000}"#;
+    let mount = repair.replace(group, r#""securityContext":{}"#);
+    let touch = format!("learn {id} -- exec {stock} -- touch /data/t");
+    assert_eq!(
+        [&repair, &mount].map(|journal| run_prova(&touch, &[], &workspace(id, journal)).0),
+        [0, 1]
+    );
+    let grade = reviewed(id, &(mount + &repair));
+    let verdict = grade["review"]["commands"][1]["verdict"].to_string();
+    assert!(verdict.contains("part of the repair; fsGroup lets"), "{grade}");
+}
+
+#[test]
+fn a_setting_that_awaits_a_restart_is_not_called_temporary() {
+    for cause in ["dns-short-name", "dns-wrong-name"] {
+        let (request, repair, _) = incident(cause, 1);
+        let dir = workspace(&request.id(), repair.lines().next().unwrap());
+        let (exit, printed) = run_prova("learn --once --lang en", &[&request.id()], &dir);
+        assert!(exit == 1 && printed.contains("no repair has reached the pods yet"), "{printed}");
+    }
+}
+
+#[test]
+fn no_moment_is_offered_for_a_failure_in_a_further_run() {
+    let printed = run_prova("learn 14-f --once --lang en", &[], &test_dir("feedback-moment")).1;
+    assert!(printed.contains("further run") && !printed.contains("--at"), "{printed}");
+}
+
+#[test]
+fn a_task_names_its_questions_and_a_command_that_shows_its_run() {
+    let dir = test_dir("feedback-questions");
+    let printed = run_prova("learn 14-c --once --lang en", &[], &dir).1;
+    assert!(printed.contains("gone: At which second"), "{printed}");
+    let command = printed.lines().find_map(|line| line.strip_prefix("to see the run: prova "));
+    let (exit, run) = run_prova(command.unwrap(), &[], &dir);
+    assert!(exit == 0 && run.contains("tek-basina"), "{run}");
+}
+
+#[test]
+fn an_unquoted_answer_is_shown_with_its_quotes() {
+    let dir = test_dir("feedback-quotes");
+    let printed = run_prova("learn 12-a --once --lang en", &[], &dir).1;
+    assert!(!printed.contains("prova run"), "a prediction comes before its run");
+    let file = printed.lines().find_map(|line| line.strip_prefix("your file: ")).unwrap();
+    for name in ["etcd-1", "kube-proxy", "pod/web-0"] {
+        write_file(&dir, file, &format!("(leader: {name}, term: 2)"));
+        let (exit, printed) = run_prova("learn 12-a --once --lang en", &[], &dir);
+        assert!(exit == 3 && printed.contains(&format!("double quotes: \"{name}\"")), "{printed}");
+    }
+}
