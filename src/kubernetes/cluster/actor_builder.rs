@@ -406,6 +406,7 @@ impl ActorBuilder<'_> {
         let metrics = self.spec.metrics_server.then(|| self.counts.slot(ActorRole::Metrics));
         ControllerManager::new(self.configs.controllers.clone(), balancer, identity)
             .with_metrics(metrics)
+            .with_minor_version(self.spec.kubernetes.0)
             .with_host(self.candidate_host(n))
     }
 

@@ -14,7 +14,7 @@ use std::str::FromStr;
 ///
 /// Full release names are accepted too: `v1.33.4-gke.1` parses as 1.33.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct KubernetesVersion(u8);
+pub struct KubernetesVersion(pub(crate) u8);
 
 /// A default value that changed in a Kubernetes version.
 #[derive(Clone, Copy, Debug)]

@@ -95,6 +95,22 @@ fn pods_by_node<'v>(
     users
 }
 
+/// Whether a pod on the node still uses a volume whose binding to the pod's claim was broken by force.
+fn is_still_mounted(view: &ControllerView<'_>, attachment: &VolumeAttachment) -> bool {
+    let name = &attachment.spec.source.persistent_volume_name;
+    let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
+    let claim_ref = volume.and_then(|volume| volume.claim());
+    view.caches.pods_on(&attachment.spec.node_name).filter(|pod| needs_volumes(pod)).any(|pod| {
+        let started = pod.status.start_time.or(Some(view.now));
+        claim_keys(pod).any(|key| match view.caches.get::<PersistentVolumeClaim>(&key) {
+            Some(claim) if claim.metadata.creation_timestamp <= started => {
+                claim.spec.volume_name == *name
+            }
+            Some(_) | None => claim_ref == Some(key),
+        })
+    })
+}
+
 /// The API calls, Events and requeue delay produced by syncing one volume.
 #[derive(Default)]
 struct VolumeSyncActions {
@@ -163,6 +179,10 @@ impl AttachDetachController {
                 actions.requeue_within(remaining);
             }
             return;
+        }
+        if is_still_mounted(view, attachment) {
+            // No pod event may lead to this volume, so poll. Source: `findAndRemoveDeletedPods`.
+            return actions.requeue_within(UNMOUNT_TIME);
         }
         let node = &attachment.spec.node_name;
         let attachment_key = (attachment.spec.source.persistent_volume_name.clone(), node.clone());
@@ -235,8 +255,13 @@ impl Controller for AttachDetachController {
     const NAME: &'static str = "persistentvolume-attach-detach-controller";
     const ACCOUNT: &'static str = "attachdetach-controller";
     const EVENT_SOURCE: &'static str = "attachdetach-controller";
-    const KINDS: &'static [Kind] =
-        &[Kind::Pod, Kind::Node, Kind::PersistentVolumeClaim, Kind::VolumeAttachment];
+    const KINDS: &'static [Kind] = &[
+        Kind::Pod,
+        Kind::Node,
+        Kind::PersistentVolumeClaim,
+        Kind::PersistentVolume,
+        Kind::VolumeAttachment,
+    ];
 
     fn new(_config: &Config) -> Self {
         AttachDetachController::default()
@@ -259,6 +284,11 @@ impl Controller for AttachDetachController {
     ) {
         if let Some((old, new)) = change.of::<Pod>() {
             let Some(pod) = new.or(old) else { return };
+            // A relist reports a replaced pod as an update.
+            if old.is_some_and(|old| old.metadata.uid != pod.metadata.uid) {
+                self.observe(view, &InformerEvent { new: None, ..change.clone() }, queue);
+                return self.observe(view, &InformerEvent { old: None, ..change.clone() }, queue);
+            }
             let need = |pod: Option<&Arc<Pod>>| pod.is_some_and(|pod| needs_volumes(pod));
             if need(old) == need(new) || claim_keys(pod).next().is_none() {
                 return;
@@ -272,9 +302,18 @@ impl Controller for AttachDetachController {
                 }
                 queue.add(volume.clone());
             }
-        } else if let Some((_, Some(claim))) = change.of::<PersistentVolumeClaim>() {
-            if claim.is_bound() {
+        } else if let Some((old, new)) = change.of::<PersistentVolumeClaim>() {
+            let is_used = |claim: &&Arc<PersistentVolumeClaim>| {
+                view.caches.pods_with_claim(&claim.key()).any(|pod| needs_volumes(pod))
+            };
+            for claim in old.filter(is_used).into_iter().chain(new).filter(|claim| claim.is_bound())
+            {
                 queue.add(claim.spec.volume_name.clone());
+            }
+        } else if let Some((Some(old), Some(new))) = change.of::<PersistentVolume>() {
+            // Source: `findAndAddActivePods`, which periodically finds a volume that was bound again.
+            if old.spec.claim_ref != new.spec.claim_ref && !pods_by_node(view, new).is_empty() {
+                queue.add(new.metadata.name.clone());
             }
         } else if let Some((old, new)) = change.of::<VolumeAttachment>() {
             let volume =

@@ -290,6 +290,8 @@ pub enum NextStep<P> {
     },
     /// The sync failed; requeue with backoff.
     Retry,
+    /// The sync failed; requeue with backoff, but no later than after this delay.
+    RetryWithin(Span),
 }
 
 /// An Event to record.
@@ -382,6 +384,18 @@ impl<P> ReconcilePlan<P> {
     /// Fails the sync, so that it is retried with backoff.
     pub const fn retry() -> Self {
         ReconcilePlan { calls: Vec::new(), events: Vec::new(), reason: None, next: NextStep::Retry }
+    }
+
+    /// Ends the sync, and requeues the key after `after` even if the sync failed and its backoff is longer.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/controller/daemon/daemon_controller.go `updatePod`, which sets the
+    /// timer outside the sync.
+    pub(crate) fn finish(failed: bool, after: Option<Span>) -> Self {
+        let retry = after.map_or(NextStep::Retry, NextStep::RetryWithin);
+        ReconcilePlan {
+            next: if failed { retry } else { NextStep::Done { after } },
+            ..Self::done()
+        }
     }
 
     /// Returns a plan that makes the API calls in `calls` and then ends the sync.

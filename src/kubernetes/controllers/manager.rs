@@ -114,6 +114,13 @@ impl ControllerManager {
         self
     }
 
+    /// Sets the minor version of Kubernetes. Default: the newest.
+    #[must_use]
+    pub const fn with_minor_version(mut self, minor: u8) -> Self {
+        self.caches.minor_version = minor;
+        self
+    }
+
     /// Sets the machine on which the controller manager runs as a static pod.
     ///
     /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/controllermanager.go `OnStoppedLeading`.

@@ -50,7 +50,10 @@ impl Controller for PvcProtectionController {
             if change.new.as_ref().is_some_and(|claim| claim.meta().is_terminating()) {
                 queue.add(change.key());
             }
-        } else if let Some((Some(pod), None)) = change.of::<Pod>() {
+        } else if let Some((Some(pod), new)) = change.of::<Pod>()
+            && new.is_none_or(|new| new.metadata.uid != pod.metadata.uid)
+        {
+            // A relist reports a replaced pod as an update. Source: `podAddedDeletedUpdated`.
             claim_keys(pod).filter(is_deleted).for_each(|key| queue.add(key));
         }
     }

@@ -64,7 +64,8 @@ impl Controller for ResourceQuotaController {
                 quota.spec.hard.keys().any(|name| is_resource_consumed_by(name, old.kind()));
             let differs = || {
                 change.new.as_ref().is_none_or(|new| {
-                    object_quota_usage(new, view.now) != object_quota_usage(old, view.now)
+                    quota.counts(new) != quota.counts(old)
+                        || object_quota_usage(new, view.now) != object_quota_usage(old, view.now)
                 })
             };
             if counts && differs() {

@@ -7,7 +7,7 @@
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/rootcacertpublisher/publisher.go.
 
 use crate::api::{ConfigMap, Kind, Labels, Namespace, ObjectKey, ObjectMeta, Str};
-use crate::wire::api::ApiCall;
+use crate::wire::api::{ApiCall, ObjectPart};
 
 use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
@@ -23,8 +23,11 @@ pub const ROOT_CA: Str = arcstr::literal!("kube-root-ca.crt");
 /// Builds the root CA ConfigMap for a namespace.
 pub fn build_root_ca_config_map(namespace: &Str) -> ConfigMap {
     let metadata = ObjectMeta::named(namespace.clone(), ROOT_CA);
-    let data = Labels::from_iter([("ca.crt", "-----BEGIN CERTIFICATE-----")]);
-    ConfigMap { metadata, data, ..ConfigMap::default() }
+    ConfigMap { metadata, data: root_ca_data(), ..ConfigMap::default() }
+}
+
+fn root_ca_data() -> Labels {
+    Labels::from_iter([("ca.crt", "-----BEGIN CERTIFICATE-----")])
 }
 
 #[derive(Clone, Debug)]
@@ -49,10 +52,12 @@ impl Controller for RootCaPublisher {
         change: &InformerEvent,
         queue: &mut QueueHandle<'_, ObjectKey>,
     ) {
-        let deleted = change.new.is_none();
-        if change.kind() == Kind::Namespace && !deleted {
+        if change.kind() == Kind::Namespace && change.new.is_some() {
             queue.add(change.key());
-        } else if change.kind() == Kind::ConfigMap && deleted && change.key().name == ROOT_CA {
+        } else if let Some((_, new)) = change.of::<ConfigMap>()
+            && change.key().name == ROOT_CA
+            && new.is_none_or(|new| new.data != root_ca_data())
+        {
             queue.add(ObjectKey::new("", change.key().namespace));
         }
     }
@@ -61,15 +66,18 @@ impl Controller for RootCaPublisher {
         let Some(namespace) = view.caches.get::<Namespace>(key) else {
             return ReconcilePlan::done();
         };
-        let metadata = ObjectMeta::named(key.name.clone(), ROOT_CA);
-        let exists = view.caches.get::<ConfigMap>(&metadata.key()).is_some();
-        if exists || namespace.metadata.is_terminating() {
-            return ReconcilePlan::done();
-        }
-        ReconcilePlan::then(
-            vec![ApiCall::Create { object: build_root_ca_config_map(&key.name).into() }],
-            (),
-        )
+        let desired = build_root_ca_config_map(&key.name);
+        let call = match view.caches.get::<ConfigMap>(&desired.metadata.key()) {
+            Some(current) if current.data != desired.data => {
+                let object = ConfigMap { data: desired.data, ..ConfigMap::clone(current) }.into();
+                ApiCall::Update { object, part: ObjectPart::Main }
+            }
+            None if !namespace.metadata.is_terminating() => {
+                ApiCall::Create { object: desired.into() }
+            }
+            Some(_) | None => return ReconcilePlan::done(),
+        };
+        ReconcilePlan::then(vec![call], ())
     }
 
     fn resume(

@@ -3,6 +3,9 @@
 //! A claim is bound to the smallest matching volume. If there is none, the provisioner of its StorageClass is
 //! asked to create one. `WaitForFirstConsumer` claims are left to the scheduler.
 //!
+//! Upstream resyncs all claims and volumes periodically (`resync` in pv_controller_base.go). Here only those
+//! are requeued that a resync could change.
+//!
 //! Soft state: none. The controller keeps nothing in memory between syncs.
 //!
 //! Simplified: a volume whose binding was interrupted is not unbound.
@@ -86,6 +89,7 @@ impl Controller for VolumeBinderController {
         change: &InformerEvent,
         queue: &mut QueueHandle<'_, VolumeBinderKey>,
     ) {
+        let period = view.config.pvclaimbinder_sync_period;
         if change.kind() == Kind::PersistentVolumeClaim {
             let versions = [&change.old, &change.new].into_iter().flatten();
             for claim in versions.filter_map(PersistentVolumeClaim::of) {
@@ -97,6 +101,15 @@ impl Controller for VolumeBinderController {
                 }
             }
             queue.add(VolumeBinderKey::Claim(change.key()));
+            // A volume may already reference a claim that is deleted before it references the volume.
+            if let Some((Some(claim), None)) = change.of::<PersistentVolumeClaim>()
+                && claim.spec.volume_name.is_empty()
+            {
+                let volumes = view.caches.all::<PersistentVolume>().iter();
+                for volume in volumes.filter(|volume| volume.is_kept_for(claim)) {
+                    queue.add_after(VolumeBinderKey::Volume(volume.key()), period);
+                }
+            }
             return;
         }
         queue.add(VolumeBinderKey::Volume(change.key()));
@@ -105,6 +118,12 @@ impl Controller for VolumeBinderController {
             && view.caches.get::<PersistentVolumeClaim>(&key).is_some()
         {
             queue.add(VolumeBinderKey::Claim(key));
+        }
+        if let Some((Some(old), Some(new))) = change.of::<PersistentVolume>()
+            && let Some(previous_claim) = old.claim().filter(|_| old.claim() != new.claim())
+            && view.caches.get::<PersistentVolumeClaim>(&previous_claim).is_some()
+        {
+            queue.add_after(VolumeBinderKey::Claim(previous_claim), period);
         }
     }
 
@@ -130,16 +149,17 @@ impl Controller for VolumeBinderController {
 
     fn resume(
         &mut self,
-        _: &ControllerView<'_>,
+        view: &ControllerView<'_>,
         _: &VolumeBinderKey,
         progress: VolumeBinderPhase,
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<VolumeBinderPhase> {
         let Some(answer) = answers.first() else { return ReconcilePlan::done() };
         let object = response_object(answer);
+        let retry = ReconcilePlan::finish(true, Some(view.config.pvclaimbinder_sync_period));
         match progress {
             VolumeBinderPhase::Join(mut claim, mut volume) => {
-                let Some(object) = object else { return ReconcilePlan::retry() };
+                let Some(object) = object else { return retry };
                 if let Some(updated) = PersistentVolumeClaim::of(object) {
                     claim = updated.clone();
                 }
@@ -148,9 +168,7 @@ impl Controller for VolumeBinderController {
                 }
                 bind_claim_to_volume(claim, volume)
             }
-            VolumeBinderPhase::Ask(_) | VolumeBinderPhase::End if is_failure(answer) => {
-                ReconcilePlan::retry()
-            }
+            VolumeBinderPhase::Ask(_) | VolumeBinderPhase::End if is_failure(answer) => retry,
             VolumeBinderPhase::Ask(volume) => {
                 let uid = volume
                     .spec
@@ -276,7 +294,7 @@ fn sync_bound_claim(
     let volume = view.caches.get::<PersistentVolume>(&ObjectKey::new("", name.clone()));
     let lost = |reason: &str, message: &str| {
         if claim.status.phase == "Lost" {
-            return ReconcilePlan::done();
+            return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period);
         }
         let mut events = EventBuilder::about(Kind::PersistentVolumeClaim, &claim.metadata);
         events.warn(reason, message);

@@ -114,9 +114,8 @@ impl VolumeProvisioner {
         (PROVISION_DURATION.saturating_sub(now.0.since(since.0)), first)
     }
 
-    fn next_backoff(&mut self, claim: Uid, class: &StorageClass) -> Span {
-        let (first, longest) =
-            if class.is_on_machines() { LOCAL_PATH_BACKOFF } else { CSI_BACKOFF };
+    fn next_backoff(&mut self, claim: Uid, is_local: bool) -> Span {
+        let (first, longest) = if is_local { LOCAL_PATH_BACKOFF } else { CSI_BACKOFF };
         let previous = self.delays.get(&claim).copied();
         let delay = previous.map_or(first, |last| (last * 2).min(longest));
         self.delays.insert(claim, delay);
@@ -130,15 +129,21 @@ impl VolumeProvisioner {
     ) -> ReconcilePlan<ProvisionerPhase> {
         let meta = &claim.metadata;
         let class = view.caches.get::<StorageClass>(&ObjectKey::new("", claim.class()));
+        let node = meta.annotations.get(&SELECTED_NODE);
+        let node = node.map(|name| view.caches.get::<Node>(&ObjectKey::new("", name.clone())));
+        // Classes and nodes are not watched, so a missing one is an error that is retried.
+        // Source: sig-storage-lib-external-provisioner:controller/controller.go `shouldProvision`.
+        if claim.spec.volume_name.is_empty() && (class.is_none() || node == Some(None)) {
+            self.started_at.remove(&meta.uid);
+            return ReconcilePlan::done_until(self.next_backoff(meta.uid, false));
+        }
         let requested = meta.annotations.get(&PROVISIONER);
         let class = class.filter(|class| requested == Some(&class.driver()));
         let Some(class) = class.filter(|_| claim.spec.volume_name.is_empty()) else {
             self.started_at.remove(&meta.uid);
             return ReconcilePlan::done();
         };
-        let node = meta.annotations.get(&SELECTED_NODE);
-        let node = node.map(|name| view.caches.get::<Node>(&ObjectKey::new("", name.clone())));
-        if node.is_none() && class.waits() || node == Some(None) {
+        if node.is_none() && class.waits() {
             return ReconcilePlan::done();
         }
         let name = Str::from(format!("pvc-{}", meta.uid));
@@ -201,7 +206,7 @@ impl VolumeProvisioner {
                 ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
             return ReconcilePlan::last(vec![call]).saying(events.take());
         }
-        ReconcilePlan::done_until(self.next_backoff(claim.metadata.uid, class))
+        ReconcilePlan::done_until(self.next_backoff(claim.metadata.uid, class.is_on_machines()))
             .saying(events.take())
     }
 

@@ -67,6 +67,16 @@ impl Scheduler {
             self.queue.remove(uid);
             self.nominated.remove(uid);
         }
+        if let Some(old) = &old
+            && old_state == SchedulingState::Pending
+            && new_state != SchedulingState::Assigned
+        {
+            self.requeue_if_nomination_ended(
+                old,
+                new.as_deref().filter(|new| !new.is_terminal()),
+                now,
+            );
+        }
         let is_pending = new_state == SchedulingState::Pending;
         if let Some(pod) = new.as_ref().or(old.as_ref())
             && is_pending != (old_state == SchedulingState::Pending)
@@ -97,6 +107,21 @@ impl Scheduler {
                     self.remove_assigned_pod(uid, now);
                 }
             }
+        }
+    }
+
+    /// Requeues the pods of equal or lower priority, for which a nominated pod counted as assigned.
+    ///
+    /// Source: `deletePodFromSchedulingQueue`, `updatePodInSchedulingQueue`.
+    fn requeue_if_nomination_ended(&mut self, old: &Arc<Pod>, new: Option<&Pod>, now: SimTime) {
+        let node = &old.status.nominated_node_name;
+        if !node.is_empty() && new.is_none_or(|new| new.status.nominated_node_name != *node) {
+            let was_blocked = |other: &PodInfo| {
+                other.pod.spec.priority <= old.spec.priority
+                    && other.pod.metadata.uid != old.metadata.uid
+            };
+            let event = ClusterEvent::PodDeleted(Arc::new(PodInfo::of(Arc::clone(old))));
+            self.queue.on_event_among(&was_blocked, &event, &self.profile, now);
         }
     }
 

@@ -251,6 +251,17 @@ impl SchedulingQueue {
 
     /// Requeues the unschedulable pods that `event` may help.
     pub fn on_event(&mut self, event: &ClusterEvent, profile: &Profile, now: SimTime) {
+        self.on_event_among(&|_| true, event, profile, now);
+    }
+
+    /// Like `on_event`, for the pods that pass `pre_check`.
+    pub(super) fn on_event_among(
+        &mut self,
+        pre_check: &dyn Fn(&PodInfo) -> bool,
+        event: &ClusterEvent,
+        profile: &Profile,
+        now: SimTime,
+    ) {
         if !self.in_flight.is_empty() {
             self.events.push_back(event.clone());
         }
@@ -259,7 +270,8 @@ impl SchedulingQueue {
         for (refused_by, pods) in &self.unschedulable {
             if refused_by.meets(concerned) {
                 let helps = |uid: &Uid| {
-                    self.pods.get(uid).is_some_and(|e| profile.hint(*refused_by, &e.info, event))
+                    let entry = self.pods.get(uid).filter(|entry| pre_check(&entry.info));
+                    entry.is_some_and(|entry| profile.hint(*refused_by, &entry.info, event))
                 };
                 helped.extend(pods.iter().map(|(_, uid)| *uid).filter(helps));
             }

@@ -21,7 +21,7 @@ use crate::controllers::endpoint_slice::changes_since_sync::SyncScope;
 use crate::controllers::endpoint_slice::pods_to_endpoints::{desired_endpoints, has_pod_selector};
 use crate::controllers::endpoint_slice::reconciler;
 use crate::controllers::pods_by_pvc::claim_keys;
-use crate::controllers::root_ca_publisher::build_root_ca_config_map;
+use crate::controllers::root_ca_publisher::{ROOT_CA, build_root_ca_config_map};
 use crate::controllers::service_account::SYSTEM_ACCOUNTS;
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
@@ -78,8 +78,14 @@ pub(super) fn add_implied_objects(objects: &mut Vec<Object>, bootstrap: Vec<Obje
             ServiceAccount { metadata: ObjectMeta::named(name.clone(), *account) }.into()
         }));
     }
-    for object in objects.iter() {
+    for object in objects.iter_mut() {
         implied.extend(Node::of(object).map(|node| node_lease(node).into()));
+        // The publisher would take the real cluster's certificate for an edit, and write at the start.
+        if let Object::ConfigMap(map) = object
+            && map.metadata.name == ROOT_CA
+        {
+            Arc::make_mut(map).data = build_root_ca_config_map(&map.metadata.namespace).data;
+        }
     }
     implied.extend(infer_volume_attachments(objects).into_iter().map(Object::from));
     implied.extend(controller_revisions(objects).into_iter().map(Object::from));

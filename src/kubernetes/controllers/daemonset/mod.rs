@@ -26,7 +26,7 @@ mod tests;
 
 use std::sync::Arc;
 
-use crate::api::{DaemonSet, Kind, Node, ObjectKey, Pod, Resource};
+use crate::api::{DaemonSet, Kind, Node, Object, ObjectKey, Pod, Resource};
 use crate::client::BackOff;
 use crate::kernel::{OrderedMap, Span};
 
@@ -34,7 +34,9 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::expectations::Expectations;
 use super::informers::InformerEvent;
-use super::pod_control::{affected_owners, cached_controller_key, is_relevant_pod_change};
+use super::pod_control::{
+    affected_owners, cached_controller_key, is_relevant_pod_change, owners_to_sync,
+};
 
 use node_eligibility::NodeEligibility;
 use sync::DaemonSetControllerState;
@@ -59,7 +61,8 @@ impl Controller for DaemonSetController {
 
     const NAME: &'static str = "daemonset-controller";
     const ACCOUNT: &'static str = "daemon-set-controller";
-    const KINDS: &'static [Kind] = &[Kind::DaemonSet, Kind::Pod, Kind::Node];
+    const KINDS: &'static [Kind] =
+        &[Kind::DaemonSet, Kind::Pod, Kind::Node, Kind::ControllerRevision];
 
     fn new(_config: &Config) -> Self {
         let failed_pods_backoff = BackOff::new(FAILED_POD_BACKOFF.0, FAILED_POD_BACKOFF.1);
@@ -91,6 +94,13 @@ impl Controller for DaemonSetController {
                 self.state.status_caches.remove(&old.metadata.uid);
             }
             queue.add(change.key());
+        } else if change.old.is_some() || change.object().meta().controller().is_none() {
+            // Every change of a revision needs a sync, except its creation by its owner.
+            // Source: daemon_controller.go `addHistory`, `updateHistory`, `deleteHistory`.
+            let versions =
+                (change.old.as_ref().map(Object::meta), change.new.as_ref().map(Object::meta));
+            let keys = owners_to_sync::<DaemonSet>(view, versions, |set| &set.spec.selector);
+            keys.into_iter().for_each(|key| queue.add(key));
         }
     }
 

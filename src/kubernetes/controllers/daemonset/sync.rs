@@ -18,7 +18,7 @@ use super::super::controller_revisions::{
     self, LABEL_REVISION, RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
 };
 use super::super::controller_trait::{
-    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, refetched_object,
+    CallResult, ControllerView, EventBuilder, ReconcilePlan, is_failure, refetched_object,
 };
 use super::super::expectations::Expectations;
 use super::super::pod_control::{
@@ -441,12 +441,9 @@ impl DaemonSetSync {
         self.update_status(view, state, true)
     }
 
-    /// Finishes the sync, and retries it if it failed. Otherwise requeues the DaemonSet for the time when a
+    /// Finishes the sync, and retries it if it failed. Also requeues the DaemonSet for the time when a
     /// pod becomes available or its backoff expires.
     fn finish_sync(self: Box<Self>, view: &ControllerView<'_>) -> DaemonSetPlan {
-        if self.failed {
-            return ReconcilePlan::retry().saying(self.events.said);
-        }
         let min_ready = self.set.spec.min_ready_seconds;
         let mut requeue_after = self.requeue_after;
         if min_ready > 0 {
@@ -454,12 +451,7 @@ impl DaemonSetSync {
             let waits = pods.filter_map(|pod| time_until_available(pod, min_ready, view.now));
             requeue_after = waits.filter(|span| *span > Span::ZERO).chain(requeue_after).min();
         }
-        ReconcilePlan {
-            reason: None,
-            calls: Vec::new(),
-            events: self.events.said,
-            next: NextStep::Done { after: requeue_after },
-        }
+        ReconcilePlan::finish(self.failed, requeue_after).saying(self.events.said)
     }
 }
 

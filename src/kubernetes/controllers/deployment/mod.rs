@@ -131,7 +131,10 @@ fn on_replica_set_changed(
         .for_each(|owner| queue.add(owner.key()));
 }
 
-/// The `Recreate` strategy waits until the last old pod is deleted.
+/// The `Recreate` strategy waits until the last old pod is deleted. Before 1.37, any remaining pod
+/// suppresses this sync, even an evicted one.
+///
+/// Source: `deletePod`; kubernetes/kubernetes issue 128798.
 fn on_pod_deleted(view: &ControllerView<'_>, pod: &Pod, queue: &mut QueueHandle<'_, ObjectKey>) {
     let owner = pod.metadata.controller().filter(|owner| owner.kind == Kind::ReplicaSet);
     let Some(owner) = owner else { return };
@@ -144,7 +147,16 @@ fn on_pod_deleted(view: &ControllerView<'_>, pod: &Pod, queue: &mut QueueHandle<
     }
     let sets = view.caches.controlled_by::<ReplicaSet>(deployment.metadata.uid);
     let mut pods = sets.flat_map(|rs| view.caches.controlled_by::<Pod>(rs.metadata.uid));
-    if pods.next().is_none() {
+    // A pod that is about to be removed triggers the sync itself.
+    let is_awaited = |pod: &Arc<Pod>| {
+        !pod.is_terminal() || pod.metadata.is_terminating() && pod.metadata.finalizers.is_empty()
+    };
+    let waits = if view.caches.minor_version < 37 {
+        pods.next().is_some()
+    } else {
+        view.caches.controlled_by::<Pod>(owner.uid).any(is_awaited)
+    };
+    if !waits {
         queue.add(key);
     }
 }

@@ -124,11 +124,19 @@ impl Controller for EndpointSliceController {
             queue.add(change.key());
         } else if let Some(sides) = change.of::<EndpointSlice>() {
             self.on_slice_changed(view, sides, queue);
-        } else if let Some((Some(old), new)) = change.of::<Node>() {
-            // As in upstream, a node change enqueues no Service; the next sync picks it up.
+        } else if let Some((old, new)) = change.of::<Node>() {
             let zone = |node: &Arc<Node>| node.metadata.labels.get(&LABEL_ZONE).cloned();
-            let same = new.is_some_and(|new| zone(new) == zone(old));
-            self.node_changes += u64::from(!same);
+            let moved = old.map(zone) != new.map(zone);
+            self.node_changes += u64::from(moved && old.is_some());
+            // Other Services see the change at their next sync. Source: `checkNodeTopologyDistribution`.
+            let is_eligible = |node: &Arc<Node>| topology_hints::is_eligible_for_hints(node);
+            if moved || old.map(is_eligible) != new.map(is_eligible) {
+                for (key, tracked) in &self.service_changes {
+                    if tracked.has_zone_hints && topology_hints::is_overloaded(view, key) {
+                        queue.add(key.clone());
+                    }
+                }
+            }
         }
     }
 
@@ -288,6 +296,12 @@ impl EndpointSliceController {
             self.tracker.surprises(&service, slice)
         };
         if unexpected {
+            // The pods of a deleted slice have not changed, so an incremental sync would omit them.
+            if new.is_none()
+                && let Some(tracked) = self.service_changes.get_mut(&service)
+            {
+                tracked.doubt();
+            }
             let delay = SLICE_CHANGE_DELAY.max(view.config.endpointslice_updates_batch_period);
             queue.add_after(service, delay);
         }

@@ -1,8 +1,6 @@
 //! Topology aware routing (`topology-mode: Auto`): allocates a Service's endpoints to zones in
 //! proportion to their CPU, so that clients find some in their own zone and none is overloaded.
 //!
-//! Simplified: allocations are recomputed when the Service is synced, not on every node change.
-//!
 //! Source: kubernetes/endpointslice:topologycache/{topologycache,sliceinfo,utils}.go.
 
 use std::sync::Arc;
@@ -10,7 +8,7 @@ use std::sync::Arc;
 use crate::api::service::Endpoint;
 use crate::api::service_traffic::OptionalEndpointHints;
 use crate::api::well_known_constants::{LABEL_ZONE, READY};
-use crate::api::{EndpointSlice, Kind, Node, ObjectReference, Service, Str};
+use crate::api::{EndpointSlice, Kind, Node, ObjectKey, ObjectReference, Service, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
 use super::super::controller_trait::{ControllerView, PendingEvent};
@@ -63,6 +61,23 @@ pub(super) fn update_hints(
             vec![PendingEvent::warning(involved(), DISABLED, with_address_type(&reason))]
         }
     }
+}
+
+/// Whether the Service's hints give some zone less than its minimum number of endpoints.
+///
+/// Source: utils.go `serviceOverloaded`.
+pub(super) fn is_overloaded(view: &ControllerView<'_>, key: &ObjectKey) -> bool {
+    let Some(service) = view.caches.get::<Service>(key) else { return false };
+    let Some(cpu) = view.caches.zone_totals().cpu_by_zone() else { return true };
+    let slices = view.caches.controlled_by::<EndpointSlice>(service.metadata.uid);
+    let mut hinted = ZoneAmounts::new();
+    for zone in
+        slices.flat_map(|slice| &slice.endpoints).flat_map(|endpoint| endpoint.hints.zones())
+    {
+        *hinted.entry(zone.name.clone()).or_default() += 1;
+    }
+    let Ok((allocations, _)) = zone_allocations(cpu, hinted.values().sum()) else { return true };
+    allocations.iter().any(|(zone, share)| hinted.get(zone).is_none_or(|count| *count < share.min))
 }
 
 /// The CPU of each zone. `None` if a node lacks a zone or CPU, or if there is only one zone.

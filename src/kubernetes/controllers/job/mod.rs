@@ -33,6 +33,7 @@ pub use crate::aliases::job::*;
 
 use std::sync::Arc;
 
+use crate::api::pod::RestartPolicy;
 use crate::api::{Job, Kind, LabelSelector, ObjectKey, Pod, Resource};
 use crate::client::RetryLimit;
 use crate::kernel::Span;
@@ -141,14 +142,26 @@ impl Controller for JobController {
 }
 
 impl JobController {
+    /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `updatePod`.
     fn on_pod_changed(
         &mut self,
         view: &ControllerView<'_>,
         (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
         queue: &mut QueueHandle<'_, JobQueueKey>,
     ) {
-        if !is_relevant_pod_change(old, new) {
+        // Under `OnFailure`, restarts count towards the backoff limit.
+        let restarts = |pod: &Arc<Pod>| {
+            (pod.spec.restart_policy == RestartPolicy::OnFailure)
+                .then(|| sync_plan::restart_count(pod))
+        };
+        if !is_relevant_pod_change(old, new) && old.and_then(restarts) == new.and_then(restarts) {
             return;
+        }
+        if let (Some(old), Some(new)) = (old, new)
+            && old.metadata.owner_references != new.metadata.owner_references
+            && let Some(previous_owner) = cached_controller_key::<Job>(view, &old.metadata)
+        {
+            queue.add_after(JobQueueKey::Job(previous_owner), BATCH_PERIOD);
         }
         let Some(pod) = new.or(old) else { return };
         let Some(key) = cached_controller_key::<Job>(view, &pod.metadata) else {

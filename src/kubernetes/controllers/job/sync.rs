@@ -9,7 +9,7 @@ use crate::wire::api::{ApiCall, DeleteOptions, ObjectPart, Patch};
 
 use super::super::controller_ref_manager::claim_objects;
 use super::super::controller_trait::{
-    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure, response_object,
+    CallResult, ControllerView, EventBuilder, ReconcilePlan, is_failure, response_object,
 };
 use super::super::expectations::Expectations;
 use super::super::pod_control::{
@@ -311,7 +311,8 @@ impl JobSync {
         results: &[CallResult],
     ) -> JobReconcilePlan {
         if !self.store_updated_job(results) {
-            return ReconcilePlan::retry().saying(self.events.said);
+            self.failed = true;
+            return self.finish_sync();
         }
         self.remove_finalizers(state)
     }
@@ -366,23 +367,16 @@ impl JobSync {
         results: &[CallResult],
     ) -> JobReconcilePlan {
         if !self.store_updated_job(results) {
-            return ReconcilePlan::retry().saying(self.events.said);
+            self.failed = true;
+            return self.finish_sync();
         }
         events.into_iter().for_each(|event| self.record_event(event));
         self.finish_sync()
     }
 
     fn finish_sync(self: Box<Self>) -> JobReconcilePlan {
-        if self.failed || self.finalizer_failed {
-            return ReconcilePlan::retry().saying(self.events.said);
-        }
         let after = self.plan.as_ref().and_then(|plan| plan.after);
-        ReconcilePlan {
-            reason: None,
-            calls: Vec::new(),
-            events: self.events.said,
-            next: NextStep::Done { after },
-        }
+        ReconcilePlan::finish(self.failed || self.finalizer_failed, after).saying(self.events.said)
     }
 
     fn record_event(&mut self, (is_warning, reason, message): JobEvent) {

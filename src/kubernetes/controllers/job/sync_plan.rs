@@ -131,6 +131,12 @@ pub(super) fn ensure_condition(conditions: &mut Conditions, new: Condition) -> b
     true
 }
 
+/// The restarts of all containers of a pod, including its init containers.
+pub(super) fn restart_count(pod: &Pod) -> i32 {
+    let statuses = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
+    statuses.map(|status| status.restart_count).sum()
+}
+
 fn active_pods(pods: &[Arc<Pod>]) -> Vec<Arc<Pod>> {
     pods.iter().filter(|pod| is_active(pod)).cloned().collect()
 }
@@ -258,11 +264,8 @@ impl SyncPlan {
         if self.job.spec.template.spec.restart_policy != RestartPolicy::OnFailure {
             return false;
         }
-        let live = self.pods.iter().filter(|pod| !pod.is_terminal()).map(|pod| &pod.status);
-        let statuses = live.flat_map(|status| {
-            status.init_container_statuses.iter().chain(&status.container_statuses)
-        });
-        let restarts: i32 = statuses.map(|status| status.restart_count).sum();
+        let live = self.pods.iter().filter(|pod| !pod.is_terminal());
+        let restarts: i32 = live.map(|pod| restart_count(pod)).sum();
         if limit == 0 { restarts > 0 } else { restarts >= limit }
     }
 

@@ -9,7 +9,7 @@ use crate::wire::api::{ApiCall, DeleteOptions, DeletionPropagation};
 
 use super::super::config::Config;
 use super::super::controller_trait::{
-    CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, response_object,
+    CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, is_failure, response_object,
 };
 use super::super::informers::InformerEvent;
 
@@ -64,6 +64,9 @@ impl Controller for TtlAfterFinishedController {
         (): (),
         answers: Vec<CallResult>,
     ) -> ReconcilePlan<()> {
+        if answers.iter().any(is_failure) {
+            return ReconcilePlan::retry();
+        }
         let fresh =
             answers.first().and_then(response_object).and_then(|object| object.as_kind::<Job>());
         let Some(job) = fresh.filter(|job| expiry_time(job).is_some_and(|at| at <= view.now))

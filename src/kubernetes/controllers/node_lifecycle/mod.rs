@@ -227,7 +227,10 @@ impl Controller for NodeLifecycleController {
                     state.retry_pod_updates = answers.iter().any(is_failure);
                 }
                 let marked = pods.iter().zip(answers).filter(|(_, answer)| answer.is_ok());
-                ReconcilePlan::done()
+                // No health check retries a single pod. Source: `processPod`.
+                let retries =
+                    matches!(key, NodeLifecycleKey::Pod(_)) && answers.iter().any(is_failure);
+                ReconcilePlan::finish(retries, None)
                     .saying(marked.map(|(pod, _)| pod_not_ready_event(pod)).collect())
             }
             (NodeLifecyclePhase::Taint(name), NodeLifecycleKey::Turn(zone)) => {

@@ -153,19 +153,24 @@ pub fn affected_owners<O: Cached>(
     (old, new): (Option<&Arc<Pod>>, Option<&Arc<Pod>>),
     selector: fn(&O) -> &LabelSelector,
 ) -> Vec<ObjectKey> {
-    let owner_key = |pod: Option<&Arc<Pod>>| {
-        pod.and_then(|pod| cached_controller_key::<O>(view, &pod.metadata))
-    };
-    let (before, after) = (owner_key(old), owner_key(new));
+    owners_to_sync(view, (old.map(|pod| &pod.metadata), new.map(|pod| &pod.metadata)), selector)
+}
+
+/// Like [`affected_owners`], for a dependent of any kind.
+pub(crate) fn owners_to_sync<O: Cached>(
+    view: &ControllerView<'_>,
+    (old, new): (Option<&ObjectMeta>, Option<&ObjectMeta>),
+    selector: fn(&O) -> &LabelSelector,
+) -> Vec<ObjectKey> {
+    let owner_key = |meta: &ObjectMeta| cached_controller_key::<O>(view, meta);
+    let (before, after) = (old.and_then(owner_key), new.and_then(owner_key));
     let mut keys: Vec<ObjectKey> = before.into_iter().chain(after).collect();
     keys.dedup();
-    let Some(pod) = new.filter(|pod| pod.metadata.controller().is_none()) else { return keys };
-    let is_unchanged = |old: &Arc<Pod>| {
-        old.metadata.labels == pod.metadata.labels
-            && old.metadata.owner_references == pod.metadata.owner_references
-    };
-    if !pod.metadata.is_terminating() && !old.is_some_and(is_unchanged) {
-        let candidates = view.caches.objects_with_matching_selector::<O>(&pod.metadata);
+    let Some(new) = new.filter(|new| new.controller().is_none()) else { return keys };
+    let is_unchanged =
+        |old: &ObjectMeta| old.labels == new.labels && old.owner_references == new.owner_references;
+    if !new.is_terminating() && !old.is_some_and(is_unchanged) {
+        let candidates = view.caches.objects_with_matching_selector::<O>(new);
         keys.extend(
             candidates.filter(|owner| !selector(owner).is_empty()).map(|owner| owner.key()),
         );
@@ -175,7 +180,7 @@ pub fn affected_owners<O: Cached>(
 
 /// Whether a pod change can affect its controller.
 ///
-/// Upstream syncs after every change, but the syncs skipped here would do nothing.
+/// Upstream syncs after every change, but the syncs skipped here would do nothing, as `tests/resync` checks.
 pub fn is_relevant_pod_change(old: Option<&Arc<Pod>>, new: Option<&Arc<Pod>>) -> bool {
     let (Some(old), Some(new)) = (old, new) else { return true };
     let ready = |pod: &Pod| {

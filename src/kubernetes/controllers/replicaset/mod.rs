@@ -38,8 +38,7 @@ use crate::wire::api::{ApiCall, ObjectPart};
 use super::config::Config;
 use super::controller_ref_manager::{OwnershipClaims, claim_objects};
 use super::controller_trait::{
-    CallResult, Controller, ControllerView, NextStep, QueueHandle, ReconcilePlan, is_failure,
-    response_object,
+    CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan, is_failure, response_object,
 };
 use super::expectations::Expectations;
 use super::informers::InformerEvent;
@@ -355,26 +354,18 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         Self::update_status(view, sync, true)
     }
 
-    /// Finishes the sync, and retries it if it failed. Otherwise, schedules another sync for the time when
+    /// Finishes the sync, and retries it if it failed. Also schedules another sync for the time when
     /// the next ready pod becomes available.
     fn finish_sync(
         view: &ControllerView<'_>,
         sync: &ReplicaSetSync,
     ) -> ReconcilePlan<ReplicaSetSync> {
-        if sync.failure.is_some() {
-            return ReconcilePlan::retry();
-        }
         let min_ready = sync.rs.spec.min_ready_seconds;
         let waits = |pod: &Arc<Pod>| status::time_until_available(pod, min_ready, view.now);
         // Without `minReadySeconds`, ready pods are available immediately.
         let pods = if min_ready > 0 { sync.pods.as_pod_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        ReconcilePlan {
-            reason: None,
-            calls: Vec::new(),
-            events: Vec::new(),
-            next: NextStep::Done { after },
-        }
+        ReconcilePlan::finish(sync.failure.is_some(), after)
     }
 }
 

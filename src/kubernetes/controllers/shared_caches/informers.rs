@@ -74,6 +74,8 @@ macro_rules! caches {
         pub struct Caches {
             $($field: Informer<$kind>,)*
             others: MetadataCache,
+            /// The minor version of Kubernetes, for behavior that changed without a feature gate.
+            pub(crate) minor_version: u8,
             /// Indexes by label and by selector.
             labels: LabelIndexes,
             /// Volumes available for binding.
@@ -101,6 +103,7 @@ macro_rules! caches {
                 let mut caches = Caches {
                     $($field: new_indexed_informer(),)*
                     others: MetadataCache::new(others),
+                    minor_version: u8::MAX,
                     labels: LabelIndexes::default(),
                     volume_index: VolumeIndex::default(),
                     keys_by_uid: SharedMap::default(),
@@ -365,7 +368,7 @@ impl Caches {
 
     /// Clears all caches, as in a process crash.
     pub fn crash(&mut self) {
-        *self = Caches::new();
+        *self = Caches { minor_version: self.minor_version, ..Caches::new() };
     }
 
     /// Updates the indexes that are kept outside the informers.

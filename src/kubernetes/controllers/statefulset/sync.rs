@@ -23,7 +23,7 @@ use super::super::controller_revisions::{
     RevisionHistory, RevisionOwner, RevisionSearch, RevisionSearchStep,
 };
 use super::super::controller_trait::{
-    CallResult, ControllerView, EventBuilder, NextStep, ReconcilePlan, is_failure,
+    CallResult, ControllerView, EventBuilder, ReconcilePlan, is_failure,
 };
 use super::super::pod_control::{AdoptionProgress, AdoptionState};
 use super::super::replicaset::status::time_until_available;
@@ -368,25 +368,17 @@ impl StatefulSetSync {
         }
     }
 
-    /// Finishes the sync, and retries it if it failed. Otherwise, schedules another sync for the time when
+    /// Finishes the sync, and retries it if it failed. Also schedules another sync for the time when
     /// the next ready pod becomes available.
     fn finish_sync(
         self: Box<Self>,
         view: &ControllerView<'_>,
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
-        if self.failed {
-            return ReconcilePlan::retry().saying(self.events.said);
-        }
         let min_ready = self.set.spec.min_ready_seconds;
         let waits = |pod: &Arc<Pod>| time_until_available(pod, min_ready, view.now);
         let pods = if min_ready > 0 { self.pods.as_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        ReconcilePlan {
-            reason: None,
-            calls: Vec::new(),
-            events: self.events.said,
-            next: NextStep::Done { after },
-        }
+        ReconcilePlan::finish(self.failed, after).saying(self.events.said)
     }
 }
 

@@ -240,14 +240,17 @@ impl<C: Controller> Runner<C> {
                     self.queue.add_after(key.clone(), span, now);
                 }
             }
-            SyncOutcome::Failed
+            SyncOutcome::Failed(_)
                 if C::MAX_RETRIES.is_some_and(|max| self.queue.num_requeues(key) >= max) =>
             {
                 self.queue.forget(key);
             }
-            SyncOutcome::Failed => {
+            SyncOutcome::Failed(within) => {
                 keep_cause(&mut self.causes);
                 self.queue.add_rate_limited(key.clone(), now);
+                if let Some(span) = within {
+                    self.queue.add_after(key.clone(), span, now);
+                }
             }
         }
         self.queue.done(key);
@@ -283,8 +286,8 @@ fn queue_status<K: Ord + Clone + ToString>(queue: &WorkQueue<K>, max: usize) -> 
 enum SyncOutcome {
     /// The sync succeeded. If a delay is given, the key is requeued after it.
     Succeeded(Option<Span>),
-    /// The key must be retried.
-    Failed,
+    /// The key must be retried, at the latest after the given delay.
+    Failed(Option<Span>),
 }
 
 fn sync_outcome<P>(next: &NextStep<P>, results: &[CallResult]) -> SyncOutcome {
@@ -292,7 +295,8 @@ fn sync_outcome<P>(next: &NextStep<P>, results: &[CallResult]) -> SyncOutcome {
         NextStep::Done { after } if !results.iter().any(is_failure) => {
             SyncOutcome::Succeeded(*after)
         }
-        NextStep::Done { .. } | NextStep::Retry | NextStep::Resume(_) => SyncOutcome::Failed,
+        NextStep::Done { .. } | NextStep::Retry | NextStep::Resume(_) => SyncOutcome::Failed(None),
+        NextStep::RetryWithin(span) => SyncOutcome::Failed(Some(*span)),
     }
 }
 
