@@ -30,6 +30,7 @@ mod manual;
 mod one_answer;
 mod output;
 mod packaging;
+mod printed_commands;
 mod processes;
 #[path = "../common/program.rs"]
 mod program;

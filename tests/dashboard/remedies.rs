@@ -3,6 +3,7 @@
 use prova::api::{Kind, ObjectKey};
 use prova::dashboard::app::{App, DisplayOptions, Focus};
 use prova::dashboard::page_model::{Block, Target};
+use prova::dashboard::picture::Headline;
 use prova::dashboard::plain_text_renderer::sentences;
 use prova::dashboard::selectable_lines::LineSelection;
 use prova::dashboard::views::VIEWS;
@@ -104,7 +105,7 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
 }
 
 #[test]
-fn better_fork_is_judged_against_the_original_until_the_user_changes_it() {
+fn remedy_is_judged_against_the_original() {
     let mut app = ask_about_dead_node();
     text_when_idle(&mut app);
     keys(&mut app, "c end esc 1");
@@ -115,12 +116,31 @@ fn better_fork_is_judged_against_the_original_until_the_user_changes_it() {
             show_verdict(&mut app);
         }
         let (text, headline) = (text_when_idle(&mut app), app.screen().headline);
-        assert!(headline.says.starts_with("Better than the original: 315 fewer"), "{text}");
-        assert!(headline.more.contains("branch 2") && headline.more.contains("150"), "{text}");
+        assert!(headline.says.starts_with("Better than the original: 846 requests"), "{text}");
+        assert!(headline.more.contains("150 s instead of 300 s"), "{text}");
         assert!(!text.contains("failed") && !text.contains("does not pass"), "{text}");
     }
     keys(&mut app, "1 g 500s enter : do space crash(node(\"n1\")) enter end");
-    assert!(app.screen().headline.says.contains("failed"), "{}", plain_text(&mut app));
+    let Headline { says, more, .. } = app.screen().headline;
+    assert!(!says.contains("Better") && more.contains("crash"), "{says} {more}");
+}
+
+#[test]
+fn fork_made_by_hand_is_judged_against_the_original_and_diagnosed_only_if_worse() {
+    for (seconds, opening) in [(150, "Better than the original: 846"), (600, "Worse than")] {
+        let mut app = open("node-failure", English::options());
+        keys(&mut app, &format!("g 109s enter c enter enter ctrl-u {seconds} enter esc end"));
+        wait_for_seek(&mut app);
+        assert!(app.screen().headline.says.starts_with(opening), "{}", plain_text(&mut app));
+        show_verdict(&mut app);
+        let text = text_when_idle(&mut app);
+        assert!(text.contains("instead of 1,161") && text.contains("no longer does"), "{text}");
+        assert_eq!(
+            [text.contains("cause: at 60"), text.contains(HELPED)],
+            [seconds == 600; 2],
+            "{text}"
+        );
+    }
 }
 
 #[test]

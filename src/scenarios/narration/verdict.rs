@@ -3,7 +3,9 @@
 //! The enums of a verdict are non-exhaustive, so each `match` needs a wildcard arm. No variant reaches it,
 //! because Clippy rejects a wildcard that covers a known variant.
 
+mod absent_harm;
 mod command_errors;
+mod comparison;
 mod fold_repeats;
 mod past_failures;
 mod unhealthy_objects;
@@ -23,7 +25,9 @@ use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
+pub use absent_harm::{harmful_failures, is_harm_absent};
 pub(super) use command_errors::with_order_hint;
+pub use comparison::{ComparisonText, MIN_SAVED_REQUESTS, RunComparison, is_clear_drop};
 use past_failures::OutcomeText;
 pub(super) use past_failures::describe_past_failure;
 pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};

@@ -85,6 +85,11 @@ impl InputSources {
         self.read.borrow().iter().map(|(name, text)| (name.clone(), String::clone(text))).collect()
     }
 
+    /// Whether an input came from a pipe, so that no later command can read it under this name.
+    pub(super) fn is_piped(&self, name: &str) -> bool {
+        name.starts_with("stdin.") && self.texts.get(name).is_some()
+    }
+
     /// Frees the texts that were read from files; nothing may be loaded or recorded afterwards.
     pub(super) fn clear_cached_texts(&self) {
         self.read.take();

@@ -26,7 +26,10 @@ pub(super) struct PreparedPlan {
 impl PreparedPlan {
     /// The command line that reproduces this run.
     pub(super) fn rerun_command(&self, seed: u64) -> String {
-        rerun_command(&self.names, &self.overrides, seed)
+        let argument =
+            |name: &String| if self.sources.is_piped(name) { "-".to_owned() } else { name.clone() };
+        let names: Vec<String> = self.names.iter().map(argument).collect();
+        rerun_command(&names, &self.overrides, seed)
             + &catalog_option::format_options(&self.sources.catalog)
     }
 }

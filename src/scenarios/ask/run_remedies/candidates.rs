@@ -15,7 +15,7 @@ use crate::ask::survey::{SurveyedWorkload, WorkloadId, WorkloadSurvey, nodes};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::{
-    Condition, Explanation, FindingLevel, Subject, Wait, explain, top_level_owner,
+    Condition, Explanation, FindingLevel, Subject, Wait, explain, flatten, top_level_owner,
 };
 use crate::observe::{CommittedState, FactKind, Observation, loss_reason_name};
 use crate::runner::{Run, Variation};
@@ -56,6 +56,8 @@ pub(super) enum Priority {
 pub(super) struct Candidate {
     pub(super) priority: Priority,
     pub(super) alternatives: Vec<Change>,
+    /// Whether the change acts on what the diagnosis names. Any other change may help only by chance.
+    pub(super) is_diagnosed: bool,
 }
 
 impl Candidate {
@@ -139,24 +141,30 @@ pub(super) fn collect(run: &Run, subject: &Subject, candidates: &mut Vec<Candida
     let model = &observation.model;
     let collector = Collector { run, observation, model, survey, explanation };
     let waits = collector.explanation.waits();
-    let settings = waits.into_iter().filter_map(|wait| setting_candidate(run, wait));
+    let settings = waits.into_iter().filter_map(|wait| setting_candidate(&collector, wait));
     let objects = collector.involved_objects(subject);
     let commands = objects.iter().flat_map(|object| collector.object_candidates(object));
     for candidate in commands.chain(settings) {
-        let mut known = candidates.iter().flat_map(|known| &known.alternatives);
-        let first = candidate.alternatives.first();
-        if first.is_some_and(|first| !known.any(|known| known.has_same_target(first))) {
-            candidates.push(candidate);
+        let Some(first) = candidate.alternatives.first() else { continue };
+        let is_same = |known: &&mut Candidate| {
+            known.alternatives.iter().any(|one| one.has_same_target(first))
+        };
+        match candidates.iter_mut().find(is_same) {
+            Some(known) => known.is_diagnosed |= candidate.is_diagnosed,
+            None => candidates.push(candidate),
         }
     }
 }
 
-fn setting_candidate(run: &Run, wait: &Wait) -> Option<Candidate> {
-    let changes = shorten_wait(run, wait)?;
+fn setting_candidate(collector: &Collector<'_>, wait: &Wait) -> Option<Candidate> {
+    let changes = shorten_wait(collector.run, wait)?;
     let is_timeout = changes.first()?.is_failure_timeout();
+    let findings = flatten(collector.explanation.diagnosis.iter());
     Some(Candidate {
         priority: if is_timeout { Priority::Timeout } else { Priority::OtherSetting },
         alternatives: changes.into_iter().map(Change::Setting).collect(),
+        is_diagnosed: is_timeout
+            && findings.iter().any(|(_, finding)| finding.wait.as_ref() == Some(wait)),
     })
 }
 
@@ -241,13 +249,26 @@ impl Collector<'_> {
         }
         let all = corrections.chain(changes.into_iter().map(|all| (Priority::Workload, all)));
         all.map(|(priority, remedies)| {
+            let is_diagnosed = priority == Priority::Correction
+                || remedies.iter().any(|one| self.is_diagnosed(one));
             let safe =
                 remedies.into_iter().map(|one| replace_if_unsafe(one, &self.survey, self.run));
             let timed =
                 safe.filter(|one| !one.is_advice()).filter_map(|one| self.schedule(one, id));
-            Candidate { priority, alternatives: timed.collect() }
+            Candidate { priority, alternatives: timed.collect(), is_diagnosed }
         })
         .collect()
+    }
+
+    /// Whether a finding names the field that a change of a workload sets.
+    fn is_diagnosed(&self, remedy: &ProposedRemedy) -> bool {
+        let mut fields = self.explanation.findings().into_iter().map(|(_, finding)| finding.field);
+        if let ProposedRemedy::SetField { pointer, .. } = remedy {
+            return fields
+                .any(|field| !field.is_empty() && pointer.contains(&field.replace('.', "/")));
+        }
+        matches!(remedy, ProposedRemedy::PreStop { .. })
+            && fields.any(|field| field == "lifecycle.preStop")
     }
 
     fn has_leaked_memory(&self, workload: &WorkloadId) -> bool {

@@ -4,18 +4,16 @@ use crate::api::Str;
 use crate::ask::survey::WorkloadId;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
+use crate::narration::verdict::{MIN_SAVED_REQUESTS, harmful_failures, is_clear_drop};
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
 use super::divergence::History;
 use super::scope::Scope;
 
-/// The smallest drop in lost requests that counts as an improvement, unless no loss remains. A change shifts
-/// the random latencies, so a smaller drop may be noise.
-const MIN_SAVED_REQUESTS: u64 = 3;
-
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measurement {
     status: Option<VerdictStatus>,
+    has_harmful_failure: bool,
     /// The number of requests that all clients lost.
     pub(super) lost: u64,
     /// The number of lost requests in the scope of the search.
@@ -31,13 +29,6 @@ pub(super) struct Measurement {
     /// The moments at which the run shows its problems, in order.
     pub(super) problem_times: Vec<SimTime>,
     pub(super) history: History,
-}
-
-/// Whether `after` is over 10% below `before`. The drop must be at least [`MIN_SAVED_REQUESTS`], unless no
-/// loss remains.
-const fn is_clear_drop(before: u64, after: u64) -> bool {
-    let saved = before.saturating_sub(after);
-    (saved >= MIN_SAVED_REQUESTS || after == 0) && saved * 10 > before
 }
 
 impl Measurement {
@@ -64,6 +55,7 @@ impl Measurement {
         let (lost, is_whole_run) = (observation.metrics.all_requests().1, *scope == Scope::Run);
         Measurement {
             status: Some(report.verdict.status),
+            has_harmful_failure: harmful_failures(run, &report).next().is_some(),
             lost,
             lost_in_scope: if is_whole_run { lost } else { loss_times.len() as u64 },
             has_failed_object,
@@ -80,7 +72,7 @@ impl Measurement {
     }
 
     pub(super) fn has_failed(&self) -> bool {
-        self.status == Some(VerdictStatus::Failed)
+        self.has_harmful_failure
     }
 
     pub(super) fn has_passed(&self) -> bool {
@@ -89,6 +81,14 @@ impl Measurement {
 
     pub(super) fn needs_remedy(&self) -> bool {
         self.has_failed() || self.lost_in_scope > 0
+    }
+
+    /// Whether the only problem is so few lost requests that any change may save them by chance.
+    pub(super) fn has_only_stray_losses(&self) -> bool {
+        (1..MIN_SAVED_REQUESTS).contains(&self.lost_in_scope)
+            && !self.has_failed_object
+            && self.unhealthy.is_empty()
+            && self.unfinished_drains.is_empty()
     }
 
     /// Whether the scope of a subject has neither a lost request nor a failed object.

@@ -24,7 +24,7 @@ mod similar_names;
 
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::explanation::{Subject, top_level_owner};
-use crate::runner::{Interruption, Replays, Run, Variation};
+use crate::runner::{Interruption, Replays, Run, RunOptions, Variation};
 
 use candidates::{Candidate, Change};
 use measurement::Measurement;
@@ -53,6 +53,8 @@ pub(super) struct RemedySearch {
     /// The candidates, once they are known.
     candidates: Option<Vec<Candidate>>,
     replays: Replays<Reading>,
+    /// The replays with the next seed, once a candidate needs them.
+    second_seed: Option<Replays<Measurement>>,
 }
 
 impl RemedySearch {
@@ -73,12 +75,14 @@ impl RemedySearch {
             baseline: None,
             candidates: None,
             replays: Replays::new(run),
+            second_seed: None,
         }
     }
 
     /// Replays at most `events` events. Returns the result if the search has ended.
     pub(super) fn advance(&mut self, events: u64) -> Option<Remedies> {
         self.replays.allow(events);
+        self.second_seed.iter_mut().for_each(|replays| replays.allow(events));
         let mut found = Remedies { has_subject: self.scope != Scope::Run, ..Remedies::default() };
         match self.search(&mut found) {
             Ok(()) => {}
@@ -154,6 +158,7 @@ impl RemedySearch {
                 let remedy = self.try_changes(std::slice::from_ref(change), &baseline)?;
                 if let Some(remedy) = remedy
                     && best.as_ref().is_none_or(|(best, _)| remedy.rank() < best.rank())
+                    && (candidate.is_diagnosed || self.helps_with_second_seed(&remedy)?)
                 {
                     best = Some((remedy, change));
                 }
@@ -181,6 +186,25 @@ impl RemedySearch {
                 .extend(remedy.filter(|remedy| best.is_none_or(|best| remedy.rank() < best)));
         }
         Ok(())
+    }
+
+    fn helps_with_second_seed(&mut self, remedy: &Remedy) -> Result<bool, Interruption> {
+        let (original, scope) = (self.replays.original(), &self.scope);
+        let Some(replays) = &mut self.second_seed else {
+            let seed = Some(original.sim().seed().wrapping_add(1));
+            let options = RunOptions { seed, ..RunOptions::default() };
+            let Ok(mut run) = Run::new(original.plan().clone(), options) else { return Ok(false) };
+            original.actions().iter().for_each(|(at, action)| run.act_at(at, action.clone()));
+            self.second_seed = Some(Replays::new(&run));
+            // The next call of `advance` gives these replays their events.
+            return Err(Interruption::Paused);
+        };
+        let examine =
+            |run: &Run, _: SimTime, result: &mut Measurement| *result = Measurement::of(run, scope);
+        let end = [original.plan().until];
+        let before = replays.result(&Variation::default(), &end, &examine)?;
+        Ok(!before.has_only_stray_losses()
+            && replays.result(&remedy.variation(), &end, &examine)?.is_better_than(&before))
     }
 
     /// Replays some changes, and returns them as a remedy if they help.

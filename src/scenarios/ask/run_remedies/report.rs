@@ -99,6 +99,14 @@ impl Remedy {
         Some((start_time(&self.changes)?, commands.collect()))
     }
 
+    /// The commands as entries of a scenario's `steps`.
+    pub fn scenario_steps(&self) -> Vec<String> {
+        let steps = self.variation().added.into_iter();
+        steps
+            .map(|(at, step)| format!("(at: \"{}\", do: {})", at.since(SimTime::ZERO), step.words))
+            .collect()
+    }
+
     /// The lines that apply the remedy: its `--set` flag, or each command with the time to run it.
     pub fn command_lines(&self, lang: Lang) -> Vec<String> {
         if let Some(assignment) = self.assignment() {

@@ -4,9 +4,10 @@ use crate::api::{Kind, ObjectKey};
 use crate::expectations;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactKind;
-use crate::runner::{ExpectationOutcome, PastFailure, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, PastFailure, Run, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::Lang;
+use crate::verdict::harmful_failures;
 use crate::wire::Note;
 
 use super::{Explanation, Subject, explain};
@@ -19,9 +20,7 @@ pub(super) const MAX_SUBJECTS: usize = 3;
 /// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
 /// the manifests specify.
 pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
-    let reasons = report.verdict.reasons.iter();
-    let failed = reasons.filter(|reason| reason.status == VerdictStatus::Failed);
-    let failures: Vec<(SimTime, Subject)> = failed
+    let failures: Vec<(SimTime, Subject)> = harmful_failures(run, report)
         .filter_map(|reason| failed_subject(run, report, &reason.cause))
         .take(MAX_SUBJECTS)
         .collect();

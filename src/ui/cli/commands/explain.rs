@@ -23,12 +23,14 @@ use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_json::{with_explanation, with_past};
 use crate::cli::commands::explain_network::NetworkQuery;
-use crate::cli::commands::explain_replays::with_replays;
+use crate::cli::commands::explain_replays::{print_remedies, with_replays};
 use crate::cli::commands::explain_who_can::PermissionQuery;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_path;
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
+use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::reports::print_verdict::print_undiagnosed_verdict;
 use crate::cli::run_playback_loop::advance_run;
 use crate::cli::run_setup::{load_inputs, start_run};
 use crate::cli::{number_format, object_state, shared_options};
@@ -137,7 +139,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     }
     match prefix {
         Some(prefix) => explain_etcd_keys::print_key_or_prefix(&run, &prefix, args.json, screen),
-        None => explain_subject(&run, recorder, args, screen),
+        None => explain_subject(&prepared, &run, recorder, args, screen),
     }
 }
 
@@ -178,6 +180,7 @@ fn parse_time(text: &str, lang: Lang) -> Result<SimTime, String> {
 }
 
 fn explain_subject(
+    prepared: &PreparedPlan,
     run: &Run,
     recorder: Option<ProblemRecorder<'_>>,
     args: &ExplainArgs,
@@ -231,6 +234,8 @@ fn explain_subject(
         let others: Vec<String> = subjects.iter().skip(1).take(5).map(name_of).collect();
         screen.print_info(&ExplainText::Others.fill(lang, &[("names", others.join(", "))]));
     }
+    answer.is_changed =
+        run.is_over() && !screen.hides_answers && print_undiagnosed_verdict(prepared, run, screen);
     let title = ExplainText::State.fill(
         lang,
         &[("object", name_of(subject)), ("at", number_format::format_timestamp(lang, run.now()))],
@@ -240,6 +245,7 @@ fn explain_subject(
         screen.write_line(&format!("  {}", ExplainText::Gone.text(lang)));
     }
     answer.print(run, &state, screen);
+    print_remedies(answer.replayed.as_ref(), prepared, screen);
     CliExit::Success
 }
 

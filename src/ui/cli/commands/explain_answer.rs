@@ -16,7 +16,6 @@ use crate::ui_texts::earlier_problems::EarlierText;
 use crate::ui_texts::verdict::ExplainText;
 use crate::ui_texts::{Key as _, Lang};
 
-use crate::cli::commands::explain_replays::print_remedies;
 use crate::cli::explanation_text::{print_causes, print_chain, print_findings};
 use crate::cli::explanation_text::{print_findings_with_causes, print_problem};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
@@ -40,6 +39,8 @@ pub(super) struct Answer<'s> {
     pub(super) explanation: Explanation,
     pub(super) past: Past,
     pub(super) replayed: Option<InvestigationResult>,
+    /// Whether a changed setting has been named as the cause of the verdict.
+    pub(super) is_changed: bool,
     /// Whether a line has said that the replays would exceed their limit, which is said only once.
     has_named_limit: Cell<bool>,
 }
@@ -66,11 +67,9 @@ impl<'s> Answer<'s> {
         past: Past,
         options: AnswerOptions,
     ) -> Self {
-        let is_uneventful =
-            explanation.is_well() && past.problems.iter().all(|one| one.client.is_none());
         let is_autoscaler = matches!(subject, Subject::Object(Kind::HorizontalPodAutoscaler, _));
         let tells_scaling = if *subject == Subject::Cluster {
-            is_uneventful
+            explanation.is_well()
         } else {
             !options.has_time || is_autoscaler && explanation.is_well()
         };
@@ -83,6 +82,7 @@ impl<'s> Answer<'s> {
             explanation,
             past,
             replayed: None,
+            is_changed: false,
             has_named_limit: Cell::new(false),
         }
     }
@@ -145,7 +145,9 @@ impl<'s> Answer<'s> {
             let is_over_limit =
                 problems.iter().any(|one| result.causes.status_of(one) == "over-limit");
             let is_repeated = is_over_limit && self.has_named_limit.replace(true);
-            result.causes.lines(if is_repeated { &[] } else { problems }, false, run, lang)
+            let mut problems = if is_repeated { Vec::new() } else { problems.to_vec() };
+            problems.retain(|one| !self.is_changed || result.causes.status_of(one) == "replayed");
+            result.causes.lines(&problems, false, run, lang)
         });
         lines.unwrap_or_default()
     }
@@ -159,7 +161,7 @@ impl<'s> Answer<'s> {
         problems.filter(is_present).cloned().collect()
     }
 
-    pub(super) fn print(mut self, run: &Run, state: &[(&str, String)], screen: &mut CliScreen) {
+    pub(super) fn print(&mut self, run: &Run, state: &[(&str, String)], screen: &mut CliScreen) {
         let continues_remark = self.shorten(run, screen.options.verbose);
         self.print_status(run, state, screen);
         let mut unprinted = self.present_problems();
@@ -191,7 +193,6 @@ impl<'s> Answer<'s> {
         }
         self.print_failure(run, &unprinted, screen);
         self.print_history(run, continues_remark, screen);
-        print_remedies(self.replayed.as_ref(), screen);
     }
 
     /// Removes what the blocks of the history say better. Returns whether the only block continues the remark
@@ -282,6 +283,10 @@ impl<'s> Answer<'s> {
                 |one: &&EarlierProblem| self.cause_lines(one.problem.as_slice(), run, lang);
             let repeated: Vec<String> = blocks.iter().flat_map(block_causes).collect();
             causes.retain(|line| !repeated.contains(line));
+        }
+        // The comparison with the unchanged run has already listed the expectation.
+        if self.is_changed && shown.diagnosis.len() == 1 && shown.chain.is_empty() {
+            return;
         }
         let at = number_format::compact_timestamp(lang, worst.at);
         print_heading(&EarlierText::Failure.fill(lang, &[("at", at)]), screen);

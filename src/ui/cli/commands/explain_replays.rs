@@ -4,25 +4,57 @@ use serde_json::{Value, json};
 
 use crate::ask::{InvestigationResult, Remedy};
 use crate::runner::Run;
-use crate::ui_texts::Lang;
+use crate::scenario::load::classify_manifest_name;
+use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
+use crate::cli::prepared_run::{PreparedPlan, format_command_line};
+use crate::cli::reports::next_commands::built_in_name;
 use crate::cli::reports::run_summary::causes_json;
 
+crate::ui_texts::texts! {
+    enum TrialText {
+        Step { tr: "senaryo adımı: {step},", en: "as a step: {step}," },
+        InCopy { tr: "Denemek için senaryoyu kopyalayın, adımı steps listesine ekleyin ve kopyayı çalıştırın:", en: "To try a step, copy the scenario, add the step to its list of steps, and run the copy:" },
+        InScenario { tr: "Denemek için adımı senaryonun steps listesine ekleyin ve senaryoyu yeniden çalıştırın.", en: "To try a step, add it to the scenario's list of steps, and run the scenario again." },
+        InManifest { tr: "Denemek için komutun yaptığı değişikliği manifeste yazın ve yeniden çalıştırın.", en: "To try a command, make its change in the manifest, and run that again." },
+    }
+}
+
 /// Prints the remedies. A command is not wrapped, so that it can be copied.
-pub(super) fn print_remedies(result: Option<&InvestigationResult>, screen: &mut CliScreen) {
+pub(super) fn print_remedies(
+    result: Option<&InvestigationResult>,
+    prepared: &PreparedPlan,
+    screen: &mut CliScreen,
+) {
     let (lang, Some(result)) = (screen.lang, result) else { return };
     let Some(heading) = result.remedies.heading(lang) else { return };
     screen.write_line(&screen.styled(heading, CliTextStyle::Bold));
+    let is_scenario = prepared.names.iter().any(|name| classify_manifest_name(name) == Some(false));
     for remedy in &result.remedies.remedies {
         screen.write_wrapped("  ", &remedy.text(lang), CliTextStyle::Plain, 4);
-        for command in remedy.command_lines(lang) {
+        let steps = remedy.scenario_steps().into_iter().filter(|_| is_scenario);
+        let steps = steps.map(|step| TrialText::Step.fill(lang, &[("step", step)]));
+        for command in remedy.command_lines(lang).into_iter().chain(steps) {
             screen.write_line(&format!("    {}", screen.styled(&command, CliTextStyle::Dim)));
         }
     }
     if let Some(remark) = result.remedies.remark(lang) {
         screen.write_wrapped("  ", &remark, CliTextStyle::Plain, 2);
     }
+    if result.remedies.remedies.iter().all(|remedy| remedy.commands().is_none()) {
+        return;
+    }
+    let Some(name) = built_in_name(prepared) else {
+        let hint = if is_scenario { TrialText::InScenario } else { TrialText::InManifest };
+        return screen.write_wrapped("  ", hint.text(lang), CliTextStyle::Plain, 2);
+    };
+    let copy = format!("{}-2.ron", name.replace('/', "-"));
+    let seed = prepared.overrides.seed.map(|seed| format!("--seed {seed}")).unwrap_or_default();
+    screen.write_wrapped("  ", TrialText::InCopy.text(lang), CliTextStyle::Plain, 2);
+    screen.write_line(&format!("    prova new {copy} --from {name}"));
+    let command = format_command_line("run", &[copy], &prepared.overrides, &seed);
+    screen.write_line(&format!("    {command}"));
 }
 
 fn remedy_json(remedy: &Remedy) -> Value {

@@ -115,8 +115,10 @@ fn run_and_report(
     if !screen.options.plain && !screen.options.verbose {
         screen.limit_width(MAX_COLUMNS);
     }
-    // Free the source texts: only a recording's header needs them, and a dump is large.
-    prepared.sources.clear_cached_texts();
+    // A dump is large, so free the source texts unless the unchanged scenario may have to be loaded.
+    if prepared.overrides.settings.is_empty() {
+        prepared.sources.clear_cached_texts();
+    }
     let started = Instant::now();
     let highlight = run_with_readers(prepared, &mut run, args, &mut writers, screen);
     if run.needs_pruned_facts() {

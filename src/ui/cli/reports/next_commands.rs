@@ -44,9 +44,10 @@ pub(super) fn print_next_commands(
     };
     // Suggest `explain` only for a built-in scenario or a single regular file. It accepts only one input and
     // cannot reread a pipe.
+    let is_piped = names.iter().any(|name| prepared.sources.is_piped(name));
     let can_explain =
         built_in.is_some() || matches!(&names[..], [name] if std::path::Path::new(name).is_file());
-    if let Some(options) = question.filter(|_| can_explain) {
+    if let Some(options) = question.filter(|_| can_explain && !is_piped) {
         let remark = if screen.options.verbose { "" } else { StoryEnding::EveryEvent.text(lang) };
         print_command(
             screen,
@@ -56,6 +57,9 @@ pub(super) fn print_next_commands(
         );
     }
     let digest = format!("{} {}", VerdictText::Digest.text(lang), report.digest);
+    if is_piped {
+        return screen.write_line(&screen.styled(&format!("  {digest}"), CliTextStyle::Dim));
+    }
     print_command(screen, StoryEnding::SameRun.text(lang), &command("run", &seed), &digest);
     if let Some(name) = built_in {
         let (label, option) = find_chapter(name, lang)
@@ -85,7 +89,7 @@ fn print_command(screen: &mut CliScreen, label: &str, command: &str, remark: &st
 }
 
 /// The short name of the scenario, if it is built in.
-fn built_in_name(prepared: &PreparedPlan) -> Option<&str> {
+pub(crate) fn built_in_name(prepared: &PreparedPlan) -> Option<&str> {
     let [path] = &prepared.names[..] else { return None };
     let name = path.strip_prefix("scenarios/")?.strip_suffix(".ron")?;
     (built_in_path(name).as_ref() == Some(path) && !std::path::Path::new(name).exists())

@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Explanation, Problem, explain_failure, find_causes};
 use crate::narration::story::{Highlight, list_names, translate_status};
-use crate::narration::verdict as words;
+use crate::narration::verdict::{self as words, ComparisonText};
 use crate::observe::is_system_pod;
 use crate::runner::{
     Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
@@ -23,6 +23,7 @@ use crate::cli::explanation_text::{print_causes, print_findings};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::reports::changed_run::compare_with_unchanged;
 use crate::cli::reports::final_state::{self, print_row};
 use crate::cli::reports::next_commands::print_next_commands;
 use crate::cli::reports::untested::FindingLocator;
@@ -96,13 +97,21 @@ pub(crate) fn print_report(
     highlight: Option<Highlight>,
     screen: &mut CliScreen,
 ) {
-    print_headline(run, report, screen);
-    let explanation = explain_failure(run, report, screen.lang).filter(|_| !screen.hides_answers);
-    if !screen.hides_answers {
-        print_diagnosis(run, report, explanation.as_ref(), screen);
+    if !screen.options.quiet {
+        screen.write_line("");
     }
-    print_expectations(run, report, screen);
-    print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
+    let explanation = explain_failure(run, report, screen.lang).filter(|_| !screen.hides_answers);
+    if !print_change(prepared, run, screen) {
+        print_headline(run, report, screen);
+        if !screen.hides_answers && print_diagnosis(run, explanation.as_ref(), false, screen) {
+            let heading = StoryEnding::NotMet.text(screen.lang);
+            screen.write_line(&screen.styled(heading, CliTextStyle::Bold));
+        }
+        print_expectations(run, report, screen);
+        print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
+    } else if explanation.is_some() {
+        print_diagnosis(run, explanation.as_ref(), true, screen);
+    }
     if screen.options.quiet {
         print_assumptions(run, report, screen);
         print_row(screen, VerdictText::Digest.text(screen.lang), &report.digest.to_string());
@@ -123,6 +132,43 @@ pub(crate) fn print_report(
     }
 }
 
+/// If the run passes only without its `--set` and `--bug` options, prints their effect and what no longer
+/// holds. Returns whether it did.
+fn print_change(prepared: &PreparedPlan, run: &Run, screen: &mut CliScreen) -> bool {
+    let Some((change, comparison)) = compare_with_unchanged(prepared, run, screen) else {
+        return false;
+    };
+    let (lang, report) = (screen.lang, &run.report());
+    let args = [("change", change), ("effect", comparison.effect(lang))];
+    let style =
+        if comparison.has_harmful_failure() { CliTextStyle::Bad } else { CliTextStyle::Bold };
+    screen.write_wrapped("", &ComparisonText::Verdict.fill(lang, &args), style, 0);
+    let headline = words::headline(run, report, lang);
+    let counts = headline.split_once(": ").map_or("", |(_, counts)| counts);
+    let text = format!("{counts}. {}", ComparisonText::NoLonger.text(lang));
+    screen.write_wrapped("  ", &text, CliTextStyle::Plain, 2);
+    print_expectations(run, report, screen);
+    print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
+    print_causes(&[ComparisonText::Cause.fill(lang, &args)], screen);
+    true
+}
+
+/// Prints the verdict of an ended run if no diagnosis accounts for it, because a changed setting or an absent
+/// harm decides it. Returns whether a setting does.
+pub(crate) fn print_undiagnosed_verdict(
+    prepared: &PreparedPlan,
+    run: &Run,
+    screen: &mut CliScreen,
+) -> bool {
+    let (is_changed, report) = (print_change(prepared, run, screen), &run.report());
+    let is_harmless = words::harmful_failures(run, report).next().is_none();
+    if !is_changed && is_harmless && report.verdict.status == VerdictStatus::Failed {
+        print_headline(run, report, screen);
+        print_expectations(run, report, screen);
+    }
+    is_changed
+}
+
 fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     let lang = screen.lang;
     let paint = if report.verdict.status == VerdictStatus::Failed {
@@ -134,7 +180,6 @@ fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     };
     let mut text = words::headline(run, report, lang);
     if !screen.options.quiet {
-        screen.write_line("");
         let pods = run.seen().into_iter().flat_map(|seen| seen.model.of::<Pod>());
         let pods = pods.filter(|pod| !is_system_pod(pod) && !pod.is_terminal());
         let count = |(all, ready), pod: &Pod| (all + 1, ready + usize::from(pod.is_ready()));
@@ -147,13 +192,14 @@ fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     screen.write_wrapped("", &text, paint, 0);
 }
 
-/// Prints the diagnosis of a failed run, and the steps that replays show to be its cause.
+/// Prints the diagnosis of a failed run, and the steps that replays show to be its cause. Returns whether
+/// there was any. If a changed setting is the cause, only the steps that are needed as well are reported.
 fn print_diagnosis(
     run: &Run,
-    report: &RunReport,
     explanation: Option<&Explanation>,
+    is_changed: bool,
     screen: &mut CliScreen,
-) {
+) -> bool {
     let lang = screen.lang;
     if let Some(explanation) = explanation {
         let at = number_format::compact_timestamp(lang, explanation.at);
@@ -161,14 +207,14 @@ fn print_diagnosis(
         screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
         print_findings(explanation, screen);
     }
-    let problems = Problem::of_verdict(run, report);
+    let mut problems = Problem::of_verdict(run, &run.report());
     let progress = ProgressIndicator::start(MinorCommandText::Replaying, screen);
-    let causes = find_causes(run, problems.clone()).lines(&problems, false, run, lang);
+    let causes = find_causes(run, problems.clone());
     drop(progress);
+    problems.retain(|problem| !is_changed || causes.status_of(problem) == "replayed");
+    let causes = causes.lines(&problems, false, run, lang);
     print_causes(&causes, screen);
-    if explanation.is_some() || !causes.is_empty() {
-        screen.write_line(&screen.styled(StoryEnding::NotMet.text(lang), CliTextStyle::Bold));
-    }
+    explanation.is_some() || !causes.is_empty()
 }
 
 /// Limits the number of lines printed for each status.
@@ -235,6 +281,10 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         print_status_line(status, &title, screen);
         if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
             print_violation(&expectation.value, violation, screen);
+            if words::is_harm_absent(number, run, report) {
+                let text = ComparisonText::HarmAbsent.text(lang);
+                screen.write_wrapped("      ", text, CliTextStyle::Plain, 6);
+            }
         }
     }
     limiter.print_omitted_counts(screen);

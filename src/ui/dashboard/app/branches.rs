@@ -1,10 +1,12 @@
 //! Forks a run into branches and compares them.
 
+use crate::ask::Remedy;
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::{RemedyOutcome, branch_comparison_page, remedy_index};
+use crate::dashboard::views::{branch_comparison_page, describe_differences, remedy_index};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
-use crate::runner::{ForkChange, MarkKind, Timeline, Variation};
+use crate::narration::verdict::RunComparison;
+use crate::runner::{ForkChange, MarkKind, Timeline};
 use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::insert_source_entry::{append_list_entries, with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
@@ -51,13 +53,9 @@ fn apply_change_to_source(text: Option<&str>, change: &ForkChange) -> Option<Str
 }
 
 /// Writes a remedy's setting and added steps into the scenario source.
-fn apply_remedy_to_source(text: &str, variation: &Variation) -> Option<String> {
-    let steps = variation
-        .added
-        .iter()
-        .map(|(at, step)| format!("(at: \"{}\", do: {})", at.since(SimTime::ZERO), step.words));
-    let text = append_list_entries(text, "steps", steps)?;
-    match &variation.setting {
+fn apply_remedy_to_source(text: &str, remedy: &Remedy) -> Option<String> {
+    let text = append_list_entries(text, "steps", remedy.scenario_steps())?;
+    match &remedy.variation().setting {
         Some((name, value)) => with_setting(&text, name, value),
         None => Some(text),
     }
@@ -209,13 +207,12 @@ impl UiState {
         let Some(remedy) = remedy else { return Ok(None) };
         let (original, variation) = (session.current, remedy.variation());
         let text = session.branches[original].text.as_deref();
-        let text = text.and_then(|text| apply_remedy_to_source(text, &variation));
+        let text = text.and_then(|text| apply_remedy_to_source(text, remedy));
         let timeline = session.timeline().vary(&variation).map_err(|error| error.to_string())?;
-        let outcome = replayed.outcome(remedy);
-        let (measured, at) = ((outcome, timeline.actions().len()), remedy.diverges_at);
+        let at = remedy.diverges_at;
         self.add_branch(remedy.change(self.display.lang), text, timeline, Some(at));
         if let Some(session) = &mut self.session {
-            session.branches[session.current].remedy = Some(measured);
+            session.branches[session.current].remedy = Some(original);
         }
         Ok(Some(original))
     }
@@ -383,10 +380,27 @@ impl UiState {
 }
 
 impl OpenScenario {
-    /// How this branch compares with the original, if it is a remedy's fork that the user has not changed.
-    pub(super) fn remedy_outcome(&self) -> Option<RemedyOutcome> {
-        let (outcome, action_count) = self.branches[self.current].remedy?;
-        (action_count == self.timeline().actions().len()).then_some(outcome)
+    /// The branch that this fork is judged against, once the fork has ended.
+    fn base_branch(&self) -> Option<usize> {
+        let Branch { remedy, origin, timeline, .. } = &self.branches[self.current];
+        let base = remedy.unwrap_or(0);
+        let is_hidden = self.hides_answers() || self.has_open_questions;
+        let is_judged = origin.is_none() && timeline.run().is_over() && !is_hidden;
+        let has_same_end = self.branches.get(base)?.timeline.end() == timeline.end();
+        (is_judged && has_same_end && base != self.current && !self.is_large_cluster())
+            .then_some(base)
+    }
+
+    /// What this fork changes and what that does, if it is better than its base or no longer passes.
+    pub(super) fn compare_with_base(&self, lang: Lang) -> Option<(String, RunComparison)> {
+        let (base, run) =
+            (self.branches[self.base_branch()?].timeline.known(), self.timeline().run());
+        let comparison = RunComparison::between(base, run)?;
+        // Only a remedy adds steps to the plan, and the fork's name describes them.
+        let is_remedy = run.plan().steps.len() > base.plan().steps.len()
+            && run.actions().len() == base.actions().len();
+        let name = is_remedy.then(|| self.branches[self.current].name.clone());
+        Some((name.unwrap_or_else(|| describe_differences(base, run, lang)), comparison))
     }
 
     /// The branch whose outcome is being compared. `None` for a large cluster, which is not simulated ahead
@@ -407,7 +421,7 @@ impl OpenScenario {
 
     /// The branch that must still run to its end before the outcomes can be compared.
     pub(super) fn unexplored_branch(&self) -> Option<usize> {
-        let both = [self.current, self.outcome_comparison_branch()?];
+        let both = [self.current, self.outcome_comparison_branch().or_else(|| self.base_branch())?];
         both.into_iter().find(|index| {
             self.branches.get(*index).is_some_and(|branch| !branch.timeline.is_explored())
         })

@@ -12,7 +12,7 @@ use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::dashboard::views::{RemedyOutcome, VIEWS};
+use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{RunOptions, Timeline};
@@ -57,8 +57,8 @@ pub(super) struct Branch {
     /// The case and seed, if this is the scenario's original run or a graded run. A user action on such a run
     /// creates a new branch.
     pub(super) origin: Option<(Option<String>, u64)>,
-    /// For a remedy's fork, its measured outcome and the number of user actions with which it was measured.
-    pub(super) remedy: Option<(RemedyOutcome, usize)>,
+    /// For a remedy's fork, the branch that it improves. Any other fork is judged against the first branch.
+    pub(super) remedy: Option<usize>,
 }
 
 /// The baseline that the main panel compares the current state with.
@@ -284,7 +284,8 @@ impl OpenScenario {
                 branch.timeline.take_bookmarks_of(&other.timeline);
             }
         }
-        self.branches.extend(old.branches.into_iter().filter(|branch| branch.origin.is_none()));
+        let forks = old.branches.into_iter().filter(|branch| branch.origin.is_none());
+        self.branches.extend(forks.map(|fork| Branch { remedy: None, ..fork }));
         self.go_to_time(now);
     }
 

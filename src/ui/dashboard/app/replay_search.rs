@@ -197,9 +197,7 @@ impl OpenScenario {
 
     /// The results of the search, whatever its subject.
     pub(super) fn current_replays(&self) -> Replayed<'_> {
-        let replayed = self.current_search().map(ReplaySearch::replayed).unwrap_or_default();
-        let is_failure_expected = self.remedy_outcome().is_some_and(|outcome| !outcome.still_fails);
-        Replayed { is_failure_expected, ..replayed }
+        self.current_search().map(ReplaySearch::replayed).unwrap_or_default()
     }
 
     /// The search's subject, and whether it is running, has phases and has a result. `None` if none applies.
@@ -225,9 +223,11 @@ impl App {
             None
         } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
         {
-            // A fork that is better than a passing run has no failure to investigate.
-            let has_verdict = session.remedy_outcome().is_none_or(|outcome| outcome.still_fails);
-            has_verdict.then_some(Subject::Cluster)
+            // If a fork fails without doing harm, its change is the only cause.
+            let comparison = session.compare_with_base(self.ui.display.lang);
+            comparison
+                .is_none_or(|(_, result)| result.has_harmful_failure())
+                .then_some(Subject::Cluster)
         } else {
             let target = is_visible(Focus::Why).then(|| self.causes_panel_target(session));
             let cx = self.ui.view_context(session, Focus::Why);

@@ -71,13 +71,14 @@ mod zone_summary;
 use details::{object_detail, process_detail};
 
 pub use branch_outcomes::branch_comparison_page;
+pub(crate) use branch_outcomes::describe_differences;
 pub use card::whole_chain;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
 #[doc(hidden)]
 pub use map::pod_interior;
 pub(crate) use metrics::is_autoscaling_scenario;
-pub use replayed::{RemedyOutcome, Replayed, remedy_index};
+pub use replayed::{Replayed, remedy_gain, remedy_index};
 pub(crate) use verdict::fork_verdict_page;
 pub use why::{
     causes_page, latest_events_page, recent_activity_page, replayed_explanation_blocks,

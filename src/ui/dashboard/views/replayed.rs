@@ -25,52 +25,22 @@ pub struct Replayed<'a> {
     pub fork_key: Option<&'a str>,
     /// The key that opens the whole causal chain, if there is such a key.
     pub why_key: Option<&'a str>,
-    /// Whether the run is the better fork of a run that passes. Its expectations then describe the original.
-    pub is_failure_expected: bool,
 }
 
-/// How a remedy's fork compares with the original run.
-#[derive(Clone, Copy, Debug)]
+/// What a remedy gains, as a clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
 #[doc(hidden)]
-pub struct RemedyOutcome {
-    lost: u64,
-    lost_before: u64,
-    passes: bool,
-    /// Whether the original run fails, and the fork does not pass either.
-    pub(crate) still_fails: bool,
-}
-
-impl RemedyOutcome {
-    /// What the fork gains, as in "315 fewer requests lost". `fewer_lost` is the text for the saved requests.
-    fn gain(self, fewer_lost: CauseViewText, lang: Lang) -> String {
-        let saved = self.lost_before.saturating_sub(self.lost);
-        let args = [("count", saved), ("after", self.lost), ("before", self.lost_before)];
-        let args = args.map(|(name, count)| (name, format_count(lang, count)));
-        let parts = [
-            (self.passes, CauseViewText::Passes),
-            (saved > 0, fewer_lost),
-            (saved == 0 && !self.passes, CauseViewText::Repairs),
-        ];
-        let parts = parts.into_iter().filter(|(applies, _)| *applies);
-        parts.map(|(_, key)| key.fill(lang, &args)).collect::<Vec<_>>().join("; ")
-    }
-
-    /// A clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
-    pub fn text(self, lang: Lang) -> String {
-        let gain = self.gain(CauseViewText::FewerLostOfAll, lang);
-        if self.still_fails {
-            format!("{gain}; {}", CauseViewText::StillFails.text(lang))
-        } else {
-            gain
-        }
-    }
-
-    /// A sentence that is short enough for a headline.
-    pub(crate) fn sentence(self, lang: Lang) -> String {
-        let key =
-            if self.still_fails { CauseViewText::BetterButFails } else { CauseViewText::Better };
-        key.fill(lang, &[("outcome", self.gain(CauseViewText::FewerLost, lang))])
-    }
+pub fn remedy_gain(remedy: &Remedy, lang: Lang) -> String {
+    let saved = remedy.lost_before.saturating_sub(remedy.lost);
+    let args = [("count", saved), ("after", remedy.lost), ("before", remedy.lost_before)];
+    let args = args.map(|(name, count)| (name, format_count(lang, count)));
+    let parts = [
+        (remedy.passes, CauseViewText::Passes),
+        (saved > 0, CauseViewText::FewerLostOfAll),
+        (saved == 0 && !remedy.passes, CauseViewText::Repairs),
+        (remedy.still_fails, CauseViewText::StillFails),
+    ];
+    let parts = parts.into_iter().filter(|(applies, _)| *applies);
+    parts.map(|(_, key)| key.fill(lang, &args)).collect::<Vec<_>>().join("; ")
 }
 
 /// If `target` refers to a remedy, returns its index in the list of remedies.
@@ -91,16 +61,6 @@ fn cause_lines(result: &InvestigationResult, cx: &ViewContext<'_>) -> Vec<String
 }
 
 impl Replayed<'_> {
-    /// Judges one of the remedies that were found.
-    pub fn outcome(self, remedy: &Remedy) -> RemedyOutcome {
-        RemedyOutcome {
-            lost: remedy.lost,
-            lost_before: remedy.lost_before,
-            passes: remedy.passes,
-            still_fails: remedy.still_fails && !self.is_failure_expected,
-        }
-    }
-
     /// Replaces the diagnosis' first reason, which replays may have ruled out, with the confirmed cause.
     pub(crate) fn correct_headline(self, headline: Headline, cx: &ViewContext<'_>) -> Headline {
         let is_decided = |result: &&InvestigationResult| {
@@ -135,7 +95,7 @@ impl Replayed<'_> {
         for (index, remedy) in result.remedies.remedies.iter().enumerate() {
             let target = Some(Target::Named(format!("{REMEDY_PREFIX}{index}")));
             let change = super::capitalize_sentence(&remedy.change(lang), lang);
-            let text = format!("{change}: {}", self.outcome(remedy).text(lang));
+            let text = format!("{change}: {}", remedy_gain(remedy, lang));
             lines.push(ChainLink { target, ..line(0, Role::Plain, text) });
             let commands = remedy.command_lines(lang).into_iter();
             lines.extend(commands.map(|command| line(1, Role::Faint, command)));

@@ -5,6 +5,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Explanation, explain_failure};
+use crate::narration::verdict::{ComparisonText, RunComparison};
 use crate::narration::{expectations, verdict};
 use crate::runner::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::ui_texts::Key as _;
@@ -12,7 +13,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline as Situa
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::dashboard::views::verdict::{self as words, VerdictViewText};
 
-use super::{RemedyOutcome, Replayed, View};
+use super::{Replayed, View};
 
 pub(super) const VIEW: View =
     View::new("verdict", None, (words::NAME, words::HINT), build_verdict_page)
@@ -45,7 +46,7 @@ fn status_role(status: VerdictStatus) -> Role {
 }
 
 /// The expectations and other reasons of a verdict, the worst first, and then its remarks and assumptions.
-fn check_lines(cx: &ViewContext<'_>, report: &RunReport) -> Vec<Text> {
+fn check_lines(cx: &ViewContext<'_>, report: &RunReport, lists_passed: bool) -> Vec<Text> {
     let (run, lang) = (cx.run, cx.lang);
     let line =
         |(status, text): (VerdictStatus, String)| Text::state(status_role(status), text, cx.ascii);
@@ -63,6 +64,7 @@ fn check_lines(cx: &ViewContext<'_>, report: &RunReport) -> Vec<Text> {
         run.plan().expect.iter().map(|check| &check.value).enumerate().map(expectation);
     let mut lines: Vec<_> =
         expectations.chain(verdict::reason_lines(run, report, lang, false)).collect();
+    lines.retain(|(status, _)| lists_passed || *status != VerdictStatus::Passed);
     lines.stable_sort_by_key(|(status, _)| std::cmp::Reverse(*status));
     let remarks = report
         .verdict
@@ -86,13 +88,8 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     };
     let status = report.verdict.status;
     let headline = Text::new(status_role(status), verdict::headline(run, &report, lang));
-    let prose = check_lines(cx, &report);
-    let failure = explain_failure(run, &report, lang).filter(|_| !cx.hides_answers);
-    let diagnosis = failure.map(|failure| {
-        let diagnosis = Explanation { chain: Vec::new(), ..failure };
-        super::why::explanation_blocks(cx, &diagnosis, Replayed::default())
-    });
-    let blocks = match diagnosis {
+    let prose = check_lines(cx, &report, true);
+    let blocks = match diagnosis_blocks(cx, &report) {
         Some(diagnosis) => {
             [vec![Block::Prose(vec![headline])], diagnosis, vec![Block::Prose(prose)]].concat()
         }
@@ -102,18 +99,29 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     Page { title, blocks }
 }
 
-/// The verdict of a remedy's fork that no longer meets the expectations of a passing run, which expected the
-/// outage. `None` for any other run.
-pub(crate) fn fork_verdict_page(cx: &ViewContext<'_>, outcome: RemedyOutcome) -> Option<Page> {
-    let (lang, report) = (cx.lang, final_report(cx).filter(|_| !outcome.still_fails)?);
-    (report.verdict.status == VerdictStatus::Failed).then_some(())?;
-    let opening = [
-        Text::new(Role::Good, outcome.sentence(lang)),
-        Text::plain(VerdictViewText::OriginalExpectations.text(lang)),
+fn diagnosis_blocks(cx: &ViewContext<'_>, report: &RunReport) -> Option<Vec<Block>> {
+    let failure = explain_failure(cx.run, report, cx.lang).filter(|_| !cx.hides_answers)?;
+    let diagnosis = Explanation { chain: Vec::new(), ..failure };
+    Some(super::why::explanation_blocks(cx, &diagnosis, Replayed::default()))
+}
+
+/// The verdict of a fork that no longer passes: the change, its effect, what no longer holds, and any harm.
+pub(crate) fn fork_verdict_page(
+    cx: &ViewContext<'_>,
+    change: String,
+    comparison: RunComparison,
+) -> Page {
+    let (lang, report) = (cx.lang, cx.run.report());
+    let role = if comparison.is_better() { Role::Good } else { Role::Warning };
+    let mut prose = vec![
+        Text::plain(change),
+        Text::new(role, comparison.sentence(lang)),
+        Text::plain(ComparisonText::NoLonger.text(lang)),
     ];
-    let prose = opening.into_iter().chain(check_lines(cx, &report)).collect();
-    let title = Text::new(Role::Good, VerdictViewText::Better.text(lang));
-    Some(Page { title, blocks: vec![Block::Prose(prose)] })
+    prose.extend(check_lines(cx, &report, false));
+    let blocks =
+        [vec![Block::Prose(prose)], diagnosis_blocks(cx, &report).unwrap_or_default()].concat();
+    Page { title: Text::new(role, comparison.effect(lang)), blocks }
 }
 
 /// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,

@@ -1,9 +1,11 @@
 //! The fork of a remedy. It is drawn beside the run and follows the run's clock.
 
 use prova_dashboard::view_context::ViewContext;
+use prova_dashboard::views::remedy_gain;
 use prova_figures::{FigureSpec, RenderOptions, draw_live};
 use prova_kernel::SimTime;
 use prova_narration::number_format::format_count;
+use prova_narration::verdict::RunComparison;
 use prova_runner::{SeekTarget, Timeline};
 use prova_ui_texts::Key as _;
 use serde_json::{Value, json};
@@ -48,7 +50,7 @@ impl Workbench {
         let lost = (remedy.lost_before > 0).then(|| WebMessage::LostInAll.fill(lang, &lost));
         let verdict = remedy.passes.then(|| WebMessage::Fails.text(lang).to_owned());
         let before = lost.into_iter().chain(verdict).collect::<Vec<_>>().join("; ");
-        let results = [before, replayed.outcome(remedy).text(lang)];
+        let results = [before, remedy_gain(remedy, lang)];
         let timeline = original.vary(&remedy.variation()).map_err(|error| error.to_string())?;
         let (change, start) = (remedy.change(lang), remedy.diverges_at);
         let until = millis_of(self.evaluation_end().min(self.end()));
@@ -112,8 +114,12 @@ impl Workbench {
                 narrow: true,
                 reserved_height: fork.reserved_height,
             };
-            let frame =
+            let mut frame =
                 draw_live(&ViewContext { run, seen, known: seen, ..cx }, &self.open.spec, options);
+            if let Some(comparison) = RunComparison::between(cx.run, run) {
+                let verdict = std::mem::replace(&mut frame.headline, comparison.sentence(cx.lang));
+                frame.text = frame.text.replacen(&verdict, &frame.headline, 1);
+            }
             fork.reserved_height = frame.reserved_height;
             view["picture"] =
                 json!({ "svg": frame.svg, "says": frame.headline, "text": frame.text });

@@ -16,11 +16,6 @@ crate::texts! {
         NotYet { tr: "Sonuç, koşunun sonunda verilir. Sona gitmek için End tuşuna basın.", en: "The verdict is given at the end of the run. The End key goes there." },
         Short { tr: "Sonuç: {status}.", en: "Verdict: {status}." },
         Unmet { tr: "Tutmayan beklenti — {reason}", en: "Not met — {reason}" },
-        Better { tr: "asıl koşudan daha iyi", en: "better than the original" },
-        OriginalExpectations {
-            tr: "Senaryonun beklentileri asıl koşuyu anlatır; bu dalda hepsinin tutması gerekmez.",
-            en: "The scenario's expectations describe the original run, so they need not all hold in this fork.",
-        },
         NoFaultSeen { tr: "Görünen bir sorun yok, ama sonuç belirsiz.", en: "No fault is seen, but the result is inconclusive." },
         ImagesAssumed { tr: "İmajların çekilebildiği varsayıldı.", en: "Images are assumed to be pullable." },
     }

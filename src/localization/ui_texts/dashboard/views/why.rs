@@ -27,7 +27,6 @@ crate::texts! {
         PodReady { tr: "bu pod {at} anından beri {node} üzerinde hazır", en: "this pod has been ready on {node} since {at}" },
         NoProblem { tr: "{name} için şu an bir sorun görünmüyor", en: "nothing is wrong with {name} now" },
         LastChange { tr: "son değişiklik {at} anında oldu: {event}", en: "the last change was at {at}: {event}" },
-        FewerLost { tr: "{count} istek daha az kayboluyor", en: "{count} fewer request(s) lost" },
         FewerLostOfAll {
             tr: "{count} istek daha az kayboluyor (toplam {before} yerine {after})",
             en: "{count} fewer request(s) lost ({after} instead of {before} in all)",
@@ -35,8 +34,6 @@ crate::texts! {
         Passes { tr: "koşu geçiyor", en: "the run passes" },
         Repairs { tr: "bu sorun gideriliyor", en: "this problem is solved" },
         StillFails { tr: "koşu yine de geçmiyor", en: "the run still does not pass" },
-        BetterButFails { tr: "Daha iyi, ama yine de geçmiyor: {outcome}.", en: "Better, but it still does not pass: {outcome}." },
-        Better { tr: "Asıl koşudan daha iyi: {outcome}.", en: "Better than the original: {outcome}." },
         Remarks { tr: "Notlar", en: "Remarks" },
         Replaying { tr: "Neyin işe yarayacağı yeniden çalıştırılarak aranıyor…", en: "Replaying the run to find what would have helped…" },
         Fork {

@@ -12,9 +12,10 @@ use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{Fact, FactKind};
-use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
+use crate::verdict::harmful_failures;
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestLossReason;
 
@@ -161,10 +162,8 @@ impl Problem {
     /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
     /// fail.
     pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
-        let failed = report.verdict.reasons.iter().filter(|reason| {
-            reason.status == VerdictStatus::Failed
-                && !matches!(reason.cause, VerdictCause::Invariant(_))
-        });
+        let failed = harmful_failures(run, report)
+            .filter(|reason| !matches!(reason.cause, VerdictCause::Invariant(_)));
         let problems = failed.take(MAX_SUBJECTS).map(|reason| {
             let subject = failed_subject(run, report, &reason.cause);
             let at = if let VerdictCause::Expectation(number) = &reason.cause

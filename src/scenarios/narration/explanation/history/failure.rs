@@ -4,9 +4,10 @@ use crate::api::Str;
 use crate::explanation::explainer::Explainer;
 use crate::explanation::{Explanation, explain_failure};
 use crate::kernel::{SimTime, Span};
-use crate::runner::{ExpectationOutcome, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::earlier_problems::EarlierText;
+use crate::verdict::harmful_failures;
 use crate::{expectations, observed_values};
 
 use super::episode::{Episode, Explained, Impact};
@@ -22,10 +23,8 @@ impl Explainer<'_> {
     /// Explains the first reason of a failed verdict that is an expectation or a command.
     pub(super) fn failure(&self, episodes: &[Episode]) -> Option<Explained> {
         let (plan, report) = (self.run.plan(), self.run.is_over().then(|| self.run.report())?);
-        let mut reasons =
-            report.verdict.reasons.iter().filter(|reason| reason.status == VerdictStatus::Failed);
         // The implicit expectations of plain manifests apply to the final state, which is described anyway.
-        let reason = reasons.find(|reason| {
+        let reason = harmful_failures(self.run, &report).find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
                 || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
         })?;

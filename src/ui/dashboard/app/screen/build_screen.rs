@@ -386,6 +386,9 @@ impl App {
                     Some((format!("{number} {mode:?}"), step.unwrap_or(0)))
                 }
                 (Some(ComparisonBase::Moment(name, _)), Focus::Main) => Some((name.clone(), 0)),
+                (None, Focus::Main) => {
+                    session.unexplored_branch().map(|base| (base.to_string(), 0))
+                }
                 (Some(_), Focus::Lesson | Focus::Why | Focus::Task) | (None, _) => None,
             },
             replays: session.replays_in_panel(focus),

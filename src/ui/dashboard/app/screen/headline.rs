@@ -26,19 +26,19 @@ impl App {
             .or_else(|| self.unanswered_exercise_headline())
             .or_else(|| self.exercises.hidden_cause_headline(&self.ui))
             .or_else(|| self.ui.prediction_headline())
-            .or_else(|| self.remedy_headline(panels))
+            .or_else(|| self.fork_headline(panels))
     }
 
-    /// Judges a remedy's fork against the original run, in the views whose headline would give the verdict.
-    fn remedy_headline(&self, panels: &[Panel]) -> Option<Headline> {
+    /// Judges a fork against the original run, in the views whose headline would give the verdict.
+    fn fork_headline(&self, panels: &[Panel]) -> Option<Headline> {
         let session = self.ui.session.as_deref()?;
-        let outcome = session.remedy_outcome().filter(|_| session.timeline().run().is_over())?;
+        let (change, comparison) = session.compare_with_base(self.ui.display.lang)?;
         let main = panels.iter().find(|panel| panel.focus == Focus::Main)?;
         let is_diagram =
             matches!(main.page.picture(), Some(Picture::Cluster(_) | Picture::Chart(_)));
         (is_diagram || session.shows_verdict()).then(|| Headline {
-            says: outcome.sentence(self.ui.display.lang),
-            more: self.ui.branch_name(session.current),
+            says: comparison.sentence(self.ui.display.lang),
+            more: change,
             step: String::new(),
         })
     }

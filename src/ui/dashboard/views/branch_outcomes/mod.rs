@@ -17,7 +17,7 @@ use crate::dashboard::picture::{
 };
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::observe::{Observation, ResponseCounts};
-use crate::runner::{MarkKind, Timeline};
+use crate::runner::{MarkKind, Run, Timeline};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -71,15 +71,8 @@ pub fn branch_comparison_page(
     comparison.marks = common;
     let verdict =
         summary_sentence::summarize_outcome(&comparison, timelines.map(Timeline::known), lang);
-    let sentences: Vec<String> =
-        differences.into_iter().map(|difference| difference.summary).collect();
-    let sentences = if sentences.is_empty() {
-        vec![summary_sentence::no_difference_text(lang)]
-    } else {
-        sentences
-    };
-    comparison.head =
-        Headline { says: verdict.summary, more: sentences.join(" "), step: String::new() };
+    let more = describe_differences(timelines[0].known(), timelines[1].known(), lang);
+    comparison.head = Headline { says: verdict.summary, more, step: String::new() };
     comparison.gain = verdict.time_difference;
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
     if frontier < end {
@@ -88,6 +81,17 @@ pub fn branch_comparison_page(
     }
     let title = Text::plain(comparison.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Futures(Box::new(comparison)))] }
+}
+
+/// Says what was changed between two runs.
+pub(crate) fn describe_differences(first: &Run, second: &Run, lang: Lang) -> String {
+    let differences = initial_difference::branch_differences(first, second, lang).into_iter();
+    let sentences: Vec<String> = differences.map(|difference| difference.summary).collect();
+    if sentences.is_empty() {
+        summary_sentence::no_difference_text(lang)
+    } else {
+        sentences.join(" ")
+    }
 }
 
 /// The workloads that lacked pods in either branch, largest difference first.

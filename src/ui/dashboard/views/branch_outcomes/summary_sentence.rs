@@ -4,7 +4,7 @@ use crate::api::{ConditionStatus, Object, Str, well_known_constants};
 use crate::dashboard::picture::{BranchComparison, TimeDifference, WorkloadAvailability};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
-use crate::narration::verdict::status_label;
+use crate::narration::verdict::{RunComparison, status_label};
 use crate::observe::{FactKind, Observation};
 use crate::runner::Run;
 use crate::ui_texts::dashboard::views::compare::{BranchChangeText, BranchOutcomeText};
@@ -45,6 +45,10 @@ pub(super) fn format_rounded_time(lang: Lang, at: SimTime) -> String {
 
 /// Compares the verdicts. Returns `None` if they are equal, or if a run has not ended.
 fn describe_verdict_difference(runs: [&Run; 2], lang: Lang) -> Option<String> {
+    let comparison = RunComparison::between(runs[0], runs[1]);
+    if let Some(comparison) = comparison.filter(|comparison| comparison.no_longer_passes()) {
+        return Some(comparison.sentence(lang));
+    }
     let [old, new] = runs.map(|run| run.is_over().then(|| run.report().verdict.status));
     let [old, new] = [old?, new?].map(|status| status_label(status, lang));
     (old != new).then(|| BranchOutcomeText::OtherVerdict.fill(lang, &[("old", old), ("new", new)]))

@@ -42,14 +42,14 @@ impl App {
     }
 
     pub(super) fn verdict_page(&self, session: &OpenScenario, cx: &ViewContext<'_>) -> Page {
-        if let Some(page) =
-            session.remedy_outcome().and_then(|outcome| fork_verdict_page(cx, outcome))
-        {
-            return page;
-        }
         let key = (session.focus == Focus::Main).then(|| self.words().key(Command::Fork));
         let replayed = Replayed { fork_key: key.as_deref(), ..session.replayed(&Subject::Cluster) };
-        let mut page = VIEWS[session.view].page(cx);
+        let mut page = match session.compare_with_base(cx.lang) {
+            Some((change, result)) if result.no_longer_passes() => {
+                fork_verdict_page(cx, change, result)
+            }
+            _ => VIEWS[session.view].page(cx),
+        };
         page.blocks.extend(replayed.blocks(cx));
         page
     }

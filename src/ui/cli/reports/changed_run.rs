@@ -1,0 +1,44 @@
+//! Runs a scenario without its `--set` and `--bug` options, to tell whether they decide its verdict.
+
+use std::sync::Arc;
+
+use crate::narration::verdict::RunComparison;
+use crate::runner::{Run, RunOptions};
+use crate::scenario::load::load;
+use crate::ui_texts::cli::CliMessage;
+
+use crate::cli::bug_option::{bug_names, setting_for_bug};
+use crate::cli::output::console::CliScreen;
+use crate::cli::output::progress::ProgressIndicator;
+use crate::cli::prepared_run::PreparedPlan;
+use crate::cli::run_playback_loop::advance_run;
+
+/// Returns the changed settings and their effect, if the run passes only without them.
+pub(super) fn compare_with_unchanged(
+    prepared: &PreparedPlan,
+    run: &Run,
+    screen: &mut CliScreen,
+) -> Option<(String, RunComparison)> {
+    let mut overrides = prepared.overrides.clone();
+    // `--assume-crds` says how to read the input, so both runs need it.
+    let changes = overrides.settings.extract_if(.., |setting| !setting.starts_with("assume-crds="));
+    let changes: Vec<String> = changes.map(with_bug_name).collect();
+    if changes.is_empty() || run.is_large() || screen.hides_answers || run.report().passed() {
+        return None;
+    }
+    let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
+    let plan = Arc::new(load(&names, &overrides, &prepared.sources).value?);
+    let options = RunOptions { seed: Some(run.sim().seed()), ..RunOptions::default() };
+    let mut unchanged = Run::new(plan, options).ok()?;
+    unchanged.skip_inspection();
+    let progress = ProgressIndicator::start(CliMessage::Running, screen);
+    advance_run(&mut unchanged, None, &mut [], &progress);
+    let comparison = RunComparison::between(&unchanged, run)?;
+    comparison.no_longer_passes().then(|| (changes.join(", "), comparison))
+}
+
+fn with_bug_name(setting: String) -> String {
+    let bug = bug_names().into_iter().find(|name| setting_for_bug(name).as_ref() == Some(&setting));
+    let bug = bug.filter(|name| !setting.contains(name));
+    setting + &bug.map(|name| format!(" (--bug {name})")).unwrap_or_default()
+}
