@@ -10,6 +10,12 @@ use crate::simulation_texts::{Key as _, Lang};
 
 use super::number_format;
 
+crate::simulation_texts::texts! {
+    enum InFlightText {
+        Lost { tr: "{text}; ayrıca koşu bittiğinde yolda olan {count} istek kayboldu", en: "{text}; {count} more that (was|were) in flight at the end failed afterwards" },
+    }
+}
+
 #[doc(hidden)]
 pub use crate::aliases::narration_observed_values::*;
 
@@ -108,9 +114,18 @@ fn describe_order(observed: &str, lang: Lang) -> Option<String> {
 }
 
 /// Parses `served 8205, lost 1783, p99 32ms768us`, optionally followed by `, pods 3, near 12`.
+/// A final `, by the end 8200/1780` has the counts without the requests in flight, as the run's totals do.
 fn describe_requests(observed: &str, lang: Lang) -> Option<String> {
     let (served, rest) = observed.strip_prefix("served ")?.split_once(", lost ")?;
     let (lost, latency) = rest.split_once(", p99 ")?;
+    if let Some((latency, counts)) = latency.split_once(", by the end ") {
+        let (served, earlier) = counts.split_once('/')?;
+        let text =
+            describe_requests(&format!("served {served}, lost {earlier}, p99 {latency}"), lang)?;
+        let count = lost.parse::<u64>().ok()?.checked_sub(earlier.parse().ok()?)?;
+        let count = number_format::format_count(lang, count);
+        return Some(InFlightText::Lost.fill(lang, &[("text", text), ("count", count)]));
+    }
     let (latency, near) = latency.split_once(", near ").unwrap_or((latency, ""));
     let (latency, pods) = latency.split_once(", pods ").unwrap_or((latency, ""));
     let count = |text: &str| {

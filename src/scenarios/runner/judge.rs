@@ -285,7 +285,7 @@ impl ExpectationEvaluator {
     /// Copies the request counters from `other`, which is a clone of this evaluator.
     pub(super) fn copy_request_counters(&mut self, other: &ExpectationEvaluator) {
         for (case, other) in self.cases.iter_mut().zip(&other.cases) {
-            case.counters.clone_from(&other.counters);
+            case.counters.continue_with(&other.counters);
         }
     }
 

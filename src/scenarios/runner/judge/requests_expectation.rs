@@ -13,6 +13,8 @@ pub(super) struct RequestCounters {
     lost: u64,
     /// The numbers of served and lost requests of the run when the window opened.
     baseline: (u64, u64),
+    /// `served` and `lost` at the end of the run, if requests were followed beyond it.
+    at_end: Option<(u64, u64)>,
     /// The number of requests served by a pod on the client's own node.
     node_local: u64,
     /// The pods that responded. They are recorded only if a bound of the expectation needs them.
@@ -54,6 +56,11 @@ impl RequestCounters {
         let (served, lost) = observation.metrics.requests_of(client_name(spec));
         self.served = self.served.max(served - self.baseline.0);
         self.lost = self.lost.max(lost - self.baseline.1);
+    }
+
+    /// Takes the counters of a copy of the run that has finished the requests in flight.
+    pub(super) fn continue_with(&mut self, later: &RequestCounters) {
+        *self = RequestCounters { at_end: Some((self.served, self.lost)), ..later.clone() };
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -135,6 +142,9 @@ impl RequestCounters {
         }
         if spec.near_at_least.is_some() {
             text.push_str(&format!(", near {near}"));
+        }
+        if let Some((served, lost)) = self.at_end.filter(|(_, earlier)| *earlier < lost) {
+            text.push_str(&format!(", by the end {served}/{lost}"));
         }
         Some(text)
     }
