@@ -333,6 +333,7 @@ impl Picture {
         let mut changed = cluster.news.iter().filter_map(|(target, _)| target.as_ref());
         changed
             .find(|target| !cluster.is_bystander(target))
+            .map(|target| cluster.replacement(target).unwrap_or(target))
             .or_else(|| cluster.most_severe_problem())
             .or_else(|| cluster.news.first().map(|(_, event)| event))
     }
@@ -371,6 +372,14 @@ impl ClusterPicture {
         let failing = lost.and_then(|route| route.hops.get(route.breaks_at?));
         let mut pods = self.nodes().flat_map(|node| &node.pods);
         failing.is_some_and(|(name, _)| pods.any(|pod| pod.target == *target && pod.name != *name))
+    }
+
+    /// The starting pod that replaces a terminating one. Requests wait for it, and not for the old pod.
+    fn replacement(&self, target: &Target) -> Option<&Target> {
+        let pods = || self.nodes().flat_map(|node| &node.pods);
+        let old = pods().find(|pod| pod.target == *target && pod.word == "Terminating")?;
+        let is_starting = |pod: &&PodView| matches!(pod.look, PodDisplayState::Starts(_));
+        pods().filter(is_starting).find(|pod| pod.name == old.name).map(|pod| &pod.target)
     }
 
     fn most_severe_problem(&self) -> Option<&Target> {

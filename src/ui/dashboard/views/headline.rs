@@ -136,7 +136,7 @@ pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> He
             // The clock beside the headline shows the present, so an earlier event needs its own time.
             [only] => new(
                 format!("({}) {}", only.at, text_without_icon(&only.text)),
-                ViewHeadline::NoCause.text(lang),
+                if cx.hides_answers { "" } else { ViewHeadline::NoCause.text(lang) },
             ),
             [] => headline_for_page(page),
         },

@@ -114,7 +114,9 @@ pub(crate) fn replayed_causes_page(
         0 if blocks.is_empty() => Some(CauseViewText::Nothing),
         0 => None,
         _ if subject.as_ref().is_some_and(|subject| has_card(cx, subject)) => None,
-        1 => explanation.diagnosis.is_empty().then_some(CauseViewText::Alone),
+        1 => {
+            (explanation.diagnosis.is_empty() && !cx.hides_answers).then_some(CauseViewText::Alone)
+        }
         _ => Some(CauseViewText::HowToRead),
     };
     blocks.extend(note.map(|note| prose(note.text(cx.lang).to_owned())));

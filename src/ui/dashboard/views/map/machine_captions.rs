@@ -42,6 +42,8 @@ pub(super) fn machine_caption(
 
 /// The maximum number of node names in a headline.
 const MAX_NAMES: usize = 4;
+/// By default, the node controller's periodic checks add at most this much to the grace period.
+const DETECTION_DELAY: Span = Span::secs(10);
 
 pub(super) fn format_node_names(nodes: &[&NodeView]) -> String {
     let mut names: Vec<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
@@ -140,6 +142,8 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
         } else {
             describe_pod_impact(cluster, node, lang)
         }
+    } else if !node.is_monitored {
+        LayerHeadline::Unmonitored.text(lang).to_owned()
     } else if node.answers.lost > 0 {
         let mut clients = cluster.routes.iter().map(|route| route.name.as_str());
         let customers = PictureLabel::Customers.text(lang);
@@ -148,11 +152,14 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
             false => PictureHeadline::UnheardLostHere.fill(lang, &name),
         }
     } else {
-        let args = [
-            ("secs", format_secs(node.beat)),
-            ("grace", format_secs(cx.run.sim().world().silence_allowed())),
-        ];
-        PictureHeadline::UnheardMore.fill(lang, &args)
+        let grace = cx.run.sim().world().silence_allowed();
+        let is_overdue = node.beat > grace.map(|grace| grace + DETECTION_DELAY);
+        let key = if is_overdue {
+            LayerHeadline::UnheardLong.pair()
+        } else {
+            PictureHeadline::UnheardMore.pair()
+        };
+        key.fill(lang, &[("secs", format_secs(node.beat)), ("grace", format_secs(grace))])
     };
     let is_due = |countdown: &Countdown| {
         countdown.target == node.target

@@ -11,6 +11,7 @@ use crate::narration::fact_sentence::{format_fact, workload_of};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLogText;
+use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
 
@@ -206,7 +207,12 @@ fn format_event_line(
         }
         "pod.unschedulable" => fill(PictureLogText::NoPlace, &[("name", name()?)]),
         "event" if field("reason") == "TaintManagerEviction" => {
-            fill(PictureLogText::Evicted, &[("name", name()?)])
+            let pod = cx.seen.model.get(Kind::Pod, &object()?.1).and_then(Pod::of);
+            let fault = pod.and_then(|pod| machine_fault(cx.run, &pod.spec.node_name));
+            let key = fault
+                .map_or(LayerHeadline::EvictedByTaint.pair(), |_| PictureLogText::Evicted.pair());
+            let text = key.fill(lang, &[("name", name()?)]);
+            field("message").starts_with("Marking").then_some((false, text))
         }
         _ => None,
     }
