@@ -142,6 +142,12 @@ impl Runtime {
         self.images.errors.get(image)
     }
 
+    /// Whether a pull of an image on this node would succeed now.
+    #[doc(hidden)]
+    pub fn can_pull(&self, image: &str) -> bool {
+        self.images.injected_error(image).is_none() && self.permanent_pull_error(image).is_none()
+    }
+
     /// The time at which the pod's pull of this image started, if the pull is still in progress.
     #[doc(hidden)]
     pub fn pull_start(&self, pod: Uid, image: &str) -> Option<SimTime> {
@@ -166,8 +172,7 @@ impl Runtime {
         image: Str,
     ) {
         // For a cached image, only the manifest is fetched.
-        let fails = self.images.injected_error(&image).is_some()
-            || self.permanent_pull_error(&image).is_some();
+        let fails = !self.can_pull(&image);
         let duration = match (fails, self.images.contains(&image)) {
             (true, _) => self.config.images.failure,
             (false, true) => self.config.images.registry,

@@ -240,6 +240,11 @@ impl<'r> Explainer<'r> {
         None
     }
 
+    /// The time at which a fault of a pod last ended, if that was after `since`.
+    pub(super) fn pod_recovery(&self, pod: &ObjectKey, since: SimTime) -> Option<SimTime> {
+        self.pod_fault(pod, &["heal"], (since, self.now)).map(|id| self.time_of(id))
+    }
+
     /// The latest fault with one of these names that hit a pod in a period.
     pub(super) fn pod_fault(
         &self,

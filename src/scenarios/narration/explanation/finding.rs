@@ -4,7 +4,6 @@ use std::mem::{Discriminant, discriminant};
 
 use crate::LineSeverity;
 use crate::api::{Kind, ObjectKey};
-use crate::kernel::SimTime;
 use crate::observe::FactId;
 use crate::wire::Note;
 
@@ -97,15 +96,6 @@ impl Finding {
             });
         }
         self
-    }
-
-    /// Removes the deadlines that have passed. A wait can outlast its deadline, because a component checks
-    /// only periodically or has restarted its timer.
-    pub(super) fn drop_missed_deadlines(&mut self, now: SimTime) {
-        if let Some(wait) = self.wait.as_mut().filter(|wait| wait.is_open) {
-            wait.until = wait.until.filter(|until| now <= *until);
-        }
-        self.reasons.iter_mut().for_each(|reason| reason.drop_missed_deadlines(now));
     }
 
     /// Returns the reason to show when there is room for only one. This is the first reason that names a

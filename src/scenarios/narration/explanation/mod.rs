@@ -11,6 +11,7 @@
 //! | `condition` | the classes of findings that a headline distinguishes |
 //! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
+//! | `wait_limits` | the longest wait for which a setting can account |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
 //! | `causes` | the steps that cause a problem, found by replays |
 //! | `subjects` | resolves a name to subjects |
@@ -26,6 +27,7 @@ mod failed_verdict;
 mod finding;
 mod history;
 mod subjects;
+mod wait_limits;
 mod waits;
 
 use crate::api::{Kind, ObjectKey, Str};
@@ -151,7 +153,7 @@ impl Explanation {
 pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
     let Some(explainer) = Explainer::new(run, lang) else { return Explanation::default() };
     let mut findings = explainer.diagnose(subject);
-    findings.iter_mut().for_each(|finding| finding.drop_missed_deadlines(run.now()));
+    findings.iter_mut().for_each(|finding| explainer.drop_missed_deadlines(finding));
     let start = explainer.chain_start(subject, &findings);
     let (remarks, diagnosis) =
         findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);

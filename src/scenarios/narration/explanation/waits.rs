@@ -3,7 +3,7 @@
 //! The diagnosis, the causal chain and the dashboard's countdowns all take their waits from here.
 //!
 //! Simplified: a deadline is computed from the API objects in the same way as in the responsible component.
-//! If that component restarts, its timer starts over and the wait outlasts the deadline.
+//! If that component restarts, its timer starts over, and the wait may lose its reason in `wait_limits`.
 
 use crate::api::pod::{ContainerStatus, Probe};
 use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
@@ -18,11 +18,12 @@ use crate::observe::{FactId, is_system_pod};
 use crate::runner::Run;
 use crate::scenario::settings;
 use crate::simulation_texts::waits::WaitText;
-use crate::simulation_texts::{Key as _, Lang};
+use crate::simulation_texts::{Key, Lang};
 use crate::wire::Note;
 use crate::wire::setting_definition::SettingValue;
 
 use super::explainer::{Args, Explainer, versions};
+use super::wait_limits::{DelayText, MAX_UNEXPLAINED_DELAY};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WaitKind {
@@ -58,7 +59,7 @@ pub struct Wait {
     /// When the wait ended. For an open wait, its deadline if it has one.
     pub until: Option<SimTime>,
     pub is_open: bool,
-    /// The rule that applies, with its values.
+    /// The rule that applies, with its values. It is empty if no rule accounts for the length.
     pub reason: String,
     /// The full name of the setting that decides the length, if a setting does.
     pub setting: Option<String>,
@@ -87,7 +88,7 @@ impl Wait {
             ("until", time(until)),
             ("reason", self.reason.clone()),
         ];
-        key.fill(lang, &args)
+        if self.reason.is_empty() { DelayText::Waited.pair() } else { key.pair() }.fill(lang, &args)
     }
 
     /// The length of a finished wait and the setting or field that determined it, as a short form of the full
@@ -132,7 +133,7 @@ impl Explainer<'_> {
         &self,
         kind: WaitKind,
         since: SimTime,
-        key: WaitText,
+        key: impl Key,
         args: Args<'_>,
     ) -> Wait {
         Wait {
@@ -188,7 +189,7 @@ impl Explainer<'_> {
     /// A wait whose length is the duration in a setting. The message gets it as `{value}`.
     pub(super) fn timer(
         &self,
-        (kind, key): (WaitKind, WaitText),
+        (kind, key): (WaitKind, impl Key),
         since: SimTime,
         name: &str,
     ) -> Wait {
@@ -216,18 +217,20 @@ impl Explainer<'_> {
         ];
         // A newly elected controller manager has seen no heartbeat yet, so the grace period restarts at its
         // election.
-        let since = self.controller_takeover(before).map(|id| self.time_of(id));
-        let since = since.map_or(last_heartbeat, |takeover| takeover.max(last_heartbeat));
+        let since = self.controller_takeover(last_heartbeat, before);
+        let since = since.map_or(last_heartbeat, |takeover| self.time_of(takeover));
         let key =
             if since > last_heartbeat { WaitText::NodeGraceRestarted } else { WaitText::NodeGrace };
         let wait = self.wait(WaitKind::NodeGracePeriod, since, key, args);
         self.set_by_setting(wait.due(since + length), name)
     }
 
-    /// The latest election of a controller manager.
-    pub(super) fn controller_takeover(&self, before: FactId) -> Option<FactId> {
-        self.latest_note(before, |note| {
-            matches!(note, Note::Leading { lease, leads: true, .. } if lease == "kube-controller-manager")
+    /// The latest election of a controller manager after `since`.
+    pub(super) fn controller_takeover(&self, since: SimTime, before: FactId) -> Option<FactId> {
+        let mut recent =
+            self.facts(before).take_while(|(_, fact)| fact.at > since).map(|(id, _)| id);
+        recent.find(|id| {
+            matches!(self.note(*id), Some(Note::Leading { lease, leads: true, .. }) if lease == "kube-controller-manager")
         })
     }
 
@@ -238,24 +241,6 @@ impl Explainer<'_> {
         let args: Args<'_> = &[("value", &self.span(length)), ("retry", &self.span(retry))];
         let wait = self.wait(WaitKind::Lease, since, WaitText::Lease, args);
         self.set_by_setting(wait.due(since + length), &name)
-    }
-
-    pub(super) fn election_wait(&self, since: SimTime) -> Wait {
-        let (kind, range_name) = (WaitKind::ElectionTimeout, "etcd.raft.election_timeout");
-        let range = self.setting(range_name);
-        if range != "none" {
-            return self.set_by_setting(
-                self.wait(kind, since, WaitText::ElectionRange, &[("value", &range)]),
-                range_name,
-            );
-        }
-        let timeout = self.duration_setting("etcd.election-timeout");
-        let args: Args<'_> =
-            &[("min", &self.span(timeout)), ("max", &self.span(timeout.saturating_mul(2)))];
-        self.set_by_setting(
-            self.wait(kind, since, WaitText::Election, args),
-            "etcd.election-timeout",
-        )
     }
 
     /// The latest change that put a taint on a node.
@@ -291,7 +276,15 @@ impl Explainer<'_> {
         let flag = format!("default-{condition}-toleration-seconds");
         let args: Args<'_> =
             &[("taint", &taint.key), ("value", &self.span(length)), ("flag", &flag)];
-        let wait = |key| self.wait(WaitKind::Toleration, since, key, args).due(since + length);
+        let takeover = self.controller_takeover(since + MAX_UNEXPLAINED_DELAY, before);
+        let since = takeover.map_or(since, |takeover| self.time_of(takeover));
+        let wait = |key| {
+            let mut wait = self.wait(WaitKind::Toleration, since, key, args).due(since + length);
+            if takeover.is_some() {
+                wait.reason = self.text(DelayText::StartedOver, &[("text", &wait.reason)]);
+            }
+            wait
+        };
         // Check whether the manifest has its own toleration, because the DefaultTolerationSeconds admission
         // plugin adds the default only if it does not.
         let manifest = || {
@@ -337,15 +330,15 @@ impl Explainer<'_> {
         Some(wait.due(due).set_by_field("spec.terminationGracePeriodSeconds", length.as_secs()))
     }
 
-    pub(super) fn restart_wait(&self, since: SimTime) -> Wait {
+    /// The back-off of a container that has been restarted `restarts` times. Its first restart has none.
+    pub(super) fn restart_wait(&self, since: SimTime, restarts: i32) -> Wait {
         let name = "kubelet.containerBackOffPeriod";
         let max = self.duration_setting("kubelet.crashLoopBackOff.maxContainerRestartPeriod");
-        let args: Args<'_> =
-            &[("value", &self.span(self.duration_setting(name))), ("max", &self.span(max))];
-        self.set_by_setting(
-            self.wait(WaitKind::RestartBackOff, since, WaitText::RestartBackOff, args),
-            name,
-        )
+        let first = self.duration_setting(name);
+        let args: Args<'_> = &[("value", &self.span(first)), ("max", &self.span(max))];
+        let wait = self.wait(WaitKind::RestartBackOff, since, WaitText::RestartBackOff, args);
+        let length = first.saturating_mul(1 << (restarts.clamp(1, 32) - 1)).min(max);
+        self.set_by_setting(wait.due(since + length), name)
     }
 
     /// Reads the delay from the kubelet's message: `back-off 1m20s restarting failed container…`.
@@ -353,7 +346,7 @@ impl Explainer<'_> {
         let message = status.state.waiting.as_ref()?.message.strip_prefix("back-off ")?;
         let delay = Span::read(message.split_once(' ')?.0)?;
         let ended = status.last_state.terminated.as_ref()?.finished_at.0;
-        Some(self.restart_wait(ended).due(ended + delay))
+        Some(self.restart_wait(ended, status.restart_count).due(ended + delay))
     }
 
     pub(super) fn job_back_off_wait(&self, since: SimTime) -> Wait {
@@ -363,8 +356,18 @@ impl Explainer<'_> {
     }
 
     /// The wait for `failureThreshold` consecutive probe failures, after which the probe is considered
-    /// failed.
-    pub(super) fn probe_wait(&self, (field, probe): (&str, &Probe), since: SimTime) -> Wait {
+    /// failed. If they cannot fill the time until `until`, the probe still succeeded after `since`.
+    pub(super) fn probe_wait(
+        &self,
+        (field, probe): (&str, &Probe),
+        since: SimTime,
+        until: SimTime,
+    ) -> Wait {
+        let interval = probe.period_seconds.max(probe.timeout_seconds);
+        let length = seconds(i64::from(interval) * i64::from(probe.failure_threshold));
+        let fits =
+            until.since(since) <= length + seconds(probe.timeout_seconds) + MAX_UNEXPLAINED_DELAY;
+        let since = if fits { since } else { until.saturating_sub(length) };
         let period = self.span(seconds(probe.period_seconds));
         let args: Args<'_> =
             &[("probe", &field), ("count", &probe.failure_threshold), ("period", &period)];
@@ -373,11 +376,18 @@ impl Explainer<'_> {
     }
 
     /// The time from the start of a container until a probe first succeeds.
-    pub(super) fn first_probe_wait(&self, (field, probe): (&str, &Probe), since: SimTime) -> Wait {
-        let [delay, period] = [probe.initial_delay_seconds, probe.period_seconds]
-            .map(|count| self.span(seconds(count)));
-        let args: Args<'_> = &[("probe", &field), ("delay", &delay), ("period", &period)];
-        if probe.initial_delay_seconds == 0 {
+    pub(super) fn first_probe_wait(
+        &self,
+        (field, probe): (&str, &Probe),
+        since: SimTime,
+        until: SimTime,
+    ) -> Wait {
+        let [delay, period] = [probe.initial_delay_seconds, probe.period_seconds].map(seconds);
+        let args: Args<'_> =
+            &[("probe", &field), ("delay", &self.span(delay)), ("period", &self.span(period))];
+        if until.since(since) > delay + period * 2 + MAX_UNEXPLAINED_DELAY {
+            return self.wait(WaitKind::FirstProbe, since, DelayText::SlowStart, args);
+        } else if probe.initial_delay_seconds == 0 {
             return self
                 .wait(WaitKind::FirstProbe, since, WaitText::FirstProbe, args)
                 .set_by_field("periodSeconds", probe.period_seconds);

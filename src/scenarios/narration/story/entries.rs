@@ -8,6 +8,8 @@ use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::shorten_messages::truncate_lines;
+use crate::simulation_texts::Key as _;
+use crate::simulation_texts::story::StoryText;
 use crate::wire::Note;
 
 use super::Story;
@@ -18,6 +20,12 @@ use super::times::format_range;
 /// its image and its probes.
 const MIN_WAIT: Span = Span::secs(5);
 const MAX_WAITS: usize = 2;
+
+crate::simulation_texts::texts! {
+    enum EvictionText {
+        ByTaint { tr: "NoExecute lekesi yüzünden podlar tahliye ediliyor (TaintManagerEviction): {names}", en: "a NoExecute taint evicts pods (TaintManagerEviction): {names}" },
+    }
+}
 
 /// The question to suggest for `prova explain`: a time, and a subject unless it is the whole cluster.
 pub type Highlight = (SimTime, Option<String>);
@@ -67,7 +75,14 @@ impl Story {
         self.shown.highlight.as_ref().map(|(_, highlight)| highlight.clone())
     }
 
-    fn entry(&mut self, run: &Run, line: StoryLine) -> StoryEntry {
+    fn entry(&mut self, run: &Run, mut line: StoryLine) -> StoryEntry {
+        let lang = self.lang;
+        let mut waits = line.outcome.into_iter().flat_map(|id| waits_before(run, id, lang));
+        if line.message == StoryText::Evicted.pair()
+            && waits.all(|wait| wait.kind != WaitKind::Toleration)
+        {
+            line.message = EvictionText::ByTaint.pair();
+        }
         let [from, to] = [line.from, line.to].map(|at| at.since(SimTime::ZERO));
         let text = truncate_lines(&line.text(self.lang));
         let mut details = self.new_waits(run, &line);

@@ -45,7 +45,7 @@ pub(super) struct StoryLine {
     pub(super) tone: LineSeverity,
     /// The message template. Besides the placeholders in `args`, it may use `{count}`, `{names}` and
     /// `{nodes}`, which are filled in from `members`.
-    message: LocalizedText,
+    pub(super) message: LocalizedText,
     args: Vec<(&'static str, String)>,
     pub(super) subject: String,
     /// The line's text without its subject. Only lines with the same pattern can be merged.

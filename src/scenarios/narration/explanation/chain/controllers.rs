@@ -4,11 +4,15 @@ use crate::api::{
     CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
 };
 use crate::autoscaling::{decision_behind, decision_history, describe_decision};
+use crate::controllers::WallClock;
+use crate::controllers::job::pod_failure_backoff::{INITIAL_BACKOFF, MAX_BACKOFF};
+use crate::kernel::SimTime;
 use crate::observe::{FactId, build_causal_chain};
 use crate::simulation_texts::decisions::DeletionText;
 use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::Note;
 use crate::wire::decision_reasons::DecisionReason;
+use crate::wire::setting_definition::SettingValue as _;
 
 use super::super::explainer::name;
 use super::{Args, Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
@@ -36,7 +40,7 @@ impl<'r> Explainer<'r> {
         let reasons = sentences.into_iter().map(|text| (decision.at, text, None)).collect();
         Some(
             Step { reasons, ..Step::to(load_change.or(metric_step)) }
-                .after(wait.map(|wait| wait.ended(decision.at))),
+                .after(wait.map(|wait| self.end_timer(wait, decision.at))),
         )
     }
 
@@ -65,22 +69,28 @@ impl<'r> Explainer<'r> {
             WaitText::Schedule,
             &[("value", &cron_job.spec.schedule)],
         );
-        Some(Step::to(created).after([
-            wait.set_by_field("spec.schedule", &cron_job.spec.schedule).ended(self.time_of(id)),
-        ]))
+        let epoch = WallClock::read(&self.setting("kube-controller-manager.wall-clock"))?.0;
+        let next = cron_job.spec.times().ok()?.next(epoch + since.as_secs().cast_signed())?;
+        let wait = wait.due(SimTime::ZERO + seconds(next - epoch));
+        let wait = wait.set_by_field("spec.schedule", &cron_job.spec.schedule);
+        Some(Step::to(created).after([self.end_timer(wait, self.time_of(id))]))
     }
 
     /// Explains a pod that a Job created to replace a failed pod after a back-off.
     pub(super) fn job_retry(&self, id: FactId) -> Option<Step> {
         let (owner, _) = self.creator(id).filter(|(owner, _)| owner.kind == Kind::Job)?;
-        let (ended, pod) = self.changes(id).find_map(|(other, change)| {
+        let mut exits = self.changes(id).filter_map(|(other, change)| {
             let (old, new) = versions::<Pod>(change);
             let pod =
                 new.filter(|pod| pod.metadata.controller() == Some(owner) && pod.is_terminal())?;
             (!old?.is_terminal()).then_some((other, pod))
-        })?;
-        let wait = self.job_back_off_wait(self.time_of(ended)).ended(self.time_of(id));
-        (pod.status.phase == PodPhase::Failed).then(|| Step::to(ended).after([wait]))
+        });
+        let has_failed = |(_, pod): &(FactId, &Pod)| pod.status.phase == PodPhase::Failed;
+        let (ended, _) = exits.next().filter(has_failed)?;
+        let length =
+            exits.filter(has_failed).fold(INITIAL_BACKOFF, |length, _| MAX_BACKOFF.min(length * 2));
+        let wait = self.job_back_off_wait(self.time_of(ended)).due(self.time_of(ended) + length);
+        Some(Step::to(ended).after([self.end_timer(wait, self.time_of(id))]))
     }
 
     /// Explains the deletion of a surplus pod: a controller adopted a pod that has its labels, and then had
@@ -168,9 +178,9 @@ impl<'r> Explainer<'r> {
             WaitText::TimeToLive,
             &[("value", &self.span(seconds(ttl)))],
         );
-        let wait = wait.set_by_field("spec.ttlSecondsAfterFinished", ttl).ended(at);
+        let wait = wait.set_by_field("spec.ttlSecondsAfterFinished", ttl).due(since + seconds(ttl));
         (since + seconds(ttl) <= at + MAX_UNEXPLAINED_DELAY)
-            .then(|| Step::to(finished).after([wait]))
+            .then(|| Step::to(finished).after([self.end_timer(wait, at)]))
     }
 
     pub(super) fn load_balancer_address(&self, id: FactId) -> Option<Step> {
@@ -181,10 +191,8 @@ impl<'r> Explainer<'r> {
         let requested = self.transition(id, &service.metadata.key(), |other: &Service| {
             other.spec.kind == service.spec.kind
         })?;
-        Some(
-            Step::to(requested)
-                .after([self.load_balancer_wait(self.time_of(requested)).ended(self.time_of(id))]),
-        )
+        let wait = self.load_balancer_wait(self.time_of(requested));
+        Some(Step::to(requested).after([self.end_timer(wait, self.time_of(id))]))
     }
 
     /// Explains an object that a controller created right after its first election. The cause is the object's

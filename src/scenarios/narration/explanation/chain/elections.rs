@@ -5,18 +5,22 @@ use std::mem::discriminant;
 
 use crate::api::Lease;
 use crate::cluster::ElectionGroup;
-use crate::kernel::{NoteRecord, SimTime, Slot};
+use crate::kernel::{NoteRecord, SimTime, Slot, Span};
 use crate::observe::{FactId, FactKind};
 use crate::simulation_texts::waits::{ChainText, WaitText};
 use crate::wire::etcd::member_number;
 use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, VoteRefusal};
+use crate::wire::setting_values::parse_range;
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::group_of_lease;
-use super::{Args, Explainer, Step, Wait};
+use super::{Args, DelayText, Explainer, Step, Wait, WaitKind};
 
 /// An election's chain lists at most this many kinds of refusal.
 const MAX_REFUSALS: usize = 6;
+/// The election timeout and a refused vote account for at most this many campaigns.
+const MAX_CAMPAIGNS: u64 = 4;
+const TIMEOUT_RANGE: &str = "etcd.raft.election_timeout";
 
 crate::simulation_texts::texts! {
     enum RetryText {
@@ -132,24 +136,49 @@ impl Explainer<'_> {
         )
     }
 
-    /// The wait for an election. One that outlasts the longest timeout also names its first refused vote.
+    /// The shortest and the longest election timeout.
+    fn election_timeouts(&self) -> (Span, Span) {
+        let timeout = self.duration_setting("etcd.election-timeout");
+        parse_range(&self.setting(TIMEOUT_RANGE)).unwrap_or((timeout, timeout.saturating_mul(2)))
+    }
+
+    /// The wait for an election, if the timeout and a refused vote can account for the time until `until`.
+    pub(crate) fn election_wait(&self, since: SimTime, until: SimTime) -> Option<Wait> {
+        let ((min, max), range) = (self.election_timeouts(), self.setting(TIMEOUT_RANGE));
+        let (key, name) = match range.as_str() {
+            "none" => (WaitText::Election, "etcd.election-timeout"),
+            _ => (WaitText::ElectionRange, TIMEOUT_RANGE),
+        };
+        let args: Args<'_> =
+            &[("min", &self.span(min)), ("max", &self.span(max)), ("value", &range)];
+        let wait =
+            self.set_by_setting(self.wait(WaitKind::ElectionTimeout, since, key, args), name);
+        let reason = self.with_first_refusal(&wait.reason, since, until);
+        let campaigns = if reason == wait.reason { 1 } else { MAX_CAMPAIGNS };
+        // The votes may add a quarter to each timeout.
+        (until.since(since) <= max.scaled(5 * campaigns, 4)).then_some(Wait { reason, ..wait })
+    }
+
     fn finished_election_wait(&self, since: SimTime, until: SimTime) -> Wait {
-        let mut wait = self.election_wait(since).ended(until);
-        wait.reason = self.with_first_refusal(&wait.reason, since, until);
-        wait
+        let Some(mut wait) = self.election_wait(since, until) else {
+            return self.unexplained_wait(since, until);
+        };
+        if until.since(since) < self.election_timeouts().0 {
+            wait.reason = self.text(DelayText::EarlyElection, &[("text", &wait.reason)]);
+        }
+        wait.ended(until)
     }
 
     /// Adds the first refused vote of a period to a sentence about the election timeout, if that timeout
     /// alone is too short to explain the period.
     pub(crate) fn with_first_refusal(&self, text: &str, since: SimTime, until: SimTime) -> String {
-        let is_long =
-            until.since(since) > self.duration_setting("etcd.election-timeout").saturating_mul(2);
+        let is_long = until.since(since) > self.election_timeouts().1;
         let votes = self.votes_between(since, until).filter(|_| is_long);
         match votes.filter_map(|record| self.refusal(&record.note)).last() {
-            Some(refusal) => {
+            Some(refusal) if !text.ends_with(&refusal) => {
                 self.text(RetryText::FailedCampaign, &[("text", &text), ("refusal", &refusal)])
             }
-            None => text.to_owned(),
+            Some(_) | None => text.to_owned(),
         }
     }
 
@@ -255,12 +284,30 @@ impl Explainer<'_> {
         let since = takeover
             .and_then(|(old, _)| old.spec.renew_time)
             .map_or(self.time_of(cause), |renewed| renewed.0);
-        let mut wait = self.lease_wait(lease, since).ended(self.time_of(id));
+        let (mut wait, at) = (self.lease_wait(lease, since), self.time_of(id));
+        // After an outage, the duration counts from the time at which the candidate can read the Lease again.
+        let needed =
+            [vec![self.fact(id)?.actor], self.api_servers(), self.members(ElectionGroup::Etcd)]
+                .concat();
+        let recovery = self.latest_note(id, |note| {
+            matches!(note, Note::Fault { effect, actors, .. }
+                if *effect == FaultEffect::Heals || *effect == FaultEffect::Mends && actors.iter().any(|actor| needed.contains(actor)))
+        });
+        let mut outage = None;
+        if let Some(recovery) = recovery.filter(|id| *id > cause && self.is_overdue(&wait, at)) {
+            wait = self.lease_wait(lease, self.time_of(recovery));
+            let blocked = self.wait(WaitKind::Blocked, since, DelayText::NoCandidate, &[]);
+            let blocked = Wait { ended_by: Some(recovery), ..blocked };
+            if wait.until > Some(at) {
+                return Some(Step::to(cause).after([blocked.ended(at)]));
+            }
+            outage = Some(blocked.ended(wait.since));
+        }
         if self.api_servers().len() == 1 {
             let length = self.duration_setting(&format!("{lease}.leader-elect-lease-duration"));
             wait.reason = self.text(WaitText::LeaseAfterStart, &[("value", &self.span(length))]);
         }
-        Some(Step::to(cause).after([wait]))
+        Some(Step::to(cause).after([self.end_timer(wait, at)]).after(outage))
     }
 
     /// Explains a leader that stepped down because it could not renew its Lease through an API server before

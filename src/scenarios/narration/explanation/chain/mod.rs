@@ -29,11 +29,10 @@ use crate::wire::Note;
 
 use super::diagnosis;
 use super::explainer::{Args, Explainer, list, versions};
+use super::wait_limits::{DelayText, MAX_UNEXPLAINED_DELAY};
 use super::waits::{Wait, WaitKind, seconds};
 
 const MAX_CHAIN_LENGTH: usize = 40;
-/// A delay up to this long is normal for messages, work queues and rate limits, and needs no explanation.
-const MAX_UNEXPLAINED_DELAY: Span = Span::secs(3);
 /// Shorter waits are not reported.
 const MIN_REPORTED_WAIT: Span = Span::secs(1);
 

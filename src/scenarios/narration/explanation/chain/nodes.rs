@@ -48,12 +48,12 @@ impl Explainer<'_> {
         // A node that has never renewed its Lease has no last heartbeat.
         let renewed = self.observation.last_heartbeat(name, at);
         let since = renewed.or(cause.map(|cause| self.time_of(cause)))?;
-        let mut wait = self.node_grace_wait(since, id).ended(at);
+        let mut wait = self.node_grace_wait(since, id);
         if renewed.is_none() && wait.since == since {
             let length = self.span(Span::read(&wait.value).unwrap_or_default());
             wait.reason = self.text(WaitText::NodeGraceAfterFault, &[("value", &length)]);
         }
-        let takeover = self.controller_takeover(id).filter(|_| wait.since > since);
+        let takeover = self.controller_takeover(since, id);
         let outage = takeover.map(|takeover| Wait {
             ended_by: Some(takeover),
             ..self.wait(WaitKind::Blocked, since, WaitText::Controllers, &[]).ended(wait.since)
@@ -69,7 +69,7 @@ impl Explainer<'_> {
                 other_cause: other_cause.filter(|other| Some(*other) != cause),
                 ..Step::to(cause)
             }
-            .after([wait])
+            .after([self.end_timer(wait, at)])
             .after(outage),
         )
     }
@@ -105,6 +105,7 @@ impl Explainer<'_> {
         };
         let is_limited = added.effect == TaintEffect::NoExecute
             && at.since(since) > period + MAX_UNEXPLAINED_DELAY
+            && self.controller_takeover(since, id).is_none()
             && recent.any(is_turn);
         Some(Step::to(cause).after(is_limited.then(|| self.set_by_setting(wait.ended(at), name))))
     }
@@ -147,7 +148,7 @@ impl Explainer<'_> {
         let tainted = self
             .transition(id, &key, |node: &Node| !no_execute_taints(&node.spec.taints).is_empty())?;
         let wait = self.toleration_wait(pod, versions(self.change(tainted)?).1?, id);
-        Some(Step::to(tainted).after(wait.map(|wait| wait.ended(self.time_of(id)))))
+        Some(Step::to(tainted).after(wait.map(|wait| self.end_timer(wait, self.time_of(id)))))
     }
 
     /// Explains a pod that the device taint eviction controller deleted when its claim's toleration expired.
@@ -194,7 +195,8 @@ impl Explainer<'_> {
         let (ordered, _) = self.machine_note(id, |other| {
             other.machine == note.machine && other.what == MachineEventKind::Ordered
         })?;
-        let wait = self.boot_wait(&note.group, self.time_of(ordered))?.ended(self.time_of(id));
+        let wait =
+            self.end_timer(self.boot_wait(&note.group, self.time_of(ordered))?, self.time_of(id));
         (note.what == MachineEventKind::Booted).then(|| Step::to(ordered).after([wait]))
     }
 
@@ -220,7 +222,8 @@ impl Explainer<'_> {
             self.updated::<Node>(id).filter(|(old, new)| is_marked(new) && !is_marked(old))?;
         let at = self.time_of(id);
         let finding = self.scale_down_remark(&node.metadata, at)?;
-        Some(Step::default().reason(at, finding.text, finding.wait.map(|wait| wait.ended(at))))
+        let wait = finding.wait.map(|wait| self.end_timer(wait, at));
+        Some(Step::default().reason(at, finding.text, wait))
     }
 
     /// Explains the late registration of a node whose machine was down at the start and was powered on later.

@@ -4,13 +4,15 @@ use crate::api::pod::ContainerStateTerminated;
 use crate::api::well_known_constants::{READY, TAINT_OUT_OF_SERVICE};
 use crate::api::{Container, Event, Kind, Node, ObjectKey, Pod, PodPhase, Str};
 use crate::controllers::attach_detach::MAX_WAIT_FOR_UNMOUNT;
-use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::kernel::{Span, StableSort as _};
 use crate::observe::FactId;
 use crate::simulation_texts::waits::{ChainText, WaitText};
+use crate::wire::setting_definition::SettingValue as _;
 use crate::wire::{FaultEffect, Note};
 
 use super::diagnosis::{containers_of, probes_of};
-use super::{Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind, is_long, seconds, versions};
+use super::{DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind};
+use super::{is_long, seconds, versions};
 
 fn restart_count(pod: &Pod, name: &Str) -> i32 {
     containers_of(pod)
@@ -21,14 +23,39 @@ fn restart_count(pod: &Pod, name: &Str) -> i32 {
 impl Explainer<'_> {
     /// Returns the wait of the most recently started container for its first successful startup or readiness
     /// probe.
-    fn first_success(&self, pod: &Pod, at: SimTime) -> Option<Wait> {
+    fn first_success(&self, pod: &Pod, id: FactId) -> Option<Wait> {
+        let at = self.time_of(id);
         let waits = containers_of(pod).filter_map(|(container, status)| {
             let probe = probes_of(container).find(|(field, _)| *field != "livenessProbe")?;
-            Some(
-                self.first_probe_wait(probe, status.state.running.as_ref()?.started_at.0).ended(at),
-            )
+            let started = status.state.running.as_ref()?.started_at.0;
+            Some(self.first_probe_wait(probe, started, at).ended(at))
         });
-        waits.max_by_key(|wait| wait.since).filter(|wait| pod.is_ready() && is_long(wait))
+        let wait =
+            waits.max_by_key(|wait| wait.since).filter(|wait| pod.is_ready() && is_long(wait))?;
+        let was_ready = self.transition(id, &pod.metadata.key(), Pod::is_ready);
+        was_ready.is_none_or(|earlier| self.time_of(earlier) < wait.since).then_some(wait)
+    }
+
+    /// The pull of an image that succeeded, and the failed pulls before it. `events` are latest first.
+    fn pull_waits(&self, image: &str, events: &[(FactId, &Event)]) -> Option<Vec<Wait>> {
+        let quoted = format!("\"{image}\"");
+        let first = |reason: &str| {
+            events
+                .iter()
+                .rfind(|(_, event)| event.reason == reason && event.message.contains(&quoted))
+        };
+        // An Event can be written late, so the length is the one that the kubelet measured.
+        let (pulled, event) = first("Pulled")?;
+        let length = event.message.split_once(" including waiting")?.0.rsplit('(').next()?;
+        let until = self.time_of(*pulled).min(event.last_timestamp?.0 + Span::secs(1));
+        let since = until.saturating_sub(Span::read(length)?);
+        let failures = first("Failed").and(first("Pulling")).map(|(id, _)| {
+            let key = DelayText::FailedPulls;
+            self.wait(WaitKind::Blocked, self.time_of(*id), key, &[("image", &image)]).ended(since)
+        });
+        Some(
+            failures.into_iter().chain([self.image_pull_wait(image, since).ended(until)]).collect(),
+        )
     }
 
     /// Explains the startup time of a scheduled pod, which waits for its volumes, images and init containers.
@@ -42,21 +69,15 @@ impl Explainer<'_> {
         let events = period().filter_map(|(id, change)| Some((id, versions::<Event>(change).1?)));
         let events: Vec<(FactId, &Event)> =
             events.filter(|(_, event)| event.involved_object.uid == pod.metadata.uid).collect();
-        let first = |reason: &str, text: &str| {
-            let found = events
+        let first = |reason: &str| {
+            events
                 .iter()
-                .rfind(|(_, event)| event.reason == reason && event.message.contains(text));
-            found.map(|(id, _)| self.time_of(*id))
+                .rfind(|(_, event)| event.reason == reason)
+                .map(|(id, _)| self.time_of(*id))
         };
-        let mut step = Step::to(bound).after(self.first_success(pod, self.time_of(id)));
+        let mut step = Step::to(bound).after(self.first_success(pod, id));
         for (container, status) in containers_of(pod) {
-            let image = format!("\"{}\"", container.image);
-            let pull = first("Pulling", &image).zip(first("Pulled", &image));
-            step.waits.extend(
-                pull.map(|(since, until)| {
-                    self.image_pull_wait(&container.image, since).ended(until)
-                }),
-            );
+            step.waits.extend(self.pull_waits(&container.image, &events).into_iter().flatten());
             let init = status
                 .state
                 .terminated
@@ -68,11 +89,12 @@ impl Explainer<'_> {
             }));
         }
         if let Some((since, until)) =
-            first("FailedAttachVolume", "").zip(first("SuccessfulAttachVolume", ""))
+            first("FailedAttachVolume").zip(first("SuccessfulAttachVolume"))
         {
             let is_forced = until.since(since) + Span::mins(1) >= MAX_WAIT_FOR_UNMOUNT;
-            let wait = if is_forced {
-                self.forced_detach_wait(since)
+            let forced = self.forced_detach_wait(since);
+            let wait = if is_forced && !self.is_overdue(&forced, until) {
+                forced
             } else {
                 self.wait(WaitKind::Blocked, since, WaitText::OtherNode, &[])
             };
@@ -83,9 +105,7 @@ impl Explainer<'_> {
                 && change.key.namespace == pod.metadata.namespace
                 && pod.uses(change.kind, &change.key.name)
         });
-        if let Some((since, (source, _))) =
-            first("FailedMount", "").or(first("Failed", "")).zip(source)
-        {
+        if let Some((since, (source, _))) = first("FailedMount").or(first("Failed")).zip(source) {
             let wait = self
                 .wait(WaitKind::Blocked, since, WaitText::Configuration, &[])
                 .ended(self.time_of(id));
@@ -109,7 +129,7 @@ impl Explainer<'_> {
             || containers_of(pod)
                 .any(|(_, status)| status.restart_count > restart_count(before, &status.name))
         {
-            return Some(Step::to(previous).after(self.first_success(pod, self.time_of(id))));
+            return Some(Step::to(previous).after(self.first_success(pod, id)));
         }
         let recovery = self.latest_note(id, |note| {
             matches!(note, Note::Fault { effect, machines, pods, .. }
@@ -143,11 +163,9 @@ impl Explainer<'_> {
         let has_backed_off = status.restart_count > 1
             && restarted.since(exit.finished_at.0) > MAX_UNEXPLAINED_DELAY
             && exit.reason != "Unknown";
-        Some(
-            self.exit_step((pod, container), exit).after(
-                has_backed_off.then(|| self.restart_wait(exit.finished_at.0).ended(restarted)),
-            ),
-        )
+        let wait = self.restart_wait(exit.finished_at.0, status.restart_count - 1);
+        let wait = has_backed_off.then(|| self.end_timer(wait, restarted));
+        Some(self.exit_step((pod, container), exit).after(wait))
     }
 
     /// Explains a pod that became unready or terminated because its node failed, a container exited or its
@@ -164,7 +182,7 @@ impl Explainer<'_> {
             let marked = self.transition(id, &key, |pod: &Pod| pod.metadata.is_terminating())?;
             let wait = self
                 .termination_wait(pod)
-                .map(|wait| wait.ended(at))
+                .map(|wait| self.end_timer(wait, at))
                 .filter(|wait| pod.is_terminal() && is_long(wait));
             return Some(Step::to(marked).after(wait));
         }
@@ -196,10 +214,8 @@ impl Explainer<'_> {
         let failures =
             seconds(i64::from(probe.period_seconds) * (i64::from(probe.failure_threshold) - 1));
         let since = fault.map_or(at.saturating_sub(failures), |fault| self.time_of(fault));
-        Some(
-            Step::to(fault)
-                .after(Some(self.probe_wait((field, probe), since).ended(at)).filter(is_long)),
-        )
+        let wait = self.probe_wait((field, probe), since, at).ended(at);
+        Some(Step::to(fault).after(Some(wait).filter(is_long)))
     }
 
     /// Explains a node-pressure eviction, in which the kubelet evicts the pod that is first in its ranking.

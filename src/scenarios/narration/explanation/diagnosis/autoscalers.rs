@@ -2,6 +2,7 @@
 
 use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, PodSpec, Str};
 use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history, scale_target};
+use crate::explanation::wait_limits::DelayText;
 use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 
@@ -160,15 +161,17 @@ impl Explainer<'_> {
         // before the next decision.
         let changed = earlier.get(earlier.iter().rposition(keeps)? + 1).unwrap_or(decision).at;
         let since = changed.saturating_sub(self.duration_setting(SYNC_PERIOD));
+        // A window that ends before the next sync holds nothing back.
+        let sync = self.timer((WaitKind::Schedule, DelayText::SyncPeriod), since, SYNC_PERIOD);
+        let longer = |window: Wait| if window.until < sync.until { sync } else { window };
         let behavior = scaler.spec.behavior.as_ref();
         let rules = behavior.and_then(|behavior| {
             if is_down { behavior.scale_down.as_ref() } else { behavior.scale_up.as_ref() }
         });
         let Some(window) = rules.and_then(|rules| rules.stabilization_window_seconds) else {
             let name = "kube-controller-manager.horizontal-pod-autoscaler-downscale-stabilization";
-            return is_down.then(|| {
-                self.timer((WaitKind::StabilizationWindow, WaitText::DefaultWindow), since, name)
-            });
+            let rule = (WaitKind::StabilizationWindow, WaitText::DefaultWindow);
+            return is_down.then(|| longer(self.timer(rule, since, name)));
         };
         let key = if is_down { WaitText::DownWindow } else { WaitText::UpWindow };
         let wait = self.wait(
@@ -177,8 +180,7 @@ impl Explainer<'_> {
             key,
             &[("value", &self.span(seconds(window)))],
         );
-        (window > 0).then(|| {
-            wait.due(since + seconds(window)).set_by_field("stabilizationWindowSeconds", window)
-        })
+        let wait = wait.due(since + seconds(window));
+        (window > 0).then(|| longer(wait.set_by_field("stabilizationWindowSeconds", window)))
     }
 }

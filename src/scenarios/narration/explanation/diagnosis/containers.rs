@@ -10,6 +10,7 @@ use crate::images::rules::default_user;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::runtime::{ContainerRun, LogCursor, matches_image};
+use crate::scenario::steps::Action;
 use crate::simulation_texts::diagnosis::ContainerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 use crate::wire::Note;
@@ -20,6 +21,7 @@ use super::{Args, Explainer, Finding, FindingLevel, worst};
 
 crate::simulation_texts::texts! {
     enum RetryText {
+        AwaitsPull { tr: "kubelet, {image} imajı artık çekilebildiği hâlde, başarısız denemelerden kalan geri çekilme süresinin dolmasını bekliyor", en: "the kubelet waits for the back-off after its failed pulls, although {image} can be pulled again" },
         AwaitsRetry { tr: "eksik ConfigMap ya da Secret artık hazır, ama kubelet {name} konteynerini henüz yeniden denemedi", en: "the kubelet has not tried container {name} again since its ConfigMap or Secret became available" },
     }
 }
@@ -30,6 +32,8 @@ const MAX_QUOTED_CHARS: usize = 160;
 const MAX_READ_LINES: usize = 8;
 /// If a container is still not ready this long after a restart, the restart is not the cause.
 const RECOVERY_TIME: Span = Span::secs(30);
+/// A repeated `container_crash` hits the restarted container within this time.
+const NEXT_CRASH: Span = Span::secs(5);
 /// An init container that has run for this long may be meant as a sidecar.
 const LONG_INITIALIZATION: Span = Span::secs(45);
 
@@ -49,6 +53,15 @@ pub(crate) fn containers_of(pod: &Pod) -> impl Iterator<Item = (&Container, &Con
 fn must_complete((pod, container): PodContainer<'_>) -> bool {
     container.restart_policy.is_none()
         && pod.spec.init_containers.iter().any(|init| init.name == container.name)
+}
+
+/// Whether a restarted container has, at `at`, not run clearly longer than its previous instance.
+pub(super) fn may_fail_again(status: &ContainerStatus, at: SimTime) -> bool {
+    let runs = status.state.running.as_ref().zip(status.last_state.terminated.as_deref());
+    runs.is_some_and(|(running, exit)| {
+        let lifetime = exit.finished_at.0.since(exit.started_at.0);
+        at.since(running.started_at.0) <= lifetime + lifetime / 8 + Span::secs(1)
+    })
 }
 
 /// Collapses user-supplied text to one line and truncates it.
@@ -183,9 +196,10 @@ impl<'r> Explainer<'r> {
         let started = status.state.running.as_ref()?.started_at.0;
         let age = self.now.since(started);
         // Keep reporting the last exit of a crash-looping container while it briefly runs between crashes.
-        let recent_exit = last_exit.filter(|exit| {
-            let lifetime = exit.finished_at.0.since(exit.started_at.0);
-            status.restart_count > 1 && age <= lifetime + lifetime / 8 + Span::secs(1)
+        let recent_exit = last_exit.filter(|_| {
+            status.restart_count > 1
+                && may_fail_again(status, self.now)
+                && !self.has_outlived_fault(id, status)
                 || !status.ready && age < RECOVERY_TIME
         });
         if let Some(exit) = recent_exit {
@@ -194,6 +208,29 @@ impl<'r> Explainer<'r> {
             Some(self.running_init_container(id, started))
         } else {
             (!status.ready).then(|| self.unready_container(id, status, started)).flatten()
+        }
+    }
+
+    /// Whether a container's last exit was due to an injected fault that no longer affects it.
+    pub(super) fn has_outlived_fault(
+        &self,
+        id: PodContainer<'_>,
+        status: &ContainerStatus,
+    ) -> bool {
+        let exit = status.state.terminated.as_deref().or(status.last_state.terminated.as_deref());
+        let Some(fault) = exit.and_then(|exit| self.exit_finding(id, exit).cause) else {
+            return false;
+        };
+        let Some(Note::Fault { name, .. }) = self.note(fault) else { return false };
+        let age = status.state.running.as_ref().map(|running| self.now.since(running.started_at.0));
+        match *name {
+            "memory_leak" => self.run.plan().steps.iter().any(|step| {
+                matches!(&step.action.value, Action::MemoryLeak(leak) if step.at == self.time_of(fault)
+                    && leak.over.is_none_or(|over| self.time_of(fault) + over.0 < self.now))
+            }),
+            "slow_app" => self.pod_recovery(&id.0.metadata.key(), self.time_of(fault)).is_some(),
+            "container_crash" => age > Some(NEXT_CRASH),
+            _ => true,
         }
     }
 
@@ -300,17 +337,22 @@ impl<'r> Explainer<'r> {
             );
             Wait { until: None, ..wait }
         });
-        let is_injected = failure.is_some_and(|(_, error)| {
-            matches!(error.kind, PullErrorKind::RegistryDown | PullErrorKind::NotServed)
-        });
+        // The status keeps the error until the next pull has ended.
+        let is_over = message.contains("pull") && runtime.is_some_and(|node| node.can_pull(image));
+        let is_injected = is_over
+            || failure.is_some_and(|(_, error)| {
+                matches!(error.kind, PullErrorKind::RegistryDown | PullErrorKind::NotServed)
+            });
         let fault = self.latest_note(self.end(), |note| {
             matches!(note, Note::Fault { name: "image_pull_failure", target, .. }
                 if is_injected && (matches_image(target, image) || matches_image(target, familiar_name(image))))
         });
-        self.problem(ContainerDiagnosis::PullFails, args)
-            .field("image")
-            .waiting(wait)
-            .caused_by(fault)
+        let finding = match (is_over && fault.is_some(), self.image_pull((pod, container))) {
+            (true, Some(pull)) => return pull,
+            (true, None) => self.problem(RetryText::AwaitsPull, args),
+            (false, _) => self.problem(ContainerDiagnosis::PullFails, args),
+        };
+        finding.field("image").waiting(wait).caused_by(fault)
     }
 
     fn restarts(
@@ -321,7 +363,11 @@ impl<'r> Explainer<'r> {
     ) -> Finding {
         let (pod, container) = id;
         let policy = container.restart_policy.unwrap_or(pod.spec.restart_policy);
-        let reason = self.exit_finding(id, exit);
+        let mut reason = self.exit_finding(id, exit);
+        // The reason of a failed probe is in the present tense.
+        if reason.wait.is_some() && self.has_outlived_fault(id, status) {
+            reason.reasons.clear();
+        }
         if policy == RestartPolicy::Never && status.restart_count == 0
             || reason.field == "resizePolicy"
         {

@@ -136,7 +136,8 @@ impl Explainer<'_> {
         } else if voters.is_empty() || self.leader(ElectionGroup::Etcd).is_some() {
             return None;
         }
-        let wait = self.observation.metrics.leaderless_since.map(|since| self.election_wait(since));
+        let since = self.observation.metrics.leaderless_since;
+        let wait = since.and_then(|since| self.election_wait(since, self.now));
         let finding = self
             .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
             .classified(Condition::NoEtcdLeader);

@@ -30,7 +30,11 @@ impl Explainer<'_> {
             .take_while(|_| object.kind() == Kind::Deployment);
         let sets =
             sets.filter(|set| set.meta().controller().is_some_and(|owner| owner.uid == meta.uid));
-        let message = sets.chain([object]).find_map(|creator| {
+        // The failure of an old ReplicaSet, which its Deployment copies, is not about the present template.
+        let (current, old): (Vec<_>, Vec<_>) =
+            sets.partition(|set| set.pod_spec() == object.pod_spec());
+        let sets = if current.is_empty() { [old, vec![object]].concat() } else { current };
+        let message = sets.into_iter().find_map(|creator| {
             // A ReplicaSet reports the failure in its status. For other controllers, treat the failure Event
             // as current until the next pod is created.
             let condition =
@@ -96,7 +100,17 @@ impl Explainer<'_> {
             AdmissionDenial::MissingPriorityClass(class) => {
                 kind == Kind::PriorityClass && name == class
             }
-            AdmissionDenial::PodSecurity(_) | AdmissionDenial::WebhookUnreachable { .. } => false,
+            AdmissionDenial::PodSecurity(_) => {
+                kind == Kind::Namespace && *name == event.metadata.namespace
+            }
+            AdmissionDenial::WebhookUnreachable { service, .. } => {
+                let has_returned = |service: &ObjectKey| {
+                    name.starts_with(service.name.as_str())
+                        && self.service_problem(service).is_none()
+                };
+                kind.name().ends_with("WebhookConfiguration")
+                    || kind == Kind::EndpointSlice && service.as_ref().is_some_and(has_returned)
+            }
         };
         let mut changes =
             self.changes(self.end()).take_while(|(id, _)| self.time_of(*id) > rejected);
@@ -107,8 +121,9 @@ impl Explainer<'_> {
                 .old
                 .as_ref()
                 .zip(change.new.as_ref())
-                .is_none_or(|(old, new)| !old.same_spec(new));
-            is_near && is_edit && decides(change.kind, &change.key.name)
+                .is_none_or(|(old, new)| !old.same_spec(new) || change.kind == Kind::Namespace);
+            (is_near && is_edit || change.kind == Kind::EndpointSlice)
+                && decides(change.kind, &change.key.name)
         })?;
         let args: Args<'_> = &[
             ("at", &self.time(rejected)),

@@ -12,11 +12,16 @@ use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::PodDiagnosis;
 use crate::wire::Note;
 
+use super::containers::may_fail_again;
 use super::list;
 use super::{
     Args, Condition, Explainer, Finding, FindingLevel, MachineFault, containers_of, machine_fault,
     name, probes_of,
 };
+
+/// The warnings that come from another component than the kubelet, or are about a container that has run.
+const UNRELATED_WARNINGS: [&str; 5] =
+    ["FailedScheduling", "NodeNotReady", "FailedAttachVolume", "Unhealthy", "BackOff"];
 
 impl Explainer<'_> {
     /// The actual state of a pod's processes.
@@ -107,7 +112,13 @@ impl Explainer<'_> {
         let (taints, wait) =
             (no_execute_taints(&node.spec.taints), self.toleration_wait(pod, node, self.end()));
         if !is_down && (pod.is_ready() || !self.is_unattended(node_name)) {
-            let cause = self.taint_added(node_name, taints.first()?, self.end());
+            // The node controller is about to remove its taints from a node that has returned.
+            let taint = taints.iter().find(|taint| {
+                !["node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready"]
+                    .contains(&taint.key.as_str())
+                    || self.is_unattended(node_name)
+            });
+            let cause = self.taint_added(node_name, taint?, self.end());
             return Some(
                 self.in_progress(PodDiagnosis::OnTaintedNode, args)
                     .waiting(Some(wait?))
@@ -130,7 +141,7 @@ impl Explainer<'_> {
         };
         Some(
             self.in_progress(key, args)
-                .waiting(wait)
+                .waiting(wait.filter(|_| stays.is_none()))
                 .because(self.node_problem(node_name))
                 .because(stays),
         )
@@ -166,12 +177,15 @@ impl Explainer<'_> {
         };
         let warning = || {
             let event = self.event(&pod.metadata, |event| {
-                // Skip these Events, because they come from the scheduler and the node controller, not the
-                // kubelet.
-                let is_foreign =
-                    ["FailedScheduling", "NodeNotReady"].contains(&event.reason.as_str());
-                event.kind == EventType::Warning && !is_foreign
-            })?;
+                let reason = event.reason.as_str();
+                // The earlier volume check reports a volume for as long as it is not attached.
+                let is_unrelated = UNRELATED_WARNINGS.contains(&reason)
+                    || reason == "FailedMount" && event.message.ends_with("deadline exceeded");
+                event.kind == EventType::Warning && !is_unrelated
+                    || ["Pulling", "Pulled", "Started"].contains(&reason)
+            });
+            // A warning is over once the kubelet has gone on to the containers.
+            let event = event.filter(|event| event.kind == EventType::Warning)?;
             let at = self.time(event.last_timestamp?.0);
             let args: Args<'_> =
                 &[("reason", &event.reason), ("message", &event.message), ("at", &at)];
@@ -222,6 +236,12 @@ impl Explainer<'_> {
         let reason = if !self.run.plan().is_bare {
             return None;
         } else if has_recent_restart(self.run, pod) || self.run.is_over() && is_in_verdict() {
+            // After a fault that is over, the restart matters only if the verdict will still count it.
+            containers_of(pod).find(|(container, status)| {
+                may_fail_again(status, self.run.plan().until)
+                    || status.restart_count > 0
+                        && !self.has_outlived_fault((pod, container), status)
+            })?;
             self.past_restart(pod)?
         } else {
             let owner =
@@ -281,9 +301,11 @@ impl Explainer<'_> {
                     .iter()
                     .flat_map(probes_of)
                     .find(|(field, _)| *field != "startupProbe");
-                let wait = probe
-                    .zip(cause)
-                    .map(|(probe, cause)| self.probe_wait(probe, self.time_of(cause)));
+                let wait =
+                    probe.zip(cause.map(|id| self.time_of(id))).and_then(|(probe, since)| {
+                        Some(self.probe_wait(probe, since, self.now))
+                            .filter(|wait| wait.since == since)
+                    });
                 let text =
                     if probe.is_some() { PodDiagnosis::Hangs } else { PodDiagnosis::HangsUnprobed };
                 let finding = self.problem(text, args).classified(Condition::PodHangs);

@@ -85,12 +85,14 @@ impl Explainer<'_> {
         Some(self.closed_port_finding(&closed_port(self.run, pod, number)?))
     }
 
-    /// Explains why a probe fails in the container instance that was running during `period`.
+    /// Explains why a probe fails in the container instance that was running during `period`. A fault
+    /// that ended before `failed_at` is not the reason.
     fn probe_failure(
         &self,
         id: PodContainer<'_>,
         (field, probe): NamedProbe<'_>,
         period: (SimTime, SimTime),
+        failed_at: SimTime,
     ) -> Option<Finding> {
         let pod = id.0;
         let faults = [
@@ -102,7 +104,12 @@ impl Explainer<'_> {
             .into_iter()
             .filter(|(name, _)| *name != "not_ready" || field == "readinessProbe");
         let faults = faults.filter_map(|(name, key)| {
-            Some((self.pod_fault(&pod.metadata.key(), &[name], period)?, key))
+            // Only a hang ends with its container.
+            let created = pod.metadata.creation_timestamp.filter(|_| name != "hang");
+            let (pod, from) = (pod.metadata.key(), created.map_or(period.0, |created| created.0));
+            let fault = self.pod_fault(&pod, &[name], (from, period.1))?;
+            let end = self.pod_fault(&pod, &["heal"], (self.time_of(fault), failed_at));
+            (end < Some(fault)).then_some((fault, key))
         });
         let late = probed_port(probe).and_then(|port| id.1.resolve_port(&port));
         let late =
@@ -172,24 +179,24 @@ impl Explainer<'_> {
         let warm_up = self.runs(id).last().map_or(Span::ZERO, |run| run.model.ready_after);
         let successes = u64::try_from(probe.success_threshold).unwrap_or(1);
         let probing = seconds(probe.period_seconds).saturating_mul(successes) + Span::secs(1);
-        let is_early =
-            self.now <= started + warm_up.max(seconds(probe.initial_delay_seconds)) + probing;
-        if is_early
+        let recovered = self.pod_recovery(&pod.metadata.key(), started).unwrap_or(started);
+        let can_pass = recovered.max(started + warm_up.max(seconds(probe.initial_delay_seconds)));
+        if self.now <= can_pass + probing
             && self.probe_port_problem(id, probe).is_none()
             && self.activity(pod) != Some(PodActivity::Hangs)
         {
             let starting = (self.now < started + warm_up).then(|| {
                 self.in_progress(ProbeDiagnosis::WarmingUp, &[("needed", &self.span(warm_up))])
             });
-            let wait = self.first_probe_wait((field, probe), started);
+            let wait = self.first_probe_wait((field, probe), started, self.now);
             return Some(
                 self.in_progress(ProbeDiagnosis::NotPassedYet, args)
                     .field(field)
-                    .waiting(Some(wait))
+                    .waiting(Some(wait).filter(|_| recovered == started))
                     .because(starting),
             );
         }
-        let reason = self.probe_failure(id, (field, probe), (started, self.now));
+        let reason = self.probe_failure(id, (field, probe), (started, self.now), self.now);
         let fault = reason.as_ref().and_then(|reason| reason.cause);
         let unready = fault.and_then(|fault| {
             self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| !pod.is_ready())
@@ -220,16 +227,17 @@ impl Explainer<'_> {
             (is_same && *name == container.name).then_some((at, *probe))
         })?;
         let (field, probe) = probes_of(container).find(|(field, _)| *field == field_of(kind))?;
-        let reason =
-            self.probe_failure(id, (field, probe), (exit.started_at.0, exit.finished_at.0));
+        let (started, sent) =
+            (exit.started_at.0, killed.saturating_sub(seconds(probe.timeout_seconds)));
+        let reason = self.probe_failure(id, (field, probe), (started, exit.finished_at.0), sent);
         let args: Args<'_> =
             &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
         let cause = reason.as_ref().and_then(|reason| reason.cause);
-        let since = cause.map_or(exit.started_at.0, |fault| self.time_of(fault));
+        let since = cause.map_or(started, |fault| self.time_of(fault).max(started));
         let killed = Some(SimTime::ZERO + Span::secs(killed.as_secs()));
         let killed = killed.filter(|at| (since..=exit.finished_at.0).contains(at));
-        let wait =
-            self.probe_wait((field, probe), since).ended(killed.unwrap_or(exit.finished_at.0));
+        let until = killed.unwrap_or(exit.finished_at.0);
+        let wait = self.probe_wait((field, probe), since, until).ended(until);
         Some(
             self.problem(ProbeDiagnosis::Killed, args)
                 .field(field)

@@ -184,8 +184,9 @@ impl Episode {
         else {
             return String::new();
         };
+        let rest = weights.iter().sum::<u64>() - largest;
         let is_constant = symptoms.iter().all(|(other, _)| wording(other) == wording(text))
-            && *largest >= weights.iter().sum::<u64>() / 10 * 9;
+            && rest <= (largest / 9).min(REACTION_TIME.as_nanos() * 2);
         match reasons[0].0.finding.object.as_ref().filter(|_| !is_constant) {
             Some((kind, key)) => {
                 explainer.text(HistoryText::Unhealthy, &[("object", &name(*kind, key))])

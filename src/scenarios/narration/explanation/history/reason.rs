@@ -84,7 +84,7 @@ fn is_timer(wait: &Wait) -> bool {
     wait.is_open && !others.contains(&wait.kind)
 }
 
-/// The finding whose timer holds a problem, unless the controller that would act on it is down.
+/// The finding whose timer holds a problem.
 fn timer_of(finding: &Finding) -> Option<(&Finding, &Wait)> {
     let symptom = symptom(finding);
     let mut timers = symptom.path().filter_map(|part| Some((part, part.wait.as_ref()?)));
@@ -96,8 +96,7 @@ fn timer_of(finding: &Finding) -> Option<(&Finding, &Wait)> {
     // A healthy node can still have the taint for a moment after it has returned.
     let is_irrelevant =
         is_irrelevant || wait.kind == WaitKind::Toleration && part.level != FindingLevel::Problem;
-    let is_overdue = wait.until.is_none() && second_reason(part).is_some();
-    (!is_irrelevant && !is_overdue).then_some((part, wait))
+    (!is_irrelevant).then_some((part, wait))
 }
 
 /// Why a failed node or its pod stays as it is, such as a toleration without a limit or a stopped controller.
@@ -129,7 +128,7 @@ pub(super) fn root_text(finding: &Finding) -> Option<String> {
 
 impl Reason {
     pub(super) fn new(explainer: &Explainer<'_>, mut finding: Finding) -> Reason {
-        finding.drop_missed_deadlines(explainer.now);
+        explainer.drop_missed_deadlines(&mut finding);
         let pod = object_of_kind(symptom(&finding), Kind::Pod);
         let workload = |key: &ObjectKey| {
             let (kind, owner) = top_level_owner(explainer.run, (Kind::Pod, key.clone()));
@@ -159,9 +158,16 @@ impl Reason {
         }
     }
 
-    /// Whether a phase is about a pod or a node, and not merely about a workload that is still at work.
-    pub(super) fn is_about_pod_or_node(&self) -> bool {
-        self.pod.is_some() || object_of_kind(&self.finding, Kind::Node).is_some()
+    /// Whether a problem goes on in a finding that is only in progress: a pod, a node or a leader is awaited.
+    pub(super) fn delays_recovery(&self, explainer: &Explainer<'_>) -> bool {
+        use Condition::{CreationRejected, NoControllers, NoEtcdLeader, NoScheduler};
+        let (finding, awaited) =
+            (&self.finding, [NoEtcdLeader, NoScheduler, NoControllers, CreationRejected]);
+        let lacks_pods = finding.condition == Condition::Other && finding.field.is_empty();
+        self.pod.is_some()
+            || object_of_kind(finding, Kind::Node).is_some()
+            || finding.path().any(|part| awaited.contains(&part.condition))
+            || lacks_pods && explainer.is_about_workload(finding)
     }
 
     /// Whether the finding or one of its reasons names a process.
@@ -172,12 +178,19 @@ impl Reason {
 }
 
 impl Explainer<'_> {
+    fn is_about_workload(&self, finding: &Finding) -> bool {
+        let object = finding.object.as_ref().and_then(|(kind, key)| self.model.get(*kind, key));
+        object.is_some_and(|one| one.replicas().is_some() || one.kind() == Kind::DaemonSet)
+    }
+
     fn reason_key(&self, finding: &Finding) -> ReasonKey {
         let symptom = symptom(finding);
+        // A sentence that counts a workload's pods is true only while the numbers last.
+        let counts = if self.is_about_workload(symptom) { symptom.text.as_str() } else { "" };
         if finding.condition == Condition::RequestsLost && finding.reasons.is_empty() {
             return ReasonKey::Unexplained(finding.text.clone());
         } else if let Some((_, wait)) = timer_of(finding) {
-            return ReasonKey::Wait(wait.kind, wait.value.clone());
+            return ReasonKey::Wait(wait.kind, wait.value.clone() + counts);
         }
         let pod = object_of_kind(symptom, Kind::Pod)
             .and_then(|key| self.get::<Pod>(&key.namespace, &key.name));
@@ -197,7 +210,7 @@ impl Explainer<'_> {
             object_of_kind(root, Kind::Node).is_some() || pod.is_some_and(Pod::is_ready);
         let parts = [Some(root), is_distinct.then_some(symptom), obstacle(symptom)];
         let words: String = parts.into_iter().flatten().map(|part| wording(&part.text)).collect();
-        ReasonKey::Root(self.problem_id(root), words)
+        ReasonKey::Root(self.problem_id(root), words + counts)
     }
 
     /// The latest of the facts that caused a finding, including the creation of a pod that it is about.

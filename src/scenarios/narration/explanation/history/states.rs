@@ -66,7 +66,8 @@ impl States {
         findings: Vec<Finding>,
     ) {
         let mut seen: Vec<TrackId> = Vec::new();
-        for finding in findings {
+        for mut finding in findings {
+            explainer.drop_missed_deadlines(&mut finding);
             let id = (
                 explainer.problem_id(&finding).of_object(),
                 finding.is_about_process().then(|| finding.text.clone()),
@@ -115,9 +116,7 @@ impl States {
         }
         let impact = if is_problem { Impact::of(&finding) } else { Impact::Degraded };
         let reason = Arc::new(Reason::new(explainer, finding));
-        let awaits_leader =
-            reason.finding.object.is_none() && Impact::of(&reason.finding) == Impact::Outage;
-        if !is_problem && !awaits_leader && !reason.is_about_pod_or_node() {
+        if !is_problem && !reason.delays_recovery(explainer) {
             return false;
         }
         let since = self.boundary(explainer, &reason.finding, reason.onset);
