@@ -17,9 +17,13 @@ use prova::texts::Lang;
 use prova::wire::Note;
 use prova::wire::setting_definition::SettingValue as _;
 
+use super::reason_checks::{active_pods, false_claim, max_length, pull_times};
+
 const MAX_NODES: usize = 20;
 /// The history and the run may differ by this much at the ends of a phase.
 const MARGIN: Span = Span::secs(1);
+/// A request is reported as lost up to this long after it was sent.
+const LOSS_DELAY: Span = Span::secs(5);
 /// Each subject costs one more run.
 const MAX_SUBJECTS_PER_KIND: usize = 2;
 
@@ -37,6 +41,8 @@ pub(super) struct Checked {
     pub(super) phases: u64,
     lost: u64,
     waits: u64,
+    /// The waits that were held against an upper bound.
+    bounded: u64,
     failures: Vec<String>,
 }
 
@@ -67,6 +73,11 @@ fn histories(run: &Run) -> Vec<(Subject, Past)> {
     let nodes = observation.model.keys(Kind::Node);
     let faulty = nodes.filter(|key| observation.facts.fault_on(&key.name).is_some());
     objects.extend(faulty.map(|key| (Kind::Node, key.clone())));
+    // The cluster's history leaves out a workload whose problem an outage covers.
+    if objects.iter().all(|(kind, _)| *kind != Kind::Deployment) && !cluster.1.problems.is_empty() {
+        let first = observation.model.keys(Kind::Deployment).find(|key| key.namespace == "default");
+        objects.extend(first.map(|key| (Kind::Deployment, key.clone())));
+    }
     objects.sort();
     objects.dedup();
     let objects = objects.chunk_by(|left, right| left.0 == right.0);
@@ -187,6 +198,55 @@ impl Checked {
         });
     }
 
+    /// A phase's reason is true inside the phase, and a Deployment has its pods when its problem has ended.
+    fn check_reason(&mut self, run: &Run, finished: &Run, probe: &Probe<'_>) {
+        if let Some(phase) = probe.phase {
+            let claim = false_claim(run, finished, phase);
+            self.require(claim.is_none(), || {
+                format!("{claim:?} is false at {}: {phase:?}", probe.at)
+            });
+        } else if let Subject::Object(Kind::Deployment, key) = probe.subject
+            && let Some(deployment) = run.seen().unwrap().model.get(Kind::Deployment, key)
+        {
+            let has_pods = Some(active_pods(run, deployment)) >= deployment.replicas();
+            self.require(has_pods, || {
+                format!("pods are missing at {}: {}", probe.at, probe.problem.text)
+            });
+        }
+    }
+
+    /// A wait is no longer than its reason allows. A finished pull took as long as a kubelet says.
+    fn check_length(&mut self, finished: &Run, wait: &Wait, now: SimTime) {
+        let length = wait.until.filter(|_| !wait.is_open).unwrap_or(now).since(wait.since);
+        let fits = if wait.kind == WaitKind::ImagePull && !wait.is_open {
+            let is_near = |time: Span| time.max(length) <= time.min(length) + MARGIN / 10;
+            pull_times(finished, wait).into_iter().any(is_near)
+        } else {
+            max_length(finished, wait).is_none_or(|max| length <= max)
+        };
+        self.bounded += u64::from(max_length(finished, wait).is_some());
+        self.require(fits, || {
+            format!("{length} from {} does not fit: {}", wait.since, wait.reason)
+        });
+    }
+
+    /// Checks the waits before every fact, and that `prova run` prints no others.
+    fn check_story(&mut self, finished: &Run, story: &str) {
+        let facts = finished.seen().unwrap().facts.iter();
+        let facts =
+            facts.filter(|(_, fact)| !matches!(fact.what, FactKind::Noted(Note::Request(_))));
+        let mut sentences = BTreeSet::new();
+        for wait in facts.flat_map(|(id, _)| waits_before(finished, id, Lang::En)) {
+            if sentences.insert(wait.sentence(Lang::En)) {
+                self.check_length(finished, &wait, finished.now());
+            }
+        }
+        for line in story.lines().map(str::trim).filter(|line| line.starts_with("waited ")) {
+            let is_checked = sentences.iter().any(|sentence| sentence.starts_with(line));
+            self.require(is_checked, || format!("not a wait before any fact: {line}"));
+        }
+    }
+
     /// A finished wait keeps its start, and its length fits the value that its setting has in this run.
     fn check_wait(&mut self, plan: &Plan, wait: &Wait, later: &[Wait]) {
         self.waits += 1;
@@ -240,6 +300,12 @@ fn probes<'a>(subject: &'a Subject, past: &'a Past) -> Vec<Probe<'a>> {
             probes.push(Probe { at, subject, problem, phase: None });
         }
     }
+    for problem in past.problems.iter().chain(&past.ongoing).filter(|one| one.client.is_some()) {
+        for phase in problem.phases.iter().filter(|one| one.until.since(one.since) > LOSS_DELAY) {
+            let times = [phase.since + MARGIN, phase.until.saturating_sub(LOSS_DELAY)];
+            probes.extend(times.map(|at| Probe { at, subject, problem, phase: Some(phase) }));
+        }
+    }
     probes
 }
 
@@ -266,16 +332,23 @@ pub(super) fn check_history(dir: &Path, file: &str) -> Checked {
     all.sort_by_key(|probe| probe.at);
     for probe in &all {
         run.play_until(probe.at);
-        checked.check_state(&run, probe);
-        let Some(fact) = explain(&run, probe.subject, Lang::En).chain.first().map(|link| link.fact)
-        else {
-            continue;
-        };
+        if probe.problem.client.is_none() {
+            checked.check_state(&run, probe);
+        }
+        checked.check_reason(&run, &finished, probe);
+        let explanation = explain(&run, probe.subject, Lang::En);
+        for wait in explanation.waits() {
+            checked.check_length(&finished, wait, probe.at);
+        }
+        let Some(fact) = explanation.chain.first().map(|link| link.fact) else { continue };
         let later = waits_before(&finished, fact, Lang::En);
         for wait in waits_before(&run, fact, Lang::En) {
             checked.check_wait(&plan, &wait, &later);
         }
     }
+    let story = crate::prova(&["run", file, "--lang", "en"], &dir.to_path_buf());
+    checked.check_story(&finished, &crate::stdout_text(&story));
+    checked.failures.sort();
     checked.failures.dedup();
     let text = std::fs::read_to_string(dir.join("s.ron")).unwrap_or_default();
     assert!(checked.failures.is_empty(), "{file}:\n{}\n{text}", checked.failures.join("\n"));
@@ -298,13 +371,17 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
         "workloads",
         "with-kubernetes-six",
         "api-flood",
+        "quorum-loss",
+        "refused-pods",
+        "persistent-volume",
     ]
     .map(|name| format!("scenarios/{name}.ron"));
     files.retain(|file| !main.contains(file));
     let (mut total, mut failed) = (Checked::default(), Vec::new());
     for file in main.into_iter().chain(crate::size::sample(files, 4)) {
         match std::panic::catch_unwind(|| check_history(root, &file)) {
-            Ok(Checked { phases, lost, waits, .. }) => {
+            Ok(Checked { phases, lost, waits, bounded, .. }) => {
+                total.bounded += bounded;
                 (total.phases, total.lost, total.waits) =
                     (total.phases + phases, total.lost + lost, total.waits + waits);
             }
@@ -314,6 +391,7 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
     eprintln!("{total:?}");
     assert!(failed.is_empty(), "{failed:?}");
     assert!(total.phases >= 10 && total.lost > 1_000 && total.waits > 0, "{total:?}");
+    assert!(total.bounded >= 100, "{total:?}");
 }
 
 #[test]

@@ -5,6 +5,8 @@ mod causes;
 mod diagnoses;
 mod history;
 mod random_faults;
+mod reason_checks;
+mod recoveries;
 mod remedies;
 mod sentences;
 
