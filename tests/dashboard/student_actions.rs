@@ -115,13 +115,24 @@ fn every_way_of_answering_solves_an_exercise_in_its_lesson() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The keys that open a chapter's last prompt, and the number of commands that it suggests.
-fn last_prompt(chapter: &str, lang: Lang) -> (String, usize) {
+/// The keys that open the prompt of a chapter's "Your turn", and the number of commands that it suggests.
+fn closing_prompt(chapter: &str, lang: Lang) -> (String, usize) {
     let prompt = |(index, step): (usize, &LessonStep)| {
         let LessonStep::Kubectl(commands) = step else { return None };
         Some((keys_to_step(index), commands.lines.len()))
     };
-    steps(chapter, lang).iter().enumerate().rev().find_map(prompt).expect(chapter)
+    let lesson = load_lesson(chapter, lang).expect(chapter).expect(chapter);
+    let heading = lesson
+        .headings
+        .iter()
+        .find(|(_, text)| ["Your turn", "Sıra sizde"].contains(&text.as_str()));
+    lesson
+        .steps
+        .iter()
+        .enumerate()
+        .skip(*heading.expect(chapter).0)
+        .find_map(prompt)
+        .expect(chapter)
 }
 
 #[test]
@@ -134,7 +145,7 @@ fn closing_task_of_each_chapter_shows_its_result() {
         let (chapter, task) = task.split_once('\n').expect("a chapter");
         let (commands, result) = task.trim().split_once("\n=> ").expect("a result");
         for lang in langs {
-            let (keys, count) = last_prompt(chapter, *lang);
+            let (keys, count) = closing_prompt(chapter, *lang);
             let input = format!("{keys}\n{}{commands}", "enter\n".repeat(count));
             let screen = lesson_screens(chapter, *lang, &input).pop().expect("a screen");
             let output = screen.split_once(commands.lines().last().expect("a command"));
@@ -165,7 +176,7 @@ fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
     let (mut app, chapter) =
         (App::new(English::options(), LearnerProgress::default()), "01-orkestra-sefi");
     app.resume_course(Some(chapter));
-    keys(&mut app, &format!("{} enter", last_prompt(chapter, Lang::En).0));
+    keys(&mut app, &format!("{} enter", closing_prompt(chapter, Lang::En).0));
     assert!(wait_for_pause(&mut app) < 23 && !screen_text(&mut app).contains("clock played"));
     keys(&mut app, "enter enter");
     for line in [
@@ -186,6 +197,18 @@ fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
     assert!(screen_text(&mut app).contains("just before the scenario's own fault at 60 s"));
     enter_command(&mut app, "kubectl scale deploy sef --replicas=9");
     assert!((61..=89).contains(&wait_for_pause(&mut app)), "an announced fault is passed");
+}
+
+#[test]
+fn unrelated_change_keeps_the_output_of_a_later_suggestion() {
+    let chapter = "12-uzlasma-lider-secimi";
+    let input = format!(
+        "{}\nkubectl create cm a\nenter\nenter\nkubectl get pods -w\nkubectl get ns",
+        closing_prompt(chapter, Lang::En).0
+    );
+    let screens = lesson_screens(chapter, Lang::En, &input);
+    assert!(screens[4].contains("web 0/1 Pending"), "{}", screens[4]);
+    assert!(screens[6].contains("kube-system Active"), "a command ends a watch: {}", screens[6]);
 }
 
 #[test]

@@ -189,6 +189,10 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
         // shortcuts.
         let types_word = |press: &KeyPress| press.typed().is_some_and(char::is_alphanumeric);
         if console.status.is_none() || parse_key_sequence(line).iter().any(types_word) {
+            // A line that a waiting command has held up must not run together with this one.
+            if !console.input.0.is_empty() {
+                app.press(KeyPress::ctrl('u'));
+            }
             app.paste(line);
             return app.press(KeyPress::of(Key::Enter));
         }

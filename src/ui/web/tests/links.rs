@@ -71,6 +71,15 @@ fn downloaded_and_stored_sessions_replay_to_the_same_digest() {
 }
 
 #[test]
+fn branch_left_by_rewinding_stays_stored() {
+    let mut page = modified_run();
+    page.enter_line(":goto 15s");
+    page.enter_line(":kubectl create configmap earlier");
+    assert!(page.files[".prova/oturum.ron"].contains("mine"));
+    assert!(page.files[".prova/oturum-2.ron"].contains("earlier"));
+}
+
+#[test]
 fn cli_session_opens_with_its_referenced_files() {
     let session = r#"(title: "t", until: "30s", apply: ["../mine.yaml", "../scenarios/manifests/shop/cache.yaml"])"#;
     let files = [upload_json("oturum.ron", session)];

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a suggested command starts no playback, because its output was checked at a fixed time.
 
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, Str};
 use crate::dashboard::app::App;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
@@ -40,7 +40,12 @@ pub(super) struct ChangePlayback {
 
 impl ChangePlayback {
     /// Starts or ends the playback. Returns true if the screen changed.
-    pub(super) fn update(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) -> bool {
+    pub(super) fn update(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut KubectlPrompt,
+        has_suggestion: bool,
+    ) -> bool {
         let (display, has_focus) = (ui.display, kubectl.has_keyboard_focus(ui));
         let session = ui.session.as_mut().filter(|session| session.seek.is_none());
         let Some(session) = session.filter(|session| !session.is_large_cluster()) else {
@@ -71,7 +76,7 @@ impl ChangePlayback {
         let may_play = !session.is_served && (!was_playing || self.started_at.is_some());
         let run = session.timeline().run();
         let baseline = self.baseline.replace(run.clone()).filter(|_| is_own && may_play);
-        let until = baseline.and_then(|baseline| settled_at(run, baseline));
+        let until = baseline.and_then(|baseline| settled_at(run, baseline, has_suggestion));
         until.inspect(|until| self.play(session, *until, display.lang)).or(stop).is_some()
     }
 
@@ -89,8 +94,9 @@ impl ChangePlayback {
 /// When the actions that `baseline` lacks have taken effect. Returns `None` if they change nothing.
 ///
 /// Both runs are simulated ahead, because a quiet period proves nothing: a probe or an autoscaler reacts
-/// many seconds later, and the scenario changes other objects in the meantime.
-fn settled_at(run: &Run, baseline: Run) -> Option<SimTime> {
+/// many seconds later, and the scenario changes other objects in the meantime. While a suggested command
+/// remains, those objects are not waited for, because that command may be meant to show them in transition.
+fn settled_at(run: &Run, baseline: Run, has_suggestion: bool) -> Option<SimTime> {
     let (from, now) = (baseline.now(), run.now());
     let last_action_at = |run: &Run| run.actions().iter().last().map(|(at, _)| at);
     if last_action_at(run) == last_action_at(&baseline) {
@@ -103,7 +109,10 @@ fn settled_at(run: &Run, baseline: Run) -> Option<SimTime> {
     let last_write = changed
         .iter()
         .filter(|(object, times)| unchanged.get(*object).map(Vec::len) != Some(times.len()))
-        .filter_map(|(_, times)| times.last().copied())
+        .filter_map(|(object, times)| {
+            let is_awaited = !has_suggestion || !unchanged.contains_key(object);
+            times.iter().copied().rfind(|at| is_awaited || *at <= now)
+        })
         .chain(own_writes.map(|(at, _)| at))
         .max()?;
     let settled = (last_write + Span::secs(PROPAGATION_SECS)).clamp(now, limit.max(now));
@@ -126,7 +135,7 @@ fn write_times(
     mut run: Run,
     from: SimTime,
     until: SimTime,
-) -> OrderedMap<(Kind, ObjectKey), Vec<SimTime>> {
+) -> OrderedMap<(Kind, Str), Vec<SimTime>> {
     run.play_on(until.since(run.now().min(until)));
     let mut times: OrderedMap<_, Vec<SimTime>> = OrderedMap::new();
     let Some(observation) = run.seen() else { return times };
@@ -135,7 +144,10 @@ fn write_times(
         if let FactKind::Changed(change) = &fact.what
             && !matches!(change.kind, Kind::Lease | Kind::Event)
         {
-            times.entry((change.kind, change.key.clone())).or_default().push(fact.at);
+            // Any creation shifts the generated names that follow it, so only their prefixes are comparable.
+            let prefix = change.either().map(|object| &object.meta().generate_name);
+            let name = prefix.filter(|prefix| !prefix.is_empty()).unwrap_or(&change.key.name);
+            times.entry((change.kind, name.clone())).or_default().push(fact.at);
         }
     }
     times

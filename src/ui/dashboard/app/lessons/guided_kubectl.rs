@@ -117,7 +117,12 @@ impl LessonNavigator {
         state.has_typed |= !typed.is_empty();
         match (press.key, suggested) {
             _ if cx.kubectl.is_reading() => return KeyOutcome::Ignored,
-            (Key::Enter, _) if is_waiting && state.enter_stops => cx.kubectl.stop_command(),
+            (Key::Enter, _) if is_waiting && state.enter_stops => {
+                cx.kubectl.stop_command();
+                if !typed.trim().is_empty() {
+                    return self.handle_kubectl_step_key(cx, press);
+                }
+            }
             (Key::Enter, _) if is_waiting => {
                 state.enter_stops = true;
                 play_at_speed(cx.ui, FAST_FORWARD_SPEED);

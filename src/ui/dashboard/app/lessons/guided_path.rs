@@ -351,8 +351,10 @@ impl LessonNavigator {
         }
         let has_changed =
             self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl);
+        let suggests = self.has_suggestion();
         let guide = self.guide.as_mut().filter(|guide| guide.phase == WatchPhase::Idle);
-        guide.is_some_and(|guide| guide.change_playback.update(cx.ui, cx.kubectl)) || has_changed
+        guide.is_some_and(|guide| guide.change_playback.update(cx.ui, cx.kubectl, suggests))
+            || has_changed
     }
 
     pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {
