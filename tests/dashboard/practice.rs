@@ -123,3 +123,39 @@ fn route_through_an_ingress_includes_its_backend() {
     let hops = &cluster.routes[0].hops;
     assert!(hops.len() == 4 && hops[1].0.ends_with("storefront"), "{hops:?}");
 }
+
+#[test]
+fn a_small_terminal_shows_the_outcome_and_the_whole_cause() {
+    let letters = |text: &str| text.replace(|ch: char| !ch.is_alphabetic(), "");
+    for (level, is_solved) in [(1, true), (3, true), (3, false)] {
+        let request = Request::new(None, level, 5);
+        let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+        app.resize(80, 24);
+        app.sit(&request.id()).expect("an incident");
+        save(&mut app, &request.id(), "", 0);
+        assert!(app.exercise_view().expect("a view")["cause"].is_null());
+        if is_solved {
+            save(&mut app, &request.id(), &practice::repair_script(&request).expect("a repair"), 0);
+        } else {
+            keys(&mut app, "atla enter");
+            assert!(app.exercise_view().expect("a view")["cause"].is_string());
+            let cx = app.visible_state().expect("giving up opens the views");
+            assert!(
+                !cx.explain(&prova::narration::explanation::Subject::Cluster).findings().is_empty()
+            );
+        }
+        let (exercise, journal) = app.take_review_request().expect("a request");
+        app.set_review(
+            &journal,
+            prova::course::review::review(&exercise, &journal).expect("a review"),
+        );
+        let screen = crate::stage::screen_text(&mut app);
+        assert!(letters(&screen).contains(&letters(&exercise.debrief.why.tr)), "{screen}");
+        assert_eq!(app.screen().headline.says.starts_with("Çözüldü"), is_solved, "{screen}");
+        if !is_solved {
+            keys(&mut app, "esc w");
+            let why = prova::dashboard::screen_model::Focus::Why;
+            assert!(app.screen().panels.iter().any(|panel| panel.focus == why));
+        }
+    }
+}
