@@ -26,7 +26,7 @@ const MIN_SHARED_LOSSES: u64 = 10;
 /// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
 /// harmless drain loses a few.
 const NEGLIGIBLE_LOSS_PERCENT: u64 = 5;
-/// A replay without each step costs the square of the number of steps, so a run with more steps than this gets a
+/// A replay without each step costs the square of the number of steps, so a run with at least this many steps gets a
 /// partial search of at most this many replays.
 const REPLAY_BUDGET: usize = 20;
 /// How many of the last steps before a problem a partial search tries first.
@@ -151,7 +151,7 @@ impl CauseSearch {
     }
 
     fn is_budget_spent(&self) -> bool {
-        self.steps.len() > REPLAY_BUDGET && self.replayed.len() >= REPLAY_BUDGET
+        self.steps.len() >= REPLAY_BUDGET && self.replayed.len() >= REPLAY_BUDGET
     }
 
     /// Returns the observations about the problem at `index` in a replay that omits these steps.
@@ -190,7 +190,7 @@ impl CauseSearch {
         if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
             return Ok(Attribution::NotReproduced);
         }
-        if self.steps.len() <= REPLAY_BUDGET || steps.len() <= REPLAY_BUDGET / 4 {
+        if self.steps.len() < REPLAY_BUDGET || steps.len() <= REPLAY_BUDGET / 4 {
             return self.compare_replays(index, steps);
         }
         let candidates = self.candidates(index, steps)?;
