@@ -4,10 +4,8 @@ use serde_json::{Value, json};
 
 use super::{FAILED, INCONCLUSIVE, PASSED, dir_with_file, process_exit_code, prova, stdout_text};
 
-/// Runs `objects` in a scenario with the further `fields`, and compares its exit code and a part of its
-/// output. Returns the output.
-#[track_caller]
-fn assert_run(folder: &str, objects: &[Value], fields: &str, code: i32, part: &str) -> String {
+/// Runs `objects` in a scenario with the further `fields`, and returns its exit code and output.
+pub(super) fn run_objects(folder: &str, objects: &[Value], fields: &str) -> (i32, String) {
     let objects: Vec<String> = objects.iter().map(Value::to_string).collect();
     let until = if fields.contains("until:") { "" } else { r#"until: "100s","# };
     let text = format!(
@@ -16,19 +14,31 @@ fn assert_run(folder: &str, objects: &[Value], fields: &str, code: i32, part: &s
     );
     let args = ["run", "s.ron", "-v", "--plain", "--lang", "en"];
     let output = prova(&args, &dir_with_file(folder, "s.ron", &text));
-    let all = stdout_text(&output) + &String::from_utf8_lossy(&output.stderr);
+    (process_exit_code(&output), stdout_text(&output) + &String::from_utf8_lossy(&output.stderr))
+}
+
+/// Compares the exit code and a part of the output of [`run_objects`]. Returns the output.
+#[track_caller]
+pub(super) fn assert_run(
+    folder: &str,
+    objects: &[Value],
+    fields: &str,
+    code: i32,
+    part: &str,
+) -> String {
+    let (actual, all) = run_objects(folder, objects, fields);
     let words = all.split_whitespace().collect::<Vec<_>>().join(" ");
-    assert!(process_exit_code(&output) == code && words.contains(part), "{text}\n{part}\n{all}");
+    assert!(actual == code && words.contains(part), "{} {fields}\n{part}\n{all}", json!(objects));
     words
 }
 
-fn object(api_version: &str, kind: &str, mut fields: Value) -> Value {
+pub(super) fn object(api_version: &str, kind: &str, mut fields: Value) -> Value {
     (fields["apiVersion"], fields["kind"]) = (api_version.into(), kind.into());
     fields["metadata"]["name"] = "a".into();
     fields
 }
 
-fn workload(kind: &str, pod: Value) -> Value {
+pub(super) fn workload(kind: &str, pod: Value) -> Value {
     let template = json!({"metadata": {"labels": {"app": "a"}}, "spec": pod});
     let spec = json!({"selector": {"matchLabels": {"app": "a"}}, "template": template});
     object("apps/v1", kind, json!({"spec": spec}))
@@ -112,6 +122,7 @@ fn unknown_program_that_a_deadline_stops_fails_no_job() {
     let deleted_job = unknown(json!({"activeDeadlineSeconds": 20, "ttlSecondsAfterFinished": 10}));
     let bare_pod = object("v1", "Pod", json!({"spec": late_pod["spec"]["template"]["spec"]}));
     for (object, code, part) in [
+        (deleted_job.clone(), INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (bare_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_job, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),
         (late_pod, INCONCLUSIVE, "activeDeadlineSeconds (/app/run)"),

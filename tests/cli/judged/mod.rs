@@ -12,6 +12,7 @@ mod expected;
 mod guesses;
 mod operators;
 mod outages;
+mod outcomes;
 mod programs;
 mod storage;
 mod unsimulated;
