@@ -2,6 +2,7 @@
 
 use prova::api::{Kind, ObjectKey};
 use prova::dashboard::app::{App, DisplayOptions, Focus};
+use prova::dashboard::key_press::parse_key_sequence;
 use prova::dashboard::page_model::{Block, Target};
 use prova::dashboard::picture::Headline;
 use prova::dashboard::plain_text_renderer::sentences;
@@ -89,7 +90,10 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
     let flag = text.lines().find(|line| line.contains("--set")).expect(&text);
     assert!(!flag.contains("lost"), "the words have a line of their own, before the flag: {text}");
 
-    keys(&mut app, "c");
+    for press in parse_key_sequence("c") {
+        app.press(press);
+    }
+    assert!(app.screen().headline.says.starts_with("Run up to"), "{}", plain_text(&mut app));
     wait_for_seek(&mut app);
     let screen = app.screen();
     let Some(prova::dashboard::picture::Picture::Futures(comparison)) =

@@ -77,7 +77,10 @@ pub fn branch_comparison_page(
     comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
     if frontier < end {
         let at = crate::narration::number_format::format_timestamp(lang, frontier);
-        comparison.why.push(BranchOutcomeText::SoFar.fill(lang, &[("at", at)]));
+        let progress = BranchOutcomeText::SoFar.fill(lang, &[("at", at)]);
+        // A branch that is still being simulated would seem never to recover.
+        comparison.head.says.clone_from(&progress);
+        comparison.why.push(progress);
     }
     let title = Text::plain(comparison.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Futures(Box::new(comparison)))] }
