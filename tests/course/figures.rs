@@ -240,7 +240,7 @@ fn raft_figure_labels_each_slow_disk() {
     figure.kind = "raft".to_owned();
     let frame = frame_at(figure, 100, false);
     assert_eq!(frame.svg.matches(">slow disk<").count(), 2, "{}", frame.svg);
-    assert_eq!(frame.detail, "With a slow disk: etcd-4, etcd-5.");
+    assert_eq!(frame.detail, "With a slow disk: etcd-4 and etcd-5.");
 }
 
 #[test]

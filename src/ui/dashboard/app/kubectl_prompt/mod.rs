@@ -249,7 +249,8 @@ impl KubectlPrompt {
             // The first write discards all later actions, so there is at most one branch.
             shell.take_branches().pop()
         });
-        if changes.has_branched {
+        // A scene of the web workbench has no list of branches. It offers Undo instead.
+        if changes.has_branched && !(session.is_scratch && session.is_reading) {
             let args = [("number", (session.current + 1).to_string())];
             self.output
                 .print_line(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
