@@ -197,12 +197,12 @@ fn configuration_is_stale_only_after_a_value_that_the_pod_reads_has_changed() {
 fn why_panel_explains_the_headline_and_names_its_keys() {
     let rows = [
         ("scale-up", "g 366s enter 9 w", "Neden?  horizontalpodautoscaler"),
-        ("node-failure", "g 409s enter 1 w", "Neden?  pod/database"),
+        ("node-failure", "g 409s enter 1 w", "Neden?  pod/database-bb4766599-d5"),
         ("leader-election", "g 62s enter 5 w", "Neden?  etcd-2"),
         ("node-failure", "g 409s enter 1 w", "Esc kapat  ↑↓ kaydır  c çatalla"),
         ("node-failure", "g 409s enter 1 w c enter enter", "değer (saniye): 300"),
         ("node-failure", "g 409s enter 1 w c enter enter", "Enter çatalla"),
-        ("node-failure", "g 409s enter 1 w end", "409,0 s"),
+        ("node-failure", "g 409s enter 1 w w end", "409,0 s"),
         ("node-failure", "1", "q çık"),
     ];
     for (scenario, presses, expected) in rows {
