@@ -140,7 +140,8 @@ pub(super) fn false_claim(run: &Run, finished: &Run, phase: &Phase) -> Option<&'
         let count = rest.and_then(|(_, rest)| rest.split_once(" of ")?.0.parse::<i32>().ok());
         count.is_none_or(|count| count == active_pods(run, deployment))
     };
-    let claims: [(&str, &dyn Fn() -> bool); 11] = [
+    let lacks_pods = |one: &Object| Some(active_pods(run, one)) < one.replicas();
+    let claims: [(&str, &dyn Fn() -> bool); 12] = [
         ("the registry does not answer", &|| is_in_effect(run, "image_pull_failure")),
         ("the registry does not serve", &|| is_in_effect(run, "image_pull_failure")),
         ("answers slowly", &|| is_in_effect(run, "slow_app")),
@@ -150,6 +151,10 @@ pub(super) fn false_claim(run: &Run, finished: &Run, phase: &Phase) -> Option<&'
         ("no controller manager leads", &|| has_no_leader(ElectionGroup::Controllers)),
         ("no scheduler leads", &|| has_no_leader(ElectionGroup::Scheduler)),
         ("while it tolerates", &|| !has_no_leader(ElectionGroup::Controllers)),
+        ("starting one after another", &|| {
+            model.of::<Pod>().any(|pod| !pod.is_ready())
+                || model.all(Kind::Deployment).any(lacks_pods)
+        }),
         ("the kubelet reported", &is_recent),
         (" has ", &|| model.all(Kind::Deployment).all(has_count)),
     ];

@@ -44,6 +44,7 @@ crate::simulation_texts::texts! {
         Fails { tr: "{pod} sağlıklı değil", en: "{pod} is not healthy" },
         Starting { tr: "{pod} açılıyor", en: "{pod} is starting" },
         StartingWith { tr: "{pod} açılıyor; sırayla beklenenler: {waits}", en: "{pod} is starting, and waits for {waits}" },
+        StartingInTurn { tr: "{workload} podları birbiri ardına açılıyor", en: "the pods of {workload} are starting one after another" },
         Then { tr: ", ", en: ", then " },
         ImagePull { tr: "imajın çekilmesi", en: "its image" },
         InitContainers { tr: "init konteynerleri", en: "its init containers" },

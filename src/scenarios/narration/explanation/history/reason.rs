@@ -285,6 +285,16 @@ impl Explainer<'_> {
     }
 
     fn describe_start(&self, reasons: &[WeightedReason], pod: &str) -> String {
+        // A rollout creates each pod when the previous one is ready, so no single start fills the phase.
+        if let [(first, _), .., (last, _)] = reasons
+            && let Some(((first_pod, workload), (last_pod, _))) =
+                first.pod.as_ref().zip(last.pod.as_ref())
+            && first_pod != last_pod
+            && last.onset > Some(first.at + Span::secs(1))
+            && last.finding.condition != Condition::RequestsLost
+        {
+            return self.text(HistoryText::StartingInTurn, &[("workload", workload)]);
+        }
         let mut waits: Vec<String> = Vec::new();
         for part in reasons.iter().flat_map(|(reason, _)| reason.finding.path()) {
             let text = match part.wait.as_ref().map(|wait| wait.kind) {
