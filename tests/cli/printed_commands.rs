@@ -154,16 +154,16 @@ fn suggested_options(report: &str) -> Vec<String> {
 fn follow_scenario(name: &str) -> [usize; 3] {
     let (user, run) = (User::new(name), format!("prova run {name}"));
     let report = user.enter(&run).0;
-    let asked = user.follow(&report);
+    let explanation = user.follow(&report);
     let mut answers = vec![user.enter(&format!("prova explain {name}")).0];
-    answers.extend(asked.iter().map(|(_, answer)| answer.clone()));
+    answers.extend(explanation.iter().map(|(_, answer)| answer.clone()));
     answers.dedup();
     let remedies = answers.iter().map(|answer| user.try_remedies(&run, answer)).sum();
     let experiments = suggested_options(&report);
     for options in &experiments {
         assert_ne!(digest(&user.try_options(&run, options)), digest(&report), "{name} {options}");
     }
-    [usize::from(asked.is_some()), remedies, experiments.len()]
+    [usize::from(explanation.is_some()), remedies, experiments.len()]
 }
 
 fn small_scenarios() -> Vec<String> {

@@ -1,7 +1,5 @@
 //! Tests what the command line tells a student who gives up, repairs a part, or follows a printed command.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use prova::course::practice::{self, Request};
 use prova::texts::Lang;
 

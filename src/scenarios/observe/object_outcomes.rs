@@ -101,9 +101,10 @@ impl ObjectOutcomes {
         {
             self.record_result((kubectl, response.id), &response.result, model);
         } else if let Msg::ApiServer(ApiServerIn::External(write)) = &event.msg
-    // The writes of a kubectl in a pod have no step as their cause.
-    && event.cause != EventId::NONE && !write.dry_run
+            && event.cause != EventId::NONE
+            && !write.dry_run
         {
+            // The writes of a kubectl in a pod are left out, because they have no step as their cause.
             self.record_call((event.to.slot, write.request.id), &write.request.call);
         }
     }

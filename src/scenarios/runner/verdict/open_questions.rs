@@ -112,7 +112,8 @@ fn looping_jobs(run: &Run, model: &CommittedState) -> OrderedMap<String, String>
         let (kind, key) = root_owner(pod, model);
         let owner = model.get(kind, &key)?;
         let has_succeeded =
-            matches!(owner, Object::CronJob(cron) if cron.status.last_successful_time.is_some()) || cron_job_history(run, owner.meta()).is_some_and(|history| history.has_completed);
+            matches!(owner, Object::CronJob(cron) if cron.status.last_successful_time.is_some())
+                || cron_job_history(run, owner.meta()).is_some_and(|history| history.has_completed);
         (!has_succeeded && !is_unchanged_since_dump(run, owner))
             .then(|| (object_name(kind, &key), container.to_string()))
     });

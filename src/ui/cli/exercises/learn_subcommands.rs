@@ -245,6 +245,14 @@ fn confirm_on_more_seeds(
     Ok(false)
 }
 
+fn print_unanswered(exercise: &Exercise, questions: &[String], screen: &mut CliScreen) {
+    let names: Vec<&str> = questions.iter().map(|name| exercise.shown_name(name)).collect();
+    let is_prediction = exercise.kind == ExerciseKind::T;
+    let text =
+        if is_prediction { CourseMessage::Open.pair() } else { LineModeText::Unanswered.pair() };
+    screen.write_line(&text.fill(screen.lang, &[("names", names.join(", "))]));
+}
+
 /// Grades the learner's current file and saves the progress.
 ///
 /// Errors: the exit code, after reporting an invalid exercise or a failure to save the progress.
@@ -284,14 +292,7 @@ pub(crate) fn grade_and_save(
         (record.attempts, record.state) = (before.attempts, before.state);
     }
     if !verdict.open.is_empty() {
-        let names: Vec<&str> = verdict.open.iter().map(|name| exercise.shown_name(name)).collect();
-        let is_prediction = exercise.kind == ExerciseKind::T;
-        let text = if is_prediction {
-            CourseMessage::Open.pair()
-        } else {
-            LineModeText::Unanswered.pair()
-        };
-        screen.write_line(&text.fill(lang, &[("names", names.join(", "))]));
+        print_unanswered(exercise, &verdict.open, screen);
         learner_workspace::save_record(progress, &exercise.id)
             .map_err(|error| error.report(screen))?;
         return Ok(CliExit::Failed);

@@ -15,6 +15,7 @@ use crate::dashboard::page_model::Role;
 use crate::dashboard::plain_text_renderer::{
     describe_key_bindings, numbered_sentences, sentence_target,
 };
+use crate::dashboard::screen_model::Screen;
 use crate::kernel::Span;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -133,39 +134,45 @@ fn print_key_help(app: &mut App, screen: &mut CliScreen) -> bool {
     !content.tabs.is_empty()
 }
 
-fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
-    // An open prompt takes the whole line as its input. An empty line closes it, unless it holds an answer
-    // that has not been rejected.
-    let content = app.screen();
-    let (text, has_enter) = match line.rsplit_once(' ') {
+/// Removes a final word `enter`, and returns whether there was one.
+fn strip_enter(line: &str) -> (&str, bool) {
+    match line.rsplit_once(' ') {
         Some((text, last)) if last.eq_ignore_ascii_case("enter") => (text, true),
         _ => (line, false),
-    };
-    if let Some(overlay) = &content.overlay
-        && overlay.input.is_some()
+    }
+}
+
+/// An open prompt takes the whole line as its input. An empty line closes it, unless it holds an answer that has
+/// not been rejected.
+fn handle_overlay_line(app: &mut App, line: &str, content: &Screen, screen: &mut CliScreen) {
+    let Some(overlay) = &content.overlay else { return };
+    let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let number = rest.trim().parse::<usize>();
+    if let ("sec" | "select", Ok(number)) = (fold_case_and_diacritics(word).as_str(), number) {
+        select_item(app, number, screen);
+    } else if line.is_empty()
+        && app.has_pending_answer()
+        && (overlay.chosen.is_some() || content.notice.is_none())
     {
-        let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let number = rest.trim().parse::<usize>();
-        if let ("sec" | "select", Ok(number)) = (fold_case_and_diacritics(word).as_str(), number) {
-            select_item(app, number, screen);
-        } else if line.is_empty()
-            && app.has_pending_answer()
-            && (overlay.chosen.is_some() || content.notice.is_none())
-        {
-            app.press(KeyPress::of(Key::Enter));
-        } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
-            app.press(KeyPress::of(Key::Esc));
-        } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
-            parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
-        } else {
-            // Clear any previously rejected input, so that the new line replaces it.
-            if overlay.input.as_ref().is_some_and(|(_, typed)| !typed.is_empty()) {
-                app.press(KeyPress::ctrl('u'));
-            }
-            app.paste(text);
-            app.press(KeyPress::of(Key::Enter));
+        app.press(KeyPress::of(Key::Enter));
+    } else if line.is_empty() || fold_case_and_diacritics(line) == "esc" {
+        app.press(KeyPress::of(Key::Esc));
+    } else if parse_key_sequence(line).iter().all(|press| press.typed().is_none()) {
+        parse_key_sequence(line).into_iter().for_each(|press| app.press(press));
+    } else {
+        // Clear any previously rejected input, so that the new line replaces it.
+        if overlay.input.as_ref().is_some_and(|(_, typed)| !typed.is_empty()) {
+            app.press(KeyPress::ctrl('u'));
         }
-        return;
+        app.paste(strip_enter(line).0);
+        app.press(KeyPress::of(Key::Enter));
+    }
+}
+
+fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
+    let content = app.screen();
+    if content.overlay.as_ref().is_some_and(|overlay| overlay.input.is_some()) {
+        return handle_overlay_line(app, line, &content, screen);
     }
     let console = content.console.filter(|_| content.overlay.is_none());
     if let Some(command) = line.strip_prefix(':') {
@@ -210,6 +217,7 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
     let is_control = |press: &KeyPress| {
         press.ctrl || [Key::Enter, Key::Esc, Key::Backspace].contains(&press.key)
     };
+    let (text, has_enter) = strip_enter(line);
     let is_text = content.overlay.is_none() && !parse_key_sequence(text).iter().any(is_control);
     if is_text && app.has_text_input_focus() && !app.is_at_prompt() {
         app.paste(text);

@@ -148,8 +148,8 @@ impl Workbench {
 
     /// The playback speed. A stage in slow motion speeds up after its end, because its result may be far ahead.
     fn pace_toward(&self, result: Option<SimTime>) -> u64 {
-        if let (Source::Scene(scene), Some(result)) = (&self.open.source, result)
-            && let Some(Moment::Millis(end)) = scene.until
+        if let (Source::Scene(request), Some(result)) = (&self.open.source, result)
+            && let Some(Moment::Millis(end)) = request.until
             && millis_of(self.now()) >= end
         {
             return self.open.spec.pace.max(millis_of(result).saturating_sub(end) / PLAYBACK_SECS);

@@ -222,7 +222,7 @@ impl LessonNavigator {
             if let LessonStep::Predict(prediction) = step { Some(prediction) } else { None }
         });
         // The passage about another scenario would contradict the picture.
-        let scenario = guide.current_step().scene().map(|scene| scene.0);
+        let scenario = guide.current_step().scene().map(|run| run.0);
         let is_same = |step: &&LessonStep| step.scene().is_none_or(|run| Some(run.0) == scenario);
         let mut paragraphs = match (open, earlier.next().filter(is_same)) {
             (Some(prediction), _) => {
