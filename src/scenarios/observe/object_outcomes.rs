@@ -35,9 +35,9 @@ pub struct Removal {
 pub struct CronJobHistory {
     /// The CronJob at its creation, and after each change of its schedule or of `suspend`.
     pub schedules: Vec<(SimTime, Arc<CronJob>)>,
-    /// The newest finished Job that was removed, but not by a step.
+    /// The newest finished Job that was removed, unless it failed and a step deleted it.
     pub cleaned_up: Option<Removal>,
-    pub has_started: bool,
+    pub first_job: Option<Uid>,
     pub has_completed: bool,
     /// The number of unfinished Jobs that were replaced since a Job last completed.
     pub replaced: usize,
@@ -164,15 +164,13 @@ impl ObjectOutcomes {
         let is_live = |state: &Option<Object>| {
             state.as_ref().is_some_and(|object| !object.meta().is_terminating())
         };
-        let id = || (change.kind, change.key.clone());
         if is_live(&change.new) {
-            if is_restore && let Some(instance) = self.applied.get_mut(&id()) {
-                *instance = (object.meta().uid, None);
-                self.excused.remove(&object.meta().uid);
+            if is_restore {
+                self.record_restored(at, object, change.old.as_ref());
             }
             return self.record_state(at, object, change.old.as_ref(), model);
         }
-        let id = id();
+        let id = (change.kind, change.key.clone());
         let is_etcd_deletion = |(_, command): &(SimTime, Str)| {
             command.starts_with("etcdctl") && command.contains(" del ") && change.new.is_none()
         };
@@ -185,8 +183,34 @@ impl ObjectOutcomes {
             let inside = self.applied.iter().filter(|((_, key), _)| key.namespace == id.1.name);
             self.excused.extend(inside.map(|(_, (uid, _))| *uid));
         }
+        // Had the Jobs that were cleaned up been kept, this command would have deleted them too.
+        if is_by_step
+            && commands.iter().any(|(_, command)| command.split(' ').any(|word| word == "--all"))
+            && let Some(owner) = object.meta().controller()
+            && let Some(history) = self.cron_jobs.get_mut(&owner.uid)
+        {
+            history.cleaned_up = None;
+        }
         if is_live(&change.old) {
             self.record_removal(&id, Removal { at, object: object.clone(), is_restore });
+        }
+    }
+
+    /// A snapshot may bring back an earlier instance, which does not make up for the loss of the last one.
+    fn record_restored(&mut self, at: SimTime, restored: &Object, replaced: Option<&Object>) {
+        let (id, uid) = ((restored.kind(), restored.key()), restored.meta().uid);
+        if let Some(old) = replaced.filter(|old| old.meta().uid != uid) {
+            self.record_removal(&id, Removal { at, object: old.clone(), is_restore: true });
+        }
+        match self.applied.get_mut(&id) {
+            Some((last, Some(removal))) if *last != uid && !self.excused.contains(last) => {
+                (removal.at, removal.is_restore) = (at, true);
+            }
+            Some(instance) => {
+                *instance = (uid, None);
+                self.excused.remove(&uid);
+            }
+            None => {}
         }
     }
 
@@ -197,6 +221,13 @@ impl ObjectOutcomes {
         old: Option<&Object>,
         model: &CommittedState,
     ) {
+        if let (Object::Job(job), Some(old)) = (new, old)
+            && job.metadata.controller().is_none()
+            && old.meta().controller().is_some()
+        {
+            // No CronJob accounts for an orphaned Job.
+            self.applied.insert((Kind::Job, new.key()), (job.metadata.uid, None));
+        }
         if let Object::Pod(pod) = new
             && pod.status.reason == DEADLINE_EXCEEDED
         {
@@ -242,7 +273,7 @@ impl ObjectOutcomes {
         if let Some(history) =
             meta.controller().and_then(|owner| self.cron_jobs.get_mut(&owner.uid))
         {
-            history.has_started = true;
+            history.first_job.get_or_insert(meta.uid);
             if is_complete {
                 (history.has_completed, history.replaced) = (true, 0);
             }
@@ -261,7 +292,10 @@ impl ObjectOutcomes {
             let newest =
                 history.cleaned_up.as_ref().and_then(|last| last.object.meta().creation_timestamp);
             if job.is_finished() && newest <= meta.creation_timestamp {
-                history.cleaned_up = (!is_by_step).then(|| removal.clone());
+                // A step excuses only the failure of the Job that it deletes.
+                if !is_by_step || removal.has_completed() {
+                    history.cleaned_up = Some(removal.clone());
+                }
             } else if !job.is_finished() && !is_by_step && !removal.is_restore {
                 history.replaced += 1;
                 if job.status.failed == 0 {

@@ -100,10 +100,13 @@ fn restored_snapshot_loses_what_was_applied_after_it() {
     let (save, restore) =
         (r#"snapshot_save("s")"#, r#"snapshot_restore(name: "s", bump_revision: 1000000000)"#);
     let create = r#"kubectl("create configmap late")"#;
+    let delete = r#"kubectl("delete configmap late")"#;
     for (actions, code, part) in [
         (&[save, create, restore][..], FAILED, "configmap/late was lost at 10"),
         (&[create, save, restore], PASSED, ""),
-        (&[save, create, r#"kubectl("delete configmap late")"#, restore], PASSED, ""),
+        (&[create, save, delete, restore], PASSED, ""),
+        (&[create, save, delete, create, restore], FAILED, "configmap/late was lost at 16"),
+        (&[save, create, delete, restore], PASSED, ""),
     ] {
         assert_run("outcome-restore", &[pod_on("n1")], &steps(300, actions), code, part);
     }
@@ -122,8 +125,8 @@ fn cron_job_counts_by_what_its_jobs_did() {
     let untried = "no Job was started during the run: cronjob/a";
     for (objects, code, part) in [
         (vec![forgetful.clone()], FAILED, "(BackoffLimitExceeded), and was deleted"),
-        (vec![cron_job("sleep 100", policy("Replace"))], FAILED, "2 Jobs in a row were replaced"),
-        (vec![blocked], FAILED, "2 Jobs in a row were replaced"),
+        (vec![cron_job("sleep 100", policy("Replace"))], FAILED, "2 Jobs were replaced"),
+        (vec![blocked], FAILED, "2 Jobs were replaced"),
         (
             vec![cron_job("sleep 59; /app/run", policy("Replace"))],
             INCONCLUSIVE,
@@ -140,6 +143,32 @@ fn cron_job_counts_by_what_its_jobs_did() {
     let recovers = cron_job("sleep 20", json!({"successfulJobsHistoryLimit": 0}));
     let crash = steps(220, &[r#"kubectl("get pods")"#, r#"container_crash("pod/a-*")"#]);
     assert_run("outcome-cron", &[recovers], &crash, PASSED, "BackoffLimitExceeded");
+}
+
+#[test]
+fn deletion_excuses_only_the_jobs_that_it_names() {
+    let breaks = cron_job("case $HOSTNAME in a-*1-*) exit 0;; esac; exit 1", json!({}));
+    let ttl = json!({"jobTemplate": {"spec": {"ttlSecondsAfterFinished": 0}}});
+    let (orphaned, slow) =
+        (cron_job("sleep 30; exit 1", ttl), cron_job("sleep 40; exit 1", json!({})));
+    for (object, at, target, code, part) in [
+        (&breaks, 255, "job a-29453764", FAILED, "job/a-29453763 failed"),
+        (&breaks, 255, "jobs --all", PASSED, ""),
+        (&slow, 235, "jobs --all", FAILED, "no Job completed"),
+        (&orphaned, 70, "cronjob a --cascade=orphan", FAILED, "job/a-29453761 failed"),
+    ] {
+        let fields =
+            format!(r#"until: "265s", steps: [(at: "{at}s", do: kubectl("delete {target}"))],"#);
+        assert_run("outcome-deletion", std::slice::from_ref(object), &fields, code, part);
+    }
+}
+
+#[test]
+fn adopted_pod_counts_with_its_workload() {
+    let (mut pod, replica_set) = (pod_on("n1"), workload("ReplicaSet", server()));
+    pod["metadata"]["labels"] = replica_set["spec"]["selector"]["matchLabels"].clone();
+    let fields = steps(150, &[&apply(&replica_set), r#"kubectl("scale rs a --replicas=0")"#]);
+    assert_run("outcome-adopted", &[pod], &fields, PASSED, "");
 }
 
 #[test]
@@ -165,6 +194,7 @@ fn restart_is_excused_only_by_a_step_that_caused_it() {
         r#"container_crash("pod/a")"#,
         r#"crash(node("n1"), for: "5s")"#,
         r#"kubectl("set image pod/a c=nginx:1.28")"#,
+        &apply(&pod_on("n1")).replace("1.27", "1.28"),
     ] {
         assert_run("outcome-restart", &[pod_on("n1")], &steps(70, &[step]), PASSED, "");
     }

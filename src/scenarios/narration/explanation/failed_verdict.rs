@@ -25,12 +25,17 @@ pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Expl
         .take(MAX_SUBJECTS)
         .collect();
     let at = failures.first()?.0;
+    // What is wrong with the cluster at the end says nothing about an object that is gone.
+    let is_past =
+        harmful_failures(run, report).all(|reason| matches!(reason.cause, VerdictCause::Past(..)));
     // Replaying a large cluster would take too long, so a large run is explained at its end instead.
     let replay = (at < run.now() && !run.is_large()).then(|| run.replay_until(at)).flatten();
     let run = replay.as_ref().unwrap_or(run);
     let explanations = failures.iter().map(|(_, subject)| explain(run, subject, lang));
     let mut explanations = explanations.filter(|explanation| !explanation.diagnosis.is_empty());
-    let mut first = explanations.next().unwrap_or_else(|| explain(run, &Subject::Cluster, lang));
+    let mut first = explanations
+        .next()
+        .or_else(|| (!is_past).then(|| explain(run, &Subject::Cluster, lang)))?;
     first.diagnosis.extend(explanations.flat_map(|explanation| explanation.diagnosis));
     first.diagnosis.truncate(MAX_SUBJECTS);
     first.remarks.clear();

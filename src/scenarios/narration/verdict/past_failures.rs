@@ -11,7 +11,7 @@ texts! {
         Failed { tr: "{job}, {at} anında başarısız oldu ({why}) ve sonra silindi", en: "{job} failed at {at} ({why}), and was deleted afterwards" },
         Lost { tr: "{object}, {at} anında kaybedildi: hiçbir adım istemediği hâlde silindi{why}", en: "{object} was lost at {at}: it was deleted, but not by a step{why}" },
         Restored { tr: "{object}, {at} anında kaybedildi: geri yüklenen anlık görüntüde yoktu", en: "{object} was lost at {at}: the restored snapshot did not contain it" },
-        Replaced { tr: "{object}: art arda {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) in a row (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
+        Replaced { tr: "{object}: {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
         NeverCompleted { tr: "{object}: zamanı geldiği hâlde hiçbir Job tamamlanmadı{why}", en: "{object}: it was due, but no Job completed{why}" },
         Untried { tr: "Koşu boyunca hiç Job başlatmadığı için çalıştığı varsayıldı: {names}. Denemek için bir create_job adımı ekleyin.", en: "Assumed to work, as no Job was started during the run: {names}. To try one, add a create_job step." },
         DownWithNode { tr: "Yalnızca bir adımın devre dışı bıraktığı düğümlerde çalışmadığı için sonuca katılmadı: {names}", en: "Not counted, as only pods on nodes that a step took down are affected: {names}" },

@@ -39,10 +39,19 @@ pub(super) fn past_failures(
         let removal = removal.as_ref().filter(|_| !outcomes.excused.contains(uid))?;
         let (object, current) = (&removal.object, index.model.get(id.0, &id.1));
         // Any other removal is a controller's routine, as for the volume of a deleted claim.
-        let is_loss = removal.is_restore
-            || object.pod_spec().is_some()
+        let is_loss = object.pod_spec().is_some()
             || !object.meta().owner_references.is_empty() && id.0 != Kind::PersistentVolumeClaim;
-        (is_loss && current.is_none_or(|current| current.meta().uid == *uid))
+        // A pod that a workload has adopted counts with that workload.
+        let is_adopted = id.0 == Kind::Pod
+            && object.meta().controller().is_some_and(|owner| {
+                let key = ObjectKey::new(id.1.namespace.clone(), owner.name.clone());
+                index
+                    .model
+                    .get(owner.kind, &key)
+                    .is_some_and(|workload| workload.pod_spec().is_some())
+            });
+        let is_replaced = current.is_some_and(|current| current.meta().uid != *uid);
+        (removal.is_restore || is_loss && !is_adopted && !is_replaced)
             .then(|| (id.clone(), describe_removal(removal)))
     });
     let cron_jobs = index.model.all(Kind::CronJob).filter_map(|object| {
@@ -92,8 +101,9 @@ pub fn cron_job_failure(run: &Run, object: &Object, jobs: &[&Job]) -> Option<Pas
     if history.replaced > 1 || is_overdue && history.replaced > 0 {
         return Some(PastFailure::Replaced(history.replaced));
     }
-    let is_refused = !history.has_started && history.refusal.is_some();
-    ((is_overdue || is_refused) && jobs.iter().all(|job| job.is_finished()))
+    let is_refused = history.first_job.is_none() && history.refusal.is_some();
+    let is_first = |job: &Job| history.first_job.is_none_or(|uid| uid == job.metadata.uid);
+    ((is_overdue || is_refused) && jobs.iter().all(|job| job.is_finished() || !is_first(job)))
         .then(|| PastFailure::NeverCompleted(history.refusal.clone()))
 }
 
@@ -117,7 +127,7 @@ pub(crate) fn untried_cron_jobs(run: &Run) -> Vec<ObjectKey> {
     let all = run.seen().into_iter().flat_map(|observation| observation.model.of::<CronJob>());
     let untried = all.filter(|cron_job| {
         cron_job_history(run, &cron_job.metadata).is_some_and(|history| {
-            !history.has_started
+            history.first_job.is_none()
                 && history.refusal.is_none()
                 && due_times(run, history).nth(1).is_none()
         })

@@ -90,8 +90,14 @@ pub(crate) fn steps_before_restart(run: &Run, container: &ContainerStatus) -> Ve
     let until = container.state.running.as_ref().map(|running| running.started_at.0);
     let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
     let manual = run.actions().iter().map(|(at, entry)| (at, &entry.action));
-    let steps = planned.chain(manual).enumerate().filter(|(_, (at, action))| {
-        !matches!(action, Action::CreateJob(_) | Action::Apply(_))
+    // An apply restarts a container in place only by updating its pod.
+    let updates_pod = |number: usize| {
+        let objects = run.plan().steps.get(number).into_iter().flat_map(|step| &step.objects);
+        let mut specs = objects.filter_map(Pod::of).flat_map(|pod| pod.spec.regular_containers());
+        run.plan().is_bare && specs.any(|spec| spec.name == container.name)
+    };
+    let steps = planned.chain(manual).enumerate().filter(|(number, (at, action))| {
+        (!matches!(action, Action::CreateJob(_) | Action::Apply(_)) || updates_pod(*number))
             && (!run.plan().is_bare || (from..=until).contains(&Some(*at)))
     });
     steps.map(|(number, _)| number).collect()
