@@ -10,6 +10,7 @@ fn a_table_is_not_replaced_if_a_code_would_go_to_another_student() {
         ("1;Ada Er\n2;Bora Al\n3;Can Ak\n4;Can Ak", true),
         ("1;Can Ak\n2;Ada Er\n3;Can Ak", true),
         ("1;Can Ak\n2;Can Ak", true),
+        ("1;Er Ada\n2;Can Ak\n3;Can Ak\n4;Ada Er", true),
         ("1;Bora Al\n2;Can Ak\n3;Can Ak\n4;ER, Ada", true),
         ("1;Ada Er\n4;Bora Al\n2;Can Ak\n3;Can Ak", false),
         ("1;Ada Eren\n2;Can Ak\n3;Can Ali Ak", false),

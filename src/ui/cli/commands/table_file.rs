@@ -193,7 +193,12 @@ fn find_moved_code<'t>(
             .collect::<OrderedSet<_>>()
     });
     old.iter().filter_map(|(code, name)| Some((name, new.get(code)?))).find(|(from, to)| {
-        words(from) != words(to) && (gainers.contains(&words(from)) || losers.contains(&words(to)))
+        // Two students' names may differ only in their order or their diacritics.
+        let is_reissued =
+            |(code, name): (&String, &String)| name == *from && old.get(code) != Some(name);
+        from != to && !from.is_empty() && new.iter().any(is_reissued)
+            || words(from) != words(to)
+                && (gainers.contains(&words(from)) || losers.contains(&words(to)))
     })
 }
 
