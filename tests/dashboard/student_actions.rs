@@ -147,7 +147,13 @@ fn closing_task_of_each_chapter_shows_its_result() {
         for lang in langs {
             let (keys, count) = closing_prompt(chapter, *lang);
             let input = format!("{keys}\n{}{commands}", "enter\n".repeat(count));
-            let screen = lesson_screens(chapter, *lang, &input).pop().expect("a screen");
+            let mut screens = lesson_screens(chapter, *lang, &input);
+            // These tasks end in the state in which they began, so a refused command would also show it.
+            if *lang == Lang::En && ["01", "05", "06", "17"].contains(&&chapter[..2]) {
+                let played = screens.iter().any(|screen| screen.contains("clock played"));
+                assert!(played, "{chapter}: {screens:?}");
+            }
+            let screen = screens.pop().expect("a screen");
             let output = screen.split_once(commands.lines().last().expect("a command"));
             if !output.is_some_and(|(_, output)| output.contains(result)) {
                 failures.push(format!("{chapter} lacks `{result}`: {screen}"));
@@ -197,6 +203,21 @@ fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
     assert!(screen_text(&mut app).contains("just before the scenario's own fault at 60 s"));
     enter_command(&mut app, "kubectl scale deploy sef --replicas=9");
     assert!((61..=89).contains(&wait_for_pause(&mut app)), "an announced fault is passed");
+}
+
+#[test]
+fn stop_before_a_fault_is_announced_after_a_sleep_and_loses_no_line() {
+    let chapter = "01-orkestra-sefi";
+    let keys = closing_prompt(chapter, Lang::En).0;
+    let blocked = "kubectl run b --image=busybox:1.36 -- sleep 3600\nkubectl delete pod b";
+    for (lines, result) in [
+        ("sleep 29\nkubectl run a --image=nginx:1.27", "own fault at 60 s"),
+        (&format!("{blocked}\nkubectl create ns late\nkubectl get ns late"), "late Active"),
+    ] {
+        let input = format!("{keys}\nenter\nenter\nenter\n{lines}");
+        let screen = lesson_screens(chapter, Lang::En, &input).pop().expect("a screen");
+        assert!(screen.contains(result), "{screen}");
+    }
 }
 
 #[test]

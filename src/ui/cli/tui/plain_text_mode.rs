@@ -201,7 +201,15 @@ fn handle_line(app: &mut App, line: &str, screen: &mut CliScreen) {
                 app.press(KeyPress::ctrl('u'));
             }
             app.paste(line);
-            return app.press(KeyPress::of(Key::Enter));
+            app.press(KeyPress::of(Key::Enter));
+            // In a lesson, the first Enter only resumes a waiting command, and leaves the line in the input.
+            if console.status.is_some() {
+                app.settle_lesson_prompt();
+                if app.screen().console.is_some_and(|console| console.input.0 == line) {
+                    app.press(KeyPress::of(Key::Enter));
+                }
+            }
+            return;
         }
     }
     let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));

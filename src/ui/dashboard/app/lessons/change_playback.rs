@@ -36,6 +36,8 @@ pub(super) struct ChangePlayback {
     started_at: Option<SimTime>,
     /// The announcement of a scripted fault, to print when the clock stops.
     fault_notice: Option<String>,
+    /// The last announcement that was printed. The next change plays through that fault.
+    announced: Option<String>,
 }
 
 impl ChangePlayback {
@@ -62,12 +64,13 @@ impl ChangePlayback {
             }
             if let Some(notice) = self.fault_notice.take().filter(|_| now == stop) {
                 kubectl.print_wrapped(Role::Warning, &notice, display.size.0);
+                self.announced = Some(notice);
             }
         }
         if kubectl.has_running_command() || kubectl.is_reading() {
             if was_playing && !self.is_suggested && session.stop_at.is_none() {
                 (session.stop_at, self.fault_notice) =
-                    session.stop_before_scripted_fault(display.lang).unzip();
+                    self.next_stop(session, display.lang).unzip();
             }
             return stop.is_some();
         }
@@ -80,9 +83,18 @@ impl ChangePlayback {
         until.inspect(|until| self.play(session, *until, display.lang)).or(stop).is_some()
     }
 
+    /// A `sleep` may have passed the usual stop before a fault. The clock then stops at once.
+    fn next_stop(&self, session: &OpenScenario, lang: Lang) -> Option<(SimTime, String)> {
+        match session.imminent_fault_notice(lang) {
+            Some(notice) if self.announced.as_ref() != Some(&notice) => {
+                Some((session.now(), notice))
+            }
+            Some(_) | None => session.stop_before_scripted_fault(lang),
+        }
+    }
+
     fn play(&mut self, session: &mut OpenScenario, until: SimTime, lang: Lang) {
-        let (stop, notice) =
-            session.stop_before_scripted_fault(lang).filter(|(at, _)| *at <= until).unzip();
+        let (stop, notice) = self.next_stop(session, lang).filter(|(at, _)| *at <= until).unzip();
         self.fault_notice = notice;
         self.started_at.get_or_insert(session.now());
         session.stop_at = stop.or(Some(until));

@@ -135,10 +135,12 @@ impl LessonNavigator {
             (Key::Enter, suggested) => {
                 let line = if typed.trim().is_empty() { suggested.clone() } else { Some(typed) };
                 let line = line.unwrap_or_default();
+                // A flag takes its value after a space or an equals sign.
                 let is_same = |command: &String| {
                     strip_kubectl_prefix(command)
+                        .replace('=', " ")
                         .split_whitespace()
-                        .eq(strip_kubectl_prefix(&line).split_whitespace())
+                        .eq(strip_kubectl_prefix(&line).replace('=', " ").split_whitespace())
                 };
                 guide.change_playback.is_suggested = suggested.as_ref().is_some_and(is_same);
                 state.done += usize::from(guide.change_playback.is_suggested);

@@ -40,6 +40,12 @@ impl OpenScenario {
         Some((step.at.saturating_sub(STOP_MARGIN), notice))
     }
 
+    pub(in crate::app) fn imminent_fault_notice(&self, lang: Lang) -> Option<String> {
+        let step = self.first_scripted_fault_after(self.now())?;
+        (step.at <= self.now() + STOP_MARGIN)
+            .then(|| describe_fault(ScriptedFaultText::StoppedBefore, step, lang))
+    }
+
     /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
     pub(in crate::app) fn later_scripted_faults(&self) -> impl Iterator<Item = &PlannedStep> {
         let mut actions = self.timeline().actions().iter().filter(|_| !self.is_unsolved);
@@ -84,10 +90,7 @@ impl App {
     /// The announcement of a scripted fault whose stop the clock has reached, and which has yet to happen.
     #[doc(hidden)]
     pub fn imminent_fault_notice(&self) -> Option<String> {
-        let session = self.ui.session.as_ref()?;
-        let step = session.first_scripted_fault_after(session.now())?;
-        (step.at <= session.now() + STOP_MARGIN)
-            .then(|| describe_fault(ScriptedFaultText::StoppedBefore, step, self.ui.display.lang))
+        self.ui.session.as_ref()?.imminent_fault_notice(self.ui.display.lang)
     }
 
     /// Warns of the next scripted fault. Called after the user has injected a fault.
