@@ -50,7 +50,7 @@ impl User {
         let output = prova(&args, &self.dir);
         let (text, code) = (stdout_text(&output), process_exit_code(&output));
         assert!(
-            code == 0 || text.contains("Verdict") || code == 1 && !text.is_empty(),
+            code == 0 || [1, 5, 7].contains(&code) && !text.is_empty(),
             "{line}: {}",
             stderr_text(&output)
         );
@@ -207,6 +207,8 @@ fn only_a_worse_run_is_diagnosed() {
     let run = "prova run node-failure --set default-unreachable-toleration-seconds";
     let [(better, passes), (worse, _)] =
         [150, 600].map(|seconds| user.enter(&format!("{run}={seconds}")));
+    let overridden = format!("{run}=600 --set default-unreachable-toleration-seconds=150");
+    assert_eq!(verdict(&user.enter(&overridden).0), verdict(&better));
     assert!(
         !passes && verdict(&better).contains("=150, 846 requests lost instead of 1,161."),
         "{better}"
@@ -247,6 +249,21 @@ fn only_an_absent_harm_has_no_cause() {
         std::fs::write(user.dir.join("s.ron"), crate::scenario(expectation)).unwrap();
         let (json, passes) = user.enter("prova run s.ron --json");
         assert_eq!((passes, json.contains(r#""causes":[]"#)), (false, is_absent), "{expectation}");
+    }
+}
+
+#[test]
+fn copy_without_its_fault_blames_no_step() {
+    let user = User::new("no-fault");
+    for name in ["quorum-loss", "scheduler-stopped", "stale-read"] {
+        user.enter(&format!("prova new {name}-2.ron --from {name}"));
+        let file = user.dir.join(format!("{name}-2.ron"));
+        let text = std::fs::read_to_string(&file).unwrap();
+        let faults = ["do: crash", "do: recover", "do: partition", "do: heal"];
+        let kept = text.lines().filter(|line| !faults.iter().any(|fault| line.contains(fault)));
+        std::fs::write(file, kept.collect::<Vec<_>>().join("\n")).unwrap();
+        let (report, passes) = user.enter(&format!("prova run {name}-2.ron"));
+        assert!(!passes && !report.contains("cause:") && !report.contains("Diagnosis"), "{report}");
     }
 }
 

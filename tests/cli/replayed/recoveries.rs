@@ -34,6 +34,18 @@ fn back_off_holds_a_pod_after_its_registry_has_returned() {
 }
 
 #[test]
+fn last_decision_of_a_stopped_scheduler_is_no_reason() {
+    let scenario = drill("uncordoned")
+        .step(40, r#"kubectl("cordon n1 n2")"#)
+        .step(50, r#"kubectl("delete pods --all")"#)
+        .step(90, r#"crash(scheduler(1), for: "200s")"#)
+        .step(100, r#"kubectl("uncordon n1")"#);
+    let diagnosis =
+        scenario.json(&["explain", "deployment/web", "--at=200s"])["diagnosis"].to_string();
+    assert!(diagnosis.contains("scheduler") && !diagnosis.contains("cordoned"), "{diagnosis}");
+}
+
+#[test]
 fn program_that_has_recovered_is_not_blamed() {
     let faults = [
         r#"slow_app("deployment/web", by: "2s", for: "60s")"#,

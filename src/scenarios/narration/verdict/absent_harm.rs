@@ -3,7 +3,7 @@
 //! A scenario that demonstrates an outage expects it. A run that avoids the outage fails, but has nothing to
 //! diagnose.
 
-use crate::api::{ConditionStatus, EventType, Kind, PodPhase};
+use crate::api::{ConditionStatus, EventType, Kind, ObjectKey, PodPhase};
 use crate::explanation::machine_fault;
 use crate::runner::{ExpectationOutcome, OperatingCost, Run, RunReport, narrow_to_deciding_part};
 use crate::runner::{VerdictCause, VerdictReason, VerdictStatus};
@@ -29,6 +29,44 @@ pub fn harmful_failures<'r>(
 
 /// Whether the expectation at index `number` is broken because the run is better than it requires.
 pub fn is_harm_absent(number: usize, run: &Run, report: &RunReport) -> bool {
+    is_clear_harm_absent(number, run, report)
+        || expects_no_progress(number, run, report)
+            && (0..report.outcomes.len()).any(|other| is_clear_harm_absent(other, run, report))
+}
+
+/// Whether a broken expectation requires that pods stay missing, or that a read is stale. That could also be a
+/// safeguard, so it counts as a harm only in a run that has avoided another one.
+fn expects_no_progress(number: usize, run: &Run, report: &RunReport) -> bool {
+    let (Some(expected), Some(ExpectationOutcome::Broken(failure))) =
+        (run.plan().expect.get(number), report.outcomes.get(number))
+    else {
+        return false;
+    };
+    if let Expectation::Always(spec) = &expected.value
+        && let Predicate::Pods(pods) = &spec.that
+    {
+        let desired = pods.of.as_ref().and_then(|of| {
+            let key = ObjectKey::new(of.value.namespace.as_str(), of.value.name.as_str());
+            u64::try_from(run.seen()?.model.get(of.value.kind, &key)?.replicas()?).ok()
+        });
+        let max = pods
+            .exactly
+            .or(pods.at_most)
+            .filter(|_| pods.ready != Some(false) && pods.phase.is_none());
+        max.is_some() && max < desired && !is_below(&failure.seen, max)
+    } else if let Expectation::Never(spec) = &expected.value
+        && let Predicate::Event(filter) = &spec.that
+    {
+        filter.reason.as_ref().is_some_and(|reason| {
+            ["Scheduled", "Started", "SuccessfulCreate"].contains(&reason.value.as_str())
+        })
+    } else {
+        matches!(&expected.value, Expectation::Eventually(spec)
+            if matches!(&spec.that, Predicate::Answer(read) if read.to.contains("--consistency=s")))
+    }
+}
+
+fn is_clear_harm_absent(number: usize, run: &Run, report: &RunReport) -> bool {
     let (Some(expected), Some(ExpectationOutcome::Broken(failure))) =
         (run.plan().expect.get(number), report.outcomes.get(number))
     else {

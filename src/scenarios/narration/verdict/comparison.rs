@@ -25,7 +25,7 @@ crate::simulation_texts::texts! {
         Inconclusive { tr: "koşunun sonucu belirsiz kalıyor", en: "the run is inconclusive" },
         NoLonger { tr: "Asıl koşuda tutan, ama artık tutmayanlar:", en: "What held in the unchanged run, and no longer does:" },
         Cause { tr: "neden: {change}; bu değişiklik olmadan koşu geçiyor", en: "cause: {change}; the run passes without this change" },
-        HarmAbsent { tr: "Beklenen aksaklık yaşanmadı ya da daha hafif atlatıldı.", en: "The harm that this expects did not happen, or was smaller." },
+        HarmAbsent { tr: "Beklenen aksaklık yaşanmadı ya da daha hafif atlatıldı.", en: "The expected harm did not happen, or was smaller." },
     }
 }
 

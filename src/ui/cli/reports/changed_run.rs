@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use crate::kernel::OrderedMap;
 use crate::narration::verdict::RunComparison;
 use crate::runner::{Run, RunOptions};
 use crate::scenario::load::load;
@@ -22,7 +23,11 @@ pub(super) fn compare_with_unchanged(
     let mut overrides = prepared.overrides.clone();
     // `--assume-crds` says how to read the input, so both runs need it.
     let changes = overrides.settings.extract_if(.., |setting| !setting.starts_with("assume-crds="));
-    let changes: Vec<String> = changes.map(with_bug_name).collect();
+    // A later assignment of a setting overrides an earlier one.
+    let name = |setting: &str| setting.split('=').next().unwrap_or_default().to_owned();
+    let changes: OrderedMap<String, String> =
+        changes.map(|setting| (name(&setting), setting)).collect();
+    let changes: Vec<String> = changes.values().cloned().map(with_bug_name).collect();
     if changes.is_empty() || run.is_large() || screen.hides_answers || run.report().passed() {
         return None;
     }

@@ -139,7 +139,14 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
     let short = VerdictViewText::Short
         .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
-        head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
+        let is_harmless = report.verdict.status == VerdictStatus::Failed
+            && !cx.hides_answers
+            && verdict::harmful_failures(run, &report).next().is_none();
+        head.says = match (is_harmless, is_healthy) {
+            (true, _) => format!("{short} {}", verdict::ComparisonText::HarmAbsent.text(lang)),
+            (false, true) => short,
+            (false, false) => format!("{short} {}", head.says),
+        };
         // Keep the headline's detail line only if it diagnoses the problem for which the run failed. An unmet
         // expectation may have nothing to do with the state at the end.
         let is_unmet = |number| report.verdict.expectation(number) == VerdictStatus::Failed;

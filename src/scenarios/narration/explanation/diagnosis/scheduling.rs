@@ -111,6 +111,10 @@ impl<'r> Explainer<'r> {
             }
             return outage().or_else(|| self.claim_problem(pod)).into_iter().collect();
         };
+        // Nobody renews the last decision during an outage, so its reasons may no longer hold.
+        if let Some(outage) = outage() {
+            return vec![outage];
+        }
         let key = pod.metadata.key();
         let decision =
             self.notes(self.end()).take_while(|_| !self.run.is_large()).find_map(|(_, note)| {
@@ -144,7 +148,7 @@ impl<'r> Explainer<'r> {
         reasons.extend(self.absent_machines_remark());
         let preemption = decision.filter(|_| nominated.is_empty());
         reasons.extend(preemption.and_then(|decision| self.failed_preemption(pod, decision)));
-        reasons.extend(self.new_node_outlook(pod).into_iter().chain(outage()));
+        reasons.extend(self.new_node_outlook(pod));
         reasons
     }
 

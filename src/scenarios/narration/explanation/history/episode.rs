@@ -107,6 +107,7 @@ impl RecordedPhase {
         }
         if let Some((count, others)) =
             groups.get(1).filter(|(count, _)| is_loss && count * 5 >= self.weight())
+            && describe(others) != text
         {
             let (count, reason) = (format_count(explainer.lang, *count), describe(others));
             text = explainer.text(
