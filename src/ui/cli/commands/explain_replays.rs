@@ -17,7 +17,7 @@ crate::ui_texts::texts! {
         Step { tr: "senaryo adımı: {step},", en: "as a step: {step}," },
         InCopy { tr: "Denemek için senaryoyu kopyalayın, adımı steps listesine ekleyin ve kopyayı çalıştırın:", en: "To try a step, copy the scenario, add the step to its list of steps, and run the copy:" },
         InScenario { tr: "Denemek için adımı senaryonun steps listesine ekleyin ve senaryoyu yeniden çalıştırın.", en: "To try a step, add it to the scenario's list of steps, and run the scenario again." },
-        InManifest { tr: "Denemek için komutun yaptığı değişikliği manifeste yazın ve yeniden çalıştırın.", en: "To try a command, make its change in the manifest, and run that again." },
+        InManifest { tr: "Denemek için komutun yaptığı değişikliği bildirim dosyasına yazın ve yeniden çalıştırın.", en: "To try a command, make its change in the manifest, and run that again." },
     }
 }
 
