@@ -253,6 +253,16 @@ fn only_an_absent_harm_has_no_cause() {
 }
 
 #[test]
+fn dashboard_says_that_a_run_fails_only_for_an_absent_harm() {
+    let frame =
+        "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
+    let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
+    for part in ["The expected harm did not happen", "Not met — While", "orders fail (seen: "] {
+        assert!(screen.contains(part), "{screen}");
+    }
+}
+
+#[test]
 fn copy_without_its_fault_blames_no_step() {
     let user = User::new("no-fault");
     for name in ["quorum-loss", "scheduler-stopped", "stale-read"] {

@@ -126,7 +126,10 @@ fn remedy_is_judged_against_the_original() {
     }
     keys(&mut app, "1 g 500s enter : do space crash(node(\"n1\")) enter end");
     let Headline { says, more, .. } = app.screen().headline;
-    assert!(says.starts_with("Worse than the original") && more.contains("crash"), "{says} {more}");
+    assert!(
+        says.contains("2 expectations no longer hold") && more.contains("crash"),
+        "{says} {more}"
+    );
 }
 
 #[test]

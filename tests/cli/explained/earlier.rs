@@ -356,7 +356,7 @@ fn story_folds_pods_that_are_evicted_in_turn() {
     for (pod, at, max) in [("nodeName: n1", "210s", 1), (toleration, "30s", 3)] {
         let dir = scenario("evicted", &shop("", pod), &taint.replace("STEP", at));
         let story = stdout_text(&prova(&["run", "a.ron", "--lang", "en"], &dir));
-        assert!((1..=max).contains(&story.matches("pods are evicted").count()), "{story}");
+        assert!((1..=max).contains(&story.matches("(TaintManagerEviction)").count()), "{story}");
         assert!(story.matches("1 pod replaced").count() <= max, "{story}");
     }
 }

@@ -16,7 +16,7 @@ fn millis(bench: &Bench) -> u64 {
 #[test]
 fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
     for (at, change) in [
-        ("30s", "etcdctl move-leader 2"),
+        ("30s", "etcdctl move-leader 2 --endpoints=etcd-3:2379"),
         ("50s", "kubectl create configmap mine"),
         ("59700ms", "kubectl create configmap mine"),
     ] {
