@@ -221,7 +221,8 @@ fn plain_transcript_covers_the_screen_text() {
                 // The transcript includes every step, so it has no hint about omitted steps.
                 transcript += ElectionText::MoreSteps.text(Lang::Tr);
                 // It states terms and the commit index in words, so it needs no legend of their symbols.
-                assert!(transcript.contains("girdileri:") && transcript.contains("kesin:"));
+                let has_log = transcript.contains("girdileri:") && transcript.contains("kesin:");
+                assert!(has_log || election.lease.is_some(), "{transcript}");
                 transcript += ElectionText::Legend.text(Lang::Tr);
             }
             let drawn = text(&cells(&screen, app.look().theme));

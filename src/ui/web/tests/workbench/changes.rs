@@ -24,6 +24,13 @@ fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
         for command in [change, "etcdctl member list", "kubectl get nodes"] {
             bench.run(command);
             bench.rest();
+            if command.contains("move-leader") {
+                // The student's own election first stops on its finished diagram.
+                assert_has(&bench.state["picture"]["says"], "etcd-2");
+                assert!(millis(&bench) < 31_000);
+                bench.send(json!({"do": "play", "on": true}));
+                bench.rest();
+            }
             assert!((59_500..60_000).contains(&millis(&bench)), "{command}: {}", millis(&bench));
             assert_has(&bench.state["picture"]["note"], "before the scenario's own fault at 60");
         }
