@@ -1,13 +1,16 @@
 //! The fork of a remedy. It is drawn beside the run and follows the run's clock.
 
+use std::sync::OnceLock;
+
 use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::remedy_gain;
 use prova_figures::{FigureSpec, RenderOptions, draw_live};
 use prova_kernel::SimTime;
+use prova_narration::expectations;
 use prova_narration::number_format::format_count;
-use prova_narration::verdict::RunComparison;
-use prova_runner::{SeekTarget, Timeline};
-use prova_ui_texts::Key as _;
+use prova_narration::verdict::{ComparisonText, RunComparison};
+use prova_runner::{Run, SeekTarget, Timeline, Variation};
+use prova_ui_texts::{Key as _, Lang};
 use serde_json::{Value, json};
 
 use super::Workbench;
@@ -25,11 +28,45 @@ pub(super) struct Fork {
     change: String,
     /// The measured results of the original run and of the fork.
     results: [String; 2],
+    /// The time up to which the results were measured.
+    end: SimTime,
+    /// The comparison with the original, once the player has reached `end`.
+    outcome: OnceLock<Option<ForkOutcome>>,
     /// Whether the fork has yet to reach the time of the run.
     is_behind: bool,
     reserved_height: i32,
     /// The player's range and time before the fork was opened.
     saved_player: (FigureSpec, SimTime),
+}
+
+#[derive(Debug)]
+struct ForkOutcome {
+    headline: String,
+    unmet: Option<String>,
+}
+
+/// Compares the original with its fork. A scene's run is extended for experiments and so has no verdict at
+/// `end`, which is why both are replayed as runs that end there.
+fn compare(runs: [&Run; 2], end: SimTime, lang: Lang) -> Option<ForkOutcome> {
+    let [original, fork] = runs.map(|run| {
+        let mut replay = Variation::default().start_until(run, end)?;
+        replay.play_until(end);
+        Some(replay)
+    });
+    let comparison = RunComparison::between(&original?, fork.as_ref()?)?;
+    let unmet = list_unmet(&fork?, lang).filter(|_| comparison.no_longer_passes());
+    Some(ForkOutcome { headline: comparison.sentence(lang), unmet })
+}
+
+/// Names the expectations that an ended fork does not meet.
+fn list_unmet(run: &Run, lang: Lang) -> Option<String> {
+    let report = run.report();
+    let results = run.plan().expect.iter().zip(&report.outcomes);
+    let unmet = results.filter(|(_, outcome)| outcome.is_broken());
+    let titles: Vec<String> =
+        unmet.map(|(expected, _)| expectations::title(&expected.value, lang)).collect();
+    (!titles.is_empty())
+        .then(|| format!("{} {}", ComparisonText::NoLonger.text(lang), titles.join("; ")))
 }
 
 impl Workbench {
@@ -53,13 +90,16 @@ impl Workbench {
         let results = [before, remedy_gain(remedy, lang)];
         let timeline = original.vary(&remedy.variation()).map_err(|error| error.to_string())?;
         let (change, start) = (remedy.change(lang), remedy.diverges_at);
-        let until = millis_of(self.evaluation_end().min(self.end()));
+        let end = self.evaluation_end().min(self.end());
+        let until = millis_of(end);
         let earlier = self.open.fork.take().map(|fork| fork.saved_player);
         let saved_player = earlier.unwrap_or_else(|| (self.open.spec.clone(), self.now()));
         self.open.fork = Some(Fork {
             timeline,
             change,
             results,
+            end,
+            outcome: OnceLock::new(),
             is_behind: true,
             reserved_height: 0,
             saved_player,
@@ -116,9 +156,15 @@ impl Workbench {
             };
             let mut frame =
                 draw_live(&ViewContext { run, seen, known: seen, ..cx }, &self.open.spec, options);
-            if let Some(comparison) = RunComparison::between(cx.run, run) {
-                let verdict = std::mem::replace(&mut frame.headline, comparison.sentence(cx.lang));
-                frame.text = frame.text.replacen(&verdict, &frame.headline, 1);
+            if run.now() >= fork.end
+                && let Some(outcome) =
+                    fork.outcome.get_or_init(|| compare([cx.run, run], fork.end, cx.lang))
+            {
+                let state = std::mem::replace(&mut frame.headline, outcome.headline.clone());
+                frame.text = frame.text.replacen(&state, &frame.headline, 1);
+                if let Some(unmet) = &outcome.unmet {
+                    view["results"][1] = json!(format!("{}. {unmet}", fork.results[1]));
+                }
             }
             fork.reserved_height = frame.reserved_height;
             view["picture"] =

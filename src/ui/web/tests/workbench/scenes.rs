@@ -69,6 +69,18 @@ fn dead_node_scene(is_predicting: bool) -> serde_json::Value {
 }
 
 #[test]
+fn an_ended_fork_is_compared_with_the_original_and_names_what_no_longer_holds() {
+    let mut bench = Bench::open(dead_node_scene(false));
+    bench.send(json!({"do": "select", "key": "node:n2"}));
+    bench.rest();
+    bench.send(json!({"do": "act", "key": "remedy/0"}));
+    bench.send(json!({"do": "seek", "at": 540_000}));
+    let fork = &bench.state["picture"]["fork"];
+    assert_has(&fork["picture"]["says"], "Better than the original: 846 requests lost");
+    assert_has(&fork["results"][1], "no longer does: While the only database is dead");
+}
+
+#[test]
 fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     let mut bench = Bench::open(dead_node_scene(false));
     bench.call(json!({"do": "select", "key": "node:n2"}));
