@@ -54,7 +54,12 @@ async function readRaftChapters(visitor, base) {
     await readMoments(page);
   }
   await page.locator(".komutlar", { hasText: "move-leader" }).locator(".due").click();
-  await page.locator("#note", { hasText: "hemen önce durdu" }).waitFor();
+  await page.locator("#says", { hasText: /^etcd-2 lider/ }).waitFor();
+  await rest(page);
+  // Playback first stops on the finished election, unless that ended within the command.
+  const notice = page.locator("#note", { hasText: "hemen önce durdu" });
+  if (await notice.count() === 0) await page.click("#play");
+  await notice.waitFor();
   await rest(page);
   assert.match(await page.innerText("#says"), /^etcd-2 lider/);
   await checkFigure(page, "below the shell");
