@@ -33,7 +33,8 @@ impl Explainer<'_> {
         let period = |flag| self.duration_setting(&format!("{}.{flag}", component.unwrap_or("")));
         let polling = match (wait.kind, component) {
             (NodeGracePeriod, Some(_)) => period("node-monitor-period").saturating_mul(2),
-            // A candidate sees the last renewal and the expiry at attempts up to 2.2 periods apart.
+            // With jitter, a candidate reads the Lease up to 2.2 retry periods late. That happens twice: for the
+            // last renewal, and for the expiry.
             (Lease, Some(_)) => period("leader-elect-retry-period").scaled(22, 5),
             (StabilizationWindow | PressureTransition | ScaleDown, _) => SYNC_PERIOD,
             _ => Span::ZERO,

@@ -115,7 +115,7 @@ fn deciding_part<'p>(whole: &'p Predicate, narrowed: &'p Expectation) -> &'p Pre
     }
 }
 
-/// Whether the count with which an observed value begins is below `min`.
+/// Whether the number at the start of an observed value, such as `3 pods`, is below `min`.
 fn is_below(seen: &str, min: Option<u64>) -> bool {
     let count = seen.split([' ', ',']).next().and_then(|count| count.parse().ok());
     Some(count.unwrap_or(0)) < min
