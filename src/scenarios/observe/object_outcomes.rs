@@ -13,6 +13,8 @@ use crate::kernel::{Event, EventId, OrderedMap, OrderedSet, Shared, SimTime, Slo
 use crate::wire::Msg;
 use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, Status, StatusReason};
 use crate::wire::apiserver_messages::ApiServerIn;
+use crate::wire::etcd::{EtcdRequest, RequestOp};
+use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
 use super::{CommittedState, ObjectChange};
 
@@ -171,9 +173,8 @@ impl ObjectOutcomes {
             return self.record_state(at, object, change.old.as_ref(), model);
         }
         let id = (change.kind, change.key.clone());
-        let is_etcd_deletion = |(_, command): &(SimTime, Str)| {
-            command.starts_with("etcdctl") && command.contains(" del ") && change.new.is_none()
-        };
+        let is_etcd_deletion =
+            |(_, command): &(SimTime, Str)| change.new.is_none() && deletes_from_etcd(command, &id);
         let is_by_step = self.calls.values().flatten().any(|target| *target == id)
             || commands.iter().any(is_etcd_deletion);
         if is_by_step {
@@ -311,6 +312,23 @@ impl ObjectOutcomes {
             self.excused.insert(meta.uid);
         }
     }
+}
+
+/// Whether `command` is an etcdctl command that deletes the key under which this object is stored.
+fn deletes_from_etcd(command: &str, (kind, key): &ObjectId) -> bool {
+    let line = command.strip_prefix("etcdctl ").and_then(|args| args.parse().ok());
+    let Some(EtcdctlCommandLine { request: EtcdctlRequest::Plain(request), .. }) = line else {
+        return false;
+    };
+    let separator = if key.namespace.is_empty() { "" } else { "/" };
+    let path = format!("{}{}{separator}{}", kind.facts().etcd, key.namespace, key.name);
+    if let EtcdRequest::Txn(txn) = &request {
+        let mut operations = txn.success.iter().chain(&txn.failure);
+        return operations.any(
+            |op| matches!(op, RequestOp::DeleteRange(delete) if delete.range.contains(&path)),
+        );
+    }
+    matches!(&request, EtcdRequest::DeleteRange(delete) if delete.range.contains(&path))
 }
 
 fn owner_or_self(kind: Kind, meta: &ObjectMeta) -> ObjectId {

@@ -62,6 +62,8 @@ fn bare_pod_may_be_gone_only_if_a_step_deleted_it() {
         (&[r#"kubectl("delete node n1")"#], FAILED, "node no longer exists"),
         (&[r#"kubectl("delete pod a --dry-run=server")"#, taint], FAILED, "was lost at 70"),
         (&[delete, &on_n1, taint], FAILED, "was lost at 100"),
+        (&[r#"etcdctl("watch del --for=80s")"#, taint], FAILED, "was lost at 70"),
+        (&[r#"etcdctl("del /registry/pods/default/ --prefix")"#], PASSED, ""),
         (&[taint, &again], PASSED, ""),
         (&[delete], PASSED, ""),
         (&[r#"kubectl("delete pods --all --force")"#], PASSED, ""),
