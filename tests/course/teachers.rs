@@ -64,6 +64,21 @@ fn grading_reports_each_result_without_saving_progress() {
 }
 
 #[test]
+fn suggested_commands_work_for_an_own_course() {
+    let dir = test_dir("suggestions");
+    for file in ["exercise.ron", "text.md", "start.ron", "solution.ron"] {
+        let path = format!("own/scenarios/exercises/{EXERCISE}/{file}");
+        write_file(&dir, &path, &exercise_file(file));
+    }
+    for option in ["--once", "--solution", "--skip"] {
+        let (_, printed) = run_prova("learn --course own", &[EXERCISE, option], &dir);
+        let suggestion = printed.lines().rev().find_map(|line| line.split_once(": prova "));
+        let (code, output) = run_prova(suggestion.expect(&printed).1, &[], &dir);
+        assert_eq!(code, 0, "{printed}{output}");
+    }
+}
+
+#[test]
 fn grade_does_not_reveal_the_class_seeds() {
     let dir = test_dir("class");
     write_file(

@@ -284,7 +284,10 @@ fn select_exercise<'p>(
     let args = [("id", prefix.to_owned()), ("names", matches.join(", "))];
     let mut text = if matches.is_empty() {
         let none = CourseMessage::NoExercise.fill(screen.lang, &[("id", prefix)]);
-        format!("{none}\n  {}", CourseMessage::NoneStarts.text(screen.lang))
+        format!(
+            "{none}\n  {}",
+            screen.with_course_option(CourseMessage::NoneStarts.text(screen.lang))
+        )
     } else {
         CourseMessage::Several.fill(screen.lang, &args)
     };

@@ -169,7 +169,8 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
     let reached = lesson_progress_file::reached_chapter().with_exercises(&progress);
     let is_free_choice = choice.exact.is_none() && choice.seed.is_none();
     let request = choose(choice, matches, &progress, reached).ok_or_else(|| {
-        report_failure(screen, PracticeText::NothingOpen.text(lang), CliExit::Usage)
+        let message = screen.with_course_option(PracticeText::NothingOpen.text(lang));
+        report_failure(screen, &message, CliExit::Usage)
     })?;
     let exercise = practice::generate(&request, lang)
         .map_err(|error| report(&error, CliExit::Invalid, screen))?;
@@ -206,7 +207,7 @@ fn dispatch(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, Cli
         screen.write_line(&incident.to_string());
     } else {
         learn_subcommands::print_task(&exercise, screen);
-        screen.write_line(PracticeText::HowToWork.text(lang));
+        screen.write_suggestion(PracticeText::HowToWork.text(lang));
         if let Some(reached) = drawn_from {
             screen.write_wrapped("", &reached.notice(lang), CliTextStyle::Plain, 0);
         }

@@ -94,7 +94,7 @@ fn list_quizzes(screen: &mut CliScreen) {
         let count = CourseMessage::QuizCount.fill(lang, &[("count", count.to_string())]);
         screen.write_line(&format!("  {id:<30} {count}"));
     }
-    screen.write_line(CourseMessage::QuizHow.text(lang));
+    screen.write_suggestion(CourseMessage::QuizHow.text(lang));
 }
 
 /// Asks every question and prints the score.

@@ -46,7 +46,8 @@ pub(crate) fn print_review(exercise: &Exercise, is_at_prompt: bool, screen: &mut
         screen.write_line(&format!("    {line}"));
     }
     let key = if is_at_prompt { ReviewText::RetryAtPrompt } else { ReviewText::RetryInShell };
-    screen.write_wrapped("    ", &key.fill(lang, &[("id", &exercise.id)]), CliTextStyle::Plain, 4);
+    let suggestion = screen.with_course_option(&key.fill(lang, &[("id", &exercise.id)]));
+    screen.write_wrapped("    ", &suggestion, CliTextStyle::Plain, 4);
 }
 
 /// Rewinds an incident by truncating its journal (the log of API writes) to just before a command. The

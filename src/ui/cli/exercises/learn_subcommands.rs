@@ -144,7 +144,7 @@ pub(crate) fn skip_exercise(
         screen.write_wrapped("", &cause, CliTextStyle::Plain, 2);
     }
     let tip = if line_mode { LineModeText::SolutionHere } else { LineModeText::SolutionHow };
-    screen.write_line(&tip.fill(screen.lang, &[("id", id)]));
+    screen.write_suggestion(&tip.fill(screen.lang, &[("id", id)]));
     Ok(CliExit::Success)
 }
 
@@ -158,7 +158,7 @@ pub(crate) fn print_solution(
     if !matches!(progress.state(&exercise.id), ExerciseState::Done | ExerciseState::Skipped) {
         screen.write_line(CourseMessage::SolutionLater.text(screen.lang));
         let tip = if line_mode { LineModeText::SkipHere } else { LineModeText::SkipHow };
-        screen.write_line(&tip.fill(screen.lang, &[("id", &exercise.id)]));
+        screen.write_suggestion(&tip.fill(screen.lang, &[("id", &exercise.id)]));
         return CliExit::Failed;
     }
     let mut marked = progress.clone();
@@ -322,7 +322,7 @@ pub(crate) fn grade_and_save(
         } else {
             CourseMessage::HintHow.pair()
         };
-        screen.write_line(&tip.fill(lang, &[("id", exercise.id.as_str())]));
+        screen.write_suggestion(&tip.fill(lang, &[("id", exercise.id.as_str())]));
     }
     learner_workspace::save_record(progress, &exercise.id).map_err(|error| error.report(screen))?;
     if solved {

@@ -44,7 +44,7 @@ pub(crate) fn build_and_run_with_progress(
     })?;
     screen.write_line(&LearnerProgramMessage::Wrote.fill(lang, &[("file", exercise.desk_file())]));
     let args = [("file", source), ("id", exercise.id.clone())];
-    screen.write_line(&LearnerProgramMessage::Edit.fill(lang, &args));
+    screen.write_suggestion(&LearnerProgramMessage::Edit.fill(lang, &args));
     Ok(())
 }
 

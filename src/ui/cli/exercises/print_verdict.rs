@@ -96,9 +96,7 @@ pub(super) fn print_exercise_verdict(
         };
         let is_at_prompt = line_mode && exercise.incident.is_some();
         if !verdict.passed() && !is_at_prompt {
-            key.fill(lang, &[("id", &exercise.id)])
-                .lines()
-                .for_each(|line| screen.write_line(line));
+            screen.write_suggestion(&key.fill(lang, &[("id", &exercise.id)]));
         }
     } else if let (Some(at), Submission::Scenario(scenario)) = (failed_at, submission) {
         let args = [

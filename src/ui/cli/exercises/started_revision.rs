@@ -34,5 +34,5 @@ pub(crate) fn print_change_notice(
         VersionCompatibilityMessage::ResetCommand
     };
     screen.write_wrapped("", notice.text(screen.lang), CliTextStyle::Warning, 0);
-    screen.write_line(&hint.fill(screen.lang, &[("id", id)]));
+    screen.write_suggestion(&hint.fill(screen.lang, &[("id", id)]));
 }

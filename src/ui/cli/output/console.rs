@@ -16,7 +16,7 @@ use std::sync::LazyLock;
 use terminal_size::{Height, Width, terminal_size_of};
 
 use crate::ui_texts::cli::CliMessage;
-use crate::ui_texts::escaping::escape_unprintable;
+use crate::ui_texts::escaping::{escape_unprintable, shell_quote};
 use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::verdict::VerdictText;
 use crate::ui_texts::{Key as _, Lang};
@@ -191,6 +191,24 @@ impl CliScreen {
 
     pub(crate) fn write_line(&mut self, text: &str) {
         self.write(&format!("{text}\n"));
+    }
+
+    /// Adds `--course` to the commands that a message suggests, because they would not find the exercises
+    /// of a teacher's course without it.
+    pub(crate) fn with_course_option(&self, message: &str) -> String {
+        let Some(course) = &self.course else { return message.to_owned() };
+        let mut commands = ["prova learn", "prova practice", "prova quiz"].into_iter();
+        match commands.find(|command| message.contains(command)) {
+            Some(command) => {
+                message.replace(command, &format!("{command} --course {}", shell_quote(course)))
+            }
+            None => message.to_owned(),
+        }
+    }
+
+    /// Writes a message that suggests a command of the course.
+    pub(crate) fn write_suggestion(&mut self, message: &str) {
+        self.write_line(&self.with_course_option(message));
     }
 
     /// Writes a line, wrapped at the terminal's width with a hanging indent.
