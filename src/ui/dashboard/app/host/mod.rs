@@ -10,4 +10,4 @@ pub(super) mod browser_access;
 mod host_api;
 pub(super) mod lend_timeline_to_clients;
 pub(super) mod serving;
-mod workbench_access;
+pub(super) mod workbench_access;

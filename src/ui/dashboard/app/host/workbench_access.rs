@@ -25,7 +25,7 @@ use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_sc
 const RUN_EXTENSION: Span = Span::mins(30);
 
 /// Whether an action is an etcdctl command that only reads. Unlike kubectl's reads, these are steps of the run.
-fn is_read(action: &Action) -> bool {
+pub(crate) fn is_etcdctl_read(action: &Action) -> bool {
     use EtcdRequest::{Alarm, HashKv, LeaseLeases, LeaseTimeToLive, MemberList, Range, Status};
     let Action::Etcdctl(step) = action else { return false };
     let Ok(command) = step.command.value.parse::<EtcdctlCommandLine>() else { return false };
@@ -117,7 +117,12 @@ impl App {
     /// Whether any of the user's actions after the first `count` does more than read.
     pub fn has_changed_since(&self, count: usize) -> bool {
         let Some(session) = &self.ui.session else { return false };
-        session.timeline().actions().iter().skip(count).any(|(_, step)| !is_read(&step.action))
+        session
+            .timeline()
+            .actions()
+            .iter()
+            .skip(count)
+            .any(|(_, step)| !is_etcdctl_read(&step.action))
     }
 
     /// Extends a run that is about to end. Returns whether it was extended.

@@ -4,6 +4,7 @@
 
 use crate::api::{Kind, Str};
 use crate::dashboard::app::App;
+use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
@@ -22,9 +23,6 @@ const MAX_SETTLE_SECS: u64 = 30;
 const PROPAGATION_SECS: u64 = 3;
 /// How long a command may block in a front end without a clock. It exceeds a pod's default grace period.
 const MAX_WAIT: Span = Span::secs(40);
-/// The words of the etcdctl commands that change etcd.
-const ETCDCTL_WRITES: [&str; 9] =
-    ["put", "del", "txn", "move-leader", "add", "remove", "promote", "revoke", "disarm"];
 
 #[derive(Debug, Default)]
 pub(super) struct ChangePlayback {
@@ -135,7 +133,7 @@ fn settled_at(run: &Run, baseline: Run, has_suggestion: bool) -> Option<SimTime>
 /// Whether an action is a write that may leave no fact: one to etcd, or an update of a pod such as a label.
 fn is_unrecorded_write(action: &UserAction) -> bool {
     let Action::Request(request) = &action.action else {
-        return action.words.split([' ', '"', '\\']).any(|word| ETCDCTL_WRITES.contains(&word));
+        return matches!(action.action, Action::Etcdctl(_)) && !is_etcdctl_read(&action.action);
     };
     ["PATCH", "PUT"].contains(&request.method.value.as_str())
         && !request.path.value.contains("dryRun=")
