@@ -343,6 +343,7 @@ impl Observation {
             return self.pending_commands.push((at, command.clone()));
         };
         self.answers.push((command.clone(), outcome.clone()));
+        self.outcomes.record_output(command, outcome.as_deref().unwrap_or_default());
         if let Some(index) = self.pending_commands.iter().position(|(_, other)| other == command) {
             self.pending_commands.remove(index);
         }

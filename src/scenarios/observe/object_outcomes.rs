@@ -59,6 +59,9 @@ pub struct ObjectOutcomes {
     /// The unanswered calls of steps: a deletion with its target, or a creation. The slot is where the
     /// response will appear.
     calls: OrderedMap<(Slot, CallId), Option<ObjectId>>,
+    /// The objects that only a running etcdctl command excuses, with that command. Which branch of a
+    /// transaction ran is known only from its output.
+    etcd_deletions: Vec<(Str, ObjectId, Uid)>,
 }
 
 impl Removal {
@@ -154,6 +157,18 @@ impl ObjectOutcomes {
         }
     }
 
+    /// Stops excusing the objects that only the other branch of a finished transaction would have deleted.
+    pub(super) fn record_output(&mut self, command: &Str, output: &str) {
+        for (_, id, uid) in self.etcd_deletions.extract_if(.., |(other, ..)| other == command) {
+            let removal = self.applied.get(&id).and_then(|(_, removal)| removal.as_ref());
+            if !deletes_from_etcd(command, output, &id)
+                && !removal.is_some_and(Removal::has_completed)
+            {
+                self.excused.remove(&uid);
+            }
+        }
+    }
+
     /// Records a committed change. `commands` are the running commands.
     pub(super) fn record(
         &mut self,
@@ -173,10 +188,16 @@ impl ObjectOutcomes {
             return self.record_state(at, object, change.old.as_ref(), model);
         }
         let id = (change.kind, change.key.clone());
-        let is_etcd_deletion =
-            |(_, command): &(SimTime, Str)| change.new.is_none() && deletes_from_etcd(command, &id);
-        let is_by_step = self.calls.values().flatten().any(|target| *target == id)
-            || commands.iter().any(is_etcd_deletion);
+        let etcd_deletion = (commands.iter())
+            .find(|(_, command)| change.new.is_none() && deletes_from_etcd(command, "", &id));
+        let is_by_call = self.calls.values().flatten().any(|target| *target == id);
+        if let Some((_, command)) = etcd_deletion
+            && !is_by_call
+            && !self.excused.contains(&object.meta().uid)
+        {
+            self.etcd_deletions.push((command.clone(), id.clone(), object.meta().uid));
+        }
+        let is_by_step = is_by_call || etcd_deletion.is_some();
         if is_by_step {
             self.excused.insert(object.meta().uid);
         }
@@ -314,8 +335,9 @@ impl ObjectOutcomes {
     }
 }
 
-/// Whether `command` is an etcdctl command that deletes the key under which this object is stored.
-fn deletes_from_etcd(command: &str, (kind, key): &ObjectId) -> bool {
+/// Whether `command` is an etcdctl command that deletes the key under which this object is stored. Without
+/// `output`, either branch of a transaction may have run.
+fn deletes_from_etcd(command: &str, output: &str, (kind, key): &ObjectId) -> bool {
     let line = command.strip_prefix("etcdctl ").and_then(|args| args.parse().ok());
     let Some(EtcdctlCommandLine { request: EtcdctlRequest::Plain(request), .. }) = line else {
         return false;
@@ -323,8 +345,9 @@ fn deletes_from_etcd(command: &str, (kind, key): &ObjectId) -> bool {
     let separator = if key.namespace.is_empty() { "" } else { "/" };
     let path = format!("{}{}{separator}{}", kind.facts().etcd, key.namespace, key.name);
     if let EtcdRequest::Txn(txn) = &request {
-        let mut operations = txn.success.iter().chain(&txn.failure);
-        return operations.any(
+        let success = txn.success.iter().filter(|_| !output.starts_with("FAILURE"));
+        let failure = txn.failure.iter().filter(|_| !output.starts_with("SUCCESS"));
+        return success.chain(failure).any(
             |op| matches!(op, RequestOp::DeleteRange(delete) if delete.range.contains(&path)),
         );
     }

@@ -76,6 +76,23 @@ fn bare_pod_may_be_gone_only_if_a_step_deleted_it() {
 }
 
 #[test]
+fn etcd_transaction_excuses_only_the_deletions_of_the_branch_that_ran() {
+    // The slow link keeps the transaction running while the taint evicts the pod.
+    let taint = r#"(at: "40s", do: taint(node: "n1", key: "k", effect: NoExecute)),"#;
+    let delete = "del /registry/pods/default/a";
+    for (taint, success, failure, code, part) in [
+        (taint, delete, "get k", FAILED, "pod/a was lost at 50"),
+        ("", "get k", delete, PASSED, "pod/a deleted"),
+    ] {
+        let fields = format!(
+            r#"steps: [(at: "39s", do: slow_link(outside, etcd(1), latency: "2s")), {taint}
+            (at: "49s", do: etcdctl("txn <<< value(k) = 1; ; {success}; ; {failure}"))],"#
+        );
+        assert_run("outcome-txn", &[pod_on("n1")], &fields, code, part);
+    }
+}
+
+#[test]
 fn removed_job_counts_by_how_it_ended() {
     let namespace = object("v1", "Namespace", json!({}));
     let in_namespace = |script, ttl: u32| {
