@@ -45,6 +45,8 @@ pub struct CronJobHistory {
     pub replaced: usize,
     /// The message of the latest `FailedCreate` Event.
     pub refusal: Option<Str>,
+    /// The times of the first and the latest such Event since a Job was last created.
+    pub refusal_period: Option<(SimTime, SimTime)>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -259,7 +261,7 @@ impl ObjectOutcomes {
         } else if let Object::Job(job) = new
             && !matches!(old, Some(Object::Job(old)) if old.is_finished())
         {
-            self.record_job(job);
+            self.record_job(job, old.is_none());
         } else if let Object::CronJob(cron_job) = new {
             self.record_schedule(at, cron_job);
         } else if let Object::Event(event) = new
@@ -267,6 +269,7 @@ impl ObjectOutcomes {
             && let Some(history) = self.cron_jobs.get_mut(&event.involved_object.uid)
         {
             history.refusal = Some(event.message.clone());
+            history.refusal_period.get_or_insert((at, at)).1 = at;
         }
     }
 
@@ -281,7 +284,7 @@ impl ObjectOutcomes {
         }
     }
 
-    fn record_job(&mut self, job: &Job) {
+    fn record_job(&mut self, job: &Job, is_new: bool) {
         let (meta, conditions) = (&job.metadata, &job.status.conditions);
         let (workload, is_complete) =
             (owner_or_self(Kind::Job, meta), conditions.is_true(&COMPLETE));
@@ -296,6 +299,7 @@ impl ObjectOutcomes {
             meta.controller().and_then(|owner| self.cron_jobs.get_mut(&owner.uid))
         {
             history.first_job.get_or_insert(meta.uid);
+            history.refusal_period.take_if(|_| is_new);
             if is_complete {
                 (history.has_completed, history.replaced) = (true, 0);
             }

@@ -5,7 +5,9 @@ use proptest::sample::select;
 use serde_json::{Value, json};
 
 use super::guesses::{assert_run, object, run_objects, workload};
-use super::{FAILED, Failed, INCONCLUSIVE, PASSED, assert_exit_codes};
+use super::{
+    FAILED, Failed, INCONCLUSIVE, PASSED, assert_exit_codes, dir_with_file, prova, stdout_text,
+};
 
 fn job_spec(script: &str, mut spec: Value) -> Value {
     let container = json!({"name": "c", "image": "shop/tool:v1", "command": ["sh", "-c", script]});
@@ -59,6 +61,7 @@ fn bare_pod_may_be_gone_only_if_a_step_deleted_it() {
     for (actions, code, part) in [
         (&[taint][..], FAILED, "pod/a was lost at 40"),
         (&[r#"crash(node("n1"), for: "7m")"#], FAILED, "NoExecute taint"),
+        (&[r#"crash(node("n1"))"#], FAILED, "pod/a: its deletion does not end · Not counted"),
         (&[r#"kubectl("delete node n1")"#], FAILED, "node no longer exists"),
         (&[r#"kubectl("delete pod a --dry-run=server")"#, taint], FAILED, "was lost at 70"),
         (&[delete, &on_n1, taint], FAILED, "was lost at 100"),
@@ -152,6 +155,11 @@ fn cron_job_counts_by_what_its_jobs_did() {
             "concurrencyPolicy (",
         ),
         (vec![quota, cron_job("true", json!({}))], FAILED, "no Job completed (Error creating job"),
+        (
+            vec![cron_job("exit 1", json!({"jobTemplate": {"spec": {"suspend": true}}}))],
+            INCONCLUSIVE,
+            "cronjob/a: because of spec.jobTemplate.spec.suspend",
+        ),
         (vec![cron_job("sleep 1000", policy("Forbid"))], PASSED, ""),
         (vec![cron_job("exit 1", json!({"suspend": true}))], PASSED, untried),
         (vec![cron_job("exit 1", json!({"schedule": "0 2 * * *"}))], PASSED, untried),
@@ -162,6 +170,43 @@ fn cron_job_counts_by_what_its_jobs_did() {
     let recovers = cron_job("sleep 20", json!({"successfulJobsHistoryLimit": 0}));
     let crash = steps(220, &[r#"kubectl("get pods")"#, r#"container_crash("pod/a-*")"#]);
     assert_run("outcome-cron", &[recovers], &crash, PASSED, "BackoffLimitExceeded");
+}
+
+#[test]
+fn cron_job_fails_while_its_history_fills_a_quota() {
+    let quota = object("v1", "ResourceQuota", json!({"spec": {"hard": {"count/jobs.batch": "1"}}}));
+    let objects = [quota, cron_job("true", json!({}))];
+    assert_run("outcome-quota", &objects, &steps(220, &[]), FAILED, "refused since 120");
+    // The first run ends before the controller retries, and the second after two schedules were refused.
+    for (at, until) in [(165, 200), (210, 400)] {
+        let fields =
+            format!(r#"until: "{until}s", steps: [(at: "{at}s", do: kubectl("delete quota a"))],"#);
+        assert_run("outcome-quota", &objects, &fields, PASSED, "");
+    }
+}
+
+#[test]
+fn cron_job_passes_once_its_suspended_jobs_are_resumed() {
+    let suspended = cron_job("true", json!({"jobTemplate": {"spec": {"suspend": true}}}));
+    let resume = r#"kubectl("patch job a-29453761 -p '{\"spec\":{\"suspend\":false}}'")"#;
+    let fields = format!(r#"steps: [(at: "70s", do: {resume})],"#);
+    assert_run("outcome-resumed", &[suspended], &fields, PASSED, "Job completed");
+}
+
+#[test]
+fn explain_names_the_removed_object_that_failed_the_run() {
+    let failed_job = job("exit 3", json!({"ttlSecondsAfterFinished": 0})).to_string();
+    let actions = [&apply(&pod_on("n1")), r#"taint(node: "n1", key: "k", effect: NoExecute)"#];
+    let lost_pod = format!("(title: \"t\", {})", steps(150, &actions));
+    for (file, text, parts) in [
+        ("s.yaml", failed_job, ["job/a failed at", "exited with code 3"]),
+        ("s.ron", lost_pod, ["pod/a was lost at 70", "cause: at 70 s: kubectl taint"]),
+    ] {
+        let dir = dir_with_file("outcome-explain", file, &text);
+        let output = stdout_text(&prova(&["explain", file, "--plain", "--lang", "en"], &dir));
+        let (_, failure) = output.split_once("What failed the run").expect(&output);
+        assert!(parts.iter().all(|part| failure.contains(part)), "{output}");
+    }
 }
 
 #[test]

@@ -13,6 +13,8 @@ texts! {
         Restored { tr: "{object}, {at} anında kaybedildi: geri yüklenen anlık görüntüde yoktu", en: "{object} was lost at {at}: the restored snapshot did not contain it" },
         Replaced { tr: "{object}: {count} Job bitemeden yenisiyle değiştirildi (concurrencyPolicy: Replace)", en: "{object}: {count} Job(s) (was|were) replaced before finishing (concurrencyPolicy: Replace)" },
         NeverCompleted { tr: "{object}: zamanı geldiği hâlde hiçbir Job tamamlanmadı{why}", en: "{object}: it was due, but no Job completed{why}" },
+        Refused { tr: "{object}: {at} anından beri yeni Job oluşturamıyor{why}", en: "{object}: every new Job has been refused since {at}{why}" },
+        Terminating { tr: "silme tamamlanmıyor", en: "its deletion does not end" },
         Untried { tr: "Koşu boyunca hiç Job başlatmadığı için çalıştığı varsayıldı: {names}. Denemek için bir create_job adımı ekleyin.", en: "Assumed to work, as no Job was started during the run: {names}. To try one, add a create_job step." },
         DownWithNode { tr: "Yalnızca bir adımın devre dışı bıraktığı düğümlerde çalışmadığı için sonuca katılmadı: {names}", en: "Not counted, as only pods on nodes that a step took down are affected: {names}" },
         PullTime { tr: "{object}: imaj daha hızlı çekilirse zamanında bitebilir; çekme süresi bir tahmindir. Gerçek süreyi senaryoda cluster.images altındaki pull alanına yazın", en: "{object}: it could finish in time with a faster image pull, whose duration is a guess. Give the real one as pull in a scenario's cluster.images" },
@@ -42,6 +44,9 @@ pub(crate) fn describe_past_failure(
         PastFailure::Restored(at) => OutcomeText::Restored.fill(lang, &[object, time(*at)]),
         PastFailure::Replaced(count) => {
             OutcomeText::Replaced.fill(lang, &[object, ("count", count.to_string())])
+        }
+        PastFailure::Refused(since, error) => {
+            OutcomeText::Refused.fill(lang, &[object, time(*since), detail(Some(error))])
         }
         PastFailure::NeverCompleted(error) => {
             OutcomeText::NeverCompleted.fill(lang, &[object, detail(error.as_deref())])

@@ -150,12 +150,17 @@ pub(crate) fn describe_unhealthy(
             ];
             VerdictText::NoPort.fill(lang, &args)
         }
-        UnhealthyReason::Stuck(finalizers) => {
-            let names = finalizers.join(", ");
-            VerdictText::Stuck.fill(lang, &[("names", if names.is_empty() { "-" } else { &names })])
-        }
+        UnhealthyReason::Stuck(finalizers) => describe_stuck(&finalizers.join(", "), lang),
     };
     format!("{object}: {reason}")
+}
+
+/// A pod on a dead node stays terminating without any finalizer.
+fn describe_stuck(finalizers: &str, lang: Lang) -> String {
+    if finalizers.is_empty() {
+        return super::OutcomeText::Terminating.text(lang).to_owned();
+    }
+    VerdictText::Stuck.fill(lang, &[("names", finalizers)])
 }
 
 fn describe_restarts(pod: &Pod, model: &CommittedState, lang: Lang) -> String {

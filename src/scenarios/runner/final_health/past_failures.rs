@@ -28,6 +28,8 @@ pub enum PastFailure {
     Replaced(usize),
     /// A CronJob was due, but completed no Job. Holds the error of the last refused creation.
     NeverCompleted(Option<Str>),
+    /// Since this time, the API server has refused every Job of a CronJob, last with this error.
+    Refused(SimTime, Str),
 }
 
 pub(super) fn past_failures(
@@ -101,24 +103,38 @@ pub fn cron_job_failure(run: &Run, object: &Object, jobs: &[&Job]) -> Option<Pas
     if history.replaced > 1 || is_overdue && history.replaced > 0 {
         return Some(PastFailure::Replaced(history.replaced));
     }
+    // One refused schedule may still be retried successfully, so the refusals must extend to another one.
+    if let (Some((since, until)), Some(error)) = (history.refusal_period, &history.refusal)
+        && history.has_completed
+        && jobs.iter().all(|job| job.is_finished())
+        && due_times(run, history)
+            .any(|time| unix_time(run, since) < time && time <= unix_time(run, until))
+    {
+        return Some(PastFailure::Refused(since, error.clone()));
+    }
     let is_refused = history.first_job.is_none() && history.refusal.is_some();
     let is_first = |job: &Job| history.first_job.is_none_or(|uid| uid == job.metadata.uid);
     ((is_overdue || is_refused) && jobs.iter().all(|job| job.is_finished() || !is_first(job)))
         .then(|| PastFailure::NeverCompleted(history.refusal.clone()))
 }
 
-/// The Unix times within the run at which a CronJob was due.
-fn due_times(run: &Run, history: &CronJobHistory) -> impl Iterator<Item = i64> {
+/// The controller manager's Unix time at the virtual time `at`.
+fn unix_time(run: &Run, at: SimTime) -> i64 {
     let setting = run.plan().cluster.settings.get("kube-controller-manager.wall-clock");
     let clock = setting.and_then(|text| WallClock::read(text));
     let epoch = clock.map_or(EPOCH_UNIX_SECS.cast_signed(), |clock| clock.0);
-    let to_unix = move |at: SimTime| epoch.saturating_add(at.as_secs().cast_signed());
+    epoch.saturating_add(at.as_secs().cast_signed())
+}
+
+/// The Unix times within the run at which a CronJob was due.
+fn due_times(run: &Run, history: &CronJobHistory) -> impl Iterator<Item = i64> {
     let ends = history.schedules.iter().skip(1).map(|(at, _)| *at).chain([run.now()]);
     history.schedules.iter().zip(ends).flat_map(move |((start, cron_job), end)| {
         let schedule = cron_job.spec.times().ok().filter(|_| !cron_job.spec.suspend);
-        std::iter::successors(Some(to_unix(*start)), move |time| schedule.as_ref()?.next(*time))
+        let (start, end) = (unix_time(run, *start), unix_time(run, end));
+        std::iter::successors(Some(start), move |time| schedule.as_ref()?.next(*time))
             .skip(1)
-            .take_while(move |time| *time < to_unix(end))
+            .take_while(move |time| *time < end)
     })
 }
 

@@ -4,7 +4,7 @@
 use prova_shell::{Guess, GuessKind};
 
 use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::api::{Job, Kind, Object, ObjectKey, Pod};
 use crate::final_health::jobs::cron_job_history;
 use crate::final_health::pod_faults::job_container_with;
 use crate::final_health::ports::PortEvidence;
@@ -56,9 +56,11 @@ impl Verdict {
             return;
         };
         let model = &observation.model;
-        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Job];
+        let kinds =
+            [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Job, Kind::CronJob];
         let held = kinds.into_iter().flat_map(|kind| model.all(kind)).filter_map(|object| {
-            let field = holding_field(object).filter(|_| !is_unchanged_since_dump(run, object))?;
+            let field =
+                holding_field(object, model).filter(|_| !is_unchanged_since_dump(run, object))?;
             let name = object_name(object.kind(), &object.key());
             let args = [("object", name.as_str()), ("field", field)];
             Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)))
@@ -83,10 +85,18 @@ fn object_name(kind: Kind, key: &ObjectKey) -> String {
 }
 
 /// The field that keeps a workload from running its current template in all its pods.
-fn holding_field(object: &Object) -> Option<&'static str> {
+fn holding_field(object: &Object, model: &CommittedState) -> Option<&'static str> {
     if let Object::Job(job) = object {
         let is_held = job.spec.parallelism == Some(0) && !job.spec.suspend && !job.is_finished();
         return is_held.then_some("spec.parallelism");
+    }
+    if let Object::CronJob(cron_job) = object {
+        let is_held = cron_job.spec.job_template.spec.suspend
+            && model.of::<Job>().any(|job| {
+                let owner = job.metadata.controller();
+                job.spec.suspend && owner.is_some_and(|owner| owner.uid == cron_job.metadata.uid)
+            });
+        return is_held.then_some("spec.jobTemplate.spec.suspend");
     }
     if let Object::Deployment(deployment) = object {
         let (spec, status) = (&deployment.spec, &deployment.status);

@@ -1,13 +1,14 @@
-//! Explains the expectation or command that failed a run, at the time of the failure.
+//! Explains the expectation, command or removed object that failed a run, at the time of the failure.
 
-use crate::api::Str;
+use crate::api::{Kind, Str};
 use crate::explanation::explainer::Explainer;
-use crate::explanation::{Explanation, explain_failure};
+use crate::explanation::failed_verdict::MAX_SUBJECTS;
+use crate::explanation::{Explanation, Finding, FindingLevel, Subject, explain, explain_failure};
 use crate::kernel::{SimTime, Span};
-use crate::runner::{ExpectationOutcome, VerdictCause};
+use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::earlier_problems::EarlierText;
-use crate::verdict::harmful_failures;
+use crate::verdict::{describe_past_failure, harmful_failures};
 use crate::{expectations, observed_values};
 
 use super::episode::{Episode, Explained, Impact};
@@ -20,14 +21,45 @@ fn overlaps(episode: &Episode, from: SimTime, to: SimTime) -> bool {
 }
 
 impl Explainer<'_> {
-    /// Explains the first reason of a failed verdict that is an expectation or a command.
+    /// Explains the objects that failed the run and are gone, which a diagnosis of the end cannot see.
+    fn removed_objects(&self, report: &RunReport) -> Option<Explained> {
+        // If an implicit expectation names the object, the verdict keeps its fate as a remark.
+        let is_failed = report.verdict.status == VerdictStatus::Failed;
+        let remarks = report.verdict.remarks.iter().filter(|_| is_failed);
+        let causes = harmful_failures(self.run, report).map(|reason| &reason.cause).chain(remarks);
+        let findings = causes.filter_map(|cause| {
+            let VerdictCause::Past(kind, key, failure) = cause else { return None };
+            let text = describe_past_failure(*kind, key, failure, self.lang);
+            let finding = Finding::new(FindingLevel::Problem, text);
+            if let (Kind::Job, PastFailure::Failed { at, removed, .. }) = (kind, failure) {
+                let before = removed.saturating_sub(Span::nanos(1));
+                let replay =
+                    (!self.run.is_large()).then(|| self.run.replay_until(before)).flatten();
+                let job = Subject::Object(Kind::Job, key.clone());
+                let diagnosis =
+                    replay.iter().flat_map(|run| explain(run, &job, self.lang).diagnosis);
+                return Some((*at, finding.because(diagnosis.flat_map(|job| job.reasons))));
+            }
+            let (PastFailure::Lost(at, _) | PastFailure::Restored(at)) = failure else {
+                return None;
+            };
+            Some((*at, finding))
+        });
+        let (times, diagnosis): (Vec<SimTime>, Vec<Finding>) = findings.take(MAX_SUBJECTS).unzip();
+        let at = times.into_iter().min()?;
+        Some((Explanation { at, diagnosis, ..Explanation::default() }, None))
+    }
+
+    /// Explains the first reason of a failed verdict that is an expectation or a command, or else the objects
+    /// that are gone.
     pub(super) fn failure(&self, episodes: &[Episode]) -> Option<Explained> {
         let (plan, report) = (self.run.plan(), self.run.is_over().then(|| self.run.report())?);
         // The implicit expectations of plain manifests apply to the final state, which is described anyway.
         let reason = harmful_failures(self.run, &report).find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
                 || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
-        })?;
+        });
+        let Some(reason) = reason else { return self.removed_objects(&report) };
         let VerdictCause::Expectation(number) = reason.cause else {
             let commands = episodes.iter().filter(|one| one.impact == Impact::RefusedCommand);
             return Some(commands.min_by_key(|command| command.until())?.explain(self));
