@@ -76,6 +76,8 @@ fn suggested_commands_work_for_an_own_course() {
         let (code, output) = run_prova(suggestion.expect(&printed).1, &[], &dir);
         assert_eq!(code, 0, "{printed}{output}");
     }
+    let (_, printed) = run_prova("learn 01-a --once --course own", &[], &dir);
+    assert!(printed.contains(" --course own -- get pods\n"), "{printed}");
 }
 
 #[test]

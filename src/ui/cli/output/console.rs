@@ -197,13 +197,16 @@ impl CliScreen {
     /// of a teacher's course without it.
     pub(crate) fn with_course_option(&self, message: &str) -> String {
         let Some(course) = &self.course else { return message.to_owned() };
-        let mut commands = ["prova learn", "prova practice", "prova quiz"].into_iter();
-        match commands.find(|command| message.contains(command)) {
-            Some(command) => {
-                message.replace(command, &format!("{command} --course {}", shell_quote(course)))
+        let lines = message.lines().map(|line| {
+            if !line.contains("prova ") {
+                return line.to_owned();
             }
-            None => message.to_owned(),
-        }
+            // Prova's options end at a closing backtick, at kubectl's arguments, or with the line.
+            let terminator = if line.contains("`prova ") { "`" } else { " -- get " };
+            let (command, rest) = line.split_at(line.rfind(terminator).unwrap_or(line.len()));
+            format!("{command} --course {}{rest}", shell_quote(course))
+        });
+        lines.collect::<Vec<_>>().join("\n")
     }
 
     /// Writes a message that suggests a command of the course.
