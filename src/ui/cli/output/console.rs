@@ -15,6 +15,7 @@ use std::sync::LazyLock;
 
 use terminal_size::{Height, Width, terminal_size_of};
 
+use crate::cli::output::temporary_dirs::exit_if_interrupted;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::escaping::{escape_unprintable, shell_quote};
 use crate::ui_texts::output_files::OutputFileText;
@@ -138,6 +139,7 @@ impl CliScreen {
 
     /// Flushes and returns the exit code. If the results could not be written, prints an error and returns 6.
     pub(crate) fn finish(mut self, exit: CliExit) -> CliExit {
+        exit_if_interrupted();
         self.flush();
         let Some(error) = &self.write_error else { return exit };
         let lang = self.lang;
@@ -273,6 +275,7 @@ impl CliScreen {
 
     /// Prints an error to stderr and records it.
     pub(crate) fn error(&mut self, text: &str) {
+        exit_if_interrupted();
         self.errors.push(text.to_owned());
         self.flush();
         print_stderr(text);

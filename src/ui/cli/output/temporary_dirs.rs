@@ -8,19 +8,21 @@
 
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use super::termination_signals::termination_signals;
 
 static DIRS: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+/// The number of the signal that has arrived, or 0. It is unset until the signal handlers are installed.
+static RECEIVED: OnceLock<Arc<AtomicUsize>> = OnceLock::new();
 /// The maximum number of attempts to remove a directory. The main thread may add files during a removal.
 const MAX_REMOVALS: usize = 100;
 
 /// Runs `work`, which may register directories to remove on a signal. A signal is handled only after `work`
 /// has finished, and `work` does not start after a signal.
 pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
-    static RECEIVED: LazyLock<Arc<AtomicUsize>> = LazyLock::new(|| {
+    RECEIVED.get_or_init(|| {
         let received = Arc::new(AtomicUsize::new(0));
         let watched = received.clone();
         if std::thread::Builder::new().spawn(move || clean_up_on_signal(&watched)).is_ok() {
@@ -32,10 +34,16 @@ pub(crate) fn uninterrupted<T>(work: impl FnOnce(&mut Vec<PathBuf>) -> T) -> T {
         received
     });
     // The watching thread may not have noticed the signal yet.
-    if RECEIVED.load(Ordering::SeqCst) != 0 {
-        clean_up_on_signal(&RECEIVED);
-    }
+    exit_if_interrupted();
     work(&mut DIRS.lock().unwrap_or_else(PoisonError::into_inner))
+}
+
+/// Ends the process if a signal has arrived. The cleanup removes files that the command still reads, so its
+/// errors and its exit code would be false. Must not be called inside [`uninterrupted`].
+pub(crate) fn exit_if_interrupted() {
+    if let Some(received) = RECEIVED.get().filter(|signal| signal.load(Ordering::SeqCst) != 0) {
+        clean_up_on_signal(received);
+    }
 }
 
 fn clean_up_on_signal(received: &AtomicUsize) {
