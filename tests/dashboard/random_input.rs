@@ -251,3 +251,15 @@ fn lessons_survive_random_input() {
     let starts = (select(chapter_ids()), 0..25_usize);
     check_survives(starts.prop_map(|(chapter, count)| Start::Lesson(chapter, count)), 12);
 }
+
+#[test]
+fn command_at_a_lesson_prompt_stops_a_long_jump() {
+    let start = Start::Lesson("09-sabit-adres".into(), 15);
+    let mut app = open_start(&start, DisplayOptions::default());
+    send(&mut app, &Input::Keys("g 999h enter enter"));
+    assert!(app.is_chasing() && app.is_at_prompt());
+    send(&mut app, &Input::Paste("kubectl get service frontend".to_owned()));
+    send(&mut app, &Input::Key(KeyPress::of(Key::Enter)));
+    assert!(!app.is_chasing());
+    assert!(sentences(&app.screen()).iter().any(|line| line.contains("ClusterIP")));
+}

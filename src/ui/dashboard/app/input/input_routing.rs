@@ -50,6 +50,7 @@ impl App {
         let enters_line =
             !self.kubectl.has_running_command() || !self.kubectl.input_line().is_empty();
         if press.key == Key::Enter && enters_line {
+            self.stop_seek_at_lesson_prompt();
             self.settle_lesson_prompt();
         }
         match self.with_lessons(|lessons, cx| lessons.handle_guided_key(cx, press)) {

@@ -164,6 +164,18 @@ fn write_times(
 }
 
 impl App {
+    /// Stops a jump that the student began before returning to a lesson's prompt. A command then runs at the
+    /// time on the screen, and does not block the dashboard until the jump ends.
+    pub(in crate::app) fn stop_seek_at_lesson_prompt(&mut self) {
+        let is_idle = self.lessons.is_in_kubectl_step(&self.ui, &self.kubectl)
+            && !self.kubectl.has_running_command()
+            && self.lessons.guide.as_ref().is_some_and(|guide| !guide.phase.is_seeking());
+        let session = self.ui.session.as_ref().filter(|session| is_idle && !session.playing);
+        if session.is_some_and(|session| session.seek.is_some()) {
+            self.ui.stop_playback();
+        }
+    }
+
     /// Plays at once what the clock of a lesson's prompt would play in real time: a blocking command, and
     /// then the effect of the student's change.
     #[doc(hidden)]
