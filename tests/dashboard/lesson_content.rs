@@ -181,6 +181,7 @@ fn stored_position_of_every_release_leads_to_its_passage() {
         ("0.4.0", include_str!("../compatibility/0.4.0/lesson-anchors.txt")),
         ("0.5.0", include_str!("../compatibility/0.5.0/lesson-anchors.txt")),
         ("0.6.0", include_str!("../compatibility/0.6.0/lesson-anchors.txt")),
+        ("0.7.0", include_str!("../compatibility/0.7.0/lesson-anchors.txt")),
     ];
     let mut lost = Vec::new();
     for (release, table) in tables {

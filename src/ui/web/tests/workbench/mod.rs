@@ -10,6 +10,7 @@ mod stored_0_3_0;
 mod stored_0_4_0;
 mod stored_0_5_0;
 mod stored_0_6_0;
+mod stored_0_7_0;
 
 use prova_web::Engine;
 use serde_json::{Value, json};
