@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   full-tests:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5

@@ -19,7 +19,7 @@ jobs:
 
   site:
     needs: engine
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
         with:
@@ -37,7 +37,7 @@ jobs:
   # Only this job can publish, and it runs no code of the repository.
   deploy:
     needs: site
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       pages: write
       id-token: write

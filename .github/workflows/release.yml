@@ -25,7 +25,7 @@ jobs:
       fail-fast: false
       matrix:
         # macos-latest is arm64.
-        os: [ubuntu-latest, macos-latest, macos-26-intel, windows-latest]
+        os: [ubuntu-24.04, macos-latest, macos-26-intel, windows-latest]
     runs-on: ${{ matrix.os }}
     steps:
       - uses: actions/checkout@v5
@@ -50,7 +50,7 @@ jobs:
           if-no-files-found: error
 
   cargo-install:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
         with:
@@ -65,7 +65,7 @@ jobs:
     needs: dist
     # Only the Linux build is required. Without it, the download fails.
     if: ${{ !cancelled() }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/download-artifact@v8
         with:
@@ -91,7 +91,7 @@ jobs:
     # Without a status function, one failed build of `dist` would skip this job.
     if: ${{ !cancelled() && github.ref_type == 'tag' && needs.site.result == 'success' && needs.cargo-install.result == 'success' }}
     needs: [site, cargo-install]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
