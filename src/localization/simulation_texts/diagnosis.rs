@@ -73,6 +73,7 @@ crate::texts! {
         Deleted { tr: "node/{node} silindi, ama makinesi çalışıyor; kubelet düğümü ancak yeniden başladığında tekrar kaydeder", en: "node/{node} was deleted, but its machine runs; the kubelet registers it again only when it restarts" },
         Booting { tr: "{node} makinesi buluttan istendi, hâlâ açılıyor", en: "the machine {node} was ordered and is still booting" },
         Unknown { tr: "node/{node} hazır değil (Unknown): yaşam sinyali gelmiyor", en: "node/{node} is not Ready (Unknown): its heartbeats have stopped" },
+        Late { tr: "node/{node} hazır değil (Unknown): denetleyici {value} boyunca yaşam sinyali görmedi (node-monitor-grace-period)", en: "node/{node} is not Ready (Unknown): the controller saw no heartbeat for {value} (node-monitor-grace-period)" },
         NotReady { tr: "node/{node} hazır değil: {message}", en: "node/{node} is not Ready: {message}" },
         Undetected { tr: "node/{node} hâlâ Ready görünüyor, oysa yaşam sinyali göndermiyor", en: "node/{node} is still reported Ready, although it sends no heartbeats" },
         CertificateExpired { tr: "{node} üzerindeki kubelet süresi dolmuş bir sertifika kullanıyor; API sunucusu onu reddediyor (401)", en: "the certificate of the kubelet on {node} has expired, and the API server rejects it with 401" },

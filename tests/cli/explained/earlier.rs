@@ -366,3 +366,24 @@ fn healed_partition_is_named_by_its_sides() {
     let story = run_ok(&["run", "stale-candidate"], &folder("earlier-heal"));
     assert!(story.contains("healed: member etcd-1 ✂") && !story.contains("yalnız"), "{story}");
 }
+
+#[test]
+fn no_phase_spans_the_time_in_which_a_pod_serves_between_two_crashes() {
+    let container = "resources: {limits: {memory: 128Mi}}, \
+                     readinessProbe: {httpGet: {port: 80}, periodSeconds: 5, initialDelaySeconds: 45}";
+    let leak = r#"(at: "60s", do: memory_leak("deployment/shop", by: "400Mi", over: "300s"))"#;
+    let fields = format!("{} steps: [{leak}],", BUYERS.replace("30s", "70s"));
+    let dir = scenario("recovery", &shop(container, ""), &fields);
+    let get = ["kubectl", "a.ron", "--at", "220s", "--", "get", "deployment", "shop"];
+    assert_contains_all(&run_ok(&get, &dir), &["1/1"]);
+    let history = explain(&dir, &["buyers", "--until", "6m", "--json"]);
+    let history: Value = serde_json::from_str(&history).unwrap();
+    let phases = history["ongoing"][0]["phases"].as_array().unwrap();
+    let is_in_phase = |secs: u64| {
+        let at = Some(secs * 1_000_000_000);
+        phases
+            .iter()
+            .any(|phase| (phase["since_ns"].as_u64()..phase["until_ns"].as_u64()).contains(&at))
+    };
+    assert_eq!([170, 220, 270].map(is_in_phase), [true, false, true], "{phases:#?}");
+}

@@ -204,3 +204,40 @@ fn a_short_name_in_busybox_nslookup_gets_the_full_name() {
     let text = findings(&explain_named(&run, "pod/web", Lang::En));
     assert!(text.contains("use kubernetes.default.svc.cluster.local"), "{text}");
 }
+
+#[test]
+fn a_missing_pod_of_a_headless_service_is_not_called_a_missing_service() {
+    let init = "initContainers: [{name: wait, image: 'busybox:1.36', \
+                command: [sh, -c, 'until wget -q -T 1 http://db-1.web/; do sleep 2; done']}]";
+    let headless = service("clusterIP: None, selector: {app: db}, ports: [{port: 80}]");
+    let scenario = scenario_of(&[&deployment("image: nginx", init), &headless], "");
+    let text = findings(&explain_named(&run_until(&scenario, &[], 90), "pod/web", Lang::En));
+    assert!(text.contains("pod/db-1") && !text.contains("service/web/db-1"), "{text}");
+}
+
+#[test]
+fn a_healthy_node_that_is_marked_unknown_gets_the_grace_period_as_its_reason() {
+    let mut run =
+        run_until(&built_in("node-failure"), &["node-monitor-grace-period=5s".into()], 20);
+    let unknown = (21..60).find_map(|secs| {
+        run.play_until(prova::kernel::SimTime::from_secs(secs));
+        let text = findings(&explain_named(&run, "node/n3", Lang::En));
+        text.contains("(Unknown)").then_some(text)
+    });
+    let text = unknown.expect("the node is marked Unknown");
+    assert!(
+        text.contains("5 s (node-monitor-grace-period)") && !text.contains("stopped"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_restarted_scheduler_waits_for_its_lease_and_not_for_a_dead_etcd_member() {
+    let crash = "crash(leader(scheduler))";
+    let scenario =
+        built_in("leader-election").replace(crash, "crash(leader(scheduler), for: \"3s\")");
+    let explanation = explain_named(&run_until(&scenario, &[], 110), "pod/backend", Lang::En);
+    let text = findings(&explanation);
+    assert!(explanation.waits().iter().any(|wait| wait.kind == WaitKind::Lease), "{text}");
+    assert!(!text.contains("etcd-"), "{text}");
+}

@@ -194,23 +194,24 @@ impl Explainer<'_> {
             |note| matches!(note, Note::Leading { lease, .. } if lease == component),
         );
         let holder = change.and_then(|id| self.fact(id)).map_or(members[0], |fact| fact.actor);
+        let last_renewal = self.last_renewal(&NS_KUBE_SYSTEM, component);
+        let restart = self.latest_note(self.end(), |note| {
+            matches!(note, Note::Fault { effect: FaultEffect::Mends, actors, .. } if members.iter().any(|slot| actors.contains(slot)))
+        });
+        let restart = restart.filter(|id| last_renewal.is_some_and(|at| at < self.time_of(*id)));
+        // After a restart, the Lease must expire however fast etcd is.
         let blockers = match blocker {
-            None if stopped.is_empty() => self.members_delaying(holder),
+            None if stopped.is_empty() && restart.is_none() => self.members_delaying(holder),
             blocker => Vec::from_iter(blocker),
         };
         let exit = change.and_then(|id| Some(self.missed_renewal(id)?.caused_by(Some(id))));
         // A leader that missed its deadline waits for its container's restart, and is no standby until then.
         let has_standby =
             stopped.len().max(usize::from(exit.is_some())) < members.len() && blockers.is_empty();
-        let renewed = self.last_renewal(&NS_KUBE_SYSTEM, component).filter(|_| has_standby);
+        let renewed = last_renewal.filter(|_| has_standby);
         // A process that has just started has not observed the Lease before, so it waits for the whole Lease
         // duration.
-        let start = self.latest_note(self.end(), |note| {
-            matches!(note, Note::Fault { effect: FaultEffect::Mends, actors, .. } if members.iter().any(|slot| actors.contains(slot)))
-        });
-        let start = start.filter(|start| {
-            renewed.is_some_and(|at| at < self.time_of(*start)) && members.len() == 1
-        });
+        let start = restart.filter(|_| has_standby && members.len() == 1);
         let wait = match start {
             Some(start) => {
                 let name = format!("{component}.leader-elect-lease-duration");

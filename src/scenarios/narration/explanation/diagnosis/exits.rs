@@ -195,10 +195,8 @@ impl Explainer<'_> {
     pub(super) fn server_problem(&self, namespace: &str, address: &str) -> Option<Finding> {
         let need = classify_host(address.split(':').next()?, None, true)
             .filter(|need| need.service != LOCALHOST)?;
-        self.service_problem(&ObjectKey::new(
-            need.namespace.as_deref().unwrap_or(namespace),
-            need.service,
-        ))
+        let service = ObjectKey::new(need.namespace.as_deref().unwrap_or(namespace), need.service);
+        self.dependency_problem(&namespace.into(), &service).1
     }
 
     /// The time that a container's script needs before it listens on `port`, if that is longer than `ran`.

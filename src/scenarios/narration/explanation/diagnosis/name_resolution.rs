@@ -89,6 +89,23 @@ impl Explainer<'_> {
         Some(finding.because([reason]))
     }
 
+    /// Diagnoses the Service that a pod in `namespace` depends on, and returns the name to show for it. The
+    /// runtime reads a host `A.B` as the Service `A` in the namespace `B`, but it may be `POD.SERVICE`.
+    pub(super) fn dependency_problem(
+        &self,
+        namespace: &Str,
+        service: &ObjectKey,
+    ) -> (String, Option<Finding>) {
+        let host = format!("{}.{}", service.name, service.namespace);
+        match self.parse_cluster_name(&host, namespace) {
+            Some((Some(hostname), key)) => {
+                let problem = self.pod_name_problem(&host, hostname, &key);
+                (host.clone(), problem.or_else(|| self.service_problem(&key)))
+            }
+            Some((None, _)) | None => (name(Kind::Service, service), self.service_problem(service)),
+        }
+    }
+
     /// Splits `[POD.]SERVICE[.NAMESPACE[.svc[.cluster.local]]]` into the pod's host name and the Service.
     fn parse_cluster_name<'h>(
         &self,
@@ -177,15 +194,15 @@ impl Explainer<'_> {
             containers_of(pod).find(|(_, status)| {
                 *waiting == key && status.name == *container && status.state.running.is_some()
             })?;
+            let (dependency, problem) = self.dependency_problem(&key.namespace, service);
             let reason = if barred.is_some() {
                 let denial = self.denials(pod, service).into_iter().next()?;
                 self.policy_denial(&denial, Some(pod), service)
             } else {
                 // If the Service has had endpoints since then, the recorded failure is stale.
-                self.service_problem(service)
-                    .filter(|_| self.last_endpoint_loss(service) < Some(id))?
+                problem.filter(|_| self.last_endpoint_loss(service) < Some(id))?
             };
-            let args: Args<'_> = &[("service", &name(Kind::Service, service))];
+            let args: Args<'_> = &[("service", &dependency)];
             Some(self.in_progress(PodDiagnosis::AwaitsService, args).because([reason]))
         })
     }

@@ -24,6 +24,8 @@ crate::simulation_texts::texts! {
     }
 }
 
+const NODE_GRACE_PERIOD: &str = "kube-controller-manager.node-monitor-grace-period";
+
 /// The taint of a node that the cluster autoscaler is removing.
 pub(crate) const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
 
@@ -210,9 +212,15 @@ impl<'r> Explainer<'r> {
                         .caused_by(Some(id))
                         .classified(Condition::KubeletRejected)
                 });
-                let has_returned = fault.is_none() && rejection.is_none();
+                let is_healthy = fault.is_none() && rejection.is_none();
+                let had_fault = self.process_fault(&self.node_agents(node_name), self.end());
+                let had_fault = had_fault.or_else(|| self.observation.facts.fault_on(node_name));
+                let grace = self.duration_setting(NODE_GRACE_PERIOD);
                 let reason = machine().or(rejection).or_else(|| self.write_outage());
-                self.problem(NodeDiagnosis::Unknown, &[("node", node_name)])
+                let text =
+                    if reason.is_some() { NodeDiagnosis::Unknown } else { NodeDiagnosis::Late };
+                let has_returned = is_healthy && had_fault.is_some();
+                self.problem(text, &[("node", node_name), ("value", &self.span(grace))])
                     .classified(if has_returned {
                         Condition::NodeReturned
                     } else {

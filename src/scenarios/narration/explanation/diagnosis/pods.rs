@@ -346,18 +346,17 @@ impl Explainer<'_> {
         let mut notes = self.notes(self.end()).take_while(|(id, _)| self.time_of(*id) >= since);
         let service = notes.find_map(|(_, note)| {
             let Note::Waits { pod: waiting, service, barred, .. } = note else { return None };
+            if *waiting != key {
+                return None;
+            }
+            let (dependency, problem) = self.dependency_problem(&key.namespace, service);
             let reason = match barred {
-                _ if *waiting != key => return None,
                 Some(denial) => self.policy_denial(denial, Some(pod), service),
-                None => self.service_problem(service)?,
+                None => problem?,
             };
-            Some(
-                self.in_progress(
-                    PodDiagnosis::AwaitsService,
-                    &[("service", &name(Kind::Service, service))],
-                )
-                .because([reason]),
-            )
+            let finding =
+                self.in_progress(PodDiagnosis::AwaitsService, &[("service", &dependency)]);
+            Some(finding.because([reason]))
         });
         service.or_else(|| self.account_denial(pod))
     }

@@ -263,7 +263,16 @@ fn divide(stretches: &[(Series, Vec<&Loss>)]) -> Vec<RecordedPhase> {
     // The start of each phase, and whether the previous one lasts until then.
     let mut starts: Vec<(SimTime, bool)> = vec![(first.at, false)];
     let mut previous: Option<&Series> = None;
-    for (series, members) in stretches.iter().filter(|(series, _)| !is_transition(series)) {
+    for (index, (series, members)) in stretches.iter().enumerate() {
+        // No phase spans a recovery, however few losses follow it.
+        if index > 0 && !adjoins(&stretches[index - 1].0, series) {
+            let since = members.iter().map(|loss| (loss.at, false)).min();
+            starts.extend(since.filter(|since| starts.last() < Some(since)));
+            previous = None;
+        }
+        if is_transition(series) {
+            continue;
+        }
         let Some(before) = previous.replace(series) else { continue };
         let is_adjacent = adjoins(before, series);
         let first = members.iter().find(|loss| loss.attribution.0.key == series.key);
