@@ -151,18 +151,21 @@ impl<'a> Router<'a, '_> {
         }
     }
 
+    /// Whether a Service selects an ingress controller. Templates count too, because a hosts file does not
+    /// change when the controller has no pods.
     fn selects_controller(&self, service: &Service) -> bool {
-        let rules = self.machines().find_map(|machine| machine.rules(&service.metadata.key()));
-        let endpoints = rules
-            .into_iter()
-            .flat_map(|rules| rules.slices.iter())
-            .flat_map(|slice| slice.endpoints.iter());
-        let mut pods = endpoints.filter_map(|endpoint| {
-            self.cluster.find(Kind::Pod, &endpoint.target_ref.as_ref()?.key())
-        });
-        pods.next().as_ref().and_then(Object::pod_spec).is_some_and(|spec| {
-            spec.containers.iter().any(|container| controller_for_image(&container.image).is_some())
-        })
+        let selector = &service.spec.selector;
+        let is_controller = |object: &Object| {
+            let meta = object.template().map_or(object.meta(), |template| &template.metadata);
+            let mut containers =
+                object.pod_spec().into_iter().flat_map(|spec| spec.containers.iter());
+            object.meta().namespace == service.metadata.namespace
+                && meta.labels.contains_all(selector)
+                && containers.any(|container| controller_for_image(&container.image).is_some())
+        };
+        let kinds = [Kind::Deployment, Kind::DaemonSet, Kind::StatefulSet, Kind::Pod];
+        !selector.is_empty()
+            && kinds.into_iter().any(|kind| self.cluster.stored(kind).iter().any(is_controller))
     }
 
     /// Sends a query to the client's DNS server.
