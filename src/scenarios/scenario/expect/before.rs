@@ -7,7 +7,7 @@ use super::predicate::Predicate;
 use crate::check::ScenarioChecker;
 
 /// Expects one predicate to become true before another: `before(first: event(reason: "NodeNotReady"), then:
-/// event(reason: "TaintManagerEviction"))`.
+/// event(contains: "Marking for deletion"))`.
 ///
 /// Both predicates must become true during the run.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
