@@ -6,6 +6,7 @@
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod answers;
+mod branch_notes;
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;

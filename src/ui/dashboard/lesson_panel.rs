@@ -23,10 +23,6 @@ pub use crate::aliases::lesson_panel::*;
 pub(crate) use scenario_notes::replace_introduction;
 pub use scenario_notes::{adapt_chapter_to_scenario, notes_page};
 
-/// The tolerance for comparing times between two runs, which is needed because chapters round times to
-/// seconds.
-const TIME_TOLERANCE: Span = Span::millis(100);
-
 const MAX_TITLE_CHARS: usize = 26;
 
 /// What precedes each line of a listing.
@@ -44,7 +40,7 @@ pub struct LessonPanel<'r> {
     /// The timeline markers of the current run.
     pub marks: &'r [TimeMarker],
     /// The timeline markers of the original run that the chapter describes. Set only when a different branch
-    /// is being viewed.
+    /// is being viewed. No passage is then current, because its text may be false of that branch.
     pub original: Option<&'r [TimeMarker]>,
     /// The time of the cursor.
     pub now: SimTime,
@@ -101,9 +97,8 @@ impl<'r> LessonPanel<'r> {
     }
 
     fn bookmark_time(&self, bookmark: &str) -> Option<SimTime> {
-        // A passage tied to a fixed time is valid only for the original run.
-        let time = || bookmark.parse::<Duration>().ok().filter(|_| self.original.is_none());
-        mark_time(self.marks, bookmark).or_else(|| Some(SimTime::ZERO + time()?.0))
+        let fixed_time = || Some(SimTime::ZERO + bookmark.parse::<Duration>().ok()?.0);
+        mark_time(self.marks, bookmark).or_else(fixed_time)
     }
 
     /// The bookmark names that passages refer to, excluding fixed times. Only these have predictions.
@@ -128,7 +123,6 @@ impl<'r> LessonPanel<'r> {
     fn is_visible(&self, index: usize) -> bool {
         let hides_other_runs = self.secret && !self.covers_scenario();
         let is_ahead = |passage: &ChapterPassage| match self.passage_bookmark(passage) {
-            Some(name) if self.original.is_some() && name.parse::<Duration>().is_ok() => false,
             Some(name) => !self.is_reached(name),
             None => hides_other_runs && passage.moment.is_some(),
         };
@@ -153,8 +147,8 @@ impl<'r> LessonPanel<'r> {
         open.then(|| PredictionPrompt { since: since.to_owned(), name: name.to_owned() })
     }
 
-    /// The index of the passage for the cursor's time.
-    fn current_passage(&self) -> Option<usize> {
+    /// The index of the latest passage whose time the cursor has reached.
+    fn latest_passage(&self) -> Option<usize> {
         let passages = self.lesson.passages.iter().enumerate();
         let reached = passages.filter_map(|(index, passage)| {
             let at =
@@ -164,15 +158,18 @@ impl<'r> LessonPanel<'r> {
         reached.max().map(|(_, index)| index)
     }
 
+    /// The index of the passage that describes the cursor's time. Before the first bookmark, that is the
+    /// introduction.
+    fn current_passage(&self) -> Option<usize> {
+        self.original.is_none().then(|| self.latest_passage().unwrap_or(0))
+    }
+
     /// The first sentences of the current passage, for narrow screens.
     pub fn in_short(&self) -> Option<String> {
         const SENTENCES: usize = 2;
-        let passage = self.lesson.passages.get(self.current_passage().unwrap_or(0))?;
-        // The times and counts in the text describe the original run, and may differ in a fork.
-        let blocks = passage.blocks.clone();
-        let is_forked = self.original.is_some() && self.passage_bookmark(passage).is_some();
-        let blocks = if is_forked { without_timed_paragraphs(blocks) } else { blocks };
-        let first = blocks
+        let passage = self.lesson.passages.get(self.current_passage()?)?;
+        let first = passage
+            .blocks
             .iter()
             .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
         let mut text = ProseBlock::Text(first.replace('`', ""));
@@ -188,8 +185,7 @@ impl<'r> LessonPanel<'r> {
 
     pub(super) fn page_with_question(&self, question: Option<PredictionPrompt>) -> Page {
         let lang = self.words.lang;
-        // Before the first bookmark, the introduction is the current passage.
-        let current = self.current_passage().unwrap_or(0);
+        let current = self.current_passage();
         let all = self
             .lesson
             .passages
@@ -200,7 +196,7 @@ impl<'r> LessonPanel<'r> {
             all.partition(|(index, _)| self.is_visible(*index));
         let mut passages: Vec<PassageView> = visible
             .into_iter()
-            .map(|(index, passage)| self.render_passage(passage, index == current))
+            .map(|(index, passage)| self.render_passage(passage, Some(index) == current))
             .collect();
         let plain = |key: DashboardText| PassageView {
             lines: vec![Text::new(Role::Accent, self.words.text(key))],
@@ -225,11 +221,14 @@ impl<'r> LessonPanel<'r> {
         }
         // Repeat the full title in the text, because a narrow panel truncates it.
         let full_title = self.lesson.head.name(lang);
-        let short =
-            full_title.split(':').next().filter(|short| short.chars().count() <= MAX_TITLE_CHARS);
+        let short = match self.original {
+            Some(_) => Some(DashboardText::InOriginalRun.text(lang)),
+            None => full_title.split(':').next(),
+        };
+        let short = short.filter(|short| short.chars().count() <= MAX_TITLE_CHARS);
         let mut opening = Vec::new();
         opening.extend((short != Some(full_title)).then(|| Text::new(Role::Title, full_title)));
-        if self.current_passage().is_none() && self.covers_scenario() {
+        if current.is_some() && self.latest_passage().is_none() && self.covers_scenario() {
             // Put the start hint first, so that a long introduction does not hide it.
             opening.push(Text::new(Role::Accent, self.words.text(DashboardText::LessonBegins)));
         }
@@ -249,7 +248,12 @@ impl<'r> LessonPanel<'r> {
         let lang = self.words.lang;
         let bookmark = self.passage_bookmark(passage);
         let at = bookmark.and_then(|name| self.bookmark_time(name));
-        let (target, label) = passage_target_and_label(passage, bookmark, at, lang);
+        // In a branch, a bookmark has no time in its label, because the text below is about another run.
+        let is_undated = |name: &&str| self.original.is_some() && name.parse::<Duration>().is_err();
+        let (target, label) = match bookmark.filter(is_undated) {
+            Some(name) => (None, name.to_owned()),
+            None => passage_target_and_label(passage, bookmark, at, lang),
+        };
         // Omit the commands for opening the scenario, which is already open.
         let opens_scenario = |block: &ProseBlock| matches!(block, ProseBlock::Code(lines) if lines.iter().all(|line| line.starts_with("prova ")));
         let is_shown = |block: &&ProseBlock| !(self.covers_scenario() && opens_scenario(block));
@@ -259,12 +263,10 @@ impl<'r> LessonPanel<'r> {
             blocks.iter_mut().for_each(|block| question.redact_answer(block));
         }
         let name = bookmark.unwrap_or_default();
-        let mut lines = match self.original {
-            Some(original) if bookmark.is_some() => {
-                self.render_branch_passage(name, original, blocks)
-            }
-            Some(_) | None => prose_to_lines(&blocks, self.words),
-        };
+        let mut lines = prose_to_lines(&blocks, self.words);
+        if let Some(times) = self.compare_times(name) {
+            lines.insert(0, Text::new(Role::Strong, times));
+        }
         if self.bets.contains_key(name)
             && let Some(elapsed) = self.describe_elapsed(name)
         {
@@ -273,59 +275,23 @@ impl<'r> LessonPanel<'r> {
         PassageView { target, at: label, now, lines }
     }
 
-    /// Shows the branch's times next to the original run's, and only the paragraphs that mention no times. A
-    /// conditional bookmark whose time is unchanged keeps its first paragraph.
-    fn render_branch_passage(
-        &self,
-        name: &str,
-        original: &[TimeMarker],
-        mut blocks: Vec<ProseBlock>,
-    ) -> Vec<Text> {
-        let lang = self.words.lang;
-        let (at, original_at) = (self.bookmark_time(name), mark_time(original, name));
-        let mut lines = Vec::new();
-        if let Some((original_at, at)) = original_at.zip(at) {
-            let args = [
-                ("then", number_format::compact_timestamp(lang, original_at)),
-                ("at", number_format::compact_timestamp(lang, at)),
-            ];
-            lines.push(Text::new(Role::Strong, DashboardText::BranchMoment.fill(lang, &args)));
-            let before = LessonPanel { marks: original, ..*self }
-                .time_since_previous_bookmark(name, original_at);
-            if let Some(((since, elapsed), (_, original_elapsed))) =
-                self.time_since_previous_bookmark(name, at).zip(before)
-            {
-                let [elapsed, original_elapsed] = [elapsed, original_elapsed]
-                    .map(|span| number_format::compact_duration(lang, span));
-                let args = [("since", since), ("came", &elapsed), ("took", &original_elapsed)];
-                lines.push(Text::plain(DashboardText::BranchTook.fill(lang, &args)));
-            }
-        }
-        let bookmark = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name);
-        let is_same_time = original_at.zip(at).is_some_and(|(original_at, at)| {
-            original_at.max(at).since(original_at.min(at)) < TIME_TOLERANCE
-        });
-        let still_applies =
-            is_same_time && bookmark.is_some_and(|bookmark| bookmark.first.is_some());
-        if let Some(bookmark) =
-            bookmark.filter(|bookmark| !still_applies && !bookmark.note.is_empty())
-        {
-            lines.push(Text::plain(bookmark.note.as_str()));
-        }
-        let headings =
-            blocks.iter().take_while(|block| matches!(block, ProseBlock::Heading(..))).count();
-        let later = blocks.split_off((headings + usize::from(still_applies)).min(blocks.len()));
-        blocks.extend(without_timed_paragraphs(later));
-        lines.extend(prose_to_lines(&blocks, self.words));
-        lines
+    fn is_conditional(&self, name: &str) -> bool {
+        self.bookmarks.iter().any(|mark| mark.name.value == name && mark.first.is_some())
     }
 
-    /// Describes how long it took to reach the current passage's bookmark, if it is conditional.
+    /// Gives the times of a conditional bookmark that both the branch and the original run have reached.
+    fn compare_times(&self, name: &str) -> Option<String> {
+        let (lang, original) = (self.words.lang, self.original?);
+        let time = |marks| Some(number_format::compact_timestamp(lang, mark_time(marks, name)?));
+        let args = [("then", time(original)?), ("at", time(self.marks)?)];
+        (self.is_conditional(name) && self.is_reached(name))
+            .then(|| DashboardText::BranchMoment.fill(lang, &args))
+    }
+
+    /// Describes how long it took to reach the latest passage's bookmark, if it is conditional.
     pub fn came(&self) -> Option<String> {
-        let name = self.passage_bookmark(self.lesson.passages.get(self.current_passage()?)?)?;
-        let unplanned = self.bookmarks.iter().find(|bookmark| bookmark.name.value == name)?;
-        unplanned.first.as_ref()?;
-        self.describe_elapsed(name)
+        let name = self.passage_bookmark(self.lesson.passages.get(self.latest_passage()?)?)?;
+        self.describe_elapsed(name).filter(|_| self.is_conditional(name))
     }
 
     /// Describes how long it took to reach a bookmark, along with the user's prediction.
@@ -349,11 +315,11 @@ impl<'r> LessonPanel<'r> {
         })
     }
 
-    /// Returns the chapter's previous bookmark and the time since it.
+    /// Returns the chapter's previous bookmark and the time since it, unless the run reached it later.
     fn time_since_previous_bookmark(&self, name: &str, at: SimTime) -> Option<(&'r str, Span)> {
         self.named_bookmarks().find(|bookmark| *bookmark == name)?;
         let before = self.named_bookmarks().take_while(|bookmark| *bookmark != name).last()?;
-        Some((before, at.since(self.bookmark_time(before)?.min(at))))
+        Some((before, at.since(self.bookmark_time(before).filter(|since| *since <= at)?)))
     }
 }
 
@@ -394,30 +360,6 @@ pub(super) fn split_sentences(text: &str) -> impl Iterator<Item = &str> {
         rest = &text[end..];
         Some(&text[..end])
     })
-}
-
-/// Drops paragraphs that mention times or counts, which apply to another run. Dropping single sentences would
-/// leave incoherent text.
-fn without_timed_paragraphs(blocks: Vec<ProseBlock>) -> Vec<ProseBlock> {
-    let is_untimed = |sentence: &&str| {
-        let folded = fold_case_and_diacritics(sentence);
-        let timed =
-            ["saniye", "dakika", "second", "minute"].iter().any(|word| folded.contains(word));
-        !timed && !sentence.contains(|ch: char| ch.is_ascii_digit())
-    };
-    let keep_if_untimed =
-        |text: &str| if is_untimed(&text) { text.to_owned() } else { String::new() };
-    let blocks = blocks.into_iter().filter_map(|block| match &block {
-        ProseBlock::Text(text) => Some(ProseBlock::Text(keep_if_untimed(text))),
-        ProseBlock::Item(text) => Some(ProseBlock::Item(keep_if_untimed(text))),
-        ProseBlock::Row(_) | ProseBlock::Code(_) => None,
-        ProseBlock::Heading(..)
-        | ProseBlock::Quote(_)
-        | ProseBlock::Exercise(_)
-        | ProseBlock::Quiz(_) => Some(block),
-    });
-    let empty = |block: &ProseBlock| matches!(block, ProseBlock::Text(text) | ProseBlock::Item(text) if text.is_empty());
-    blocks.filter(|block| !empty(block)).collect()
 }
 
 fn passage_target_and_label(

@@ -1,5 +1,6 @@
 //! The input of a view: the simulation state at the cursor and the user's selection.
 
+use crate::api::{Kind, ObjectKey, Resource as _, Service};
 use crate::narration::explanation::{Explanation, Subject, explain, explain_without_answers};
 use crate::observe::{Fact, FactKind, Observation};
 use crate::runner::Run;
@@ -48,9 +49,17 @@ impl ViewContext<'_> {
         explain(self.run, subject, self.lang)
     }
 
-    /// Whether a fact is hidden because its name would reveal an answer.
+    /// Whether a fact is hidden because its name would reveal an answer, or because it has no real counterpart.
     pub fn hides(&self, fact: &Fact) -> bool {
         self.asks && matches!(fact.what, FactKind::Noted(Note::Bookmark(_)))
+            || matches!(&fact.what, FactKind::Noted(Note::Rules { service, .. }) if !self.has_proxy_rules(service))
+    }
+
+    /// Whether kube-proxy writes rules for a Service. The simulation also keeps rules for a Service without a
+    /// cluster IP, but they stand for its DNS records.
+    pub(crate) fn has_proxy_rules(&self, service: &ObjectKey) -> bool {
+        let service = self.seen.model.get(Kind::Service, service).and_then(Service::of);
+        service.is_none_or(|service| !["", "None"].contains(&service.spec.cluster_ip.as_str()))
     }
 }
 

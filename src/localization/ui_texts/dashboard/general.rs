@@ -41,7 +41,6 @@ crate::texts! {
         BarBack { tr: "vazgeç", en: "cancel" },
         BarRead { tr: "oku", en: "read" },
         BarClose { tr: "kapat", en: "close" },
-        LessonOther { tr: "Ders asıl koşuyu anlatır; bu dalda süreler ve olaylar farklı olabilir.", en: "The lesson shows the original run; on this branch times and events may differ." },
         NoCommentHere { tr: "Eylemin içine yorum yazılamaz.", en: "An action cannot hold a comment." },
         NoFolderAbove { tr: "Üst klasöre (..) kaydedilemez; bulunduğunuz klasörde bir ad verin.", en: "Cannot save above (..); give a name in this folder." },
         NoValue { tr: "Koşulun değeri True, False ya da Unknown olmalı.", en: "A condition is True, False or Unknown." },
@@ -196,7 +195,7 @@ crate::texts! {
         BetCame { tr: "Tahmininiz {bet}; gerçekte {came} sürdü.", en: "You predicted {bet}; it took {came}." },
         Took { tr: "“{since}” ile “{name}” arasında {came} geçti.", en: "From “{since}” to “{name}” it took {came}." },
         BranchMoment { tr: "Bu dalda {at}; asıl koşuda {then}.", en: "On this branch {at}; in the original run {then}." },
-        BranchTook { tr: "“{since}” anından bu yana {came} geçti; asıl koşuda {took}.", en: "Since “{since}” it took {came}; in the original run {took}." },
+        InOriginalRun { tr: "Asıl koşuda", en: "In the original run" },
         NoNotes { tr: "Bu senaryonun notu yok.", en: "This scenario has no notes." },
         WhyEmpty { tr: "Bir satır seçip {key_why} tuşuna basın: nedenleri burada görünür.", en: "Choose a line and press {key_why}: its causes are shown here." },
 

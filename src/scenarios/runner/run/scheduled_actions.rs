@@ -96,6 +96,13 @@ impl Run {
         self.executed.steps.iter()
     }
 
+    /// Whether a step of the plan ran at this time and found what it acts on.
+    #[doc(hidden)]
+    pub fn has_effective_step_at(&self, at: SimTime) -> bool {
+        let is_due = |number: usize| self.plan.steps.get(number).is_some_and(|step| step.at == at);
+        self.executed_steps().any(|step| step.miss.is_none() && is_due(step.number))
+    }
+
     pub(crate) fn initial_applies(&self) -> &[EventId] {
         &self.executed.applies
     }

@@ -56,6 +56,29 @@ impl OpenScenario {
         (has_passage && self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)
     }
 
+    /// Whether the current branch is the user's own, which the scenario's notes do not describe.
+    pub(super) fn is_fork(&self) -> bool {
+        self.current > 0 && self.branches[self.current].origin.is_none()
+    }
+
+    /// The timeline markers of the current branch. In a fork, a bookmark loses its note, which was written for
+    /// the original run. One that names a step of that run is left out unless the step took effect.
+    pub(super) fn marks(&self) -> Vec<TimeMarker> {
+        let mut marks = self.timeline().marks();
+        if self.is_fork() {
+            let original_steps = &self.branches[0].timeline.run().plan().steps;
+            marks.retain_mut(|mark| {
+                if mark.kind != MarkKind::Bookmark {
+                    return true;
+                }
+                mark.note.clear();
+                original_steps.iter().all(|step| step.at != mark.at)
+                    || self.timeline().known().has_effective_step_at(mark.at)
+            });
+        }
+        marks
+    }
+
     /// Calls the closure with the chapter's state at the cursor.
     pub(super) fn with_lesson_reader<T>(
         &self,
@@ -67,14 +90,13 @@ impl OpenScenario {
             self.bookmarks_of_scenes(words.lang).into_iter().unzip();
         bookmarks.extend_from_slice(&self.timeline().run().plan().bookmarks);
         marks.extend(self.marks());
-        let forked = self.current > 0 && self.branches[self.current].origin.is_none();
         let original = self.branches[0].timeline.marks();
         Some(read(LessonPanel {
             lesson,
             scenario: short_name(&self.name),
             bookmarks: &bookmarks,
             marks: &marks,
-            original: forked.then_some(original.as_slice()),
+            original: self.is_fork().then_some(original.as_slice()),
             now: self.now(),
             // Visiting a time must not reveal the answer to an exercise question.
             reached: if self.has_open_questions { SimTime::ZERO } else { self.reached },
@@ -103,7 +125,11 @@ impl OpenScenario {
             let is_revealed =
                 all_reached && self.marks().iter().all(|mark| mark.at <= self.reached);
             let is_revealed = is_revealed && !self.has_open_questions;
-            notes_page(&plan.title, &plan.notes, is_revealed || !is_builtin, words)
+            let title = match self.is_fork() {
+                true => DashboardText::InOriginalRun.text(words.lang),
+                false => &plan.title,
+            };
+            notes_page(title, &plan.notes, is_revealed || !is_builtin, words)
         })
     }
 
@@ -216,7 +242,9 @@ impl UiState {
         };
         // Use only the start of a scenario's notes, because later sentences may reveal its outcome.
         let text = passage
-            .or_else(|| split_sentences(&notes()).next().map(str::to_owned))
+            .or_else(|| {
+                split_sentences(&notes()).next().filter(|_| !session.is_fork()).map(str::to_owned)
+            })
             .unwrap_or_default();
         // Replace a final colon, because the list that it introduces is not shown.
         let text = text.strip_suffix(':').map_or_else(|| text.clone(), |start| format!("{start}."));

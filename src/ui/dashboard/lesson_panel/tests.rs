@@ -88,9 +88,9 @@ fn lesson_panel_shows_both_branch_and_original_event_times() {
         let page = LessonPanel { original: Some(panel.marks), marks: &current, ..panel }.page();
         let text = page_text(&page);
         assert!(text.contains("408 s") && text.contains("138 s"), "{text}");
-        assert!(!text.contains("Lekeden 300 saniye"), "{text}");
-        assert!(text.contains("30 s geçti; asıl koşuda 300 s"), "{text}");
-        assert!(text.contains("yaklaşık 49 saniye"), "this came as before: {text}");
+        assert_eq!(page.title.letters(), "Asıl koşuda");
+        let Some(Block::Passages(passages)) = page.blocks.first() else { panic!("passages") };
+        assert!(passages.iter().all(|passage| !passage.now), "{text}");
     });
 }
 

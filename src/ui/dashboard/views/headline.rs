@@ -11,7 +11,7 @@ use crate::kernel::{ActorState, EventId, Span, StableSort as _};
 use crate::narration::explanation::Relation;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
-use crate::runner::ExpectationOutcome;
+use crate::runner::{ControlPlaneOutage, ExpectationOutcome, control_plane_outage};
 use crate::scenario::expect::Expectation;
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
@@ -260,6 +260,9 @@ pub(super) fn headline_for_unhealthy_objects(cx: &ViewContext<'_>) -> Headline {
         }
         (true, _) if cx.run.plan().by_hand.is_some() => new(ViewHeadline::NoApi.text(lang), ""),
         (true, 0) => new(ViewHeadline::NoNodes.text(lang), ""),
+        (true, _) if control_plane_outage(cx.run) == Some(ControlPlaneOutage::Writes) => {
+            new(ViewHeadline::NotUpdated.text(lang), "")
+        }
         (true, _) => new(ViewHeadline::InDesiredState.text(lang), ""),
     }
 }

@@ -36,6 +36,7 @@ const ROWS_MAX: usize = 200;
 /// The maximum number of (Service, node) pairs whose rules are checked for the table. Further Services are
 /// checked when opened.
 const PAIRS_MAX: usize = 10_000;
+const NO_VALUE: &str = "-";
 
 pub(super) const VIEW: View = View::new("net", Some('7'), (words::NAME, words::HINT), build_page)
     .with_detail_page(detail_page)
@@ -159,23 +160,31 @@ fn service_row(cx: &ViewContext<'_>, service: &Service, checks_rules: bool) -> P
     let endpoints = service_endpoints(cx, &key);
     let ready = endpoints.iter().filter(|endpoint| endpoint.conditions.ready).count();
     let role = if ready == 0 { Role::Bad } else { Role::Plain };
-    let rules = if checks_rules {
+    let rules = if !cx.has_proxy_rules(&key) {
+        Text::new(Role::Faint, NO_VALUE)
+    } else if checks_rules {
         rule_sync_summary(cx, &key)
     } else {
         Text::new(Role::Faint, NetworkViewText::WhenOpened.text(cx.lang))
     };
     let counts = cx.seen.metrics.requests.get(&key);
-    let (served, lost) = counts.map_or((0, 0), |counts| (counts.served, counts.lost()));
-    let lost_role = if lost == 0 { Role::Plain } else { Role::Bad };
+    let lost = counts.map(RequestCounts::lost);
+    let lost_role = if lost > Some(0) { Role::Bad } else { Role::Plain };
     let cells = vec![
         Text::new(Role::Strong, display_key(&key)),
         Text::plain(service.spec.cluster_ip.as_str()),
         Text::new(role, format!("{ready}/{}", endpoints.len())),
         rules,
-        Text::plain(number_format::format_count(cx.lang, served)),
-        Text::new(lost_role, number_format::format_count(cx.lang, lost)),
+        count_cell(cx, Role::Plain, counts.map(|counts| counts.served)),
+        count_cell(cx, lost_role, lost),
     ];
     linked_row(Target::Object(Kind::Service, key), cells)
+}
+
+/// Requests are counted only at the Service that a client calls, so the Services behind it have no count.
+fn count_cell(cx: &ViewContext<'_>, role: Role, count: Option<u64>) -> Text {
+    let text = |count| Text::new(role, number_format::format_count(cx.lang, count));
+    count.map_or_else(|| Text::new(Role::Faint, NO_VALUE), text)
 }
 
 /// Whether the client table is shown first and includes request paths. This happens when there are several
@@ -276,12 +285,15 @@ fn format_loss_reasons(cx: &ViewContext<'_>, counts: &RequestCounts) -> String {
 /// Shows a Service's endpoints and each node's proxy rules.
 fn service_blocks(cx: &ViewContext<'_>, key: &ObjectKey) -> Vec<Block> {
     let args = [("service", display_key(key))];
-    vec![
+    let mut blocks = vec![
         heading_block(NetworkViewText::Endpoints.fill(cx.lang, &args)),
         endpoint_table(cx, key),
-        heading_block(NetworkViewText::RulesOf.fill(cx.lang, &args)),
-        rules_table(cx, key),
-    ]
+    ];
+    if cx.has_proxy_rules(key) {
+        let heading = heading_block(NetworkViewText::RulesOf.fill(cx.lang, &args));
+        blocks.extend([heading, rules_table(cx, key)]);
+    }
+    blocks
 }
 
 fn service_endpoints<'a>(cx: &ViewContext<'a>, service: &ObjectKey) -> Vec<&'a Endpoint> {
@@ -314,14 +326,14 @@ fn endpoint_table(cx: &ViewContext<'_>, service: &ObjectKey) -> Block {
             _ => (Role::Good, labels.join(", ")),
         };
         let pod = endpoint_pod(endpoint);
-        let count = served.zip(pod.as_ref()).and_then(|(served, pod)| served.get(&pod.name));
-        let count = count.copied().unwrap_or_default();
+        let count = served.zip(pod.as_ref());
+        let count = count.map(|(served, pod)| served.get(&pod.name).copied().unwrap_or_default());
         let cells = vec![
             Text::plain(pod.as_ref().map(display_key).unwrap_or_default()),
             Text::plain(endpoint.addresses.first().map(Str::as_str).unwrap_or_default()),
             Text::plain(endpoint.node_name.as_str()),
             Text::state(role, label, cx.ascii),
-            Text::plain(number_format::format_count(cx.lang, count)),
+            count_cell(cx, Role::Plain, count),
         ];
         PageRow { target: pod.map(|pod| Target::Object(Kind::Pod, pod)), cells, now: false }
     });

@@ -7,7 +7,7 @@ use crate::dashboard::notable_facts::notable_facts;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
-use crate::runner::{SeekTarget, TimeMarker};
+use crate::runner::SeekTarget;
 use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::incremental_seek::{PendingSeek, PlaybackUpdate, SeekMessage};
@@ -404,11 +404,6 @@ impl OpenScenario {
                 .rfind(|speed| *speed < now)
                 .map_or(PlaybackSpeed::Facts, PlaybackSpeed::Hundredths)
         };
-    }
-
-    /// Returns all timeline markers of the current branch.
-    pub(in crate::app) fn marks(&self) -> Vec<TimeMarker> {
-        self.timeline().marks()
     }
 }
 

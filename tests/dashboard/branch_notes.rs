@@ -1,0 +1,90 @@
+//! Tests that notes, milestones, expectations and counts stay true after the user changes a scenario.
+
+use prova::dashboard::app::{App, DisplayOptions};
+use prova::dashboard::plain_text_renderer::sentences;
+
+use crate::stage::{English, keys, open, screen_text};
+
+fn open_after(scenario: &str, size: (u16, u16), line: &str) -> App {
+    let mut app = open(scenario, DisplayOptions { size, ..English::options() });
+    keys(&mut app, line);
+    app
+}
+
+fn transcript(scenario: &str, line: &str) -> String {
+    sentences(&open_after(scenario, (170, 50), line).screen()).join("\n")
+}
+
+/// The names of the markers on the timeline.
+fn milestones(scenario: &str, line: &str) -> Vec<String> {
+    let strip = open_after(scenario, (170, 50), line).screen().strip.expect("a timeline");
+    strip.marks.into_iter().map(|mark| mark.name).collect()
+}
+
+#[test]
+fn in_a_branch_the_lesson_is_about_the_original_run() {
+    let (unchanged, changed) =
+        ("g 75 enter", "g 50 enter : do space crash(etcd(1)) enter g 75 enter");
+    for (line, is_branch) in [(unchanged, false), (changed, true)] {
+        let wide = screen_text(&mut open_after("leader-election", (170, 50), line));
+        assert_eq!(wide.contains("In the original run"), is_branch, "{wide}");
+        // The bar marks the current passage, and on a narrow screen its first sentences.
+        let narrow = screen_text(&mut open_after("leader-election", (80, 24), line));
+        assert_eq!(narrow.contains('▌'), !is_branch, "{narrow}");
+    }
+    let text = transcript("leader-election", &format!("{changed} tab"));
+    assert!(!text.contains("On this branch"), "no step of the election is dated: {text}");
+}
+
+#[test]
+fn a_milestone_that_came_before_its_predecessor_has_no_duration() {
+    let line = "g 5 enter : do space crash(node(\"n2\")) enter g 59 enter";
+    let text = screen_text(&mut open_after("node-failure", (80, 24), line));
+    assert!(!text.contains("it took"), "{text}");
+}
+
+#[test]
+fn a_milestone_appears_only_if_its_event_happened() {
+    let has = |scenario, line: &str, name: &str| {
+        milestones(scenario, line).iter().any(|mark| mark == name)
+    };
+    assert!(has("node-failure", "g 500 enter", "eviction"));
+    let recovered = "g 200 enter : do space recover(node(\"n2\")) enter g 500 enter";
+    assert!(has("node-failure", recovered, "noticed"));
+    assert!(!has("node-failure", recovered, "eviction"));
+
+    assert!(has("node-failure", recovered, "crash"));
+    assert!(!has("node-failure", "g 70 enter c down down enter g 80 enter", "crash"));
+
+    let shrunk = "g 200 enter : do space scale(\"deployment/frontend\",10) enter g 240 enter";
+    assert!(!has("scale-up", shrunk, "first scale-up"));
+    assert!(has("scale-up", &format!("{shrunk} g 600 enter"), "first scale-up"));
+}
+
+#[test]
+fn the_net_view_has_no_count_or_rules_for_the_inner_headless_service() {
+    let text = transcript("node-failure", "g 300 enter 7");
+    let row = |name: &str| {
+        let start = format!("Service: {name};");
+        text.lines().find(|line| line.contains(&start)).unwrap_or_else(|| panic!("{text}"))
+    };
+    assert!(row("database").ends_with("Served: -; Lost: -"), "{text}");
+    assert!(!row("frontend").contains(": -"), "{text}");
+    let log = transcript("node-failure", "g 300 enter 3 / rules enter");
+    assert!(log.contains("frontend") && !log.contains("service/database"), "{log}");
+}
+
+#[test]
+fn the_objects_view_does_not_call_stale_records_ready() {
+    let text =
+        transcript("node-failure", "g 50 enter : do space crash(apiserver(1)) enter g 70 enter 2");
+    assert!(text.contains("these are the last records") && !text.contains("All nodes"), "{text}");
+}
+
+#[test]
+fn an_ingress_host_resolves_while_its_controller_has_no_pod() {
+    // The scenario stops its ingress controller at 90 s.
+    let text =
+        transcript("front-door", "g 110 enter K curl space -m space 2 space shop.example enter");
+    assert!(text.contains("curl: (") && !text.contains("resolve"), "{text}");
+}
