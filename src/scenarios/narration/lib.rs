@@ -15,7 +15,7 @@
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
 //! | `unfinished_drains` | pending and failed drains |
-//! | `written_data` | whether the files and orders that pods wrote are still available |
+//! | `written_data` | the names of the pods that wrote files |
 //! | `story` | a run as a chronological summary |
 //! | `explanation` | the diagnosis, the waits and the causal chain |
 //! | `failure_cause` | the most likely cause of a failed expectation |

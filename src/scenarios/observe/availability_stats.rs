@@ -23,6 +23,9 @@ pub struct RequestCounts {
     pub latency: LatencyHistogram,
     /// The times of the first and last lost request.
     pub lost_between: Option<(SimTime, SimTime)>,
+    /// The time of the first lost request since the last successful one, and the number lost since then.
+    #[doc(hidden)]
+    pub consecutive_losses: Option<(SimTime, u32)>,
     /// A bitmap of recent requests, newest in the lowest bit; 1 means lost.
     recent_losses: u16,
 }
@@ -45,6 +48,8 @@ impl RequestCounts {
 
     fn record_request(&mut self, at: SimTime, latency: Span, lost: Option<RequestLossReason>) {
         self.recent_losses = self.recent_losses << 1 | u16::from(lost.is_some());
+        let (since, count) = self.consecutive_losses.unwrap_or((at, 0));
+        self.consecutive_losses = lost.map(|_| (since, count.saturating_add(1)));
         match lost {
             None => {
                 self.served += 1;

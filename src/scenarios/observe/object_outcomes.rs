@@ -75,19 +75,20 @@ impl Removal {
 }
 
 impl ObjectOutcomes {
-    /// Records an object of the initial state. Nothing would replace a dump's working bare pod, so it counts
-    /// as applied.
+    /// Records an object of the initial state. Nothing would replace a dump's working bare pod or its
+    /// unfinished Job, so they count as applied.
     pub(super) fn record_initial(&mut self, change: &ObjectChange, model: &CommittedState) {
         if let Some(Object::CronJob(cron_job)) = &change.new {
             self.record_schedule(SimTime::ZERO, cron_job);
-        } else if let Some(Object::Pod(pod)) = &change.new
-            && pod.metadata.owner_references.is_empty()
-            && pod.is_ready()
-            && !pod.metadata.is_terminating()
+        } else if let Some(object) = &change.new
+            && (matches!(object, Object::Pod(pod) if pod.is_ready())
+                || matches!(object, Object::Job(job) if !job.is_finished()))
+            && object.meta().owner_references.is_empty()
+            && !object.meta().is_terminating()
             && (model.get(Kind::Namespace, &ObjectKey::new("", change.key.namespace.clone())))
                 .is_none_or(|namespace| !namespace.meta().is_terminating())
         {
-            self.applied.insert((Kind::Pod, change.key.clone()), (pod.metadata.uid, None));
+            self.applied.insert((change.kind, change.key.clone()), (object.meta().uid, None));
         }
     }
 

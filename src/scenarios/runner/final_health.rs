@@ -3,8 +3,9 @@
 //! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
 //! runs; work that is still in progress at the end is not a failure.
 
-mod broken_routes;
-mod dump_baseline;
+pub(crate) mod broken_routes;
+pub(crate) mod clients;
+pub(crate) mod dump_baseline;
 mod failed_commands;
 #[doc(hidden)]
 pub(crate) mod jobs;
@@ -15,7 +16,7 @@ pub(crate) mod past_failures;
 pub(crate) mod pod_faults;
 #[doc(hidden)]
 pub(crate) mod ports;
-mod services;
+pub(crate) mod services;
 mod stale_status;
 mod unbound_claims;
 
@@ -216,7 +217,7 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
             found.entry(id).or_insert(reason);
         }
     }
-    let uncertain_ports = services::check_services(run, &index, &mut found);
+    let (uncertain_ports, exempt) = services::check_services(run, &index, &mut found);
     let (unresponsive, degraded) = stale_status::unresponsive_and_degraded_pods(run, model);
     for pod in &unresponsive {
         found
@@ -226,12 +227,19 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
     for pod in degraded {
         found.entry(root_owner(pod, model)).or_insert(UnhealthyReason::Pod(pod.metadata.key()));
     }
-    let exempt =
-        dump_baseline::remove_preexisting_failures(&mut found, run, (model, &unresponsive));
-    let down_with_node = stale_status::remove_daemon_sets_of_down_nodes(run, &mut found);
-    let mut past_failures = past_failures::past_failures(run, &index);
-    past_failures.retain(|(id, _)| !found.contains_key(id));
-    FinalHealth { unhealthy: found, exempt, down_with_node, past_failures, uncertain_ports }
+    let past_failures = past_failures::past_failures(run, &index);
+    let mut health = FinalHealth {
+        unhealthy: found,
+        exempt,
+        past_failures,
+        uncertain_ports,
+        ..Default::default()
+    };
+    dump_baseline::excuse_preexisting_failures(&mut health, run, (model, &unresponsive));
+    health.down_with_node =
+        stale_status::remove_daemon_sets_of_down_nodes(run, &mut health.unhealthy);
+    health.past_failures.retain(|(id, _)| !health.unhealthy.contains_key(id));
+    health
 }
 
 /// Follows controller references to the pod's top-level owner.
@@ -305,6 +313,11 @@ pub fn has_failed_recently(pod: &Pod, now: SimTime) -> bool {
 /// Adds a margin, since run times vary.
 fn add_run_time_margin(before: Span) -> Span {
     before + before / 8 + Span::secs(1)
+}
+
+/// Whether a controller of Kubernetes itself removes this finalizer.
+pub fn is_built_in_finalizer(name: &str) -> bool {
+    name.contains("kubernetes.io/") || ["orphan", "foregroundDeletion"].contains(&name)
 }
 
 fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason> {

@@ -10,6 +10,7 @@
 //! | `missed_steps` | steps that reached no target or could have no effect |
 //! | `unfinished_drains` | drains that have not finished |
 //! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations; the facts that the diagnosis shares with them |
+//! | `written_data` | whether the files and orders that pods wrote are still available |
 //! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
 //! | `etcd_properties` | etcd's safety properties and their effect on the verdict |
 //! | `digest_recording` | digest recordings and divergence detection |
@@ -74,6 +75,8 @@ mod timeline;
 mod unfinished_drains;
 mod variation;
 mod verdict;
+#[doc(hidden)]
+pub mod written_data;
 
 pub use action_journal::{UserAction, UserActions};
 #[doc(hidden)]
@@ -92,7 +95,10 @@ pub use final_health::{
 };
 #[doc(hidden)]
 pub use final_health::{
-    check_http_route, has_failed_recently,
+    broken_routes::ingress_matcher,
+    check_http_route,
+    clients::{ClientLosses, RECENT_LOSS, client_losses},
+    has_failed_recently, is_built_in_finalizer,
     jobs::recent_jobs,
     past_failures::{PastFailure, cron_job_failure},
     pod_faults::{
@@ -100,6 +106,7 @@ pub use final_health::{
         is_left_on_removed_node, job_obstacle, node_of,
     },
     ports::{BrokenTargetPort, ClosedPort, PortEvidence, broken_target_port, closed_port},
+    services::absent_backend,
 };
 pub use final_health_without_kubernetes::{
     HostContainers, HostFailure, failing_clients, host_containers, host_failures,

@@ -5,6 +5,7 @@
 
 mod assumptions;
 pub(crate) mod counterfactuals;
+mod diagnosed_problems;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod open_questions;
@@ -26,7 +27,7 @@ use super::final_health::{
     CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
     final_health, missing_ingress_classes,
 };
-use super::final_health_without_kubernetes::{HostFailure, failing_clients, host_failures};
+use super::final_health_without_kubernetes::{HostFailure, host_failures};
 use super::judge::ExpectationOutcome;
 use super::missed_steps::StepFindings;
 use super::run::Run;
@@ -272,6 +273,7 @@ impl Verdict {
         let mut health = final_health(run);
         counterfactuals::add_uncaused_restarts(run, &mut health);
         self.add_uncertain_ports(&health);
+        let has_exempt_service = health.exempt.iter().any(|(kind, _)| *kind == Kind::Service);
         if !health.exempt.is_empty() {
             self.remarks.push(VerdictCause::DownInDump(health.exempt));
         }
@@ -302,7 +304,8 @@ impl Verdict {
             .into_iter()
             .for_each(|host| self.add_reason(VerdictStatus::Failed, VerdictCause::Host(host)));
         if run.plan().by_hand.is_none() {
-            self.remarks.extend(failing_clients(run).map(VerdictCause::Host));
+            self.check_clients(run, caveats, has_exempt_service);
+            self.add_unproven_problems(run);
         }
         self.add_unfinished_workloads(run);
     }

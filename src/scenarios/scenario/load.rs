@@ -382,7 +382,11 @@ impl<'s> ScenarioLoader<'s> {
         let steps: Vec<_> = scenario.steps.iter().map(|step| &step.action.value).collect();
         caveats.extend(caveats::missing_service_account_tokens::deleted_account_caveats(&steps));
         caveats.retain(|caveat| {
-            if is_bare { caveat.can_block_pods() } else { caveat.applies_to_scenarios() }
+            if is_bare {
+                caveat.can_block_pods() || !scenario.traffic.is_empty()
+            } else {
+                caveat.applies_to_scenarios()
+            }
         });
         caveats.retain(|caveat| {
             caveat.applies_to_traffic(&scenario.traffic) && caveat.turn != CaveatKind::Answers

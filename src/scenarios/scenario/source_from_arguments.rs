@@ -6,8 +6,6 @@
 
 use crate::api::Kind;
 use crate::default_scenario::PUBLIC_REGISTRY_SETTING;
-use crate::expect::Expectation;
-use crate::expect::predicate::Predicate;
 use crate::generated_names::ADAPT_CHARTS;
 use crate::insert_source_entry::{append_list_entry, with_field, with_nodes, with_setting};
 use crate::kernel::SimTime;
@@ -85,11 +83,9 @@ pub fn scenario_source(
     (unchanged || reproduces_plan(&source, plan, sources)).then_some(source)
 }
 
-/// Generates a scenario for standalone manifests, without the manifests themselves.
+/// Generates a scenario for standalone manifests, without the manifests themselves. It has no expectations, so
+/// that it is judged by the same rules.
 fn scenario_skeleton(plan: &Plan) -> String {
-    let expect =
-        plan.expect.iter().filter_map(|expectation| format_expectation(&expectation.value));
-    let expect: String = expect.map(|text| format!("        {text},\n")).collect();
     let until = plan.until.since(SimTime::ZERO);
     let steps: String = plan.steps.iter().filter_map(format_step).collect();
     let steps = if steps.is_empty() { steps } else { format!("steps: [\n{steps}    ],\n    ") };
@@ -97,7 +93,7 @@ fn scenario_skeleton(plan: &Plan) -> String {
     let cluster = if plan.cluster.dumps.is_empty() { "" } else { "    cluster: (),\n" };
     format!(
         "(\n    title: {:?},\n    until: \"{until}\",\n    seed: {},\n{cluster}    \
-         {steps}expect: [\n{expect}    ],\n)\n",
+         {steps}expect: [\n    ],\n)\n",
         plan.title, plan.seed
     )
 }
@@ -114,19 +110,6 @@ fn format_step(step: &PlannedStep) -> Option<String> {
         return None;
     };
     Some(format!("        (at: \"{}\", do: {text}),\n", step.at.since(SimTime::ZERO)))
-}
-
-/// Formats an expectation generated for a standalone manifest in scenario syntax.
-fn format_expectation(expectation: &Expectation) -> Option<String> {
-    let Expectation::Settles(settles) = expectation else { return None };
-    let predicate = if let Predicate::Ready(args) = &settles.that {
-        format!("ready({:?})", args.of.value.to_string())
-    } else if let Predicate::Endpoints(args) = &settles.that {
-        format!("endpoints(service: {:?}, at_least: 1)", args.service.value)
-    } else {
-        return None;
-    };
-    Some(format!("settles(that: {predicate})"))
 }
 
 /// Adds the namespaces created by `--create-namespace`, which are the first objects of the plan.

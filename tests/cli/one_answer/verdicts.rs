@@ -10,17 +10,17 @@ use serde_json::{Value, json};
 
 use crate::{folder, prova, stdout_text};
 
-struct Answers {
-    status: String,
+pub(super) struct Answers {
+    pub(super) status: String,
     /// The report of `run`, as JSON text.
-    report: String,
+    pub(super) report: String,
     /// The diagnosis of `explain`, as JSON text.
     diagnosis: String,
 }
 
 /// Runs and explains a file. Asserts that a conclusive run fails if and only if the diagnosis has a problem.
 #[track_caller]
-fn agreeing_answers(dir: &PathBuf, file: &str, until: &str) -> Answers {
+pub(super) fn agreeing_answers(dir: &PathBuf, file: &str, until: &str) -> Answers {
     let call = |verb: &str, option: &str| -> Value {
         let output = prova(&[verb, file, option, until, "--json", "--lang", "en"], dir);
         serde_json::from_str(&stdout_text(&output)).unwrap_or_else(|_| panic!("{output:?}"))

@@ -107,10 +107,7 @@ impl InitialSnapshot {
         if self.objects.iter().any(|object| object.kind() == Kind::Node) {
             let injected =
                 self.mutations.iter().flat_map(|all| all.working_containers.iter()).cloned();
-            let proven = KnownHealthyContainers::from_pods(
-                self.objects.iter().filter_map(Pod::of),
-                injected.collect(),
-            );
+            let proven = KnownHealthyContainers::from_objects(&self.objects, injected.collect());
             cluster
                 .nodes
                 .iter_mut()

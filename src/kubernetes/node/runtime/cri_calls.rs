@@ -135,7 +135,11 @@ impl Runtime {
         resolved: &Container,
     ) {
         let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
-        let spec = sandbox.pod.spec.with_container(usize::from(index.0), resolved.clone()).into();
+        let mut resolved = resolved.clone();
+        if let Some(original) = index.of(&sandbox.pod.spec) {
+            self.known_healthy.keep_unknown_sources(&sandbox.pod, original, &mut resolved);
+        }
+        let spec = sandbox.pod.spec.with_container(usize::from(index.0), resolved).into();
         sandbox.pod = Arc::new(Pod { spec, ..(*sandbox.pod).clone() });
     }
 
@@ -148,10 +152,17 @@ impl Runtime {
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let is_healthy = self.known_healthy.contains(&pod, index);
-        let (model, behavior) = if is_healthy
-            && super::dump_readiness::is_predicted_to_fail(&self.config.catalog, &pod, index)
-        {
+        let is_disproved =
+            self.known_healthy.disproves_failure(&self.config.catalog, (&pod, index));
+        let is_healthy = self.known_healthy.find_ready(&pod, index).is_some()
+            && (is_disproved != Some(false) || self.known_healthy.is_injected(&pod, index))
+            && self.known_healthy.has_same_files(self.mounted_objects(id));
+        // A script that runs decides its own end, for example by a Service that has been deleted since.
+        let runs_script = || {
+            commands::is_script(&self.config.catalog, &pod.spec, index)
+                && !self.is_from_dump(&pod, index)
+        };
+        let (model, behavior) = if is_disproved == Some(true) && !runs_script() {
             (self.model_without_command(&pod, index), None)
         } else {
             self.derive_model(&pod, index, &spec.image)

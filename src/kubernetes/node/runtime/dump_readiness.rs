@@ -1,69 +1,72 @@
-//! Tracks the containers that a cluster dump shows as ready. This readiness overrides the behavior inferred
-//! from the image or command, because that inference ignores the container's configuration. It also applies
-//! after restarts and to identical replicas.
+//! Tracks the containers that worked in a cluster dump. This overrides the behavior inferred from the image or
+//! command, because that inference lacks the configuration that the dump omits. It also applies to later pods
+//! of the same workload, as long as only the image tag or the resource requests change.
 
 use std::sync::Arc;
 
-use crate::api::{Container, Kind, Pod, Str, Uid};
+use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::{
+    Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Str, Uid,
+};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::ContainerIndex;
+use crate::wire::process_messages::referenced_objects;
 
+use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
 #[derive(Clone, Debug, Default)]
 pub struct KnownHealthyContainers {
-    /// The ready containers of a dump, keyed by controller (or pod) UID and container name.
-    ready: Arc<OrderedMap<(Uid, Str), ReadyContainer>>,
+    /// For each workload, one pod of each of its controllers that was ready or had succeeded.
+    pods: Arc<OrderedMap<ObjectKey, OrderedMap<Uid, Arc<Pod>>>>,
+    /// The dump's ConfigMaps and Secrets, including the placeholders.
+    configs: Arc<OrderedMap<(Kind, ObjectKey), Object>>,
     /// The name and image of each container that admission injects. Such a container is assumed to be healthy
     /// in every pod.
     injected: Arc<OrderedSet<(Str, Str)>>,
 }
-
-/// A ready pod and the index of the container.
-type ReadyContainer = (Arc<Pod>, usize);
 
 fn owner_uid(pod: &Pod) -> Uid {
     let controller = pod.metadata.controller().filter(|reference| reference.kind != Kind::Node);
     controller.map_or(pod.metadata.uid, |reference| reference.uid)
 }
 
-fn containers(pod: &Pod) -> impl Iterator<Item = &Container> {
-    pod.spec.init_containers.iter().chain(&*pod.spec.containers)
+/// A name that all pods of a workload share. A ReplicaSet or Job is named after its owner, plus a suffix.
+fn workload_key(pod: &Pod) -> ObjectKey {
+    let name = match pod.metadata.controller() {
+        Some(owner) if matches!(owner.kind, Kind::ReplicaSet | Kind::Job) => {
+            owner.name.rsplit_once('-').map_or(owner.name.as_str(), |(name, _)| name)
+        }
+        Some(owner) if owner.kind != Kind::Node => &owner.name,
+        Some(_) | None => &pod.metadata.name,
+    };
+    ObjectKey::new(pod.metadata.namespace.clone(), name)
 }
 
-/// Whether the image or command suggests that the container fails even if all Services are reachable.
-pub(super) fn is_predicted_to_fail(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
-    let behavior =
-        commands::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
-    behavior.is_some_and(
-        |behavior| matches!(behavior.end, commands::ProcessEnd::Exits(_, code) if code != 0),
-    )
-}
-
-/// Whether `new` has every environment variable of `old`. References in `new` are already resolved.
-fn includes_env_vars(new: &Container, old: &Container) -> bool {
-    old.env.iter().all(|before| {
-        let found = new.env.iter().find(|var| var.name == before.name);
-        found.is_some_and(|var| before.value_from.is_some() || var.value == before.value)
-    })
+/// The ConfigMaps and Secrets at each mount path, except for the credentials that admission mounts.
+fn mounts<'p>(pod: &'p Pod, container: &'p Container) -> Vec<(&'p Str, Vec<(Kind, &'p Str)>)> {
+    let all = container.volume_mounts.iter();
+    all.filter(|mount| !mount.mount_path.starts_with("/var/run/secrets/"))
+        .map(|mount| {
+            let volume = pod.spec.volumes.iter().filter(|volume| volume.name == mount.name);
+            (&mount.mount_path, volume.flat_map(referenced_objects).collect())
+        })
+        .collect()
 }
 
 impl KnownHealthyContainers {
-    /// Collects the running, ready containers of these pods.
-    pub fn from_pods<'p>(
-        pods: impl Iterator<Item = &'p Arc<Pod>>,
-        injected: OrderedSet<(Str, Str)>,
-    ) -> KnownHealthyContainers {
-        let mut ready = OrderedMap::new();
-        for pod in pods.filter(|pod| pod.is_ready()) {
-            for (position, container) in containers(pod).enumerate() {
-                let is_init = position < pod.spec.init_containers.len();
-                if !is_init || container.restart_policy.is_some() {
-                    ready.insert((owner_uid(pod), container.name.clone()), (pod.clone(), position));
-                }
+    /// Collects the evidence from the objects of a dump.
+    pub fn from_objects(objects: &[Object], injected: OrderedSet<(Str, Str)>) -> Self {
+        let mut pods: OrderedMap<_, OrderedMap<_, _>> = OrderedMap::new();
+        for pod in objects.iter().filter_map(Pod::of) {
+            if pod.is_ready() || pod.status.phase == PodPhase::Succeeded {
+                pods.entry(workload_key(pod)).or_default().insert(owner_uid(pod), pod.clone());
             }
         }
-        KnownHealthyContainers { ready: Arc::new(ready), injected: Arc::new(injected) }
+        let configs = (objects.iter())
+            .filter(|object| matches!(object.kind(), Kind::ConfigMap | Kind::Secret))
+            .map(|object| ((object.kind(), object.key()), object.clone()));
+        Self { pods: pods.into(), configs: Arc::new(configs.collect()), injected: injected.into() }
     }
 
     pub(super) fn is_injected(&self, pod: &Pod, index: ContainerIndex) -> bool {
@@ -71,23 +74,106 @@ impl KnownHealthyContainers {
         container.is_some_and(|new| self.injected.contains(&(new.name.clone(), new.image.clone())))
     }
 
-    /// Returns whether a container matches one that was ready in the cluster dump, comparing all fields that
-    /// affect startup, probes and memory usage.
-    pub(super) fn contains(&self, pod: &Pod, index: ContainerIndex) -> bool {
-        let Some(new) = index.of(&pod.spec).filter(|_| !self.ready.is_empty()) else {
-            return false;
-        };
-        if self.is_injected(pod, index) {
-            return !index.is_init(&pod.spec) || new.restart_policy.is_some();
-        }
-        let ready = self.ready.get(&(owner_uid(pod), new.name.clone()));
-        ready.and_then(|(pod, position)| containers(pod).nth(*position)).is_some_and(|old| {
-            (&old.image, &old.command, &old.args) == (&new.image, &new.command, &new.args)
-                && (&old.ports, &old.resources.limits) == (&new.ports, &new.resources.limits)
-                && includes_env_vars(new, old)
-                && old.startup_probe == new.startup_probe
-                && old.readiness_probe == new.readiness_probe
-                && old.liveness_probe == new.liveness_probe
+    fn config(&self, pod: &Pod, kind: Kind, name: &Str) -> Option<&Object> {
+        self.configs.get(&(kind, ObjectKey::new(pod.metadata.namespace.clone(), name.clone())))
+    }
+
+    /// The containers with the same name in the working pods of the same workload, with their variables resolved.
+    fn predecessors<'a>(
+        &'a self,
+        pod: &Pod,
+        new: &'a Container,
+    ) -> impl Iterator<Item = (&'a Pod, u16, Container)> + use<'a> {
+        let pods = (!self.pods.is_empty()).then(|| self.pods.get(&workload_key(pod))).flatten();
+        pods.into_iter().flat_map(OrderedMap::values).filter_map(|old| {
+            let mut all = old.spec.init_containers.iter().chain(&*old.spec.containers).zip(0..);
+            let (container, index) = all.find(|(container, _)| container.name == new.name)?;
+            Some((&**old, index, container.with_values(&|kind, name| self.config(old, kind, name))))
         })
+    }
+
+    /// Whether a container has the program, variables, ports and probes of its predecessor `old`.
+    fn is_same_program(&self, (pod, new): (&Pod, &Container), old: &Container) -> bool {
+        let env = new.with_values(&|kind, name| self.config(pod, kind, name)).env;
+        (repository(&old.image), &old.command, &old.args)
+            == (repository(&new.image), &new.command, &new.args)
+            && old.ports == new.ports
+            && old.env.iter().all(|var| env.contains(var))
+            && env.iter().all(|var| old.env.contains(var))
+            && old.startup_probe == new.startup_probe
+            && old.readiness_probe == new.readiness_probe
+            && old.liveness_probe == new.liveness_probe
+    }
+
+    /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
+    /// pod also has the same template.
+    pub(super) fn find_ready(&self, pod: &Pod, index: ContainerIndex) -> Option<bool> {
+        let new = index.of(&pod.spec).filter(|_| !self.pods.is_empty())?;
+        (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
+        if self.is_injected(pod, index) {
+            return Some(false);
+        }
+        let revision = |pod: &Pod| {
+            (owner_uid(pod), pod.metadata.labels.get("controller-revision-hash").cloned())
+        };
+        let matches = self.predecessors(pod, new).filter_map(|(old_pod, _, old)| {
+            let is_replica = revision(old_pod) == revision(pod) && old.image == new.image;
+            (old_pod.is_ready()
+                && self.is_same_program((pod, new), &old)
+                && old.resources.limits == new.resources.limits
+                && (is_replica || mounts(old_pod, &old) == mounts(pod, new)))
+            .then_some(is_replica)
+        });
+        matches.max()
+    }
+
+    /// Whether these mounted objects still hold what the dump has.
+    pub(super) fn has_same_files(&self, objects: &[Object]) -> bool {
+        objects.iter().all(|new| {
+            self.configs.get(&(new.kind(), new.key())).is_none_or(|old| old.texts() == new.texts())
+        })
+    }
+
+    /// Keeps the `envFrom` sources of the dump whose values are unknown, so that their variables may exist. A
+    /// container whose program has changed loses them, or else no wrong port or variable could be detected.
+    pub(super) fn keep_unknown_sources(&self, pod: &Pod, old: &Container, new: &mut Container) {
+        let mut all = self.predecessors(pod, old).peekable();
+        if old.env_from.is_empty()
+            || all.peek().is_some() && !all.any(|(.., ran)| self.is_same_program((pod, new), &ran))
+        {
+            return;
+        }
+        let unknown = old.env_from.iter().filter(|from| {
+            let map = from.config_map_ref.iter().map(|source| (Kind::ConfigMap, source));
+            (map.chain(from.secret_ref.iter().map(|source| (Kind::Secret, source))))
+                .filter_map(|(kind, source)| self.config(pod, kind, &source.name))
+                .any(|object| object.texts().iter().all(|text| text == REDACTED_VALUE))
+        });
+        new.env_from.extend(unknown.cloned());
+    }
+
+    /// Returns `None` unless a container of a dumped workload is predicted to fail even if all Services are
+    /// reachable. Otherwise returns whether the dump disproves that, because the same failure is predicted for
+    /// a predecessor that worked.
+    pub(super) fn disproves_failure(
+        &self,
+        catalog: &Catalog,
+        (pod, index): (&Pod, ContainerIndex),
+    ) -> Option<bool> {
+        let new = index.of(&pod.spec)?;
+        let mut predecessors = self.predecessors(pod, new).peekable();
+        predecessors.peek()?;
+        let predict = |spec: &PodSpec, index| {
+            let behavior =
+                commands::predict_behavior(catalog, (spec, index), &pod.metadata, &|_| Some(true))?;
+            let commands::ProcessEnd::Exits(_, code @ 1..) = behavior.end else { return None };
+            Some((code, behavior.crash.map(|crash| crash.reason)))
+        };
+        let failure = Some(predict(&pod.spec, index)?);
+        Some(predecessors.any(|(old_pod, at, old)| {
+            (&old.command, &old.args) == (&new.command, &new.args)
+                && predict(&old_pod.spec.with_container(at.into(), old), ContainerIndex(at))
+                    == failure
+        }))
     }
 }

@@ -33,6 +33,8 @@ pub struct ContainerRun<'r> {
     pub loopback: &'r [LoopbackBind],
     /// A copy of the container, with the command replaced by that of the server that its script started.
     pub server: Option<&'r crate::api::Container>,
+    /// Whether the container is like one that was ready in the cluster dump.
+    pub known_healthy: bool,
 }
 
 impl Runtime {
@@ -58,6 +60,7 @@ impl Runtime {
                     state: process.state,
                     model: &process.model,
                     loopback: &process.loopback,
+                    known_healthy: process.known_healthy,
                     server: process.server.as_deref(),
                     crash: process
                         .crash

@@ -4,7 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::expectations;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactKind;
-use crate::runner::{ExpectationOutcome, PastFailure, Run, RunReport, VerdictCause};
+use crate::runner::{ExpectationOutcome, HostFailure, PastFailure, Run, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::Lang;
 use crate::verdict::harmful_failures;
@@ -78,6 +78,9 @@ pub(super) fn failed_subject(
         }
         VerdictCause::Drain(drain) => {
             Subject::Object(Kind::Node, ObjectKey::new("", drain.node.clone()))
+        }
+        VerdictCause::Host(HostFailure::Client { name, .. }) if run.plan().by_hand.is_none() => {
+            Subject::Client(name.clone())
         }
         VerdictCause::ControlPlane(_) => Subject::Cluster,
         VerdictCause::Invariant(_)

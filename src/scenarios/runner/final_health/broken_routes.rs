@@ -9,12 +9,16 @@ use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
 use crate::observe::CommittedState;
+use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::{MissingReference, ObjectId, UnhealthyReason, is_unchanged_since_dump};
 
 /// This port name refers to an action defined in an annotation, not to a Service.
 /// Source: kubernetes-sigs/aws-load-balancer-controller:docs/guide/ingress/annotations.md, `actions`.
 const ANNOTATION_PORT: &str = "use-annotation";
+
+/// Ingress controllers are looked for in at most this many objects of each kind.
+const MAX_EXAMINED_OWNERS: usize = 2_000;
 
 pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<UnhealthyReason> {
     let Object::Stored(stored) = ingress else { return None };
@@ -29,6 +33,22 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
             backend.port_of(service).is_some()
         })
     })
+}
+
+/// Returns a function that tells whether an ingress controller of the cluster serves an Ingress. It returns
+/// `None` if the cluster has no controller.
+pub fn ingress_matcher(model: &CommittedState) -> impl Fn(&IngressRules) -> Option<bool> {
+    let mut table = IngressTable::default();
+    for class in model.all(Kind::IngressClass) {
+        let Object::Stored(class) = class else { continue };
+        table.set_class(&class.metadata.name, Some(class));
+    }
+    let kinds = [Kind::Deployment, Kind::DaemonSet, Kind::Pod].into_iter();
+    let owners = kinds.flat_map(|kind| model.all(kind).take(MAX_EXAMINED_OWNERS));
+    let containers = owners.filter_map(Object::pod_spec).flat_map(|spec| spec.containers.iter());
+    let controllers: Vec<_> =
+        containers.filter_map(|container| controller_for_image(&container.image)).collect();
+    move |rules| controllers.iter().map(|controller| table.belongs(rules, *controller)).max()
 }
 
 /// The Ingresses whose `ingressClassName` matches no IngressClass. This is not a failure, because the class

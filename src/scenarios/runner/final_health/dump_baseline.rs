@@ -1,33 +1,44 @@
-//! The health baseline of a run started from a dump. Objects that were already unhealthy are exempt unless
-//! they get worse.
+//! The health baseline of a run started from a dump. An object is exempt only if the dump shows the same fault,
+//! the object has not been changed, and it has not lost working pods.
 
 use crate::Run;
-use crate::api::{Job, Kind, Object, Pod, Resource as _, Uid};
+use crate::api::gateway::GATEWAY;
+use crate::api::service::ServicePort;
+use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource as _, Service, Uid};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
-use crate::scenario::default_scenario::is_healthy;
+use crate::scenario::default_scenario::{is_healthy, should_have_pods};
 
 use super::jobs::failure_condition;
-use super::{ObjectId, UnhealthyReason};
+use super::past_failures::PastFailure;
+use super::ports::target_of;
+use super::{FinalHealth, ObjectId, UnhealthyReason, is_blocked};
 
 fn object_id(object: &Object) -> ObjectId {
     (object.kind(), object.key())
 }
 
+/// The object as the cluster dump has it.
+pub(crate) fn dumped<'r>(run: &'r Run, (kind, key): &ObjectId) -> Option<&'r Object> {
+    run.plan().cluster.snapshot.as_ref()?.objects.iter().find(|object| {
+        let meta = object.meta();
+        object.kind() == *kind && meta.name == key.name && meta.namespace == key.namespace
+    })
+}
+
+/// Whether the run starts from a cluster dump that has no object of this kind.
+pub(crate) fn dump_omits(run: &Run, kind: Kind) -> bool {
+    let kinds = run.plan().cluster.snapshot.as_ref().map(|dump| &dump.dumped_kinds);
+    kinds.is_some_and(|kinds| kinds.contains(&Kind::Node) && !kinds.contains(&kind))
+}
+
 /// Whether the object comes from the cluster dump, and no manifest or command has set its spec since.
 pub(crate) fn is_unchanged_since_dump(run: &Run, object: &Object) -> bool {
-    let plan = run.plan();
-    let Some(snapshot) = &plan.cluster.snapshot else { return false };
-    let is_same = |other: &&Object| {
-        let (meta, other_meta) = (object.meta(), other.meta());
-        other.kind() == object.kind()
-            && other_meta.name == meta.name
-            && other_meta.namespace == meta.namespace
-    };
+    let (plan, id) = (run.plan(), object_id(object));
     let mut applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-    snapshot.objects.iter().find(is_same).is_some_and(|old| old.same_spec(object))
-        && !applied.any(|other| is_same(&other))
+    dumped(run, &id).is_some_and(|old| old.same_spec(object))
+        && !applied.any(|other| object_id(other) == id)
 }
 
 /// Whether an unchanged CronJob of the dump had a failing Job since its last successful one.
@@ -42,56 +53,109 @@ pub(super) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
         && is_unchanged_since_dump(run, cron_job)
 }
 
-/// Whether a Service selects a pod that was ready in the dump.
-fn had_endpoints(object: &Object, snapshot: &InitialSnapshot) -> bool {
-    let Object::Service(service) = object else { return false };
-    let dead: OrderedSet<_> = snapshot.silent().collect();
+/// Whether the dump shows that `old`, one of its objects, already had this fault.
+fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &UnhealthyReason) -> bool {
+    let (meta, pods) = (old.meta(), || dump.objects.iter().filter_map(Pod::of));
+    let find = |kind, key: &ObjectKey| dumped(run, &(kind, key.clone()));
+    let is_same = |old: &Object| is_unchanged(run, old);
+    let namespace = || find(Kind::Namespace, &ObjectKey::new("", meta.namespace.clone()));
+    let is_wrong = match (reason, old) {
+        (UnhealthyReason::Stuck(_), _) => false,
+        (UnhealthyReason::NoTarget(target), _) => {
+            find(target.kind, &ObjectKey::new(meta.namespace.clone(), &target.name)).is_none()
+        }
+        (UnhealthyReason::NoBackend { service, .. }, _) => find(Kind::Service, service).is_none(),
+        (UnhealthyReason::NoPort(service, _), _) => {
+            find(Kind::Service, service).is_some_and(is_same)
+        }
+        (UnhealthyReason::NotServed(_), _) => {
+            dump.objects.iter().filter(|object| object.kind() == GATEWAY).all(is_same)
+        }
+        (UnhealthyReason::Nobody, Object::Service(service)) => !had_endpoints(service, dump),
+        // A port that was closed in the dump is excused where it is found.
+        (_, Object::Service(_)) => false,
+        (_, Object::PersistentVolumeClaim(claim)) => !claim.is_bound(),
+        (_, Object::CronJob(_)) => was_failing_in_dump(run, old),
+        (_, Object::Job(job)) => {
+            let mut own = pods()
+                .filter(|pod| pod.metadata.controller().is_some_and(|owner| owner.uid == meta.uid));
+            let works = |pod: &Pod| {
+                !pod.is_terminal()
+                    && !is_blocked(pod)
+                    && !dump.stuck_pods.contains(&pod.metadata.uid)
+            };
+            // The dump does not say how long a running Job still needs, so its deadline is not tested.
+            let is_late =
+                matches!(reason, UnhealthyReason::GaveUp(why) if why == "DeadlineExceeded");
+            let is_same_pod = matches!(reason, UnhealthyReason::Pod(key) | UnhealthyReason::Again(key)
+                if find(Kind::Pod, key).and_then(Pod::of).is_some_and(|pod| !pod.is_ready() || !works(pod)));
+            failure_condition(job).is_some() || is_late || is_same_pod || !own.any(|pod| works(pod))
+        }
+        (_, _) => !is_healthy(old) && (should_have_pods(old) || old.replicas().is_none()),
+    };
+    is_wrong || meta.is_terminating() || namespace().is_some_and(|it| it.meta().is_terminating())
+}
+
+/// Whether an object still has the spec that it has in the dump. Scaling or restarting a workload repairs
+/// nothing, and the control plane itself completes the spec of a pod or a claim.
+fn is_unchanged(run: &Run, old: &Object) -> bool {
+    let new = run.seen().and_then(|seen| seen.model.get(old.kind(), &old.key()));
+    new.is_some_and(|new| match old.replicas() {
+        _ if matches!(old.kind(), Kind::Pod | Kind::PersistentVolumeClaim) => true,
+        Some(_) => old.pod_spec() == new.pod_spec(),
+        None => old.same_spec(new),
+    })
+}
+
+/// Whether a Service had an endpoint in the dump.
+fn had_endpoints(service: &Service, snapshot: &InitialSnapshot) -> bool {
+    let (dead, ports): (OrderedSet<_>, _) = (snapshot.silent().collect(), &service.spec.ports);
     snapshot.objects.iter().filter_map(Pod::of).any(|pod| {
+        let has_port =
+            |port: &ServicePort| pod.spec.resolve_port(&target_of(port), &port.protocol).is_some();
         pod.metadata.namespace == service.metadata.namespace
             && pod.metadata.labels.contains_all(&service.spec.selector)
             && is_serving(pod)
             && !dead.contains(&pod.spec.node_name)
+            && (service.spec.is_headless() || ports.iter().any(has_port))
     })
 }
 
-/// Removes and returns the objects that were already unhealthy in the cluster dump and were not reapplied,
-/// except for workloads and Services that have since lost working pods. `unresponsive` lists the pods that
+/// Moves the failures that the cluster dump already had to `health.exempt`. `unresponsive` lists the pods that
 /// are reported as ready but do not work.
-pub(super) fn remove_preexisting_failures(
-    down: &mut OrderedMap<ObjectId, UnhealthyReason>,
+pub(super) fn excuse_preexisting_failures(
+    health: &mut FinalHealth,
     run: &Run,
     (model, unresponsive): (&CommittedState, &[&Pod]),
-) -> Vec<ObjectId> {
+) {
     let plan = run.plan();
-    let Some(snapshot) = &plan.cluster.snapshot else { return Vec::new() };
+    let Some(snapshot) = &plan.cluster.snapshot else { return };
     let later = plan.steps.iter().flat_map(|step| &step.objects);
     let applied: OrderedSet<ObjectId> = plan.objects.iter().chain(later).map(object_id).collect();
     let baseline = count_working_pods_by_owner(snapshot);
     let unresponsive: OrderedSet<Uid> = unresponsive.iter().map(|pod| pod.metadata.uid).collect();
-    let mut exempt = Vec::new();
-    for object in snapshot.objects.iter().filter(|object| !is_healthy(object)) {
-        let id = object_id(object);
-        let Some(reason) = down.get_mut(&id).filter(|_| !applied.contains(&id)) else {
+    for old in &snapshot.objects {
+        let id = object_id(old);
+        let Some(reason) = health.unhealthy.get_mut(&id).filter(|_| !applied.contains(&id)) else {
             continue;
         };
-        if plan.is_bare && id.0 == Kind::CronJob && !was_failing_in_dump(run, object) {
+        if !is_unchanged(run, old) || !shows_fault(run, snapshot, old, reason) {
             continue;
         }
-        let lost_its_pods = || {
-            had_endpoints(object, snapshot)
-                && !model.pods_of(id.0, &id.1).into_iter().any(is_serving)
-        };
-        if *reason == UnhealthyReason::Nobody && lost_its_pods() {
-            continue;
-        }
-        let baseline = baseline.get(&object.meta().uid).copied().unwrap_or(0);
+        let baseline = baseline.get(&old.meta().uid).copied().unwrap_or(0);
         if let Some(worse) = check_replica_shortfall(&id, baseline, (model, &unresponsive)) {
             *reason = worse;
-        } else if down.remove(&id).is_some_and(|reason| reason.is_fault()) {
-            exempt.push(id);
+        } else if health.unhealthy.remove(&id).is_some_and(|reason| reason.is_fault()) {
+            health.exempt.push(id);
         }
     }
-    exempt
+    // A Job is judged in the same way after its TTL has deleted it.
+    health.past_failures.retain(|(id, failure)| {
+        let (Kind::Job, PastFailure::Failed { reason, .. }) = (id.0, failure) else { return true };
+        let old = dumped(run, id).filter(|_| !applied.contains(id));
+        let reason = UnhealthyReason::GaveUp(reason.clone());
+        !old.is_some_and(|old| shows_fault(run, snapshot, old, &reason))
+    });
 }
 
 /// Reports a workload with fewer working pods than both its baseline and its desired count.

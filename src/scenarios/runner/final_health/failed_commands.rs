@@ -33,8 +33,14 @@ pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
     let any_applied = run.plan().objects.iter().any(exists);
     let namespaces =
         run.plan().objects.iter().filter(|namespace| namespace.kind() == Kind::Namespace);
-    let in_files: OrderedSet<&str> =
-        namespaces.map(|namespace| namespace.meta().name.as_str()).collect();
+    // A scenario has no implicit expectation that would miss a workload or a Service.
+    let needed = run.plan().objects.iter().filter(|object| {
+        run.plan().expect.is_empty()
+            && (object.pod_spec().is_some() || object.kind() == Kind::Service)
+    });
+    let in_files: OrderedSet<&str> = (namespaces.map(|namespace| namespace.meta().name.as_str()))
+        .chain(needed.map(|object| object.meta().namespace.as_str()))
+        .collect();
     observation.into_iter().flat_map(|observation| observation.facts.iter()).filter_map(
         move |(id, fact)| {
             if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) =

@@ -2,12 +2,14 @@
 
 use crate::Run;
 use crate::api::service::{ServicePort, ServiceType};
-use crate::api::{Container, IntOrString, Kind, ObjectKey, Pod, Service, Str};
+use crate::api::{Container, IntOrString, Kind, ObjectKey, Pod, Resource as _, Service, Str};
 use crate::images::rules::{is_listening_on, is_portless};
 use crate::kernel::OrderedMap;
 use crate::runtime::{ContainerRun, ProgramFinding};
 use crate::scenario::caveats::{declares_port, seems_closed};
+use crate::wire::cri::RunState;
 
+use super::dump_baseline::dumped;
 use super::root_owner;
 
 /// The number of pods of one controller whose ports are examined. They nearly always run the same program.
@@ -42,6 +44,8 @@ pub struct BrokenTargetPort<'m> {
     pub pod: &'m Pod,
     /// The port that refuses connections. `None` if no ready pod declares the named `targetPort`.
     pub closed: Option<ClosedPort>,
+    /// Whether both the port and the pod's programs are those of the cluster dump.
+    pub(super) is_as_in_dump: bool,
 }
 
 impl BrokenTargetPort<'_> {
@@ -56,7 +60,7 @@ impl BrokenTargetPort<'_> {
     }
 }
 
-fn target_of(port: &ServicePort) -> IntOrString {
+pub(super) fn target_of(port: &ServicePort) -> IntOrString {
     port.target_port.clone().unwrap_or(IntOrString::Int(port.port))
 }
 
@@ -165,22 +169,32 @@ pub fn broken_target_port<'m>(
     });
     let first = *pods.first().filter(|_| service.spec.kind != ServiceType::ExternalName)?;
     let mut broken = Vec::new();
+    let old = std::cell::LazyCell::new(|| {
+        let old = dumped(run, &(Kind::Service, service.metadata.key())).and_then(Service::of);
+        old.filter(|old| old.spec.selector == service.spec.selector)
+    });
     for port in &service.spec.ports {
+        let is_dumped_port = || {
+            old.iter().flat_map(|old| &old.spec.ports).any(|old| target_of(old) == target_of(port))
+        };
+        let found = |pod, closed| {
+            let is_as_in_dump = is_known_healthy(run, pod) && is_dumped_port();
+            BrokenTargetPort { port, pod, closed, is_as_in_dump }
+        };
         // A pod that does not declare a named port is not an endpoint for that port.
         let numbers = pods.iter().filter_map(|pod| {
             Some((*pod, pod.spec.resolve_port(&target_of(port), &port.protocol)?))
         });
         let endpoints: Vec<(&Pod, i32)> = numbers.collect();
         if endpoints.is_empty() {
-            broken.push(BrokenTargetPort { port, pod: first, closed: None });
+            broken.push(found(first, None));
         } else if port.protocol != "UDP" {
             broken.extend(endpoints.into_iter().filter_map(|(pod, number)| {
                 let is_declared = pods.iter().any(|other| declares_port(&other.spec, number));
-                Some(BrokenTargetPort {
-                    port,
-                    pod,
-                    closed: Some(find_closed_port(run, pod, number, is_declared)?),
-                })
+                let closed = find_closed_port(run, pod, number, is_declared);
+                let unproven = unproven_port(run, pod, number).filter(|_| !is_dumped_port());
+                let closed = unproven.into_iter().chain(closed).max_by_key(|port| port.evidence)?;
+                Some(found(pod, Some(closed)))
             }));
         }
     }
@@ -191,11 +205,32 @@ pub fn broken_target_port<'m>(
             && found.closed.as_ref().is_none_or(|closed| closed.open.is_empty())
     };
     broken.retain(|found| !is_placeholder(found));
-    let mut found = broken.into_iter().rev().max_by_key(BrokenTargetPort::evidence)?;
+    let all = broken.into_iter().rev();
+    let mut found = all.max_by_key(|found| (!found.is_as_in_dump, found.evidence()))?;
     if let Some(closed) = found.closed.as_mut().filter(|_| !is_only_applied(run)) {
         closed.evidence = closed.evidence.max(PortEvidence::Likely);
     }
     Some(found)
+}
+
+/// Whether all programs of the pod are like those that were ready in the cluster dump.
+fn is_known_healthy(run: &Run, pod: &Pod) -> bool {
+    let runtime = run.sim().world().runtime(&pod.spec.node_name);
+    let runs = runtime.map(|runtime| runtime.container_runs(pod)).unwrap_or_default();
+    let running = runs.iter().filter(|run| matches!(run.state, RunState::Running { .. }));
+    running.map(|run| run.known_healthy).min() == Some(true)
+}
+
+/// Returns a port that a pod of the cluster dump does not declare, so that only the configuration that the dump
+/// omits could open it.
+fn unproven_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
+    let declared = pod.spec.containers.iter().flat_map(|container| &container.ports);
+    let open: Vec<i32> = declared.map(|port| port.container_port).collect();
+    (!open.is_empty() && !open.contains(&number) && is_known_healthy(run, pod)).then_some(())?;
+    let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);
+    let is_open = runs.iter().flat_map(|run| &run.model.ports).any(|ports| ports.contains(&number));
+    let evidence = PortEvidence::Likely;
+    (!is_open).then_some(ClosedPort { number, open, is_loopback: false, evidence })
 }
 
 /// Whether the run has no expectations and no clients, so that nothing would notice a refused connection.

@@ -8,15 +8,16 @@ use crate::scenario::default_scenario::should_have_pods;
 
 use super::object_index::FinalStateIndex;
 use super::ports::{PortEvidence, broken_target_port};
-use super::{ObjectId, UncertainPort, UnhealthyReason, is_top_level, is_unchanged_since_dump};
+use super::{ObjectId, UncertainPort, UnhealthyReason, is_top_level};
 
-/// Adds the Services that certainly refuse connections to `unhealthy`, and returns the ports that may do so.
+/// Adds the Services that certainly refuse connections to `unhealthy`. Returns the ports that may do so, and the
+/// Services that already did so in the cluster dump.
 pub(super) fn check_services(
     run: &Run,
     index: &FinalStateIndex<'_>,
     unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,
-) -> Vec<UncertainPort> {
-    let mut uncertain = Vec::new();
+) -> (Vec<UncertainPort>, Vec<ObjectId>) {
+    let (mut uncertain, mut exempt) = (Vec::new(), Vec::new());
     for object in index.model.all(Kind::Service).filter(|object| is_top_level(object.meta())) {
         let Object::Service(service) = object else { continue };
         let id = (Kind::Service, object.key());
@@ -29,14 +30,17 @@ pub(super) fn check_services(
             pods.filter(|pod: &&Pod| pod.is_ready() && !pod.metadata.is_terminating()).collect();
         let Some(broken) = broken_target_port(run, service, &ready) else { continue };
         let evidence = broken.evidence();
-        if let Some(closed) = broken.closed.as_ref().filter(|_| evidence == PortEvidence::Certain) {
+        let closed = broken.closed.as_ref().filter(|_| evidence == PortEvidence::Certain);
+        if broken.is_as_in_dump {
+            exempt.extend(closed.map(|_| id));
+        } else if let Some(closed) = closed {
             unhealthy.insert(id, UnhealthyReason::Closed(closed.number));
-        } else if !is_unchanged_since_dump(run, object) {
+        } else {
             let (port, target) = (broken.port.port, broken.target());
             uncertain.push(UncertainPort { service: id.1, port, target, evidence });
         }
     }
-    uncertain
+    (uncertain, exempt)
 }
 
 /// Whether a Service that should have pods has no ready endpoints. Scaling to zero is not a failure.
@@ -47,6 +51,21 @@ fn has_no_endpoints<'m>(service: &'m Service, index: &FinalStateIndex<'m>) -> bo
     if !selects || model.ready_endpoints(&service.metadata.key()) > 0 {
         return false;
     }
-    let mut backends = index.objects_selected_by(service).peekable();
-    backends.peek().is_none() || backends.any(should_have_pods)
+    absent_backend(index.objects_selected_by(service)).is_none_or(should_have_pods)
+}
+
+/// The workload that accounts for a Service without pods, given the pods and workloads that it selects. The
+/// Service is idle only if all its workloads are, so one that should have pods is preferred. Returns `None` if
+/// the Service has a pod, or selects no workload.
+pub fn absent_backend<'m>(selected: impl Iterator<Item = &'m Object>) -> Option<&'m Object> {
+    let mut workloads = Vec::new();
+    for object in selected {
+        if let Object::Pod(pod) = object {
+            (pod.is_terminal() || pod.metadata.is_terminating()).then_some(())?;
+        } else if object.meta().controller().is_none_or(|owner| owner.kind != Kind::Deployment) {
+            // An old ReplicaSet is left out, because nobody scaled it to zero on purpose.
+            workloads.push(object);
+        }
+    }
+    workloads.into_iter().min_by_key(|workload| !should_have_pods(workload))
 }

@@ -74,6 +74,11 @@ impl Run {
             None => Credential::Anonymous,
         };
         match prova_rest_api::handle(self.rest_context(0), &request) {
+            RequestOutcome::Response(response)
+                if response.status == 403 && token.is_some() && self.lacks_roles(pod) =>
+            {
+                unknown
+            }
             RequestOutcome::Response(response) => {
                 let is_indented =
                     response.content_type == JSON && is_pretty_print(path, first("User-Agent"));

@@ -7,7 +7,8 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest, in_cluster_kube
 use prova_shell::Stream;
 use prova_shell::files::absolute_path;
 
-use crate::api::Pod;
+use crate::api::{Kind, ObjectKey, Pod};
+use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::kernel::Slot;
 use crate::kubectl_session::parse_documents;
 use crate::runtime::{ExternalProgram, FileContent};
@@ -52,6 +53,18 @@ impl Run {
         let mut servers = world.api_servers_by_health().into_iter();
         runtime.is_blocked_from_api_servers(pod)
             || servers.all(|(server, _)| self.sim.links().severs(slot, server))
+    }
+
+    /// Whether the pod's ServiceAccount comes from a cluster dump that omits its roles, so that a denial proves
+    /// nothing.
+    pub(super) fn lacks_roles(&self, pod: &Pod) -> bool {
+        let (roles, name) = (
+            [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding],
+            &pod.spec.service_account_name,
+        );
+        let account = (Kind::ServiceAccount, ObjectKey::new(pod.metadata.namespace.clone(), name));
+        roles.into_iter().any(|kind| dump_omits(self, kind))
+            && (name == "default" || dumped(self, &account).is_some())
     }
 
     pub(super) fn advance_kubectl_processes(&mut self) {
@@ -192,7 +205,8 @@ impl KubectlProcess {
     }
 
     fn exit(&mut self, run: &mut Run, code: i32, stderr: String) {
-        if code != 0 && NOT_SIMULATED.iter().any(|mark| stderr.contains(mark)) {
+        let is_denied = stderr.contains("is forbidden: User") && run.lacks_roles(&self.program.pod);
+        if code != 0 && (is_denied || NOT_SIMULATED.iter().any(|mark| stderr.contains(mark))) {
             return self.report_not_simulated(run);
         }
         self.write(run, Stream::Stderr, stderr.into());

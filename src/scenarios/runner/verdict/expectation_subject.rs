@@ -4,6 +4,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::predicate_evaluation::short_labels::predicate_label;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{Predicate, Replicas};
+use crate::scenario::expect::requests::Requests;
 use crate::scenario::expect::sometime::Sometime;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -28,6 +29,12 @@ pub(super) fn build_ready_expectation((kind, key): &(Kind, ObjectKey)) -> Expect
         within: None,
         note: String::new(),
     })
+}
+
+/// Builds an expectation about the requests of a client.
+pub(super) fn build_requests_expectation(client: &str) -> Expectation {
+    let traffic = Some(Spanned::bare(client.to_owned()));
+    Expectation::Requests(Requests { traffic, ..Requests::default() })
 }
 
 /// The object that an expectation refers to, if any.

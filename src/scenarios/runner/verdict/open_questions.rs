@@ -75,7 +75,7 @@ impl Verdict {
     }
 }
 
-fn object_name(kind: Kind, key: &ObjectKey) -> String {
+pub(super) fn object_name(kind: Kind, key: &ObjectKey) -> String {
     let kind = kind.name().to_lowercase();
     if key.namespace == "default" {
         format!("{kind}/{}", key.name)

@@ -3,10 +3,13 @@
 
 use prova_shell::{Guess, GuessKind};
 
+use crate::HostFailure;
 use crate::api::ingress::IngressRules;
-use crate::api::{Kind, Object, ObjectKey};
+use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
+use crate::images::reference::repository;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
@@ -15,7 +18,7 @@ use crate::scenario::expect::Expectation;
 use crate::scenario::target::FaultTarget;
 use crate::wire::ingress_annotations::{refused_path, unsimulated_annotations, unsimulated_path};
 
-use super::expectation_subject::{build_ready_expectation, subject_of};
+use super::expectation_subject::{build_ready_expectation, build_requests_expectation, subject_of};
 use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
 
 const WORKLOAD_KINDS: [Kind; 7] = [
@@ -96,6 +99,17 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
     })
 }
 
+/// The image repository, command, arguments and ServiceAccount of each container of a workload.
+fn programs_of(workload: &Object) -> Vec<(&str, [&[Str]; 2], &Str)> {
+    let programs = workload.pod_spec().into_iter().flat_map(|spec| {
+        spec.init_containers.iter().chain(&*spec.containers).map(|container| {
+            let words = [&container.command[..], &container.args[..]];
+            (repository(&container.image), words, &spec.service_account_name)
+        })
+    });
+    programs.collect()
+}
+
 /// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.
 pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     let declared: OrderedSet<WorkloadId> =
@@ -118,11 +132,16 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         });
         let (expects_failures, script) = script_caveats(run, &workload, &findings);
         let (skipped, guessed) = (skipped.or(expects_failures), guessed.or(script));
-        let is_skipped = skipped.is_some();
+        // The program of a dumped workload is assumed to work, whatever it needs, until it is changed.
+        let old = run.plan().is_bare.then(|| dumped(run, &workload)).flatten();
+        let is_skipped = skipped.is_some()
+            && (old.is_none()
+                || old.map(programs_of) != last_state(run, &workload).map(programs_of));
         let Some(caveat) = skipped.or(guessed) else { continue };
         let is_expected =
             run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
         let is_relevant = is_expected
+            || old.is_some()
             || declared.contains(&workload)
             || run.plan().is_bare && has_timed_out(run, &workload);
         if is_relevant && (verdict.doubt_failures(run, &workload, &caveat) || is_skipped) {
@@ -197,6 +216,9 @@ fn expectation_of(run: &Run, cause: &VerdictCause) -> Option<Expectation> {
     {
         return Some(build_ready_expectation(&(*kind, key.clone())));
     }
+    if let VerdictCause::Host(HostFailure::Client { name, .. }) = cause {
+        return run.plan().by_hand.is_none().then(|| build_requests_expectation(name));
+    }
     let VerdictCause::Expectation(number) = cause else { return None };
     Some(run.plan().expect.get(*number)?.value.clone())
 }
@@ -227,7 +249,12 @@ fn is_about_requests(run: &Run, cause: &VerdictCause) -> bool {
 impl Verdict {
     /// Marks as inconclusive each failure that may result from the unsimulated behavior in `caveat`. Returns
     /// whether there was such a failure.
-    fn doubt_failures(&mut self, run: &Run, workload: &WorkloadId, caveat: &Caveat) -> bool {
+    pub(super) fn doubt_failures(
+        &mut self,
+        run: &Run,
+        workload: &WorkloadId,
+        caveat: &Caveat,
+    ) -> bool {
         let is_bare = run.plan().is_bare;
         let is_own = |cause: &VerdictCause| {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))

@@ -70,6 +70,15 @@ impl<'p> CaveatSelector<'p> {
         }
     }
 
+    /// Whether something that is not simulated may block the requests in `expected`.
+    pub(super) fn may_block(&mut self, expected: &Expectation) -> bool {
+        let blocks =
+            |caveat: &Caveat| caveat.turn == CaveatKind::Blocks && caveat.turns(expected, true);
+        let found = self.plan.doubts.iter().position(blocks);
+        self.relevant.extend(found);
+        found.is_some()
+    }
+
     fn is_inconclusive(&mut self, expected: &Expectation, is_broken: bool) -> bool {
         let mut is_open = false;
         for number in &self.deciding {
@@ -93,7 +102,8 @@ impl<'p> CaveatSelector<'p> {
             })
         };
         let counts = |(number, caveat): &(usize, &Caveat)| {
-            let is_general = self.plan.is_bare && caveat.turn != CaveatKind::Brings;
+            let is_general = self.plan.is_bare
+                && ![CaveatKind::Brings, CaveatKind::Blocks].contains(&caveat.turn);
             (is_general || self.relevant.contains(number))
                 && !is_irrelevant(caveat)
                 && !preconditions::is_superseded(caveat, run)
@@ -146,6 +156,7 @@ pub fn unconditional_caveat(plan: &Plan) -> Option<&Caveat> {
         .filter(|caveat| caveat.turn != CaveatKind::Brings && !caveat.is_about_image_pull())
         .filter(|caveat| !caveat.is_prediction())
         .find(|caveat| {
-            plan.is_bare || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
+            plan.is_bare && caveat.turn != CaveatKind::Blocks
+                || plan.expect.iter().any(|expected| caveat.turns(&expected.value, false))
         })
 }

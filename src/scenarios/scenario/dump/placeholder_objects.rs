@@ -4,6 +4,7 @@
 use serde_json::{Value as Json, json};
 
 use crate::api::persistent_volume_claim::BIND_COMPLETED;
+use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_volumes::KeyToPath;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_SYSTEM};
@@ -12,6 +13,8 @@ use crate::kernel::{OrderedMap, OrderedSet, fnv};
 
 /// The ConfigMap that exists in every namespace.
 const ROOT_CA: &str = "kube-root-ca.crt";
+/// [`REDACTED_VALUE`], encoded as in a Secret.
+const REDACTED_BASE64: &str = "Lg==";
 /// The waiting reason of a container whose ConfigMap or Secret is missing.
 const CONFIG_ERROR_REASON: &str = "CreateContainerConfigError";
 
@@ -63,6 +66,13 @@ pub(crate) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
         object.complete();
     }
     objects.append(&mut generated);
+    // An empty value would make a program fail for lack of its password.
+    for object in objects {
+        if let Object::Secret(secret) = object {
+            let data = secret.data.iter().map(|(key, _)| (key.clone(), REDACTED_BASE64)).collect();
+            std::sync::Arc::make_mut(secret).data = data;
+        }
+    }
     names
 }
 
@@ -76,7 +86,7 @@ fn placeholder_json(
         "name": key.name.as_str(), "namespace": key.namespace.as_str(), "uid": uid.to_string(),
     }});
     let data: serde_json::Map<String, Json> =
-        keys.iter().map(|key| (key.to_string(), Json::from(""))).collect();
+        keys.iter().map(|key| (key.to_string(), Json::from(REDACTED_VALUE))).collect();
     let rest = if matches!(kind, Kind::ConfigMap | Kind::Secret) {
         json!({ "data": data })
     } else if kind == Kind::PriorityClass {
@@ -106,7 +116,7 @@ fn placeholder_json(
 }
 
 /// Collects the ConfigMaps and Secrets that a pod requires.
-fn collect_config_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
+pub fn collect_config_refs(spec: &PodSpec, namespace: &Str, required: &mut ReferencedKeys) {
     let mut require = |kind: Kind, name: &Str, optional: Option<bool>, keys: Vec<&Str>| {
         if optional != Some(true) && !name.is_empty() {
             let key = ObjectKey::new(namespace.clone(), name.clone());
@@ -133,9 +143,15 @@ fn collect_config_refs(spec: &PodSpec, namespace: &Str, required: &mut Reference
             }
         }
     }
-    let keys =
-        |items: &'_ [KeyToPath]| items.iter().map(|item| item.key.clone()).collect::<Vec<_>>();
     for volume in spec.volumes.iter() {
+        // Without `items`, a `subPath` names a key.
+        let keys = |items: &[KeyToPath]| -> Vec<Str> {
+            let containers = spec.init_containers.iter().chain(&*spec.containers);
+            let mounts = containers.flat_map(|container| &container.volume_mounts);
+            let files = mounts.filter(|mount| mount.name == volume.name && items.is_empty());
+            let files = files.map(|mount| &mount.sub_path).filter(|path| !path.is_empty());
+            items.iter().map(|item| &item.key).chain(files).cloned().collect()
+        };
         if let Some(source) = &volume.config_map {
             require(
                 Kind::ConfigMap,

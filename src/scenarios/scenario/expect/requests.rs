@@ -9,7 +9,7 @@ use crate::syntax_tree::spanned::Spanned;
 
 /// Expects client requests to meet a service level, for example `requests(traffic: "customers", lost_at_most:
 /// 120, from: "60s")`.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 pub struct Requests {
     /// The client name. Default: all clients.
     #[serde(default)]

@@ -63,9 +63,8 @@ impl Runtime {
         let (meta, spec) = (&sandbox.pod.metadata, &sandbox.pod.spec);
         let is_ephemeral = usize::from(process.index.0)
             >= spec.init_containers.len() + spec.regular_containers().len();
-        let Some(container) =
-            process.index.of(spec).filter(|_| !process.known_healthy && !is_ephemeral)
-        else {
+        let is_proven = process.known_healthy && process.mode != CommandMode::Evaluated;
+        let Some(container) = process.index.of(spec).filter(|_| !is_proven && !is_ephemeral) else {
             return;
         };
         let (kind, name) =

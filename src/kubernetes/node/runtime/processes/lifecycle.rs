@@ -121,18 +121,15 @@ impl Runtime {
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
     }
 
-    /// Whether a container belongs to a healthy pod from a cluster dump. Its script is not run, because the
-    /// dump lacks the files and variables that it needs.
+    /// Whether a container belongs to a healthy pod from a cluster dump, or to a replica of one. Its script
+    /// is not run, because the dump lacks the files and variables that it needs.
     pub(in crate::runtime) fn is_from_dump(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let mut indexes =
             (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
         let is_ephemeral = usize::from(index.0)
             >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
         !is_ephemeral
-            && indexes.any(|index| {
-                self.known_healthy.contains(pod, index)
-                    && !self.known_healthy.is_injected(pod, index)
-            })
+            && indexes.any(|index| self.known_healthy.find_ready(pod, index) == Some(true))
     }
 
     /// Treats a container as running an unknown program, after its script has reached something that is not

@@ -151,7 +151,10 @@ impl Projection<'_> {
             let path = prova_shell::files::absolute_path("/", item["path"].as_str()?);
             volume.insert(&path, self.file(bytes, item["mode"].as_u64().or(mode)));
         }
-        Some(())
+        // An object from a cluster dump without values may be a placeholder, which has only the keys in use.
+        let is_known =
+            |bytes: &Option<Vec<u8>>| bytes.as_deref() != Some(REDACTED_VALUE.as_bytes());
+        (data.is_empty() || data.iter().any(|(_, bytes)| is_known(bytes))).then_some(())
     }
 
     /// The keys and values of a ConfigMap or Secret.
@@ -221,6 +224,10 @@ impl PodProcesses {
 }
 
 impl Runtime {
+    pub(in crate::runtime) fn mounted_objects(&self, sandbox: SandboxId) -> &[Object] {
+        self.processes.pods.get(&sandbox).map_or(&[], |pod| &pod.objects)
+    }
+
     /// Sets up a pod's volumes for its first container.
     pub(in crate::runtime) fn set_up_volumes_once(
         &mut self,

@@ -1,6 +1,7 @@
 //! Diagnoses objects of any kind that are missing, terminating, restored or without their owner.
 
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
+use crate::runner::is_built_in_finalizer;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::simulation_texts::diagnosis::ObjectDiagnosis;
 use crate::wire::Note;
@@ -71,12 +72,8 @@ impl Explainer<'_> {
     /// Reports an object's finalizers. A third-party finalizer needs a controller, which Prova does not
     /// simulate.
     pub(super) fn finalizers(&self, meta: &ObjectMeta) -> Finding {
-        let is_built_in = |name: &Str| {
-            name.contains("kubernetes.io/")
-                || ["orphan", "foregroundDeletion"].contains(&name.as_str())
-        };
         let args: Args<'_> = &[("names", &list(meta.finalizers.iter()))];
-        let finding = if meta.finalizers.iter().all(is_built_in) {
+        let finding = if meta.finalizers.iter().all(|name| is_built_in_finalizer(name)) {
             self.in_progress(ObjectDiagnosis::Finalizers, args).because(self.controller_outage())
         } else {
             self.problem(ObjectDiagnosis::UnknownFinalizers, args)

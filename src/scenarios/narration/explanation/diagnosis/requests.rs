@@ -11,6 +11,8 @@ use crate::fact_sentence::loss_reason_text;
 use crate::kernel::{SimTime, Span};
 use crate::number_format::format_count;
 use crate::observe::{FactId, loss_reason_name};
+pub(super) use crate::runner::RECENT_LOSS;
+use crate::runner::client_losses;
 use crate::simulation_texts::diagnosis::RequestDiagnosis;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::traffic::TrafficClient;
@@ -23,11 +25,6 @@ use super::explainer::format_selector;
 use super::services::{ingress_rules, own_labels};
 use super::{Args, Condition, Explainer, Finding, FindingLevel, list, name};
 
-/// A client is reported as losing requests for this long after its last lost request.
-pub(super) const RECENT_LOSS: Span = Span::secs(5);
-/// A client with a low request rate is reported as losing requests for this long, if one of its last ten
-/// requests was lost.
-const RECENT_LOSS_OF_SLOW_CLIENT: Span = Span::secs(30);
 /// How far back failed requests are counted when explaining a client's current losses.
 const RECENT_FAILURES: Span = Span::secs(60);
 
@@ -93,11 +90,7 @@ impl<'r> Explainer<'r> {
     }
 
     pub(super) fn client_problem(&self, client: &Str) -> Option<Finding> {
-        let counts = self.observation.metrics.clients.get(client)?;
-        let age = self.now.since(counts.lost_between?.1);
-        if age > RECENT_LOSS && (age > RECENT_LOSS_OF_SLOW_CLIENT || counts.lately().0 == 0) {
-            return None;
-        }
+        client_losses(self.run, client)?;
         let (id, request) = self.last_loss(client)?;
         let reasons = self.loss_reasons(id, request, self.now.saturating_sub(RECENT_FAILURES));
         let finding = self

@@ -3,11 +3,9 @@
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{Kind, Labels, Object, ObjectKey, Pod, Service, Str};
-use crate::runner::{PortEvidence, broken_target_port};
-use crate::scenario::default_scenario::should_have_pods;
+use crate::runner::{PortEvidence, absent_backend, broken_target_port, ingress_matcher};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::simulation_texts::diagnosis::ServiceDiagnosis;
-use crate::wire::ingress_routing_table::{IngressTable, controller_for_image};
 
 use super::explainer::format_labels;
 use super::{
@@ -185,19 +183,13 @@ impl Explainer<'_> {
     /// Explains why a Service selects no pods, or why none of its pods is ready.
     fn no_backend(&self, service: &Service, pods: Vec<&Pod>) -> Option<Finding> {
         let (selector, namespace) = (&service.spec.selector, &service.metadata.namespace);
-        let workloads =
-            WORKLOAD_KINDS.into_iter().flat_map(|kind| self.model.in_namespace(kind, namespace));
-        let selected = workloads.filter(|workload| {
-            workload.meta().controller().is_none_or(|owner| owner.kind != Kind::Deployment)
-                && workload
-                    .template()
-                    .is_some_and(|template| template.metadata.labels.contains_all(selector))
-        });
-        // A Service is idle only if all its workloads are, so prefer one that should have pods.
-        let workload = selected.min_by_key(|workload| !should_have_pods(workload));
-        if let Some(workload) =
-            workload.filter(|_| pods.iter().all(|pod| pod.metadata.is_terminating()))
-        {
+        let kinds = WORKLOAD_KINDS.into_iter().chain([Kind::Pod]);
+        let selected =
+            kinds.flat_map(|kind| self.model.in_namespace(kind, namespace)).filter(|object| {
+                let labels = object.template().map(|template| &template.metadata.labels);
+                labels.unwrap_or(&object.meta().labels).contains_all(selector)
+            });
+        if let Some(workload) = absent_backend(selected) {
             let (kind, key) = (workload.kind(), workload.key());
             if workload.replicas() != Some(0) {
                 // A Job that has finished has no finding, but leaves the Service without pods.
@@ -327,10 +319,15 @@ impl Explainer<'_> {
                     ServiceDiagnosis::OtherServicePort,
                     &[("ports", &list(service.spec.ports.iter().map(|port| port.port)))],
                 ),
+                // The verdict accepts an idle Service as long as no client needs it.
+                None if self.run.plan().is_bare && service.is_some() => {
+                    self.object_finding(self.model.get(Kind::Service, &backend.service)?)?
+                }
                 None => self.service_problem(&backend.service)?,
             };
             Some(
                 self.in_progress(ServiceDiagnosis::Backend, args)
+                    .at_level(reason.level)
                     .field("spec.rules.backend")
                     .because([reason]),
             )
@@ -341,20 +338,8 @@ impl Explainer<'_> {
     /// Finds an Ingress that no ingress controller handles. If the cluster has no controller at all, this is
     /// only a remark, because manifests usually assume that the cluster provides one.
     pub(super) fn class_problem(&self, rules: &IngressRules) -> Option<Finding> {
-        let mut table = IngressTable::default();
-        for class in self.model.all(Kind::IngressClass) {
-            let Object::Stored(class) = class else { continue };
-            table.set_class(&class.metadata.name, Some(class));
-        }
-        let owners = [Kind::Deployment, Kind::DaemonSet, Kind::Pod]
-            .into_iter()
-            .flat_map(|kind| self.model.all(kind).take(MAX_EXAMINED_PODS));
-        let containers =
-            owners.filter_map(Object::pod_spec).flat_map(|spec| spec.containers.iter());
-        let mut controllers =
-            containers.filter_map(|container| controller_for_image(&container.image)).peekable();
-        let has_controller = controllers.peek().is_some();
-        if controllers.any(|controller| table.belongs(rules, controller)) {
+        let is_served = ingress_matcher(self.model)(rules);
+        if is_served == Some(true) {
             return None;
         }
         let classes = list(self.model.keys(Kind::IngressClass).map(|key| &key.name));
@@ -365,7 +350,7 @@ impl Explainer<'_> {
             ("names", &classes),
         ];
         let finding = match &rules.class {
-            _ if !has_controller => {
+            _ if is_served.is_none() => {
                 let class = rules
                     .class
                     .as_ref()

@@ -1,0 +1,236 @@
+//! Changes a healthy application, once after applying it and once from its dump, and compares the verdicts with
+//! each other and with the diagnosis.
+
+use std::path::{Path, PathBuf};
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::{Value, json};
+
+use super::verdicts::{Answers, agreeing_answers};
+use crate::{folder, prova, stdout_text};
+
+const APPLICATION: &str = r#"
+{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {COLOR: blue, start.sh: "true"}}
+---
+{kind: Secret, apiVersion: v1, metadata: {name: login}, stringData: {POSTGRES_PASSWORD: open-sesame}}
+---
+{kind: ServiceAccount, apiVersion: v1, metadata: {name: tidy}}
+---
+{kind: RoleBinding, apiVersion: rbac.authorization.k8s.io/v1, metadata: {name: tidy},
+ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view},
+ subjects: [{kind: ServiceAccount, name: tidy, namespace: default}]}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: site}, spec: {replicas: 2, selector: {matchLabels: {app: site}},
+ template: {metadata: {labels: {app: site, track: stable}}, spec: {
+  volumes: [{name: files, configMap: {name: site, defaultMode: 493}}],
+  initContainers: [{name: start, image: "busybox:1.37", command: [/start.sh],
+   volumeMounts: [{name: files, mountPath: /start.sh, subPath: start.sh}]}],
+  containers: [{name: site, image: "nginx:1.27", ports: [{containerPort: 80}], envFrom: [{configMapRef: {name: site}}],
+   readinessProbe: {httpGet: {path: /, port: 80}}}]}}}}
+---
+{kind: Service, apiVersion: v1, metadata: {name: site}, spec: {selector: {app: site, track: stable}, ports: [{port: 80}]}}
+---
+{kind: StatefulSet, apiVersion: apps/v1, metadata: {name: store}, spec: {selector: {matchLabels: {app: store}},
+ template: {metadata: {labels: {app: store}}, spec: {
+  containers: [{name: store, image: "postgres:16", envFrom: [{secretRef: {name: login}}]}]}}}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: spare}, spec: {replicas: 0, selector: {matchLabels: {app: spare}},
+ template: {metadata: {labels: {app: spare}}, spec: {
+  containers: [{name: spare, image: "nginx:1.27", resources: {requests: {cpu: 50}}}]}}}}
+---
+{kind: Job, apiVersion: batch/v1, metadata: {name: export}, spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never,
+ nodeSelector: {kubernetes.io/hostname: n1}, containers: [{name: export, image: "busybox:1.37", command: [sleep, "900"]}]}}}}
+---
+{kind: CronJob, apiVersion: batch/v1, metadata: {name: tidy}, spec: {schedule: "* * * * *", jobTemplate: {spec: {backoffLimit: 0,
+ template: {spec: {restartPolicy: Never, serviceAccountName: tidy,
+  containers: [{name: tidy, image: "alpine/k8s:1.31.1", command: [sh, -c, "kubectl get pods"]}]}}}}}}
+"#;
+
+/// The kinds of the usual dump, which has no ConfigMaps, Secrets or roles.
+const KINDS: &str = "ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,sa";
+
+/// Changes after which everything still works, as kubectl commands.
+const HARMLESS: [&str; 8] = [
+    "rollout restart deployment/site",
+    "rollout restart statefulset/store",
+    "set image deployment/site site=nginx:1.28",
+    "set image statefulset/store store=postgres:16.4",
+    "set resources statefulset/store --requests=cpu=150m",
+    "scale deployment/site --replicas=3",
+    r#"patch cronjob tidy -p '{"spec": {"schedule": "*/2 * * * *"}}'"#,
+    "drain n2 --ignore-daemonsets",
+];
+
+/// Mistakes, each with what the verdict names if the dump cannot decide.
+const MISTAKES: [(&str, &str); 10] = [
+    (r#"patch service site -p '{"spec": {"selector": {"app": "stie"}}}'"#, ""),
+    (
+        r#"patch deployment site -p '{"spec": {"template": {"metadata": {"labels": {"track": "new"}}}}}'"#,
+        "",
+    ),
+    (
+        r#"patch service site -p '{"spec": {"ports": [{"port": 80, "targetPort": 81}]}}'"#,
+        "targetPort (81)",
+    ),
+    (
+        r#"patch deployment site --type=json -p '[{"op": "add", "path": "/spec/template/spec/containers/0/readinessProbe/httpGet/port", "value": 81}]'"#,
+        "",
+    ),
+    (
+        r#"patch deployment site --type=json -p '[{"op": "add", "path": "/spec/template/spec/containers/0/envFrom/0/configMapRef/name", "value": "stie"}]'"#,
+        "configmap/stie",
+    ),
+    (
+        r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom"}]'"#,
+        "",
+    ),
+    (
+        r#"patch cronjob tidy -p '{"spec": {"jobTemplate": {"spec": {"template": {"spec": {"serviceAccountName": "default"}}}}}}'"#,
+        "kubectl get pods",
+    ),
+    ("scale deployment/spare --replicas=1", ""),
+    ("scale deployment/site --replicas=0", ""),
+    ("drain n1 --ignore-daemonsets", ""),
+];
+
+/// Runs the commands on the application, which is either applied or taken from its dump.
+fn answers(dir: &PathBuf, is_dump: bool, commands: &[&str]) -> Answers {
+    let (start, source) = match is_dump {
+        true => (0, r#"cluster: (from: "dump.yaml")"#),
+        false => (90, r#"apply: ["app.yaml"]"#),
+    };
+    let steps = commands.iter().zip([start + 5, start + 35]);
+    let steps: Vec<_> = steps
+        .map(|(command, at)| format!(r#"(at: "{at}s", do: kubectl({}))"#, json!(command)))
+        .collect();
+    let client = format!(
+        r#"(name: "c", service: "site", rate: constant(1), from: node("n3"), start: "{}s")"#,
+        start + 1
+    );
+    let scenario =
+        format!(r#"(title: "t", {source}, traffic: [{client}], steps: [{}])"#, steps.join(", "));
+    std::fs::write(dir.join("app.ron"), scenario).unwrap();
+    agreeing_answers(dir, "app.ron", &format!("{}s", start + 200))
+}
+
+fn application_with_dump(name: &str) -> PathBuf {
+    let dir = folder(name);
+    std::fs::write(dir.join("app.yaml"), APPLICATION).unwrap();
+    let command = ["kubectl", "app.yaml", "--at", "90s", "--", "get", KINDS, "-A", "-o", "yaml"];
+    std::fs::write(dir.join("dump.yaml"), stdout_text(&prova(&command, &dir))).unwrap();
+    dir
+}
+
+#[track_caller]
+fn assert_routes_agree(dir: &PathBuf, commands: &[&str], lacks: Option<&str>) {
+    let [applied, dump] = [false, true].map(|is_dump| answers(dir, is_dump, commands));
+    let status = if lacks.is_some() { "failed" } else { "passed" };
+    assert_eq!(applied.status, status, "{commands:?}: {}", applied.report);
+    let names_gap = lacks.is_some_and(|name| !name.is_empty() && dump.report.contains(name));
+    assert!(
+        dump.status == status || dump.status == "inconclusive" && names_gap,
+        "{commands:?}: {}",
+        dump.report
+    );
+}
+
+#[test]
+fn a_harmless_change_passes_by_both_routes() {
+    let dir = application_with_dump("one-answer-harmless");
+    HARMLESS.iter().for_each(|command| assert_routes_agree(&dir, &[command], None));
+}
+
+#[test]
+fn a_mistake_fails_by_both_routes_unless_the_dump_names_what_it_lacks() {
+    let dir = application_with_dump("one-answer-mistakes");
+    for (command, lacks) in MISTAKES {
+        assert_routes_agree(&dir, &[command], Some(lacks));
+    }
+}
+
+#[test]
+fn an_earlier_harmless_change_does_not_alter_the_verdict_of_either_route() {
+    let dir = application_with_dump("one-answer-routes");
+    let harmless = select(&HARMLESS[..]).prop_map(|command| (command, None));
+    let mistake = select(&MISTAKES[..]).prop_map(|(command, lacks)| (command, Some(lacks)));
+    let cases = (select(&HARMLESS[..]), prop_oneof![harmless, mistake]);
+    let cases = cases.prop_filter("no effect", |(first, (second, _))| first != second);
+    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(4, 120));
+    let result = runner.run(&cases, |(first, (second, lacks))| {
+        assert_routes_agree(&dir, &[first, second], lacks);
+        Ok(())
+    });
+    result.unwrap();
+}
+
+fn report(dir: &Path, file: &str) -> Value {
+    let output = prova(&["run", file, "--json", "--lang", "en"], &dir.to_path_buf());
+    serde_json::from_str(&stdout_text(&output)).unwrap_or_else(|_| panic!("{output:?}"))
+}
+
+#[test]
+fn only_a_client_that_still_loses_every_request_fails_the_run() {
+    let dir = application_with_dump("one-answer-clients");
+    let deny = r#"apply(inline("{kind: NetworkPolicy, apiVersion: networking.k8s.io/v1, metadata: {name: none}, spec: {podSelector: {}}}"))"#;
+    let (deny, allow) = (
+        format!(r#"(at: "30s", do: {deny})"#),
+        r#"(at: "50s", do: kubectl("delete networkpolicy none"))"#,
+    );
+    for (rate, steps, status) in [
+        ("5", deny.clone(), "failed"),
+        ("0.1", deny.clone(), "failed"),
+        ("5", format!("{deny}, {allow}"), "passed"),
+    ] {
+        let client = format!(r#"(name: "c", service: "site", rate: constant({rate}))"#);
+        let scenario = format!(
+            r#"(title: "t", cluster: (from: "dump.yaml"), traffic: [{client}], steps: [{steps}])"#
+        );
+        std::fs::write(dir.join("app.ron"), scenario).unwrap();
+        assert_eq!(agreeing_answers(&dir, "app.ron", "110s").status, status, "{rate} {steps}");
+    }
+}
+
+#[test]
+fn lost_data_and_a_blocked_deletion_are_no_pass() {
+    let dir = application_with_dump("one-answer-questions");
+    let hold =
+        json!(r#"patch service site -p '{"metadata": {"finalizers": ["example.com/hold"]}}'"#);
+    for (first, second, code) in [
+        (
+            r#"write(of: "pod/store-0", path: "/tmp/a", text: "a")"#.to_owned(),
+            r#"delete("pod/store-0")"#,
+            "data-lost",
+        ),
+        (
+            format!("kubectl({hold})"),
+            r#"kubectl("delete service site --wait=false")"#,
+            "deletion-blocked",
+        ),
+    ] {
+        let steps = format!(r#"(at: "5s", do: {first}), (at: "10s", do: {second})"#);
+        let scenario = format!(
+            r#"(title: "t", until: "35s", cluster: (from: "dump.yaml"), steps: [{steps}])"#
+        );
+        std::fs::write(dir.join("app.ron"), scenario).unwrap();
+        assert_eq!(report(&dir, "app.ron")["untested"][0]["code"], code);
+    }
+}
+
+#[test]
+fn a_saved_session_is_judged_as_its_manifests_are() {
+    let dir = folder("one-answer-session");
+    let broken_job = APPLICATION.replace("kubectl get pods", "exit 4");
+    let no_namespace = APPLICATION.replace("{name: store}", "{name: store, namespace: absent}");
+    for (number, (text, status)) in
+        [(APPLICATION, "passed"), (&broken_job, "failed"), (&no_namespace, "failed")]
+            .iter()
+            .enumerate()
+    {
+        std::fs::write(dir.join("app.yaml"), text).unwrap();
+        let file = format!("saved-{number}.ron");
+        crate::shell::run(&format!("shell app.yaml --save {file}"), "sleep 1", &dir);
+        assert_eq!(report(&dir, "app.yaml")["status"], *status);
+        assert_eq!(report(&dir, &file)["status"], *status);
+    }
+}
