@@ -11,7 +11,7 @@ use super::verdicts::{Answers, agreeing_answers};
 use crate::{folder, prova, stdout_text};
 
 const APPLICATION: &str = r#"
-{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {COLOR: blue, start.sh: "true"}}
+{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {COLOR: blue, start.sh: "#!/bin/sh\ntrue"}}
 ---
 {kind: Secret, apiVersion: v1, metadata: {name: login}, stringData: {POSTGRES_PASSWORD: open-sesame}}
 ---

@@ -103,7 +103,7 @@ fn is_unchanged(run: &Run, old: &Object) -> bool {
     new.is_some_and(|new| match old.replicas() {
         _ if matches!(old.kind(), Kind::Pod | Kind::PersistentVolumeClaim) => true,
         Some(_) => old.pod_spec() == new.pod_spec(),
-        None => old.same_spec(new),
+        None => old.to_json()["spec"] == new.to_json()["spec"],
     })
 }
 
