@@ -141,7 +141,7 @@ impl Kubelet {
         let is_exempt = worker.sandbox.is_some() || worker.is_deleting();
         let fits = || {
             self.worker_cx.shutdown.admit()?;
-            self.worker_cx.admit_under_pressure(&worker.pod)?;
+            self.worker_cx.admit_under_pressure(&worker.pod, cx.now())?;
             if upper_bound.is_some() {
                 ports
             } else {

@@ -183,11 +183,15 @@ impl WorkerContext {
         self.arm_eviction_timer(cx, next.since(cx.now()));
     }
 
+    /// Whether the node has memory, disk and PID pressure, as its status reports them.
+    fn pressure_conditions(&self, now: SimTime) -> [bool; 3] {
+        [EvictionResource::Memory, EvictionResource::Disk, EvictionResource::Pids]
+            .map(|resource| self.pressure.is_under_pressure(resource, &self.config, now))
+    }
+
     /// Records an Event for each changed pressure condition and schedules a node status update.
     fn report_pressure(&mut self, cx: &mut Cx<'_>) {
-        let holds = |resource| self.pressure.is_under_pressure(resource, &self.config, cx.now());
-        let now =
-            [EvictionResource::Memory, EvictionResource::Disk, EvictionResource::Pids].map(holds);
+        let now = self.pressure_conditions(cx.now());
         let reasons = [
             ["NodeHasSufficientMemory", "NodeHasInsufficientMemory"],
             ["NodeHasNoDiskPressure", "NodeHasDiskPressure"],
@@ -210,8 +214,12 @@ impl WorkerContext {
     /// pods are rejected. Under any other pressure, all pods are rejected.
     ///
     /// Source: eviction_manager.go `Admit`.
-    pub(crate) fn admit_under_pressure(&self, pod: &Pod) -> Result<(), AdmissionRejection> {
-        let [memory, disk, pids] = self.pressure.reported;
+    pub(crate) fn admit_under_pressure(
+        &self,
+        pod: &Pod,
+        now: SimTime,
+    ) -> Result<(), AdmissionRejection> {
+        let [memory, disk, pids] = self.pressure_conditions(now);
         let tolerates = || {
             let mut tolerations = pod.spec.tolerations.iter();
             tolerations.any(|toleration| {
