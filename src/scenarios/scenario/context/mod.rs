@@ -5,6 +5,7 @@
 //! its own end.
 
 mod deferred_actions;
+mod drained_nodes;
 mod election_trial;
 mod etcd_load;
 mod etcd_member_faults;
@@ -229,6 +230,7 @@ impl<'r> StepContext<'r> {
 
     /// Crashes a process, discarding its in-memory state.
     pub fn crash(&mut self, slot: Slot) {
+        self.notify_clients_if_drained(slot, true);
         self.sim.crash(slot);
     }
 
@@ -249,6 +251,7 @@ impl<'r> StepContext<'r> {
             }
         }
         self.sim.restart(slot);
+        self.notify_clients_if_drained(slot, false);
     }
 
     /// Pauses a process. Messages to it are queued.
