@@ -172,6 +172,8 @@ pub fn load_manifests(names: &[&str], sources: &dyn Sources) -> LoadOutcome<Vec<
     loader.finish(Some(loaded))
 }
 
+const NODE_PORT_SETTING: &str = "service-node-port-range";
+
 struct ScenarioLoader<'s> {
     sources: &'s dyn Sources,
     files: SourceFiles,
@@ -185,6 +187,8 @@ struct ScenarioLoader<'s> {
     dump: Option<(ClusterDump, Vec<String>)>,
     /// Files that were read for dump detection but are not parsed yet.
     cached_texts: OrderedMap<String, String>,
+    /// The setting `service-node-port-range`, if it is given.
+    node_port_range: Option<String>,
 }
 
 impl<'s> ScenarioLoader<'s> {
@@ -200,6 +204,7 @@ impl<'s> ScenarioLoader<'s> {
             extras,
             dump,
             cached_texts: OrderedMap::new(),
+            node_port_range: None,
         }
     }
 
@@ -220,6 +225,7 @@ impl<'s> ScenarioLoader<'s> {
     }
 
     fn load_manifests(&mut self, names: &[&str], overrides: &Overrides) -> Vec<Manifest> {
+        self.node_port_range = rendered_charts::setting_value(NODE_PORT_SETTING, None, overrides);
         let mut loaded = self.load_arguments(names, &overrides.folders, 0);
         self.report_empty_files(&loaded);
         self.prepare_manifests((&mut loaded, &mut OrderedMap::new()), None, overrides);
@@ -327,6 +333,8 @@ impl<'s> ScenarioLoader<'s> {
             if scenario.cluster.from.is_some() { more.to_vec() } else { self.extract_dump(more) };
         self.load_scenario_dump(from, &scenario.cluster);
         self.apply_dump_defaults(&mut scenario.cluster);
+        self.node_port_range =
+            rendered_charts::setting_value(NODE_PORT_SETTING, Some(&scenario.cluster), overrides);
         let mut manifests = Vec::new();
         for (argument, apply) in scenario.apply.iter().enumerate() {
             let loaded = self.load_apply_entry(from, apply).into_iter();

@@ -182,8 +182,8 @@ super::codes! {
               "A single port may go without a name. With several, endpoints are matched to ports by name.";
     }
     NODE_PORT_RANGE = "P0321" {
-        "`nodePort` 30000 ile 32767 arasında olmalı; {found} yazılmış",
-        "`nodePort` must be between 30000 and 32767, found {found}";
+        "`nodePort` {first} ile {last} arasında olmalı; {found} yazılmış",
+        "`nodePort` must be between {first} and {last}, found {found}";
         help: "satırı silerseniz API sunucusu boş bir port seçer",
               "without the line the API server picks a free one";
         page: "Düğüm portları her düğümde açılır; Kubernetes onlara, başka programlarla çakışmasın diye \

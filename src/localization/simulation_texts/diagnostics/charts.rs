@@ -30,6 +30,16 @@ codes! {
               "`kubectl apply` looks an object up by its name, so it cannot apply one without a name. With \
                `kubectl create`, the API server appends five characters to the prefix. Prova does the same.";
     }
+    HOOK_RUNS_FIRST = "P0228" {
+        "bu `pre-install` kancası (hook), Helm'in ancak kanca bittikten sonra yarattığı nesneleri kullanıyor: {names}",
+        "this `pre-install` hook uses objects that Helm creates only after the hook has completed: {names}";
+        help: "bu nesneleri de daha küçük bir `helm.sh/hook-weight` ile `pre-install` kancası yapın",
+              "make them `pre-install` hooks too, with a lower `helm.sh/hook-weight`";
+        page: "Prova bütün nesneleri birlikte uygular; bu yüzden koşu geçebilir. `helm install` ise önce kancanın \
+               bitmesini bekler, kanca da gerek duyduğu nesneler olmadan başlayamaz.",
+              "Prova applies all objects together, so the run may pass. `helm install` first waits for the hook, \
+               which cannot start without the objects that it needs.";
+    }
     APPLIED_AS_WRITTEN = "P0229" {
         "senaryo, üretilmiş bir ad kullanıyor ({name}); Helm kancaları ve `generateName` yazıldığı gibi uygulanıyor",
         "the scenario uses a generated name ({name}), so Helm hooks and `generateName` are applied as written";

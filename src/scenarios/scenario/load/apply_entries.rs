@@ -22,9 +22,10 @@ impl ScenarioLoader<'_> {
         {
             // The text appears verbatim in the scenario, so diagnostics can point into it.
             let part = Span::new(apply.span.start + part.start, apply.span.start + part.end);
-            return vec![manifest::parse_and_diagnose_manifest(
+            return vec![manifest::parse_for_cluster(
                 &self.files,
                 (from.1, Some(part)),
+                self.node_port_range.as_deref(),
                 &mut self.diagnostics,
             )];
         }

@@ -90,7 +90,8 @@ impl ScenarioLoader<'_> {
                 self.store_redacted(id);
             }
         }
-        manifest::parse_and_diagnose_manifest(&self.files, (id, None), &mut self.diagnostics)
+        let range = self.node_port_range.as_deref();
+        manifest::parse_for_cluster(&self.files, (id, None), range, &mut self.diagnostics)
     }
 
     /// Imports the dump named in `cluster.from`.

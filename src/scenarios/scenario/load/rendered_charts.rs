@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::{Overrides, ScenarioLoader, looks_like_scenario};
-use crate::api::{Kind, Object};
+use crate::api::{Kind, Object, Pod};
 use crate::default_scenario::PUBLIC_REGISTRY_SETTING;
 use crate::diagnostic::Diagnostic;
 use crate::dump::format_name_list;
@@ -55,13 +55,14 @@ impl ScenarioLoader<'_> {
         // If the manifests contain only Helm hooks, keep them, because the user must want to test the hooks.
         let has_others =
             all.iter().flat_map(|manifest| &manifest.objects).any(|item| !is_other_hook(item));
-        let adapts = setting_value(ADAPT_CHARTS, cluster, overrides);
+        let adapts = setting_value(ADAPT_CHARTS, cluster, overrides).map(|value| value == "true");
         if adapts.unwrap_or_else(|| !self.must_keep_names(scenario, &all)) {
             if has_others || cluster.is_some() {
                 self.leave_out_hooks(&mut all);
             }
             self.generate_names(&mut all);
         }
+        self.report_early_hooks(first);
         self.add_missing_namespaces(first, later, overrides);
         if is_enabled("assume-crds", cluster, overrides) && !self.diagnostics.has_errors() {
             self.install_definitions_first(first, later);
@@ -127,6 +128,36 @@ impl ScenarioLoader<'_> {
         self.has_adapted_charts = true;
         for manifest in manifests {
             manifest.objects.retain(|item| !is_other_hook(item));
+        }
+    }
+
+    /// Warns about a `pre-install` hook whose pod refers to an ordinary object of the chart. Helm creates such
+    /// objects only after the hook has completed.
+    ///
+    /// Source: helm/helm-www:content/en/docs/topics/charts_hooks.md.
+    fn report_early_hooks(&mut self, manifests: &[Manifest]) {
+        let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
+        let is_early = |object: &Object| {
+            let events = object.meta().annotations.get(HOOK_ANNOTATION);
+            events
+                .is_some_and(|events| events.split(',').any(|event| event.trim() == "pre-install"))
+        };
+        for hook in items().filter(|item| is_early(&item.object)) {
+            let Some(spec) = hook.object.pod_spec() else { continue };
+            let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
+            let later = items().map(|item| &item.object).filter(|object| {
+                let meta = object.meta();
+                !is_early(object)
+                    && meta.namespace == hook.object.meta().namespace
+                    && pod.uses(object.kind(), &meta.name)
+            });
+            let names: Vec<String> = later
+                .map(|object| format!("{} {}", object.kind().name(), object.meta().name))
+                .collect();
+            if !names.is_empty() {
+                let warning = Diagnostic::warning(&charts::HOOK_RUNS_FIRST, hook.place);
+                self.diagnostics.push(warning.arg("names", format_name_list(&names)));
+            }
         }
     }
 
@@ -214,17 +245,21 @@ fn is_other_hook(item: &ManifestObject) -> bool {
 
 /// Whether the scenario or the command line turns a setting on.
 fn is_enabled(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -> bool {
-    setting_value(flag, cluster, overrides) == Some(true)
+    setting_value(flag, cluster, overrides).is_some_and(|value| value == "true")
 }
 
-fn setting_value(flag: &str, cluster: Option<&Cluster>, overrides: &Overrides) -> Option<bool> {
+pub(super) fn setting_value(
+    flag: &str,
+    cluster: Option<&Cluster>,
+    overrides: &Overrides,
+) -> Option<String> {
     let mut values =
         cluster.map(|cluster| settings::engine_values(&cluster.settings)).unwrap_or_default();
     for assignment in &overrides.settings {
         let (name, value) = settings::split_assignment(assignment);
         settings::assign_setting(&mut values, name, value);
     }
-    values.iter().find(|(name, _)| name.ends_with(flag)).map(|(_, value)| value == "true")
+    values.iter().find(|(name, _)| name.ends_with(flag)).map(|(_, value)| value.clone())
 }
 
 /// Builds a schemaless CustomResourceDefinition for each custom kind in `applied` that has no CRD in

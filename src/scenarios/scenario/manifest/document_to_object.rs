@@ -47,9 +47,19 @@ pub fn parse_and_diagnose_manifest(
     (id, part): (FileId, Option<Span>),
     diagnostics: &mut Diagnostics,
 ) -> Manifest {
+    parse_for_cluster(files, (id, part), None, diagnostics)
+}
+
+/// Like [`parse_and_diagnose_manifest`], for a cluster that may set `service-node-port-range`.
+pub(crate) fn parse_for_cluster(
+    files: &SourceFiles,
+    (id, part): (FileId, Option<Span>),
+    node_port_range: Option<&str>,
+    diagnostics: &mut Diagnostics,
+) -> Manifest {
     let Some(file) = files.get(id) else { return Manifest::default() };
     let part = SourceLocation { file: id, span: part.unwrap_or(file.whole()) };
-    let (mut manifest, reported) = parse(file, part);
+    let (mut manifest, reported) = parse(file, part, node_port_range);
     if reported.has_errors() {
         diagnostics.extend(common_error_causes::replace_with_root_cause(file, part, reported));
     } else {
@@ -62,7 +72,11 @@ pub fn parse_and_diagnose_manifest(
     manifest
 }
 
-pub(super) fn parse(file: &SourceFile, part: SourceLocation) -> (Manifest, Diagnostics) {
+pub(super) fn parse(
+    file: &SourceFile,
+    part: SourceLocation,
+    node_port_range: Option<&str>,
+) -> (Manifest, Diagnostics) {
     let (mut manifest, mut syntax, id) = (Manifest::default(), Diagnostics::new(), part.file);
     let documents = yaml::parse_yaml_documents(file, (id, part.span), &mut syntax);
     let mut diagnostics = Diagnostics::new();
@@ -76,8 +90,13 @@ pub(super) fn parse(file: &SourceFile, part: SourceLocation) -> (Manifest, Diagn
     for document in documents {
         if document.root.value != Value::Null {
             any = true;
-            let mut reader =
-                DocumentReader { file, id, diagnostics: &mut diagnostics, ignored: &mut ignored };
+            let mut reader = DocumentReader {
+                file,
+                id,
+                node_port_range,
+                diagnostics: &mut diagnostics,
+                ignored: &mut ignored,
+            };
             reader.read_document(document.root, &mut manifest);
         }
     }
@@ -90,6 +109,7 @@ pub(super) fn parse(file: &SourceFile, part: SourceLocation) -> (Manifest, Diagn
 struct DocumentReader<'a> {
     file: &'a SourceFile,
     id: FileId,
+    node_port_range: Option<&'a str>,
     diagnostics: &'a mut Diagnostics,
     ignored: &'a mut json_to_api_types::IgnoredFields,
 }
@@ -254,6 +274,9 @@ impl DocumentReader<'_> {
             }
         }
         let fits = row.validate_schema(&root, &mut cx);
+        if row.kind == "Service" {
+            rules::check_node_ports(&root, self.node_port_range, &mut cx);
+        }
         rules::check_name(&root, &mut cx);
         validation_errors::validate_document(row, &root, &mut cx);
         cx.found.extend(empty);

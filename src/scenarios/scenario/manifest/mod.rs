@@ -26,6 +26,7 @@ pub use cross_object_checks::is_selected_by_service;
 pub(crate) use cross_object_checks::{
     SYSTEM_NAMESPACES, check_cross_object_rules, missing_namespaces,
 };
+pub(crate) use document_to_object::parse_for_cluster;
 pub use document_to_object::{Manifest, ManifestObject, parse_and_diagnose_manifest};
 pub(crate) use json_to_api_types::convert_autoscaling_v1;
 pub(crate) use prerequisites::{CustomKinds, find_apply_start_indexes, rules_match_create};

@@ -1,7 +1,7 @@
 //! Manifest checks that precede API validation or lie outside it: a missing name, invalid base64, a
 //! node port that the allocator rejects, and a field that is present but empty.
 //!
-//! Checks are selected by the Kubernetes struct name (`ServicePort`). All other rules are in
+//! Checks are selected by the Kubernetes struct name (`Secret`). All other rules are in
 //! [`crate::api::validation`] (see `validation_errors`).
 
 mod empty_fields;
@@ -16,6 +16,7 @@ pub use crate::api::name_syntax::{
 };
 pub(super) use empty_fields::check_empty;
 pub(super) use missing_name::check_name;
+pub(super) use node_port_range::check_node_ports;
 pub(super) use secret_data::is_base64;
 
 use crate::diagnostic::Diagnostic;
@@ -32,7 +33,6 @@ pub fn check(
     cx: &mut DeserializeContext<'_>,
 ) {
     match owner {
-        "ServicePort" => node_port_range::check_node_port(node, cx),
         "Secret" => secret_data::check_secret_data(node, cx),
         "Taint" => require_fields(node, &["effect"], path, cx),
         "OwnerReference" => require_fields(node, &["apiVersion", "kind", "uid"], path, cx),

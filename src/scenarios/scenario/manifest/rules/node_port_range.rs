@@ -5,16 +5,25 @@ use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::api_validation;
 use crate::syntax_tree::SyntaxNode;
 
-/// The range of node ports (`--service-node-port-range`).
+/// The default of `--service-node-port-range`.
 /// Source: kubernetes/kubernetes:pkg/kubeapiserver/options/options.go
-const NODE_PORTS: std::ops::RangeInclusive<i64> = 30_000..=32_767;
+const NODE_PORTS: (i128, i128) = (30_000, 32_767);
 
-/// Checks that a node port is in the allowed range. A value of zero means unset.
-pub(super) fn check_node_port(port: &SyntaxNode, cx: &mut DeserializeContext<'_>) {
-    let Some(node) = port.get("nodePort") else { return };
-    let number = node.int().and_then(|number| i64::try_from(number).ok());
-    if let Some(number) = number.filter(|number| *number != 0 && !NODE_PORTS.contains(number)) {
-        let bad = Diagnostic::error(&api_validation::NODE_PORT_RANGE, cx.place(node.span));
-        push_diagnostic(cx, bad.arg("found", number.to_string()));
+/// Checks that a Service's node ports are in the range that `setting` gives. A port of zero means unset.
+pub(crate) fn check_node_ports(
+    service: &SyntaxNode,
+    setting: Option<&str>,
+    cx: &mut DeserializeContext<'_>,
+) {
+    let range = setting.and_then(|text| text.split_once('-'));
+    let range = range.and_then(|(first, last)| first.parse().ok().zip(last.parse().ok()));
+    let (first, last) = range.unwrap_or(NODE_PORTS);
+    let ports = service.at(&["spec", "ports"]).into_iter().flat_map(SyntaxNode::items);
+    for node in ports.filter_map(|port| port.get("nodePort")) {
+        if let Some(port) = node.int().filter(|port| *port != 0 && !(first..=last).contains(port)) {
+            let bad = Diagnostic::error(&api_validation::NODE_PORT_RANGE, cx.place(node.span));
+            let bad = bad.arg("first", first.to_string()).arg("last", last.to_string());
+            push_diagnostic(cx, bad.arg("found", port.to_string()));
+        }
     }
 }
