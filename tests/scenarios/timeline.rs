@@ -8,6 +8,7 @@ use prova::kernel::{SimTime, Span};
 use prova::lab::{
     ForkChange, MarkKind, Run, RunOptions, SearchStatus, SeekTarget, Timeline, UserAction, compare,
 };
+use prova::narration::explanation::{Problem, find_causes};
 use prova::observe::FactId;
 use prova::scenario::load::parse_predicate;
 use prova::scenario::source::{ReadError, Sources};
@@ -40,6 +41,35 @@ fn fingerprint(run: &Run) -> (u64, String, u64, usize, Vec<(usize, SimTime)>) {
     let bookmarks = run.bookmarks().iter().map(|(number, at)| (*number, *at)).collect();
     let sim = run.sim();
     (run.steps(), sim.digest().to_string(), sim.delivered(), facts, bookmarks)
+}
+
+#[test]
+fn replays_start_no_replays_and_seeking_repeats_none() {
+    let pod = |name: &str, port: u16| {
+        format!(
+            "{{apiVersion: v1, kind: Pod, metadata: {{name: {name}}}, spec: {{containers: \
+             [{{name: c, image: nginx, readinessProbe: {{tcpSocket: {{port: {port}}}}}}}]}}}}"
+        )
+    };
+    let pods = [pod("a", 80), pod("b", 80), pod("c", 80), pod("broken", 81)].join("\n---\n");
+    let crashes = [("a", 80), ("b", 84), ("c", 88)]
+        .map(|(name, at)| format!(r#"(at: "{at}s", do: container_crash("pod/{name}"))"#));
+    let text = format!(
+        r#"(title: "t", until: "110s", apply: [inline({pods:?})], steps: [{}])"#,
+        crashes.join(", ")
+    );
+    let plan = load_plan("t.ron", vec![("t.ron".to_owned(), text)]);
+    let mut timeline = Timeline::new(plan, RunOptions::default()).expect("the plan is checked");
+    for _ in 0..3 {
+        timeline.seek(SimTime::from_secs(50));
+        timeline.seek(timeline.end());
+        assert!(!timeline.run().report().passed());
+        assert_eq!(timeline.run().replay_count(), crashes.len());
+    }
+    let run = timeline.run();
+    find_causes(run, Problem::of_verdict(run, &run.report()));
+    // The search replays without each step, without none and without all.
+    assert_eq!(run.replay_count(), 2 * crashes.len() + 2);
 }
 
 proptest! {

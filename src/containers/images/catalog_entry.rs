@@ -4,9 +4,9 @@ use serde::Deserialize;
 
 use crate::catalog_rule_types::{
     ArgumentPrefix, Capabilities, ConfigFile, Configuration, DataDirectory, DefaultBehavior,
-    Dependency, DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, ImageContents, MemoryRule,
-    OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule, ServiceConflict,
-    SetupRule, StartupWrites, TagPorts, Tools, UserRule,
+    Dependency, DirectStart, EmptyDirectory, Entrypoint, HealthSwitch, ImageContents, ImageVolume,
+    MemoryRule, OptionsRule, Pages, Password, PortSwitch, RemovedNames, RequirementRule,
+    ServiceConflict, SetupRule, StartupWrites, TagPorts, Tools, UserRule,
 };
 use crate::custom_resource_effects::CustomResourceRule;
 use crate::servers::Server;
@@ -152,6 +152,8 @@ program! {
     pub configuration: Option<Configuration>,
     pub(crate) reads: Option<ConfigFile>,
     pub(crate) writes: Option<StartupWrites>,
+    /// The image's `VOLUME`s.
+    pub(crate) volumes: Vec<ImageVolume>,
     pub(crate) data_directory: Option<DataDirectory>,
     pub(crate) empty_directory: Option<EmptyDirectory>,
     pub(crate) capabilities: Option<Capabilities>,

@@ -193,6 +193,18 @@ impl Catalog {
         })
     }
 
+    /// The image's `VOLUME`s. The runtime mounts a new directory at each of them for the life of the container,
+    /// unless the pod mounts a volume at exactly that path. It hides a volume that is mounted higher up.
+    ///
+    /// Source: containerd/containerd, `criService.volumeMounts`.
+    #[doc(hidden)]
+    pub fn image_volumes(&self, image: &str) -> Vec<String> {
+        let version = crate::version_range::database_version(crate::reference::tag(image));
+        let volumes = self.mirrored(image).volumes.iter();
+        let declared = volumes.filter(|volume| volume.versions.contains(version));
+        declared.map(|volume| volume.path.clone()).collect()
+    }
+
     /// Yields the catalogue entry for the image, then the entry for the last component of its name. For
     /// example, `shop/nginx` is probably based on `nginx` and has the same configuration files.
     pub fn with_origin(&self, image: &str) -> impl Iterator<Item = &Program> {

@@ -392,6 +392,15 @@ pub(crate) struct StartupWrites {
     pub(crate) root_only: bool,
 }
 
+/// A directory that the image declares with `VOLUME`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ImageVolume {
+    pub(crate) path: String,
+    #[serde(default)]
+    pub(crate) versions: ImageVersionRange,
+}
+
 /// A directory that must be writable at startup.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -58,6 +58,13 @@ impl ImageVersionRange {
     }
 }
 
+/// Parses the database version from an image tag. For example, `latest-pg16` means PostgreSQL 16.
+pub(crate) fn database_version(tag: &str) -> (u32, u32) {
+    let mut parts = tag.split(['.', '-']);
+    let number = parts.find_map(|part| part.strip_prefix("pg")?.parse().ok());
+    number.map_or_else(|| parse_tag_version(tag), |number| (number, u32::MAX))
+}
+
 impl ContainsName for [String] {
     fn has(&self, name: &str) -> bool {
         self.iter().any(|entry| entry == name)

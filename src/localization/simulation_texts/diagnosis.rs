@@ -141,7 +141,7 @@ crate::texts! {
         InitRunning { tr: "“{name}” adlı init konteyneri hâlâ çalışıyor: {command}", en: "the init container {name} is still running: {command}" },
         LastLine { tr: "logunun son satırı: {line}", en: "the last line of its log is: {line}" },
         Pulling { tr: "“{name}” konteynerinin imajı çekiliyor", en: "the image of container {name} is being pulled" },
-        NeverPulled { tr: "{image} imajı düğümde yok ve “{name}” konteynerinde imagePullPolicy: Never yazıyor", en: "the node does not have the image {image}, and container {name} has imagePullPolicy: Never" },
+        NeverPulled { tr: "{image} imajı düğümde yok ve “{name}” konteynerinde imagePullPolicy: Never yazıyor; imaj sizin düğümlerinizde yüklüyse IfNotPresent ile deneyin", en: "the node does not have the image {image}, and container {name} has imagePullPolicy: Never; if your own nodes have it, test with IfNotPresent" },
         NoTag { tr: "imaj deposunda bu etiket yok (not found)", en: "the registry has no such tag (not found)" },
         NoRegistryHost { tr: "imaj deposunun adı çözümlenemiyor (no such host)", en: "the name of its registry does not resolve (no such host)" },
         LocalRegistry { tr: "localhost düğümün kendisidir ve orada imaj deposu çalışmıyor (connection refused)", en: "localhost is the node itself, where no registry runs (connection refused)" },

@@ -343,7 +343,6 @@ impl Observation {
             return self.pending_commands.push((at, command.clone()));
         };
         self.answers.push((command.clone(), outcome.clone()));
-        self.outcomes.record_output(command, outcome.as_deref().unwrap_or_default());
         if let Some(index) = self.pending_commands.iter().position(|(_, other)| other == command) {
             self.pending_commands.remove(index);
         }
@@ -359,7 +358,7 @@ impl Observation {
         for change in self.model.apply(record.at, applied) {
             self.invariants.check_change(record.at, &change, &self.model);
             self.metrics.record_change(record.at, &change);
-            self.outcomes.record((record.at, false), &change, &self.model, &self.pending_commands);
+            self.outcomes.record((record.at, false), &change, &self.model, &self.history);
             self.facts.record_change(record, &change, &self.directory);
             if let Some(at) = notable_changes::last_heartbeat(&change, world) {
                 self.last_heartbeats.insert((change.key.name.clone(), record.at), at);
@@ -376,6 +375,7 @@ impl Observation {
         self.elections.record_note(record);
         self.ways.record_note(record);
         self.history.record_note(&record.note);
+        self.outcomes.record_note(record, &self.history);
         self.changes += u64::from(may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
             self.flow.record_request(record.at, request, (&self.model, &self.directory));
@@ -395,7 +395,7 @@ impl Observation {
             }
         }
         if let Note::Wrote { pod, container, path, text } = &record.note {
-            self.disks.record_file_write(&self.model, pod, container, path, text);
+            self.disks.record_file_write((world, &self.model), pod, container, path, text);
             self.journal.push(JournalEntry::File);
         }
         if let Note::Kubectl { command, outcome } = &record.note {
@@ -424,7 +424,7 @@ impl Observation {
             for change in &changes {
                 self.invariants.check_change(record.at, change, &self.model);
                 self.metrics.update_unready_pod_count(record.at, change);
-                self.outcomes.record((record.at, true), change, &self.model, &[]);
+                self.outcomes.record((record.at, true), change, &self.model, &self.history);
             }
             self.journal.invalidate();
             self.facts.record_restore(record, restored.revision, &changes);
@@ -442,7 +442,7 @@ impl Observer<Cluster> for Observation {
         self.last_receiver = event.to.slot;
         self.facts.propagate_event_cause(event);
         self.tape.record_delivery(event);
-        if !self.pending_commands.is_empty() {
+        if !self.pending_commands.is_empty() || object_outcomes::step_write(event).is_some() {
             self.outcomes.record_message(event, &self.directory, &self.model);
         }
         self.elections.record_delivery(event);

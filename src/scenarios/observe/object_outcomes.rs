@@ -9,14 +9,16 @@ use crate::api::job::COMPLETE;
 use crate::api::pod::RestartPolicy;
 use crate::api::{CronJob, Job, Kind, Object, ObjectKey, ObjectMeta, PodPhase, Str, Uid};
 use crate::cluster::{ActorRole, Cluster, Directory};
-use crate::kernel::{Event, EventId, OrderedMap, OrderedSet, Shared, SimTime, Slot};
-use crate::wire::Msg;
-use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, Status, StatusReason};
+use crate::kernel::{
+    Event, EventId, NoteRecord, OrderedMap, OrderedSet, Shared, SimTime, Slot, Span,
+};
+use crate::wire::api::{ApiCall, ApiOk, ApiReply, ApiRequest, CallId, Status, StatusReason};
 use crate::wire::apiserver_messages::ApiServerIn;
-use crate::wire::etcd::{EtcdRequest, RequestOp};
-use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
+use crate::wire::decision_reasons::DecisionReason;
+use crate::wire::etcd::{EtcdReply, EtcdRequest, EtcdResponse, ResponseOp, Revision};
+use crate::wire::{Msg, Note};
 
-use super::{CommittedState, ObjectChange};
+use super::{CommittedState, EtcdctlHistory, ObjectChange};
 
 type ObjectId = (Kind, ObjectKey);
 
@@ -39,8 +41,15 @@ pub struct CronJobHistory {
     pub schedules: Vec<(SimTime, Arc<CronJob>)>,
     /// The newest finished Job that was removed, unless it failed and a step deleted it.
     pub cleaned_up: Option<Removal>,
+    pub has_job: bool,
+    /// The first scheduled Job since `proven_at`.
     pub first_job: Option<Uid>,
+    /// Whether a scheduled Job has completed.
     pub has_completed: bool,
+    /// When a manually started Job last completed. It makes up only for the schedules before that time.
+    pub proven_at: SimTime,
+    /// The longest time that a Job took to complete.
+    pub longest_success: Option<Span>,
     /// The number of unfinished Jobs that were replaced since a Job last completed.
     pub replaced: usize,
     /// The message of the latest `FailedCreate` Event.
@@ -61,9 +70,22 @@ pub struct ObjectOutcomes {
     /// The unanswered calls of steps: a deletion with its target, or a creation. The slot is where the
     /// response will appear.
     calls: OrderedMap<(Slot, CallId), Option<ObjectId>>,
-    /// The objects that only a running etcdctl command excuses, with that command. Which branch of a
-    /// transaction ran is known only from its output.
-    etcd_deletions: Vec<(Str, ObjectId, Uid)>,
+    /// The Jobs whose pod the API server has refused since it last accepted one.
+    pub refused_jobs: Shared<OrderedSet<ObjectKey>>,
+    /// The removed Jobs that the latest deletion request would have selected if they still existed.
+    pub selected_jobs: Vec<Uid>,
+    /// The deletions during an etcdctl write. Only its response shows which of them it made.
+    unattributed: Vec<(SimTime, ObjectChange)>,
+    /// The revisions in which such a write has deleted keys.
+    etcdctl_revisions: Vec<Revision>,
+}
+
+/// The write of a `kubectl` or `request` step, or of a kubectl that such a step runs in a pod. The writes of a
+/// pod's own kubectl have no cause.
+#[inline]
+pub(super) fn step_write(event: &Event<Msg>) -> Option<&ApiRequest> {
+    let Msg::ApiServer(ApiServerIn::External(write)) = &event.msg else { return None };
+    (event.cause != EventId::NONE && !write.dry_run).then_some(&write.request)
 }
 
 impl Removal {
@@ -107,12 +129,15 @@ impl ObjectOutcomes {
             && event.to.slot == kubectl
         {
             self.record_result((kubectl, response.id), &response.result, model);
-        } else if let Msg::ApiServer(ApiServerIn::External(write)) = &event.msg
-            && event.cause != EventId::NONE
-            && !write.dry_run
+        } else if let Some(request) = step_write(event) {
+            self.record_call((event.to.slot, request.id), &request.call);
+        } else if let Msg::ApiServer(ApiServerIn::Etcd(EtcdReply::Response { result, .. })) =
+            &event.msg
+            && event.to.slot == kubectl
+            && let Ok(response) = &**result
+            && has_deleted_keys(response)
         {
-            // The writes of a kubectl in a pod are left out, because they have no step as their cause.
-            self.record_call((event.to.slot, write.request.id), &write.request.call);
+            self.etcdctl_revisions.push(response.header().revision);
         }
     }
 
@@ -159,65 +184,81 @@ impl ObjectOutcomes {
         }
     }
 
-    /// Stops excusing the objects that only the other branch of a finished transaction would have deleted.
-    pub(super) fn record_output(&mut self, command: &Str, output: &str) {
-        for (_, id, uid) in self.etcd_deletions.extract_if(.., |(other, ..)| other == command) {
-            let removal = self.applied.get(&id).and_then(|(_, removal)| removal.as_ref());
-            if !deletes_from_etcd(command, output, &id)
-                && !removal.is_some_and(Removal::has_completed)
-            {
-                self.excused.remove(&uid);
+    /// Records a refused pod, or the end of a command.
+    #[inline]
+    pub(super) fn record_note(&mut self, record: &NoteRecord<Note>, history: &EtcdctlHistory) {
+        if let Note::Reason(note) = &record.note
+            && let ((Kind::Job, key), DecisionReason::PodRejection(_)) =
+                (&note.object, &note.reason)
+        {
+            self.refused_jobs.insert(key.clone());
+        } else if matches!(record.note, Note::Kubectl { .. }) && !is_etcdctl_writing(history) {
+            let revisions = std::mem::take(&mut self.etcdctl_revisions);
+            for (at, change) in std::mem::take(&mut self.unattributed) {
+                self.record_deletion((at, false), &change, revisions.contains(&change.revision));
             }
         }
     }
 
-    /// Records a committed change. `commands` are the running commands.
+    /// Records a committed change.
     pub(super) fn record(
         &mut self,
         (at, is_restore): (SimTime, bool),
         change: &ObjectChange,
         model: &CommittedState,
-        commands: &[(SimTime, Str)],
+        history: &EtcdctlHistory,
     ) {
-        let Some(object) = change.either() else { return };
-        let is_live = |state: &Option<Object>| {
-            state.as_ref().is_some_and(|object| !object.meta().is_terminating())
-        };
-        if is_live(&change.new) {
+        if let Some(object) = change.new.as_ref().filter(|new| !new.meta().is_terminating()) {
             if is_restore {
                 self.record_restored(at, object, change.old.as_ref());
             }
             return self.record_state(at, object, change.old.as_ref(), model);
         }
         let id = (change.kind, change.key.clone());
-        let etcd_deletion = (commands.iter())
-            .find(|(_, command)| change.new.is_none() && deletes_from_etcd(command, "", &id));
         let is_by_call = self.calls.values().flatten().any(|target| *target == id);
-        if let Some((_, command)) = etcd_deletion
-            && !is_by_call
-            && !self.excused.contains(&object.meta().uid)
-        {
-            self.etcd_deletions.push((command.clone(), id.clone(), object.meta().uid));
+        if !is_by_call && !is_restore && change.new.is_none() && is_etcdctl_writing(history) {
+            self.unattributed.push((at, change.clone()));
+        } else {
+            self.record_deletion((at, is_restore), change, is_by_call);
         }
-        let is_by_step = is_by_call || etcd_deletion.is_some();
+    }
+
+    fn record_deletion(
+        &mut self,
+        (at, is_restore): (SimTime, bool),
+        change: &ObjectChange,
+        is_by_step: bool,
+    ) {
+        let Some(object) = change.either() else { return };
         if is_by_step {
             self.excused.insert(object.meta().uid);
         }
         if is_by_step && change.kind == Kind::Namespace {
-            let inside = self.applied.iter().filter(|((_, key), _)| key.namespace == id.1.name);
+            let inside =
+                self.applied.iter().filter(|((_, key), _)| key.namespace == change.key.name);
             self.excused.extend(inside.map(|(_, (uid, _))| *uid));
         }
-        // Had the Jobs that were cleaned up been kept, this command would have deleted them too.
-        if is_by_step
-            && commands.iter().any(|(_, command)| command.split(' ').any(|word| word == "--all"))
-            && let Some(owner) = object.meta().controller()
-            && let Some(history) = self.cron_jobs.get_mut(&owner.uid)
-        {
-            history.cleaned_up = None;
+        if is_by_step && change.kind == Kind::Job && !self.selected_jobs.is_empty() {
+            let selected = std::mem::take(&mut self.selected_jobs);
+            for history in self.cron_jobs.values_mut() {
+                history.cleaned_up.take_if(|job| selected.contains(&job.object.meta().uid));
+            }
+            self.excused.extend(selected);
         }
-        if is_live(&change.old) {
-            self.record_removal(&id, Removal { at, object: object.clone(), is_restore });
+        if change.kind == Kind::Job {
+            self.refused_jobs.remove(&change.key);
         }
+        if change.old.as_ref().is_some_and(|old| !old.meta().is_terminating()) {
+            let removal = Removal { at, object: object.clone(), is_restore };
+            self.record_removal(&(change.kind, change.key.clone()), removal);
+        }
+    }
+
+    /// The removed Jobs that still count for the verdict.
+    pub fn removed_jobs(&self) -> impl Iterator<Item = &Object> {
+        let applied = self.applied.values().map(|(_, removal)| removal);
+        let all = applied.chain(self.cron_jobs.values().map(|history| &history.cleaned_up));
+        all.flatten().map(|removal| &removal.object).filter(|object| object.kind() == Kind::Job)
     }
 
     /// A snapshot may bring back an earlier instance, which does not make up for the loss of the last one.
@@ -252,6 +293,12 @@ impl ObjectOutcomes {
             // No CronJob accounts for an orphaned Job.
             self.applied.insert((Kind::Job, new.key()), (job.metadata.uid, None));
         }
+        if let (Object::Pod(pod), None) = (new, old)
+            && !self.refused_jobs.is_empty()
+            && let (Kind::Job, key) = owner_or_self(Kind::Pod, &pod.metadata)
+        {
+            self.refused_jobs.remove(&key);
+        }
         if let Object::Pod(pod) = new
             && pod.status.reason == DEADLINE_EXCEEDED
         {
@@ -261,7 +308,7 @@ impl ObjectOutcomes {
         } else if let Object::Job(job) = new
             && !matches!(old, Some(Object::Job(old)) if old.is_finished())
         {
-            self.record_job(job, old.is_none());
+            self.record_job(at, job, old.is_none());
         } else if let Object::CronJob(cron_job) = new {
             self.record_schedule(at, cron_job);
         } else if let Object::Event(event) = new
@@ -284,7 +331,7 @@ impl ObjectOutcomes {
         }
     }
 
-    fn record_job(&mut self, job: &Job, is_new: bool) {
+    fn record_job(&mut self, at: SimTime, job: &Job, is_new: bool) {
         let (meta, conditions) = (&job.metadata, &job.status.conditions);
         let (workload, is_complete) =
             (owner_or_self(Kind::Job, meta), conditions.is_true(&COMPLETE));
@@ -298,10 +345,18 @@ impl ObjectOutcomes {
         if let Some(history) =
             meta.controller().and_then(|owner| self.cron_jobs.get_mut(&owner.uid))
         {
-            history.first_job.get_or_insert(meta.uid);
-            history.refusal_period.take_if(|_| is_new);
+            let is_manual = meta.annotations.get("cronjob.kubernetes.io/instantiate").is_some();
+            history.has_job = true;
+            history.first_job = history.first_job.or((!is_manual).then_some(meta.uid));
+            history.refusal_period.take_if(|_| is_new && !is_manual);
             if is_complete {
-                (history.has_completed, history.replaced) = (true, 0);
+                let duration = job.status.start_time.map(|start| at.since(start.0));
+                history.longest_success = history.longest_success.max(duration);
+                history.has_completed |= !is_manual;
+                history.replaced = 0;
+            }
+            if is_complete && is_manual {
+                (history.proven_at, history.first_job, history.refusal_period) = (at, None, None);
             }
         }
     }
@@ -339,23 +394,18 @@ impl ObjectOutcomes {
     }
 }
 
-/// Whether `command` is an etcdctl command that deletes the key under which this object is stored. Without
-/// `output`, either branch of a transaction may have run.
-fn deletes_from_etcd(command: &str, output: &str, (kind, key): &ObjectId) -> bool {
-    let line = command.strip_prefix("etcdctl ").and_then(|args| args.parse().ok());
-    let Some(EtcdctlCommandLine { request: EtcdctlRequest::Plain(request), .. }) = line else {
-        return false;
-    };
-    let separator = if key.namespace.is_empty() { "" } else { "/" };
-    let path = format!("{}{}{separator}{}", kind.facts().etcd, key.namespace, key.name);
-    if let EtcdRequest::Txn(txn) = &request {
-        let success = txn.success.iter().filter(|_| !output.starts_with("FAILURE"));
-        let failure = txn.failure.iter().filter(|_| !output.starts_with("SUCCESS"));
-        return success.chain(failure).any(
-            |op| matches!(op, RequestOp::DeleteRange(delete) if delete.range.contains(&path)),
-        );
-    }
-    matches!(&request, EtcdRequest::DeleteRange(delete) if delete.range.contains(&path))
+fn is_etcdctl_writing(history: &EtcdctlHistory) -> bool {
+    history.requests().any(|(operation, request)| {
+        operation.ended.is_none()
+            && matches!(request, EtcdRequest::DeleteRange(_) | EtcdRequest::Txn(_))
+    })
+}
+
+fn has_deleted_keys(response: &EtcdResponse) -> bool {
+    let deletes =
+        |op: &ResponseOp| matches!(op, ResponseOp::DeleteRange(range) if range.deleted > 0);
+    matches!(response, EtcdResponse::DeleteRange(range) if range.deleted > 0)
+        || matches!(response, EtcdResponse::Txn(txn) if txn.responses.iter().any(deletes))
 }
 
 fn owner_or_self(kind: Kind, meta: &ObjectMeta) -> ObjectId {

@@ -12,6 +12,7 @@ use crate::api::{
     Container, Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource as _, Str,
     Uid,
 };
+use crate::cluster::Cluster;
 use crate::kernel::OrderedMap;
 
 use super::committed_state::CommittedState;
@@ -28,27 +29,36 @@ enum StorageLocation {
     Network(Str),
 }
 
+type ImageVolumes = OrderedMap<Str, Vec<String>>;
+
 /// All written files, by storage location and path.
 #[derive(Clone, Debug, Default)]
 pub struct WrittenFileStore {
     files: OrderedMap<(StorageLocation, String), Str>,
     /// The number of orders in each database.
     orders: OrderedMap<(StorageLocation, String), u64>,
+    /// The `VOLUME`s of the images of the pods that wrote a file.
+    image_volumes: ImageVolumes,
 }
 
 impl WrittenFileStore {
     /// Records a file written by a container.
     pub(super) fn record_file_write(
         &mut self,
-        model: &CommittedState,
+        (world, model): (&Cluster, &CommittedState),
         pod: &ObjectKey,
         container: &Str,
         path: &Str,
         text: &Str,
     ) {
-        let pod = model.get(Kind::Pod, pod).and_then(Pod::of);
+        let Some(pod) = model.get(Kind::Pod, pod).and_then(Pod::of) else { return };
+        if let Some(runtime) = world.runtime(&pod.spec.node_name) {
+            let images = pod.spec.containers.iter().map(|spec| &spec.image);
+            self.image_volumes
+                .extend(images.map(|image| (image.clone(), runtime.image_volumes(image))));
+        }
         if let Some(location) =
-            pod.and_then(|pod| resolve_location(model, pod, Some(container), path))
+            resolve_location(model, &self.image_volumes, pod, Some(container), path)
         {
             self.files.insert(location, text.clone());
         }
@@ -62,7 +72,13 @@ impl WrittenFileStore {
                 let mount =
                     stored.spec.containers.first().and_then(|spec| spec.volume_mounts.first());
                 let folder = mount.map_or("", |mount| mount.mount_path.trim_end_matches('/'));
-                resolve_location(model, stored, None, &format!("{folder}/orders"))
+                resolve_location(
+                    model,
+                    &self.image_volumes,
+                    stored,
+                    None,
+                    &format!("{folder}/orders"),
+                )
             }
             None => Some((StorageLocation::Machine(pod.name.clone()), String::new())),
         };
@@ -91,13 +107,20 @@ impl WrittenFileStore {
         path: &str,
     ) -> Option<&Str> {
         let container = container.map(Str::from);
-        self.files.get(&resolve_location(model, pod, container.as_ref(), path)?)
+        self.files.get(&resolve_location(
+            model,
+            &self.image_volumes,
+            pod,
+            container.as_ref(),
+            path,
+        )?)
     }
 }
 
 /// Resolves a container path to its storage location. Returns `None` if it is not writable.
 fn resolve_location(
     model: &CommittedState,
+    image_volumes: &ImageVolumes,
     pod: &Pod,
     container: Option<&Str>,
     path: &str,
@@ -112,6 +135,9 @@ fn resolve_location(
     };
     let mounts = container.volume_mounts.iter();
     let matching = mounts.filter_map(|mount| Some((mount, relative_to(&mount.mount_path)?)));
+    let declared = image_volumes.get(&container.image).into_iter().flatten();
+    let hiding = declared.filter_map(|volume| relative_to(volume)).map(str::len).min();
+    let matching = matching.filter(|(_, rest)| hiding.is_none_or(|length| rest.len() <= length));
     let Some((mount, rest)) = matching.min_by_key(|(_, rest)| rest.len()) else {
         let mut statuses = pod.status.container_statuses.iter();
         let status = statuses.find(|status| status.name == container.name);

@@ -35,10 +35,10 @@ use crate::observe::CommittedState;
 use super::Run;
 pub use broken_routes::check_http_route;
 pub(super) use broken_routes::missing_ingress_classes;
-pub(super) use dump_baseline::is_unchanged_since_dump;
+pub(super) use dump_baseline::{is_unchanged_since_dump, was_failing_in_dump};
 pub use failed_commands::{CommandFailure, failed_commands};
 use jobs::{check_cron_job, check_job};
-use object_index::FinalStateIndex;
+pub(super) use object_index::FinalStateIndex;
 use pod_faults::{is_left_on_removed_node, node_of};
 use ports::PortEvidence;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
@@ -47,9 +47,6 @@ type ObjectId = (Kind, ObjectKey);
 
 /// An object counts as stuck this long after its deletion timestamp.
 const DELETION_TIMEOUT: Span = Span::secs(30);
-
-/// The time by which a Job's pod should run, allowing for the image pull and initial backoff.
-const JOB_START_TIMEOUT: Span = Span::secs(60);
 
 /// The reason an object is unhealthy.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -318,7 +315,7 @@ fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason
 
 /// Whether an object gets its own health check, rather than being covered by its controller's. Objects that a
 /// custom resource controls get their own, because the health of the custom resource is unknown.
-fn is_top_level(meta: &ObjectMeta) -> bool {
+pub(super) fn is_top_level(meta: &ObjectMeta) -> bool {
     !meta.is_terminating()
         && meta.controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
 }
@@ -334,7 +331,7 @@ fn check_object<'m>(
         return None;
     }
     if let Object::Job(job) = object {
-        return check_job(run, job, model)?.err();
+        return check_job(run, job, model);
     }
     if let Object::PersistentVolumeClaim(claim) = object {
         return unbound_claims::check_claim(claim, index, now);

@@ -93,7 +93,7 @@ pub use final_health::{
 #[doc(hidden)]
 pub use final_health::{
     check_http_route, has_failed_recently,
-    jobs::recent_jobs,
+    jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs},
     past_failures::{PastFailure, cron_job_failure},
     pod_faults::{
         JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,

@@ -107,6 +107,7 @@ impl<R: Clone + Default> Replays<R> {
         // the build fail.
         let mut run = key.0.start(&self.original).ok_or(Interruption::OverLimit)?;
         run.skip_inspection();
+        run.inherit_restarts(&self.original, !key.0.added.is_empty());
         Ok(Box::new(ActiveReplay { key, run, next_stop: 0, result: R::default() }))
     }
 

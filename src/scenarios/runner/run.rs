@@ -16,6 +16,7 @@ mod scheduled_actions;
 pub(super) mod shared_prefix;
 mod skip_inspection;
 mod steering;
+mod trial_jobs;
 
 use std::sync::{Arc, OnceLock};
 
@@ -37,7 +38,7 @@ use super::cluster_spec::{
 use super::etcd_properties;
 use super::guarantees::GuaranteeMonitor;
 use super::judge::{ExpectationEvaluator, ExpectationOutcome};
-use super::verdict::{Verdict, VerdictStatus};
+use super::verdict::{Verdict, VerdictStatus, counterfactuals::VerdictReplays};
 use in_flight_steps::InFlightSteps;
 use kubectl_in_pods::KubectlProcesses;
 use predicate_bookmarks::PendingBookmarks;
@@ -84,6 +85,7 @@ pub struct Run {
     kubectl_processes: KubectlProcesses,
     /// The cached final report.
     final_report: OnceLock<Arc<RunReport>>,
+    pub(crate) replays: VerdictReplays,
     /// The number of scheduled actions and events processed so far. It uniquely identifies this state within
     /// the run.
     steps: u64,
@@ -183,6 +185,7 @@ impl Run {
             requests: InFlightSteps::default(),
             kubectl_processes: KubectlProcesses::default(),
             final_report: OnceLock::new(),
+            replays: VerdictReplays::default(),
             steps: 0,
         };
         run.fill_agenda();
@@ -340,6 +343,7 @@ impl Run {
         let at = self.sim.now() + Span::nanos(1);
         self.schedule(at, AgendaEntry::Action(self.actions.len()));
         self.actions.push(at, action);
+        self.replays.forget_results();
         at
     }
 

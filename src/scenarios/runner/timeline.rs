@@ -205,6 +205,7 @@ impl Timeline {
     /// Schedules the user actions added since the checkpoint was taken, so that the replay includes them.
     pub(super) fn sync_checkpoint_actions(&self, mut checkpoint: Run) -> Run {
         checkpoint.sync_actions(self.cursor.actions());
+        checkpoint.replays = self.cursor.replays.clone();
         checkpoint
     }
 
@@ -270,11 +271,11 @@ impl Timeline {
     pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
         let mut marks: Vec<TimeMarker> = Vec::new();
-        for step in &plan.steps {
+        for (number, step) in plan.steps.iter().enumerate() {
             let (kind, name) = (MarkKind::Step, step.action.value.word().to_owned());
             let target = step.action.value.whom();
             marks.push(TimeMarker {
-                at: step.at,
+                at: self.known().step_time(number),
                 kind,
                 name,
                 alias: String::new(),

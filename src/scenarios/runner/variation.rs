@@ -89,6 +89,7 @@ impl Variation {
         let plan = Plan { until, ..self.apply(original.plan()) };
         let mut replay = Run::new(Arc::new(plan), options).ok()?;
         replay.sync_actions(&self.kept_actions(original));
+        replay.replays = original.replays.start();
         Some(replay)
     }
 }

@@ -3,7 +3,7 @@
 use crate::api::job::COMPLETE;
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::pod_probes::Probe;
-use crate::api::{ConditionStatus, Kind, Object, ObjectMeta, PodPhase};
+use crate::api::{ConditionStatus, Kind, Object, ObjectMeta, PodPhase, PodSpec};
 use crate::caveats::object_index::ObjectIndex;
 use crate::dump::ClusterDump;
 use crate::expect::Expectation;
@@ -12,12 +12,15 @@ use crate::expect::predicate::{
     EndpointsPredicate, HasCondition, PodsPredicate, Predicate, Replicas,
 };
 use crate::expect::sometime::Sometime;
+use crate::images::commands::ProcessEnd;
 use crate::images::reference::public_pull_error;
 use crate::images::{Catalog, commands};
 use crate::kernel::{OrderedSet, Span as TimeSpan};
 use crate::manifest::{Manifest, find_apply_start_indexes};
+use crate::plan::{ClusterPlan, Plan, PlannedStep};
 use crate::scalar_types::{Duration, ObjectRef};
 use crate::schema::{Cluster, ManifestSource, Scalar, Scenario, Step};
+use crate::source::Span;
 use crate::steps::Action;
 use crate::steps::apply::ApplyManifest;
 use crate::steps::create_job::CreateJob;
@@ -33,7 +36,7 @@ const DEFAULT_DURATION: TimeSpan = TimeSpan::mins(10);
 /// How long the run continues after the last predicted event.
 const SETTLE_TIME: TimeSpan = TimeSpan::mins(5);
 
-/// The time of the steps that trigger CronJobs and create generated objects.
+/// The time of the steps that create generated objects, and the earliest time of a CronJob's trial Job.
 const GENERATED_STEP_TIME: TimeSpan = TimeSpan::secs(30);
 
 /// The extra delay for each further `kubectl apply`, which waits for the previous one.
@@ -127,6 +130,36 @@ fn cron_job_trigger_step(object: &Object, at: TimeSpan) -> Option<Step> {
     })
 }
 
+/// If the step is the trial Job of a CronJob, which Prova generated, returns that CronJob.
+#[doc(hidden)]
+pub fn trial_of<'p>(plan: &Plan, step: &'p PlannedStep) -> Option<&'p ObjectRef> {
+    let Action::CreateJob(CreateJob { from }) = &step.action.value else { return None };
+    (plan.is_bare && from.span == Span::default()).then_some(&from.value)
+}
+
+/// The least time that a pod takes to complete, by its commands and the declared `runs_for` of its images.
+#[doc(hidden)]
+pub fn predicted_duration(cluster: &ClusterPlan, spec: &PodSpec) -> TimeSpan {
+    let (meta, mut init, mut main) = (ObjectMeta::default(), TimeSpan::ZERO, TimeSpan::ZERO);
+    for (container, index) in spec.init_containers.iter().chain(&*spec.containers).zip(0..) {
+        let declared =
+            cluster.images.get(container.image.as_str()).and_then(|image| image.runs_for);
+        let id = (spec, ContainerIndex(index));
+        let behavior = commands::predict_behavior(&cluster.catalog, id, &meta, &|_| Some(true));
+        let duration = match (declared, behavior.map(|behavior| behavior.end)) {
+            (Some(Duration(span)), _)
+            | (None, Some(ProcessEnd::Exits(span, _) | ProcessEnd::Unknown(span))) => span,
+            (None, Some(ProcessEnd::Never) | None) => TimeSpan::ZERO,
+        };
+        if usize::from(index) >= spec.init_containers.len() {
+            main = main.max(duration);
+        } else if container.restart_policy.is_none() {
+            init += duration;
+        }
+    }
+    init + main
+}
+
 /// A step that creates an object on behalf of a program. It does not wait for later applies, which may depend
 /// on a webhook that needs the object.
 pub(crate) fn generated_object_step(
@@ -163,8 +196,8 @@ fn last_predicted_event(catalog: &Catalog, object: &Object) -> Option<TimeSpan> 
                 Some(true)
             });
         match behavior.map(|behavior| behavior.end) {
-            Some(commands::ProcessEnd::Exits(after, code)) => Some((after, code)),
-            Some(commands::ProcessEnd::Never | commands::ProcessEnd::Unknown(_)) | None => None,
+            Some(ProcessEnd::Exits(after, code)) => Some((after, code)),
+            Some(ProcessEnd::Never | ProcessEnd::Unknown(_)) | None => None,
         }
     };
     let deadline = |seconds: i64| TimeSpan::secs(u64::try_from(seconds).unwrap_or_default());

@@ -152,6 +152,13 @@ fn manifest_reference(name: &str, manifest: &str, sources: &dyn Sources) -> Opti
     Some(format!("{path:?}"))
 }
 
+/// Moves a generated step of a scenario from [`scenario_source`] to another time.
+#[doc(hidden)]
+pub fn with_step_time(text: &str, step: &PlannedStep, at: SimTime) -> Option<String> {
+    let moved = format_step(&PlannedStep { at, ..step.clone() })?;
+    Some(text.replacen(format_step(step)?.trim(), moved.trim(), 1))
+}
+
 pub(super) fn format_inline(text: &str) -> String {
     let longest = text.split('"').map(|rest| rest.len() - rest.trim_start_matches('#').len());
     let hashes = "#".repeat(longest.max().unwrap_or(0) + 1);

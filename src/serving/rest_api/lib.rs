@@ -66,6 +66,8 @@ pub use auth::kubeconfig_users;
 #[doc(hidden)]
 pub use derived::derive_endpoints;
 pub use journaled_requests::{InFlight, PreparedWrite, prepare};
+#[doc(hidden)]
+pub use read::selects;
 pub use request_pipeline::handle;
 pub use write::{CompletedWrite, parse_documents};
 

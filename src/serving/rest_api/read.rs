@@ -96,6 +96,18 @@ pub(crate) fn list_matching_objects(
         .collect())
 }
 
+/// Whether a request for an object or a collection would apply to `object`.
+pub fn selects(env: RestContext<'_>, request: &Request, object: &Object) -> bool {
+    crate::resource_routing::resolve(env, request).is_ok_and(|route| {
+        let covers = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
+        route.resource.kind == object.kind()
+            && covers(&route.namespace, &object.meta().namespace)
+            && covers(&route.name, &object.meta().name)
+            && RequestSelectors::parse(&route.resource, &route.query)
+                .is_ok_and(|selectors| selectors.matches(object))
+    })
+}
+
 pub(crate) fn is_selected(pair: &KeyValue, selectors: &RequestSelectors) -> bool {
     pair.value.as_object().is_some_and(|object| selectors.matches(object))
 }

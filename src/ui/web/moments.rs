@@ -209,7 +209,8 @@ impl BrowserHost {
         let branch = self.app.current_branch().ok_or(WebMessage::NoRun)?;
         let (timeline, sources) = (branch.timeline, self.sources_for_open_run());
         let contained = |text: &str| inline_files(text, branch.name, &sources);
-        let mut text = branch.text.and_then(contained).ok_or(WebMessage::NoText)?;
+        let source = branch.text.map(|text| timeline.known().with_trial_times(text));
+        let mut text = source.as_deref().and_then(contained).ok_or(WebMessage::NoText)?;
         let (seed, cursor) = (timeline.run().sim().seed(), timeline.cursor());
         let stem = file_name(branch.name).trim_end_matches(".ron");
         let original = built_in_scenario(stem);
@@ -222,7 +223,7 @@ impl BrowserHost {
         let mut steps = Vec::new();
         if actions.iter().any(|(_, action)| !action.objects.is_empty()) {
             // An `apply` step references a file, so the link must embed the full scenario text.
-            let full_text = branch.text.and_then(|text| timeline.actions().written_into(text));
+            let full_text = branch.text.and_then(|text| timeline.known().session_source(text));
             (text, is_built_in) =
                 (full_text.and_then(|text| contained(&text)).ok_or(WebMessage::NoText)?, false);
         } else {
@@ -304,10 +305,10 @@ impl BrowserHost {
     pub(crate) fn download_current_branch(&mut self, name: &str) {
         let (lang, name) = (self.lang(), format!("{}.ron", name.trim_end_matches(".ron")));
         let text = self.app.current_branch().ok_or(WebMessage::NoRun).and_then(|branch| {
-            let actions = branch.timeline.actions();
-            let full_text = |text: &str| match actions.is_empty() {
-                true => Some(text.to_owned()),
-                false => actions.written_into(text),
+            let run = branch.timeline.known();
+            let full_text = |text: &str| match run.actions().is_empty() {
+                true => Some(run.with_trial_times(text)),
+                false => run.session_source(text),
             };
             let text = branch.text.and_then(full_text).ok_or(WebMessage::NoText)?;
             inline_files(&text, branch.name, &self.sources_for_open_run()).ok_or(WebMessage::NoText)

@@ -16,17 +16,17 @@ fn job_spec(script: &str, mut spec: Value) -> Value {
     spec
 }
 
-fn job(script: &str, spec: Value) -> Value {
+pub(super) fn job(script: &str, spec: Value) -> Value {
     object("batch/v1", "Job", json!({"spec": job_spec(script, spec)}))
 }
 
-fn cron_job(script: &str, mut spec: Value) -> Value {
+pub(super) fn cron_job(script: &str, mut spec: Value) -> Value {
     spec["schedule"] = spec["schedule"].as_str().unwrap_or("* * * * *").into();
     spec["jobTemplate"]["spec"] = job_spec(script, spec["jobTemplate"]["spec"].take());
     object("batch/v1", "CronJob", json!({"spec": spec}))
 }
 
-fn server() -> Value {
+pub(super) fn server() -> Value {
     json!({"containers": [{"name": "c", "image": "nginx:1.27", "ports": [{"containerPort": 80}]}]})
 }
 
@@ -36,20 +36,20 @@ fn pod_on(node: &str) -> Value {
     pod
 }
 
-fn named(name: &str, mut object: Value) -> Value {
+pub(super) fn named(name: &str, mut object: Value) -> Value {
     object["metadata"]["name"] = name.into();
     object
 }
 
 /// The fields of a scenario of `seconds`, whose steps run at 40 s, 70 s and so on.
-fn steps(seconds: u32, actions: &[&str]) -> String {
+pub(super) fn steps(seconds: u32, actions: &[&str]) -> String {
     let timed = (40..).step_by(30).zip(actions);
     let steps: Vec<_> =
         timed.map(|(at, action)| format!(r#"(at: "{at}s", do: {action})"#)).collect();
     format!(r#"until: "{seconds}s", steps: [{}],"#, steps.join(", "))
 }
 
-fn apply(object: &Value) -> String {
+pub(super) fn apply(object: &Value) -> String {
     format!("apply(inline(r##\"{object}\"##))")
 }
 
@@ -178,10 +178,10 @@ fn cron_job_fails_while_its_history_fills_a_quota() {
     let objects = [quota, cron_job("true", json!({}))];
     assert_run("outcome-quota", &objects, &steps(220, &[]), FAILED, "refused since 120");
     // The first run ends before the controller retries, and the second after two schedules were refused.
-    for (at, until) in [(165, 200), (210, 400)] {
+    for (at, until, code) in [(165, 200, INCONCLUSIVE), (210, 400, PASSED)] {
         let fields =
             format!(r#"until: "{until}s", steps: [(at: "{at}s", do: kubectl("delete quota a"))],"#);
-        assert_run("outcome-quota", &objects, &fields, PASSED, "");
+        assert_run("outcome-quota", &objects, &fields, code, "");
     }
 }
 
@@ -218,6 +218,8 @@ fn deletion_excuses_only_the_jobs_that_it_names() {
     for (object, at, target, code, part) in [
         (&breaks, 255, "job a-29453764", FAILED, "job/a-29453763 failed"),
         (&breaks, 255, "jobs --all", PASSED, ""),
+        (&breaks, 255, "jobs -l !other", PASSED, ""),
+        (&breaks, 255, "jobs -l job-name=a-29453764", FAILED, "job/a-29453763 failed"),
         (&slow, 235, "jobs --all", FAILED, "no Job completed"),
         (&orphaned, 70, "cronjob a --cascade=orphan", FAILED, "job/a-29453761 failed"),
     ] {
@@ -225,6 +227,42 @@ fn deletion_excuses_only_the_jobs_that_it_names() {
             format!(r#"until: "265s", steps: [(at: "{at}s", do: kubectl("delete {target}"))],"#);
         assert_run("outcome-deletion", std::slice::from_ref(object), &fields, code, part);
     }
+}
+
+#[test]
+fn deletion_in_a_pod_is_deliberate_only_if_a_step_runs_it() {
+    let role =
+        json!({"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"});
+    let subjects = json!([{"kind": "ServiceAccount", "name": "default", "namespace": "default"}]);
+    let binding = object(
+        "rbac.authorization.k8s.io/v1",
+        "RoleBinding",
+        json!({"roleRef": role, "subjects": subjects}),
+    );
+    for (script, step, code, part) in [
+        ("sleep 999", "exec tool -- kubectl delete pod a", PASSED, ""),
+        (
+            "sleep 40; kubectl delete pod a; sleep 999",
+            "exec tool -- sleep 50",
+            FAILED,
+            "pod/a was lost",
+        ),
+    ] {
+        let container =
+            json!({"name": "c", "image": "alpine/k8s:1.31.1", "command": ["sh", "-c", script]});
+        let tool = named("tool", object("v1", "Pod", json!({"spec": {"containers": [container]}})));
+        let fields = steps(120, &[&format!("kubectl({step:?})")]);
+        assert_run("outcome-exec", &[binding.clone(), pod_on("n1"), tool], &fields, code, part);
+    }
+}
+
+#[test]
+fn explain_does_not_blame_a_removed_job_that_is_inconclusive() {
+    let late = job("/app/run", json!({"activeDeadlineSeconds": 20, "ttlSecondsAfterFinished": 0}));
+    let text = format!("{late}\n---\n{}", named("broken", job("exit 3", json!({}))));
+    let dir = dir_with_file("outcome-blame", "s.yaml", &text);
+    let output = stdout_text(&prova(&["explain", "s.yaml", "--plain", "--lang", "en"], &dir));
+    assert!(output.contains("job/broken") && !output.contains("What failed the run"), "{output}");
 }
 
 #[test]

@@ -203,6 +203,18 @@ impl Kubelet {
         self.worker_cx.pressure.past_shortages()
     }
 
+    /// Names a running container of the pod whose liveness probe has only ever failed, or is killing it.
+    #[doc(hidden)]
+    pub fn failing_liveness_probe(&self, pod: Uid) -> Option<Str> {
+        let worker = self.pods.get(&pod)?;
+        let index = worker.container_indexes().find(|index| {
+            let record = worker.container_record(*index);
+            record.is_running()
+                && record.probes.as_ref().is_some_and(|probes| probes.liveness.is_failing())
+        })?;
+        Some(sync_pod::container_name_at(worker, index))
+    }
+
     /// The node name.
     pub fn node(&self) -> &crate::api::Str {
         &self.worker_cx.facts.name

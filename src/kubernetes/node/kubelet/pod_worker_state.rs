@@ -157,7 +157,7 @@ pub(super) struct ContainerRecord {
 pub(super) struct ProbeCounters {
     startup: ProbeOutcomeCounter,
     readiness: ProbeOutcomeCounter,
-    liveness: ProbeOutcomeCounter,
+    pub(super) liveness: ProbeOutcomeCounter,
 }
 
 impl ProbeCounters {

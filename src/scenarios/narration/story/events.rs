@@ -47,7 +47,10 @@ impl Story {
             || is_warning && !REDUNDANT_REASONS.contains(&reason);
         let is_routine =
             pod.as_ref().map_or(reason == "Unhealthy", |pod| is_routine(pod, reason, message));
-        if !is_told || is_routine {
+        let is_about_trial = reason == "UnexpectedJob"
+            && self.tried_cron_jobs.contains(key)
+            && message.ends_with(&format!(" {}-manual", key.name));
+        if !is_told || is_routine || is_about_trial {
             return;
         }
         let subject =

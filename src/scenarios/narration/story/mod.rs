@@ -36,6 +36,7 @@ use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::observe::{Fact, FactFields, FactId, FactKind, Observation, describe_fact};
 use crate::runner::Run;
 use crate::scenario::Plan;
+use crate::scenario::default_scenario::trial_of;
 use crate::scenario::steps::Action;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::ComponentMessage;
@@ -125,6 +126,8 @@ pub struct Story {
     last_tick: SimTime,
     shown: ShownLines,
     hides_causes: bool,
+    /// The CronJobs for which Prova starts a trial Job.
+    tried_cron_jobs: OrderedSet<ObjectKey>,
 }
 
 impl Story {
@@ -158,6 +161,9 @@ impl Story {
             last_tick: SimTime::ZERO,
             shown: ShownLines::default(),
             hides_causes: false,
+            tried_cron_jobs: (plan.steps.iter().filter_map(|step| trial_of(plan, step)))
+                .map(|cron_job| ObjectKey::new(cron_job.namespace.as_str(), cron_job.name.as_str()))
+                .collect(),
         }
     }
 

@@ -31,7 +31,7 @@ pub(crate) fn is_unchanged_since_dump(run: &Run, object: &Object) -> bool {
 }
 
 /// Whether an unchanged CronJob of the dump had a failing Job since its last successful one.
-pub(super) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
+pub(crate) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
     let dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let decided = dumped.filter_map(Job::of).filter(|job| {
         job.metadata.controller().is_some_and(|owner| owner.uid == cron_job.meta().uid)

@@ -9,13 +9,13 @@ use crate::observe::CommittedState;
 type NamespacedLabel<'m> = (&'m Str, &'m Str, &'m Str);
 
 /// The final state with its indexes, each built in one pass.
-pub(super) struct FinalStateIndex<'m> {
+pub(crate) struct FinalStateIndex<'m> {
     pub(super) model: &'m CommittedState,
     /// An index of pods and objects with a pod template, keyed by each label that appears in a Service
     /// selector.
     labelled: OrderedMap<NamespacedLabel<'m>, Vec<&'m Object>>,
     /// Jobs by their controller.
-    pub(super) jobs: OrderedMap<Uid, Vec<&'m Job>>,
+    pub(crate) jobs: OrderedMap<Uid, Vec<&'m Job>>,
     /// Namespace and name of the claims that pods use.
     pub(super) used_claims: OrderedSet<(&'m Str, Str)>,
     /// The Events about each PersistentVolumeClaim.
@@ -27,7 +27,7 @@ pub(super) struct FinalStateIndex<'m> {
 }
 
 impl<'m> FinalStateIndex<'m> {
-    pub(super) fn new(model: &'m CommittedState) -> Self {
+    pub(crate) fn new(model: &'m CommittedState) -> Self {
         let mut jobs: OrderedMap<Uid, Vec<&Job>> = OrderedMap::new();
         for job in model.of::<Job>() {
             if let Some(owner) = job.metadata.controller() {

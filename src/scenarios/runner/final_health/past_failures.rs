@@ -99,27 +99,29 @@ pub fn cron_job_failure(run: &Run, object: &Object, jobs: &[&Job]) -> Option<Pas
     {
         return Some(describe_removal(removal));
     }
-    let is_overdue = !history.has_completed && due_times(run, history).nth(1).is_some();
+    let mut unproven =
+        due_times(run, history).filter(|time| *time > unix_time(run, history.proven_at));
+    let is_overdue = !history.has_completed && unproven.nth(1).is_some();
     if history.replaced > 1 || is_overdue && history.replaced > 0 {
         return Some(PastFailure::Replaced(history.replaced));
     }
     // One refused schedule may still be retried successfully, so the refusals must extend to another one.
     if let (Some((since, until)), Some(error)) = (history.refusal_period, &history.refusal)
-        && history.has_completed
+        && history.longest_success.is_some()
         && jobs.iter().all(|job| job.is_finished())
         && due_times(run, history)
             .any(|time| unix_time(run, since) < time && time <= unix_time(run, until))
     {
         return Some(PastFailure::Refused(since, error.clone()));
     }
-    let is_refused = history.first_job.is_none() && history.refusal.is_some();
+    let is_refused = !history.has_job && history.refusal.is_some();
     let is_first = |job: &Job| history.first_job.is_none_or(|uid| uid == job.metadata.uid);
     ((is_overdue || is_refused) && jobs.iter().all(|job| job.is_finished() || !is_first(job)))
         .then(|| PastFailure::NeverCompleted(history.refusal.clone()))
 }
 
 /// The controller manager's Unix time at the virtual time `at`.
-fn unix_time(run: &Run, at: SimTime) -> i64 {
+pub(super) fn unix_time(run: &Run, at: SimTime) -> i64 {
     let setting = run.plan().cluster.settings.get("kube-controller-manager.wall-clock");
     let clock = setting.and_then(|text| WallClock::read(text));
     let epoch = clock.map_or(EPOCH_UNIX_SECS.cast_signed(), |clock| clock.0);
@@ -143,7 +145,7 @@ pub(crate) fn untried_cron_jobs(run: &Run) -> Vec<ObjectKey> {
     let all = run.seen().into_iter().flat_map(|observation| observation.model.of::<CronJob>());
     let untried = all.filter(|cron_job| {
         cron_job_history(run, &cron_job.metadata).is_some_and(|history| {
-            history.first_job.is_none()
+            !history.has_job
                 && history.refusal.is_none()
                 && due_times(run, history).nth(1).is_none()
         })

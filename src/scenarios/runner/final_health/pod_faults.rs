@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use crate::Run;
+use crate::api::pod::RestartPolicy;
 use crate::api::pod_status::ContainerStatus;
-use crate::api::{Kind, Node, ObjectKey, Pod, Resource as _, Str};
+use crate::api::{Container, Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, FactKind};
 use crate::runtime::{CommandProgress, PodActivity};
@@ -119,8 +120,11 @@ pub(crate) fn job_container_with(run: &Run, pod: &Pod, progress: CommandProgress
     let runtime = run.sim().world().runtime(&pod.spec.node_name).filter(|_| is_of_job(pod))?;
     runtime.container_runs(pod).into_iter().find_map(|container| {
         let spec = container.index.of(&container.pod.spec)?;
-        let is_regular = pod.spec.regular_containers().iter().any(|other| other.name == spec.name);
-        (is_regular && runtime.command_progress(container.id) == Some(progress))
+        let is_own = |other: &Container| other.name == spec.name;
+        let must_exit = pod.spec.regular_containers().iter().any(is_own)
+            || spec.restart_policy != Some(RestartPolicy::Always)
+                && pod.spec.init_containers.iter().any(is_own);
+        (must_exit && runtime.command_progress(container.id) == Some(progress))
             .then(|| spec.name.clone())
     })
 }
@@ -131,16 +135,22 @@ pub fn job_obstacle(run: &Run, pod: &Pod) -> Option<JobObstacle> {
     }
     let name = job_container_with(run, pod, CommandProgress::InLoop)?;
     let (observation, key) = (run.seen()?, pod.metadata.key());
-    let awaited = observation.facts.iter().filter_map(|(_, fact)| {
-        let FactKind::Noted(Note::Waits { pod, container, service, .. }) = &fact.what else {
-            return None;
-        };
-        (*pod == key && *container == name).then_some(service)
-    });
     let is_missing = |service: &&ObjectKey| {
         // In `db-0.db`, the second label is a headless Service and not a namespace.
         let headless = ObjectKey::new(key.namespace.clone(), service.namespace.clone());
         [*service, &headless].iter().all(|key| observation.model.get(Kind::Service, key).is_none())
     };
-    awaited.last().filter(is_missing).cloned().map(JobObstacle::MissingService)
+    awaited_service(run, pod, &name).filter(is_missing).cloned().map(JobObstacle::MissingService)
+}
+
+/// The Service that a container last failed to reach.
+pub(super) fn awaited_service<'r>(run: &'r Run, pod: &Pod, name: &Str) -> Option<&'r ObjectKey> {
+    let key = pod.metadata.key();
+    let awaited = run.seen()?.facts.iter().filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Waits { pod, container, service, .. }) = &fact.what else {
+            return None;
+        };
+        (*pod == key && container == name).then_some(service)
+    });
+    awaited.last()
 }

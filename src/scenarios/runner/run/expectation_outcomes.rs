@@ -1,5 +1,7 @@
 //! The outcomes of a run's expectations, including the requests that are still in flight at its end.
 
+use crate::api::Object;
+use crate::final_health::jobs::{JobState, job_state};
 use crate::judge::{ExpectationEvaluator, ExpectationOutcome};
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -54,6 +56,14 @@ impl Run {
                 && observation.outcomes.excused.contains(uid)
             {
                 // An implicit expectation ends when its object has completed or a step deletes it.
+                *outcome = ExpectationOutcome::Held(None);
+            } else if self.plan.is_bare
+                && outcome.is_broken()
+                && let Some((kind, key)) = subject_of(&expectation.value)
+                && let Some(Object::Job(job)) = observation.model.get(kind, &key)
+                && !matches!(job_state(self, job), JobState::Failed(_))
+            {
+                // No predicate can tell whether a Job without a ready pod is making progress.
                 *outcome = ExpectationOutcome::Held(None);
             }
         }

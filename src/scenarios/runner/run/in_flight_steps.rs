@@ -72,6 +72,7 @@ impl Run {
         } else if let (Action::Request(request), _) = step {
             let text = Str::from(step.0.whom());
             let cause = self.record_command(&text, None);
+            self.select_removed_jobs(&request.request(), None);
             match self.submit_write(&request.request(), cause) {
                 Ok(in_flight) => {
                     self.requests.writes.push(PendingWrite { text, action, in_flight })
@@ -79,6 +80,19 @@ impl Run {
                 Err(answer) => self.finish_request(&text, action, answer),
             }
         }
+    }
+
+    /// Tells the observer which Jobs a deletion would cover if they had not been cleaned up. kubectl deletes a
+    /// collection by listing it, and then deleting each item.
+    pub(super) fn select_removed_jobs(&mut self, write: &Request, list: Option<&Request>) {
+        let Some(observation) = self.observation.as_mut().filter(|_| write.method == "DELETE")
+        else {
+            return;
+        };
+        let env = RestContext { sim: &self.sim, plan: &self.plan, time_offset: 0 };
+        let jobs = observation.outcomes.removed_jobs();
+        let selected = jobs.filter(|job| prova_rest_api::selects(env, list.unwrap_or(write), job));
+        observation.outcomes.selected_jobs = selected.map(|job| job.meta().uid).collect();
     }
 
     /// Sends a write to an API server.

@@ -98,8 +98,7 @@ impl KubectlProcess {
             Ok(invocation) => {
                 let invocation =
                     invocation.with_environment(Environment { kubeconfig, is_terminal: false });
-                process.command =
-                    Some(KubectlStep::in_pod(invocation, process.program.pod.clone(), run));
+                process.command = Some(KubectlStep::in_pod(invocation, &process.program, run));
             }
             Err(usage) => process.exit(run, 1, usage + "\n"),
         }

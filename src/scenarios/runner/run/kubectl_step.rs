@@ -11,6 +11,7 @@ use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Object, ObjectKey, Pod, Str};
 use crate::kernel::{EventId, OrderedSet, SimTime, Span};
 use crate::kubectl_session::{REQUEST_TIMEOUT, kubeconfig_users, timeout_response, unix_nanos};
+use crate::runtime::ExternalProgram;
 use crate::scenario::steps::kubectl::RunKubectl;
 use crate::wire::Note;
 
@@ -41,6 +42,8 @@ pub(super) struct KubectlStep {
     documents: Vec<Value>,
     waits_for: StepWaitState,
     stream: Option<ResponseStream>,
+    /// The latest request that listed Jobs.
+    job_list: Option<Request>,
     /// The target of the in-flight eviction, if any.
     evicts: Option<ObjectKey>,
     /// Pods whose eviction was rejected, so that each is reported only once.
@@ -84,9 +87,20 @@ impl KubectlStep {
         })
     }
 
-    pub(super) fn in_pod(invocation: Invocation, pod: Arc<Pod>, run: &mut Run) -> KubectlStep {
+    pub(super) fn in_pod(
+        invocation: Invocation,
+        program: &ExternalProgram,
+        run: &mut Run,
+    ) -> KubectlStep {
+        // Only a write that has a cause counts as a step's.
+        let cause = if program.is_in_session { run.sim.last_event() } else { EventId::NONE };
         let waits_for = StepWaitState::Time(schedule_wakeup(run, START_TIME), IoReply::Start);
-        KubectlStep { pod: Some(pod), waits_for, ..KubectlStep::from_invocation(invocation) }
+        KubectlStep {
+            pod: Some(program.pod.clone()),
+            cause,
+            waits_for,
+            ..KubectlStep::from_invocation(invocation)
+        }
     }
 
     fn from_invocation(invocation: Invocation) -> KubectlStep {
@@ -98,6 +112,7 @@ impl KubectlStep {
             documents: Vec::new(),
             waits_for: StepWaitState::Ready(IoReply::Start),
             stream: None,
+            job_list: None,
             evicts: None,
             refused: OrderedSet::new(),
             stdout: String::new(),
@@ -214,6 +229,13 @@ impl KubectlStep {
                 schedule_wakeup(run, DIAL_TIMEOUT),
                 IoReply::Failed(error.to_owned()),
             );
+        }
+        if request.method == "GET"
+            && request.target.split('?').next().is_some_and(|path| path.ends_with("/jobs"))
+        {
+            self.job_list = Some(request.clone());
+        } else if self.cause != EventId::NONE {
+            run.select_removed_jobs(&request, self.job_list.as_ref());
         }
         match prova_rest_api::handle(run.rest_context(0), &request) {
             RequestOutcome::Response(response) => StepWaitState::Ready(IoReply::Response(response)),

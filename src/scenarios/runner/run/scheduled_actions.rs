@@ -1,7 +1,7 @@
 //! Schedules a run's actions: applying manifests, running steps, setting bookmarks and ending faults.
 
 use crate::etcd_properties;
-use crate::kernel::{ChunkedList, EventId, SimTime, Span};
+use crate::kernel::{ChunkedList, EventId, OrderedMap, SimTime, Span};
 use crate::missed_steps::{ExecutedStep, Preconditions};
 use crate::scenario::context::{DeferredAction, StepContext};
 use crate::scenario::plan::APPLY_AT;
@@ -45,6 +45,8 @@ pub(super) struct ExecutionLog {
     steps: ChunkedList<ExecutedStep>,
     /// The events that started the initial `kubectl apply` commands.
     pub(super) applies: Vec<EventId>,
+    /// When each trial Job began, by the index of its step.
+    pub(super) trial_starts: OrderedMap<usize, SimTime>,
 }
 
 impl AgendaEntry {
@@ -134,6 +136,7 @@ impl Run {
                 self.run_initial_apply(at, (number, before));
                 Vec::new()
             }
+            AgendaEntry::Step(number) if self.postpone_trial(number) => Vec::new(),
             AgendaEntry::Step(number) => self.execute_step(number),
             AgendaEntry::Action(number) => {
                 let entry = self.actions.get(number).expect("a scheduled action exists");

@@ -1,12 +1,16 @@
 //! Replays a finished run without expectations, to find out whether a step caused a restart, and whether a
 //! guessed pull time caused a missed deadline.
+//!
+//! Invariant: a replay starts no further replay, and the states of one timeline share the results.
 
-use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
 
-use crate::api::Pod;
+use crate::api::pod_status::ContainerStatus;
+use crate::api::{Kind, ObjectKey, Pod};
 use crate::final_health::pod_faults::{recent_restarts, steps_before_restart};
 use crate::final_health::{FinalHealth, UnhealthyReason, root_owner};
-use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::kernel::{Digest, OrderedMap, SimTime, Span};
 use crate::scenario::Plan;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::{Run, RunOptions, Variation};
@@ -24,6 +28,60 @@ const INSTANT_PULLS: [(&str, &str); 3] = [
     ("containerd.image-registry-latency", "0s"),
 ];
 
+type ObjectId = (Kind, ObjectKey);
+
+/// The workloads that some replays found, with the digest and time of the run's end.
+type CachedResult = Arc<OnceLock<((Digest, SimTime), Vec<ObjectId>)>>;
+
+/// The replays behind the verdict of a run. The run's clones share them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct VerdictReplays {
+    uncaused_restarts: CachedResult,
+    certain_failures: CachedResult,
+    /// If the run is itself a replay, the workloads whose restarts no step excuses.
+    inherited: Option<Vec<ObjectId>>,
+    count: Arc<AtomicUsize>,
+}
+
+impl VerdictReplays {
+    pub(crate) fn forget_results(&mut self) {
+        (self.uncaused_restarts, self.certain_failures) = Default::default();
+    }
+
+    /// Counts a replay, and returns its state.
+    pub(crate) fn start(&self) -> VerdictReplays {
+        self.count.fetch_add(1, Ordering::Relaxed);
+        VerdictReplays { count: self.count.clone(), ..VerdictReplays::default() }
+    }
+}
+
+impl Run {
+    /// The number of replays of this run, of its clones and of those replays.
+    #[doc(hidden)]
+    pub fn replay_count(&self) -> usize {
+        self.replays.count.load(Ordering::Relaxed)
+    }
+
+    /// Makes this replay judge restarts by the verdict of `original`, instead of by replays of its own. An
+    /// added step excuses no restart of a workload that has failed, because it is meant to end those restarts.
+    pub(crate) fn inherit_restarts(&mut self, original: &Run, adds_steps: bool) {
+        let report = (original.is_over() && original.plan().is_bare).then(|| original.report());
+        let reasons = report.iter().flat_map(|report| &report.verdict.reasons);
+        let failed = reasons
+            .filter(|_| adds_steps)
+            .filter_map(|reason| subject_of_cause(original, &reason.cause));
+        let uncaused = original.replays.uncaused_restarts.get().map(|(_, workloads)| workloads);
+        self.replays.inherited =
+            Some(failed.chain(uncaused.into_iter().flatten().cloned()).collect());
+    }
+}
+
+fn cached(cache: &CachedResult, run: &Run, replay: impl Fn() -> Vec<ObjectId>) -> Vec<ObjectId> {
+    let end = (run.sim().digest(), run.now());
+    let (cached_end, workloads) = cache.get_or_init(|| (end, replay()));
+    if *cached_end == end { workloads.clone() } else { replay() }
+}
+
 /// Plays to the end of the plan, with bounded memory.
 fn play_to_end(mut replay: Run) -> Run {
     while !replay.is_over() {
@@ -36,31 +94,43 @@ fn play_to_end(mut replay: Run) -> Run {
 /// Adds the workloads with a recent restart that also happens without the steps that preceded it.
 pub(super) fn add_uncaused_restarts(run: &Run, health: &mut FinalHealth) {
     let Some(model) = run.seen().filter(|_| run.is_over()).map(|seen| &seen.model) else { return };
-    let mut by_steps: OrderedMap<Vec<usize>, Vec<(&Pod, SimTime)>> = OrderedMap::new();
-    for pod in model.of::<Pod>() {
+    let restarted: Vec<(ObjectId, &Pod)> = (model.of::<Pod>())
+        .filter(|pod| recent_restarts(pod, run.now()).next().is_some())
+        .map(|pod| (root_owner(pod, model), pod))
+        .filter(|(root, _)| !health.unhealthy.contains_key(root) && !health.exempt.contains(root))
+        .collect();
+    let replay =
+        || cached(&run.replays.uncaused_restarts, run, || replay_restarts(run, &restarted));
+    let uncaused = run.replays.inherited.clone().unwrap_or_else(replay);
+    for (root, pod) in restarted.into_iter().filter(|(root, _)| uncaused.contains(root)) {
+        health.unhealthy.entry(root).or_insert(UnhealthyReason::Again(pod.metadata.key()));
+    }
+}
+
+fn replay_restarts(run: &Run, restarted: &[(ObjectId, &Pod)]) -> Vec<ObjectId> {
+    let exit_time =
+        |container: &ContainerStatus| Some(container.last_state.terminated.as_ref()?.finished_at.0);
+    let mut by_steps: OrderedMap<Vec<usize>, Vec<(&ObjectId, SimTime)>> = OrderedMap::new();
+    for (root, pod) in restarted {
         for container in recent_restarts(pod, run.now()) {
-            let (root, end) = (root_owner(pod, model), container.last_state.terminated.as_ref());
-            if !health.unhealthy.contains_key(&root) && !health.exempt.contains(&root) {
-                let exit = end.map(|end| (pod, end.finished_at.0));
-                by_steps.entry(steps_before_restart(run, container)).or_default().extend(exit);
-            }
+            let exit = exit_time(container).map(|at| (root, at));
+            by_steps.entry(steps_before_restart(run, container)).or_default().extend(exit);
         }
     }
+    let mut uncaused = Vec::new();
     for (steps, exits) in by_steps.into_iter().filter(|(steps, _)| !steps.is_empty()) {
         let replay = Variation::without(steps).start_until(run, run.now()).map(play_to_end);
         let Some(replayed) = replay.as_ref().and_then(Run::seen) else { continue };
-        for (pod, at) in exits {
-            let root = root_owner(pod, model);
+        for (root, at) in exits {
             let pods = replayed.model.pods_of(root.0, &root.1).into_iter();
             let mut ends =
-                (pods.flat_map(|pod| recent_restarts(pod, run.now()))).filter_map(|container| {
-                    Some(container.last_state.terminated.as_ref()?.finished_at.0)
-                });
+                pods.flat_map(|pod| recent_restarts(pod, run.now())).filter_map(exit_time);
             if ends.any(|end| end.since(at).max(at.since(end)) <= TIME_MARGIN) {
-                health.unhealthy.entry(root).or_insert(UnhealthyReason::Again(pod.metadata.key()));
+                uncaused.push(root.clone());
             }
         }
     }
+    uncaused
 }
 
 /// Makes a missed deadline inconclusive if the workload does not fail when guessed pulls take no time.
@@ -75,20 +145,23 @@ pub(super) fn doubt_pull_times(verdict: &mut Verdict, run: &Run) {
     };
     let mut late = failed(verdict);
     late.retain(|workload| observation.outcomes.timed_out.contains_key(workload));
-    // The replay has these settings, so it starts no further replay.
     if late.is_empty()
+        || run.replays.inherited.is_some()
         || INSTANT_PULLS.iter().all(|(name, _)| run.plan().cluster.settings.contains_key(*name))
     {
         return;
     }
-    let mut plan = Plan { until: run.now(), ..Plan::clone(run.plan()) };
-    for (name, value) in INSTANT_PULLS {
-        plan.cluster.settings.entry(name.to_owned()).or_insert(value.to_owned());
-    }
-    let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
-    let Ok(mut replay) = Run::new(Arc::new(plan), options) else { return };
-    replay.sync_actions(run.actions());
-    let certain = failed(&play_to_end(replay).report().verdict);
+    let certain = cached(&run.replays.certain_failures, run, || {
+        let mut plan = Plan { until: run.now(), ..Plan::clone(run.plan()) };
+        for (name, value) in INSTANT_PULLS {
+            plan.cluster.settings.entry(name.to_owned()).or_insert(value.to_owned());
+        }
+        let options = RunOptions { seed: Some(run.sim().seed()), observe: true };
+        let Ok(mut replay) = Run::new(Arc::new(plan), options) else { return late.clone() };
+        replay.sync_actions(run.actions());
+        replay.replays = VerdictReplays { inherited: Some(Vec::new()), ..run.replays.start() };
+        failed(&play_to_end(replay).report().verdict)
+    });
     for workload in late.iter().filter(|workload| !certain.contains(workload)) {
         verdict.doubt(|cause| subject_of_cause(run, cause).as_ref() == Some(workload));
         let caveat = Caveat::about(workload, PULL_TIME_FIELD, CaveatKind::Fails);

@@ -1,20 +1,21 @@
 //! Finds inconclusive results at the end of a run without expectations: ports of unknown programs, blocked
-//! rollouts, and Jobs that are still waiting for a condition.
+//! rollouts, undecided Jobs and failing liveness probes.
 
 use prova_shell::{Guess, GuessKind};
 
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{Job, Kind, Object, ObjectKey, Pod};
-use crate::final_health::jobs::cron_job_history;
-use crate::final_health::pod_faults::job_container_with;
+use crate::final_health::jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs};
 use crate::final_health::ports::PortEvidence;
-use crate::final_health::{FinalHealth, is_unchanged_since_dump, root_owner};
+use crate::final_health::{
+    FinalHealth, FinalStateIndex, is_top_level, is_unchanged_since_dump, root_owner,
+    was_failing_in_dump,
+};
 use crate::kernel::OrderedMap;
 use crate::observe::CommittedState;
 use crate::run::Run;
-use crate::runtime::CommandProgress;
 use crate::scenario::caveats::{Caveat, CaveatKind};
-use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::{Key as _, LocalizedText, texts};
 
 use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
 
@@ -23,10 +24,49 @@ const HELD: LocalizedText = LocalizedText {
     en: "{object}: because of {field}, its pod template was not tried in all its pods. If that is intended, write an expectation",
 };
 
-const IN_LOOP: LocalizedText = LocalizedText {
-    tr: "{object}: koşu bittiğinde {container} konteynerinin betiği hâlâ bir döngüde. Döngü daha sonra bitecekse --until ile koşuyu uzatın",
-    en: "{object}: at the end, the script of container {container} is still in a loop. If the loop ends later, extend the run with --until",
+const UNDECIDED: LocalizedText = LocalizedText {
+    tr: "{object}: {question}. Sonucu görmek için --until ile koşuyu uzatın",
+    en: "{object}: {question}. To see the outcome, extend the run with --until",
 };
+
+texts! {
+    enum QuestionText {
+        Refused { tr: "koşu bittiğinde API sunucusu, oluşturmak istediği nesneyi hâlâ kabul etmemişti", en: "at the end, the API server has refused what it tries to create" },
+        CannotStart { tr: "koşu bittiğinde Job'un podu başlayamıyor", en: "at the end, the Job's pod cannot start" },
+        Queued { tr: "koşu bittiğinde Job, kendi podlarının yer açmasını bekliyor", en: "at the end, the Job waits for its own pods to make room" },
+        Retrying { tr: "{name} podu başarısız oldu; koşu bittiğinde Job yeniden deniyor", en: "pod {name} has failed, and at the end the Job is retrying" },
+        InLoop { tr: "koşu bittiğinde {name} konteynerinin betiği hâlâ bir döngüde", en: "at the end, the script of container {name} is still in a loop" },
+        Replaced { tr: "Job'u bir sonraki zamana kadar bitmiyor ve yenisiyle değiştiriliyor (concurrencyPolicy: Replace)", en: "its Job does not finish before the next one replaces it (concurrencyPolicy: Replace)" },
+        Liveness { tr: "koşu bittiğinde {name} konteyneri liveness yoklamasını geçemiyor", en: "at the end, container {name} is failing its liveness probe" },
+    }
+}
+
+fn undecided(
+    code: &'static str,
+    id: &(Kind, ObjectKey),
+    text: QuestionText,
+    name: &str,
+) -> Untested {
+    Untested::new(code, |lang| {
+        let question = text.fill(lang, &[("name", name)]);
+        UNDECIDED.fill(lang, &[("object", object_name(id.0, &id.1)), ("question", question)])
+    })
+}
+
+impl JobQuestion {
+    /// The reason that the verdict gives for the Job or CronJob `id`.
+    pub fn describe(&self, id: &(Kind, ObjectKey)) -> Untested {
+        let (code, text, name) = match self {
+            JobQuestion::Refused => ("creation-refused", QuestionText::Refused, ""),
+            JobQuestion::CannotStart => ("job-not-started", QuestionText::CannotStart, ""),
+            JobQuestion::Queued(_) => ("job-queued", QuestionText::Queued, ""),
+            JobQuestion::Retrying(pod) => ("job-retrying", QuestionText::Retrying, &*pod.name),
+            JobQuestion::InLoop(container) => ("job-in-loop", QuestionText::InLoop, &**container),
+            JobQuestion::Replaced => ("job-replaced", QuestionText::Replaced, ""),
+        };
+        undecided(code, id, text, name)
+    }
+}
 
 impl Verdict {
     /// Makes the verdict inconclusive for each port that is probably closed. For a port that is merely
@@ -65,11 +105,14 @@ impl Verdict {
             let args = [("object", name.as_str()), ("field", field)];
             Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)))
         });
-        let looping = looping_jobs(run, model).into_iter().map(|(name, container)| {
-            let args = [("object", name), ("container", container)];
-            Untested::new("job-in-loop", |lang| IN_LOOP.fill(lang, &args))
-        });
-        for found in held.chain(looping) {
+        let mut open = failing_liveness_probes(run, model);
+        open.extend(undecided_jobs(run, model));
+        for remark in &self.remarks {
+            if let VerdictCause::DownInDump(exempt) = remark {
+                open.retain(|id, _| !exempt.contains(id));
+            }
+        }
+        for found in held.chain(open.into_values()) {
             self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
         }
     }
@@ -114,18 +157,47 @@ fn holding_field(object: &Object, model: &CommittedState) -> Option<&'static str
     is_held.then_some("spec.updateStrategy")
 }
 
-/// Maps each Job or CronJob whose script is in a `while` or `until` loop to the looping container's name.
-/// Skips a CronJob that has succeeded before, because its loop is known to end.
-fn looping_jobs(run: &Run, model: &CommittedState) -> OrderedMap<String, String> {
-    let looping = model.of::<Pod>().filter(|pod| !pod.is_terminal()).filter_map(|pod| {
-        let container = job_container_with(run, pod, CommandProgress::InLoop)?;
-        let (kind, key) = root_owner(pod, model);
-        let owner = model.get(kind, &key)?;
-        let has_succeeded =
-            matches!(owner, Object::CronJob(cron) if cron.status.last_successful_time.is_some())
-                || cron_job_history(run, owner.meta()).is_some_and(|history| history.has_completed);
-        (!has_succeeded && !is_unchanged_since_dump(run, owner))
-            .then(|| (object_name(kind, &key), container.to_string()))
+type Findings = OrderedMap<(Kind, ObjectKey), Untested>;
+
+fn failing_liveness_probes(run: &Run, model: &CommittedState) -> Findings {
+    let pods = model.of::<Pod>().filter(|pod| !pod.metadata.is_terminating());
+    let failing = pods.filter_map(|pod| {
+        let kubelet = run.sim().world().kubelet_on(&pod.spec.node_name)?;
+        let (container, id) =
+            (kubelet.failing_liveness_probe(pod.metadata.uid)?, root_owner(pod, model));
+        Some((id.clone(), undecided("liveness-failing", &id, QuestionText::Liveness, &container)))
     });
-    looping.collect()
+    failing.collect()
+}
+
+fn undecided_jobs(run: &Run, model: &CommittedState) -> Findings {
+    let of_job = |job: &Job| {
+        let JobState::Undecided(question) = job_state(run, job) else { return None };
+        (!was_undecided_in_dump(run, job, &question)).then_some(question)
+    };
+    let index = FinalStateIndex::new(model);
+    let all = model.all(Kind::Job).chain(model.all(Kind::CronJob));
+    let undecided = all.filter(|object| is_top_level(object.meta())).filter_map(|object| {
+        let question = if let Object::CronJob(cron_job) = object {
+            let jobs = index.jobs.get(&cron_job.metadata.uid).cloned().unwrap_or_default();
+            let of_jobs = recent_jobs(run, &cron_job.metadata, jobs).into_iter().find_map(of_job);
+            cron_job_question(run, cron_job)
+                .or(of_jobs)
+                .filter(|_| !was_failing_in_dump(run, object))?
+        } else {
+            of_job(object.as_kind::<Job>()?)?
+        };
+        let id = (object.kind(), object.key());
+        Some((id.clone(), question.describe(&id)))
+    });
+    undecided.collect()
+}
+
+/// Whether the dump has this Job, and no pod of it has failed or been held up since.
+fn was_undecided_in_dump(run: &Run, job: &Job, question: &JobQuestion) -> bool {
+    let dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+    !matches!(question, JobQuestion::Refused | JobQuestion::CannotStart)
+        && (dumped.filter_map(Object::as_kind::<Job>)).any(|old| {
+            old.metadata.uid == job.metadata.uid && old.status.failed == job.status.failed
+        })
 }

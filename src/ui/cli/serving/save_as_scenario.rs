@@ -188,7 +188,7 @@ impl ServedSession {
         let ScenarioSource { name, text } = self.scenario.as_ref().ok_or_else(unsavable)?;
         let until = format_until(self.end_time(run));
         let text = with_field(text, &["until"], &until);
-        let text = text.and_then(|text| run.actions().written_into(&text)).ok_or_else(unsavable)?;
+        let text = text.and_then(|text| run.session_source(&text)).ok_or_else(unsavable)?;
         let file = relative_to_cwd(file);
         // A scenario saved outside the working directory must refer to its manifests by absolute path.
         let absolute =

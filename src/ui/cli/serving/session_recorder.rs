@@ -28,6 +28,8 @@ pub(crate) struct SessionRecorder {
     file: Option<GrowingScenario>,
     /// The number of actions in the file, and its end time.
     written: (usize, SimTime),
+    /// The number of trial Jobs that had begun when the file was last rewritten.
+    trial_count: usize,
     branch_files: Vec<String>,
     failed_at: Option<Instant>,
     /// The warning to show to the user. It is set when a write fails, but not again for repeated failures.
@@ -43,6 +45,7 @@ impl SessionRecorder {
             owns_file,
             file: None,
             written,
+            trial_count: 0,
             branch_files,
             failed_at: None,
             warning: None,
@@ -102,15 +105,18 @@ impl SessionRecorder {
         }
         let current = (run.actions().len(), session.end_time(run));
         let is_same_branch = self.branch_files.len() == session.branches.len();
-        let is_appended = self.file.as_mut().filter(|_| is_same_branch).is_some_and(|file| {
-            // Update `until` first, so that the file never has a step after its end time.
-            current == self.written
-                || file.set_until(current.1).is_ok()
-                    && run
-                        .actions()
-                        .steps_from(self.written.0)
-                        .all(|step| file.push_step(&step).is_ok())
-        });
+        let has_same_trials =
+            std::mem::replace(&mut self.trial_count, run.trial_count()) == run.trial_count();
+        let is_appended =
+            self.file.as_mut().filter(|_| is_same_branch && has_same_trials).is_some_and(|file| {
+                // Update `until` first, so that the file never has a step after its end time.
+                current == self.written
+                    || file.set_until(current.1).is_ok()
+                        && run
+                            .actions()
+                            .steps_from(self.written.0)
+                            .all(|step| file.push_step(&step).is_ok())
+            });
         if !is_appended {
             self.rewrite(session, run)?;
         }

@@ -409,7 +409,7 @@ impl OpenScenario {
     /// has changed or the branch cannot be represented as a scenario.
     pub(super) fn session_source(&self, file_name: &str) -> Option<String> {
         let text = self.branches[self.current].text.as_deref().filter(|_| self.is_changed())?;
-        let source = self.timeline().actions().written_into(text)?;
+        let source = self.timeline().known().session_source(text)?;
         // Discard the result if it does not parse as a scenario.
         rebase_paths(&source, &self.name, file_name).filter(|text| is_valid_ron(text))
     }

@@ -8,7 +8,8 @@ use crate::ProgramModel;
 use crate::api::{Container, Str};
 use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
-use crate::reference::{parse_tag_version, tag};
+use crate::reference::tag;
+use crate::version_range::database_version;
 
 use crate::commands::filesystem::container_filesystem::ContainerFs;
 use crate::commands::listeners::known_health_ports::setting_value;
@@ -55,13 +56,6 @@ fn lost_and_found_failure(fs: ContainerFs<'_>) -> Option<Crash> {
     fails.then(|| {
         CrashKind::DirectoryNotEmpty.about(folder).with_value(setting).exits(1, TIME_TO_EXIT)
     })
-}
-
-/// Parses the database version from an image tag. For example, `latest-pg16` means PostgreSQL 16.
-fn database_version(tag: &str) -> (u32, u32) {
-    let mut parts = tag.split(['.', '-']);
-    let number = parts.find_map(|part| part.strip_prefix("pg")?.parse().ok());
-    number.map_or_else(|| parse_tag_version(tag), |number| (number, u32::MAX))
 }
 
 /// Whether a container runs its image's main program, directly or through the entrypoint.

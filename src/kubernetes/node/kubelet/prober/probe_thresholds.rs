@@ -34,6 +34,11 @@ impl ProbeOutcomeCounter {
         self.last == Some(true) && self.result == Some(true)
     }
 
+    /// Whether a liveness probe has failed and never succeeded, or is having its container killed.
+    pub(crate) fn is_failing(&self) -> bool {
+        self.last == Some(false) && self.result != Some(true)
+    }
+
     /// Whether probing has ended, because the container has started or is being killed.
     fn has_probing_ended(&self, kind: ProbeKind) -> bool {
         match kind {

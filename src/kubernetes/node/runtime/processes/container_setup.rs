@@ -345,6 +345,22 @@ impl Runtime {
             mounts.retain(|other| other.path != path);
             mounts.push(Mount { path, volume, sub_path, read_only });
         }
+        // Simplified: an image's `VOLUME` is mounted only where it hides a volume of the pod.
+        for path in self.image_volumes(&image.container().image) {
+            let is_above = |mount: &Mount| path.starts_with(&format!("{}/", mount.path));
+            if mounts.iter().any(is_above) && mounts.iter().all(|mount| mount.path != path) {
+                let root = Inode { mtime, ..Inode::new(Content::ImageDirectory, 0o777) };
+                let name = format!("image/{}{path}", index.0);
+                let volume = pod.replace_volume(&name, Volume::new(root));
+                mounts.push(Mount { path, volume, sub_path: String::new(), read_only: false });
+            }
+        }
+    }
+
+    /// The paths that an image declares with `VOLUME`.
+    #[doc(hidden)]
+    pub fn image_volumes(&self, image: &str) -> Vec<String> {
+        self.config.catalog.image_volumes(image)
     }
 }
 

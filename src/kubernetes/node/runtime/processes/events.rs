@@ -219,8 +219,8 @@ impl Runtime {
                 }
                 self.send_network_request(cx, RequestOrigin { container, id, is_client }, request);
             }
-            Event::External { pid, argv, cwd, .. } => {
-                self.add_external(ProcessId { container, pid }, argv, cwd)
+            Event::External { session, pid, argv, cwd, .. } => {
+                self.add_external(ProcessId { container, pid }, session, argv, cwd)
             }
             Event::Cancelled { pid } => self.remove_external(ProcessId { container, pid }),
             Event::Signalled { pid, signal, is_opaque } => {

@@ -41,12 +41,14 @@ impl Runtime {
     pub fn command_progress(&self, id: ContainerId) -> Option<CommandProgress> {
         let process = self.containers.get(&id).filter(|process| process.is_running())?;
         let (catalog, image) = (&self.config.catalog, self.image_of(id)?);
-        let Some(shell) = self.shell(id).filter(|_| process.mode == CommandMode::Evaluated) else {
+        if process.mode != CommandMode::Evaluated {
             let is_known = image.main_program() != MainProgram::Unknown
                 || is_server(catalog, image.container());
             return (is_known && process.model.runs_for.is_none())
                 .then_some(CommandProgress::Endless);
-        };
+        }
+        // A script has no shell until its container has started.
+        let shell = self.shell(id)?;
         let is_known = self.server_container(id).is_none_or(|program| is_server(catalog, program));
         if is_known && shell.table.never_completes(MAIN) {
             return Some(CommandProgress::Endless);

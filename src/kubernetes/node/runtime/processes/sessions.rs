@@ -70,6 +70,8 @@ pub struct ExternalProgram {
     pub cwd: String,
     /// Whether the service account's token is mounted.
     pub has_token: bool,
+    /// Whether a user's `exec` or `attach` session started it, rather than the container's own command.
+    pub is_in_session: bool,
     /// The standard input received so far.
     pub stdin: Vec<u8>,
     pub is_stdin_closed: bool,
@@ -360,19 +362,30 @@ impl Runtime {
         self.processes.externals.values()
     }
 
-    pub(super) fn add_external(&mut self, id: ProcessId, argv: Vec<String>, cwd: String) {
+    pub(super) fn add_external(
+        &mut self,
+        id: ProcessId,
+        leader: Pid,
+        argv: Vec<String>,
+        cwd: String,
+    ) {
         let Some(setup) = self.shell(id.container).map(|shell| &shell.setup) else { return };
         let has_token = setup.mounts.iter().any(|mount| mount.path == SERVICE_ACCOUNT_PATH);
         // A program that does not read standard input must not consume it, because the shell may read it
         // later.
         let is_stdin_closed =
             !argv.iter().any(|word| ["-", "-f-", "-f=-", "--filename=-"].contains(&word.as_str()));
+        let is_in_session = (self.processes.sessions.values()).any(|session| {
+            (session.container, session.pid) == (id.container, leader)
+                && (leader != MAIN || session.input_count > 0)
+        });
         let program = ExternalProgram {
             id,
             pod: setup.pod.clone(),
             argv,
             cwd,
             has_token,
+            is_in_session,
             stdin: Vec::new(),
             is_stdin_closed,
         };

@@ -8,13 +8,23 @@ use crate::controllers::job::pod_failure_backoff::{
     BackoffRecord, INITIAL_BACKOFF, MAX_BACKOFF, pod_finish_time,
 };
 use crate::kernel::{SimTime, StableSort as _};
-use crate::runner::{cron_job_failure, has_recent_restart, job_obstacle, recent_jobs};
+use crate::runner::{
+    JobQuestion, JobState, cron_job_failure, cron_job_question, has_recent_restart, job_obstacle,
+    job_state, recent_jobs,
+};
 use crate::simulation_texts::diagnosis::JobDiagnosis;
 use crate::verdict::{describe_job_obstacle, describe_past_failure};
 use crate::wire::setting_definition::SettingValue as _;
 
 use super::waits::seconds;
 use super::{Args, Explainer, Finding, FindingLevel, name, worst};
+
+/// Lowers a finding and its reasons, because what they report does not stop the Job.
+fn as_progress(mut finding: Finding) -> Finding {
+    finding.level = finding.level.min(FindingLevel::InProgress);
+    finding.reasons = finding.reasons.into_iter().map(as_progress).collect();
+    finding
+}
 
 impl Explainer<'_> {
     pub(super) fn job_finding(&self, object: &Object, job: &Job) -> Option<Finding> {
@@ -58,6 +68,7 @@ impl Explainer<'_> {
                     .as_ref()
                     .filter(|_| active.is_empty())
                     .and_then(|key| self.transition(self.end(), key, Pod::is_terminal));
+                let is_starting = active.iter().all(|pod| pod.status.phase == PodPhase::Pending);
                 let reason = if active.is_empty() {
                     self.creation_problem(object, false).or_else(failure)
                 } else {
@@ -65,8 +76,27 @@ impl Explainer<'_> {
                     worst(self.worst_pod(active).into_iter().chain(obstacle).chain(failure()))
                 };
                 // Running pods are normal for a Job, so do not report them as a problem.
-                let level =
-                    if reason.is_some() { FindingLevel::InProgress } else { FindingLevel::Remark };
+                let state = job_state(self.run, job);
+                let level = match &state {
+                    JobState::Failed(_) => FindingLevel::Problem,
+                    JobState::Fine if reason.is_none() => FindingLevel::Remark,
+                    JobState::Undecided(_) if reason.is_none() && !self.run.plan().is_bare => {
+                        FindingLevel::Remark
+                    }
+                    JobState::Fine | JobState::Undecided(_) => FindingLevel::InProgress,
+                };
+                let is_progress = state == JobState::Fine && is_starting
+                    || matches!(
+                        state,
+                        JobState::Undecided(JobQuestion::Queued(_) | JobQuestion::Retrying(_))
+                    );
+                let reason = reason.map(|reason| {
+                    if is_progress && self.run.plan().is_bare {
+                        as_progress(reason)
+                    } else {
+                        reason
+                    }
+                });
                 let failures = pods
                     .iter()
                     .filter(|pod| pod.status.phase == PodPhase::Failed)
@@ -146,16 +176,19 @@ impl Explainer<'_> {
         let args: Args<'_> =
             &[("job", &name(Kind::CronJob, &key)), ("schedule", &spec.schedule), ("name", &latest)];
         let recent = recent_jobs(self.run, &cron_job.metadata, jobs.clone()).into_iter();
-        if let Some(problem) =
+        let of_job =
             worst(recent.filter_map(|job| self.object_problem(Kind::Job, &job.metadata.key())))
-        {
-            return Some(self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem]));
-        }
-        if let Some(failure) =
-            cron_job_failure(self.run, self.model.get(Kind::CronJob, &key)?, &jobs)
-        {
-            let text = describe_past_failure(Kind::CronJob, &key, &failure, self.lang);
-            return Some(Finding::new(FindingLevel::Problem, text));
+                .map(|problem| {
+                    self.in_progress(JobDiagnosis::JobUnsuccessful, args).because([problem])
+                });
+        let failure = cron_job_failure(self.run, self.model.get(Kind::CronJob, &key)?, &jobs)
+            .map(|failure| describe_past_failure(Kind::CronJob, &key, &failure, self.lang))
+            .map(|text| Finding::new(FindingLevel::Problem, text));
+        let question = cron_job_question(self.run, cron_job)
+            .map(|question| question.describe(&(Kind::CronJob, key.clone())).text(self.lang))
+            .map(|text| Finding::new(FindingLevel::InProgress, text));
+        if let Some(finding) = worst(of_job.into_iter().chain(failure).chain(question)) {
+            return Some(finding);
         }
         if spec.suspend {
             return Some(self.remark(JobDiagnosis::Suspended, args).field("spec.suspend"));

@@ -2,10 +2,10 @@
 
 use crate::api::{Kind, Str};
 use crate::explanation::explainer::Explainer;
-use crate::explanation::failed_verdict::MAX_SUBJECTS;
+use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
 use crate::explanation::{Explanation, Finding, FindingLevel, Subject, explain, explain_failure};
 use crate::kernel::{SimTime, Span};
-use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::earlier_problems::EarlierText;
 use crate::verdict::{describe_past_failure, harmful_failures};
@@ -24,8 +24,12 @@ impl Explainer<'_> {
     /// Explains the objects that failed the run and are gone, which a diagnosis of the end cannot see.
     fn removed_objects(&self, report: &RunReport) -> Option<Explained> {
         // If an implicit expectation names the object, the verdict keeps its fate as a remark.
-        let is_failed = report.verdict.status == VerdictStatus::Failed;
-        let remarks = report.verdict.remarks.iter().filter(|_| is_failed);
+        let failed: Vec<Subject> = harmful_failures(self.run, report)
+            .filter_map(|reason| Some(failed_subject(self.run, report, &reason.cause)?.1))
+            .collect();
+        let remarks = report.verdict.remarks.iter().filter(|cause| {
+            matches!(cause, VerdictCause::Past(kind, key, _) if failed.contains(&Subject::Object(*kind, key.clone())))
+        });
         let causes = harmful_failures(self.run, report).map(|reason| &reason.cause).chain(remarks);
         let findings = causes.filter_map(|cause| {
             let VerdictCause::Past(kind, key, failure) = cause else { return None };

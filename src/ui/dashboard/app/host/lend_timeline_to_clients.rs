@@ -33,7 +33,8 @@ impl App {
         let source = |branch: &Branch| {
             let actions = branch.timeline.actions();
             let is_left = actions.iter().ne(current.iter().take(actions.len()));
-            let source = actions.written_into(branch.text.as_deref().filter(|_| is_left)?)?;
+            let text = branch.text.as_deref().filter(|_| is_left)?;
+            let source = branch.timeline.known().session_source(text)?;
             rebase_paths(&source, &session.name, file_name)
         };
         session.branches.iter().filter_map(source).collect()

@@ -1,0 +1,156 @@
+//! Trouble that has begun is no pass, and progress is no failure.
+
+use serde_json::{Value, json};
+
+use super::guesses::{assert_run, object, workload};
+use super::outcomes::{apply, cron_job, job, named, server, steps};
+use super::{FAILED, INCONCLUSIVE, PASSED, dir_with_file, process_exit_code, prova, stdout_text};
+
+fn quota(hard: &Value) -> Value {
+    object("v1", "ResourceQuota", json!({"spec": {"hard": hard}}))
+}
+
+/// A Job whose pod spec has one more field.
+fn job_with(script: &str, spec: Value, field: &str, value: Value) -> Value {
+    let mut job = job(script, spec);
+    job["spec"]["template"]["spec"][field] = value;
+    job
+}
+
+fn init_containers(script: &str) -> Value {
+    json!([{"name": "i", "image": "busybox:1.36", "command": ["sh", "-c", script]}])
+}
+
+/// Runs `objects` as plain manifests, and returns the exit code and the words of the output.
+fn run_manifests(verb: &str, objects: &[Value], options: &[&str]) -> (i32, String) {
+    let text: Vec<String> = objects.iter().map(Value::to_string).collect();
+    let folder =
+        format!("jobs-{}", std::thread::current().name().unwrap_or_default().replace(':', ""));
+    let dir = dir_with_file(&folder, "m.yaml", &text.join("\n---\n"));
+    let output = prova(&[&[verb, "m.yaml", "--plain", "--lang", "en"], options].concat(), &dir);
+    (
+        process_exit_code(&output),
+        stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" "),
+    )
+}
+
+#[test]
+fn young_job_in_trouble_is_inconclusive_until_it_has_stalled() {
+    let mut unmounted = job_with(
+        "true",
+        json!({}),
+        "volumes",
+        json!([{"name": "v", "secret": {"secretName": "absent"}}]),
+    );
+    unmounted["spec"]["template"]["spec"]["containers"][0]["volumeMounts"] =
+        json!([{"name": "v", "mountPath": "/v"}]);
+    for (pods, job, part) in
+        [("0", job("true", json!({})), "has refused"), ("9", unmounted, "cannot start")]
+    {
+        let objects = [quota(&json!({"pods": pods}))];
+        let output =
+            assert_run("jobs-young", &objects, &steps(60, &[&apply(&job)]), INCONCLUSIVE, part);
+        assert!(output.contains("--until"), "{output}");
+        assert_run("jobs-young", &objects, &steps(130, &[&apply(&job)]), FAILED, "job/a");
+    }
+}
+
+#[test]
+fn job_that_makes_progress_is_no_failure_in_the_verdict_or_the_diagnosis() {
+    let in_init = |script| job_with("true", json!({}), "initContainers", init_containers(script));
+    let parallel = job("sleep 40", json!({"parallelism": 5, "completions": 50}));
+    let mut large = parallel.clone();
+    large["spec"]["template"]["spec"]["containers"][0]["resources"] =
+        json!({"requests": {"cpu": "3"}});
+    let mut retrying = job("sleep 100; exit 1", json!({}));
+    retrying["spec"]["backoffLimit"] = 3.into();
+    for (objects, code, part) in [
+        (vec![in_init("sleep 900")], PASSED, ""),
+        (vec![in_init("sleep infinity")], FAILED, "container i never exits"),
+        (vec![in_init("until test -f /go; do sleep 5; done")], INCONCLUSIVE, "still in a loop"),
+        (vec![large], INCONCLUSIVE, "its own pods"),
+        (vec![quota(&json!({"pods": "2"})), parallel], INCONCLUSIVE, "its own pods"),
+        (vec![retrying], INCONCLUSIVE, "is retrying"),
+    ] {
+        let (actual, output) = run_manifests("run", &objects, &["--until", "170s"]);
+        assert!(actual == code && output.contains(part), "{part}: {output}");
+        let (_, diagnosis) =
+            run_manifests("explain", &objects, &["job/a", "--until", "170s", "--at", "170s"]);
+        assert_eq!(diagnosis.contains("✖ job/a"), code == FAILED, "{diagnosis}");
+    }
+}
+
+#[test]
+fn liveness_probe_that_has_only_failed_is_inconclusive() {
+    for (port, code, part) in [(81, INCONCLUSIVE, "failing its liveness probe"), (80, PASSED, "")] {
+        let mut pod = server();
+        pod["containers"][0]["livenessProbe"] =
+            json!({"tcpSocket": {"port": port}, "failureThreshold": 30});
+        assert_run("jobs-liveness", &[workload("Deployment", pod)], "", code, part);
+    }
+}
+
+#[test]
+fn earlier_success_does_not_cover_for_a_cron_job() {
+    let objects = [quota(&json!({"count/jobs.batch": "1"})), cron_job("true", json!({}))];
+    assert_run("jobs-cover", &objects, &steps(150, &[]), INCONCLUSIVE, "has refused");
+    let forbid = || json!({"concurrencyPolicy": "Forbid"});
+    let stuck = "case $HOSTNAME in a-*1-*) exit 0;; esac; until test -f /go; do sleep 5; done";
+    assert_run(
+        "jobs-cover",
+        &[cron_job(stuck, forbid())],
+        &steps(300, &[]),
+        INCONCLUSIVE,
+        "in a loop",
+    );
+    let counts = "i=0; while [ $i -lt 4 ]; do sleep 10; i=$((i+1)); done";
+    assert_run("jobs-cover", &[cron_job(counts, forbid())], &steps(205, &[]), PASSED, "");
+}
+
+#[test]
+fn job_that_outlasts_the_interval_of_replace_is_no_pass() {
+    for (script, code) in [("sleep 2000; sleep 2000", INCONCLUSIVE), ("sleep 2000", PASSED)] {
+        let hourly =
+            cron_job(script, json!({"schedule": "0 * * * *", "concurrencyPolicy": "Replace"}));
+        assert_run("jobs-replace", &[hourly], "", code, "");
+    }
+}
+
+fn slow_server_and_nightly_client(delay: u32) -> [Value; 3] {
+    let mut pod = server();
+    pod["containers"][0]["readinessProbe"] =
+        json!({"tcpSocket": {"port": 80}, "initialDelaySeconds": delay});
+    let service = json!({"spec": {"selector": {"app": "a"}, "ports": [{"port": 80}]}});
+    let mut nightly =
+        named("nightly", cron_job("wget -T 2 -qO- a", json!({"schedule": "0 3 * * *"})));
+    nightly["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0]["image"] =
+        "busybox:1.36".into();
+    [workload("Deployment", pod), object("v1", "Service", service), nightly]
+}
+
+#[test]
+fn trial_job_waits_for_the_other_workloads_until_half_time() {
+    let (code, output) = run_manifests("run", &slow_server_and_nightly_client(70), &[]);
+    assert!(
+        code == PASSED && output.contains("Job completed") && !output.contains("UnexpectedJob"),
+        "{output}"
+    );
+    let (code, output) =
+        run_manifests("run", &slow_server_and_nightly_client(900), &["--until", "200s"]);
+    assert!(code == FAILED && output.contains("100.00 s ❯ kubectl create job"), "{output}");
+}
+
+#[test]
+fn saved_session_records_when_the_trial_began() {
+    let text = slow_server_and_nightly_client(70).map(|object| object.to_string()).join("\n---\n");
+    let dir = dir_with_file("jobs-saved", "m.yaml", &text);
+    let (_, output, errors) =
+        crate::shell::run("shell m.yaml --save s.ron", "kubectl create configmap note\n", &dir);
+    let message = output + &errors;
+    let replayed = prova(&["run", "s.ron", "--json"], &dir);
+    let report: Value = serde_json::from_str(&stdout_text(&replayed)).expect(&message);
+    assert_eq!(report["status"], "passed");
+    assert!(message.contains(report["digest"].as_str().expect("a digest")), "{message}");
+    let source = std::fs::read_to_string(dir.join("s.ron")).expect("the session is saved");
+    assert!(source.contains("do: create_job") && !source.contains(r#""30s""#), "{source}");
+}
