@@ -99,7 +99,7 @@ pub use final_health::{
     check_http_route,
     clients::{ClientLosses, RECENT_LOSS, client_losses},
     has_failed_recently, is_built_in_finalizer,
-    jobs::recent_jobs,
+    jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs},
     past_failures::{PastFailure, cron_job_failure},
     pod_faults::{
         JobObstacle, OVERLOAD_LATENCY, PodDegradation, degradation, has_recent_restart,

@@ -8,7 +8,7 @@ use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource as _, Service, Uid}
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
-use crate::scenario::default_scenario::{is_healthy, should_have_pods};
+use crate::scenario::default_scenario::is_healthy;
 
 use super::jobs::failure_condition;
 use super::past_failures::PastFailure;
@@ -42,7 +42,7 @@ pub(crate) fn is_unchanged_since_dump(run: &Run, object: &Object) -> bool {
 }
 
 /// Whether an unchanged CronJob of the dump had a failing Job since its last successful one.
-pub(super) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
+pub(crate) fn was_failing_in_dump(run: &Run, cron_job: &Object) -> bool {
     let dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
     let decided = dumped.filter_map(Job::of).filter(|job| {
         job.metadata.controller().is_some_and(|owner| owner.uid == cron_job.meta().uid)
@@ -85,13 +85,19 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
                     && !dump.stuck_pods.contains(&pod.metadata.uid)
             };
             // The dump does not say how long a running Job still needs, so its deadline is not tested.
-            let is_late =
-                matches!(reason, UnhealthyReason::GaveUp(why) if why == "DeadlineExceeded");
+            let is_late = matches!(reason, UnhealthyReason::GaveUp(why) if why == "DeadlineExceeded")
+                && run
+                    .seen()
+                    .and_then(|seen| Job::of(seen.model.get(Kind::Job, &old.key())?))
+                    .is_none_or(|new| new.status.failed <= job.status.failed + job.status.active);
             let is_same_pod = matches!(reason, UnhealthyReason::Pod(key) | UnhealthyReason::Again(key)
                 if find(Kind::Pod, key).and_then(Pod::of).is_some_and(|pod| !pod.is_ready() || !works(pod)));
             failure_condition(job).is_some() || is_late || is_same_pod || !own.any(|pod| works(pod))
         }
-        (_, _) => !is_healthy(old) && (should_have_pods(old) || old.replicas().is_none()),
+        (UnhealthyReason::NoNode, _) => !is_healthy(old),
+        (_, _) => {
+            !is_healthy(old) && old.replicas().or(old.progress().map(|all| all.wanted)) != Some(0)
+        }
     };
     is_wrong || meta.is_terminating() || namespace().is_some_and(|it| it.meta().is_terminating())
 }
@@ -102,8 +108,8 @@ fn is_unchanged(run: &Run, old: &Object) -> bool {
     let new = run.seen().and_then(|seen| seen.model.get(old.kind(), &old.key()));
     new.is_some_and(|new| match old.replicas() {
         _ if matches!(old.kind(), Kind::Pod | Kind::PersistentVolumeClaim) => true,
-        Some(_) => old.pod_spec() == new.pod_spec(),
-        None => old.to_json()["spec"] == new.to_json()["spec"],
+        None if old.kind() != Kind::DaemonSet => old.to_json()["spec"] == new.to_json()["spec"],
+        Some(_) | None => old.pod_spec() == new.pod_spec(),
     })
 }
 
