@@ -3,8 +3,9 @@
 //! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
 //! runs; work that is still in progress at the end is not a failure.
 
-mod broken_routes;
-mod dump_baseline;
+pub(crate) mod broken_routes;
+pub(crate) mod clients;
+pub(crate) mod dump_baseline;
 mod failed_commands;
 #[doc(hidden)]
 pub(crate) mod jobs;
@@ -15,7 +16,7 @@ pub(crate) mod past_failures;
 pub(crate) mod pod_faults;
 #[doc(hidden)]
 pub(crate) mod ports;
-mod services;
+pub(crate) mod services;
 mod stale_status;
 mod unbound_claims;
 
@@ -35,10 +36,10 @@ use crate::observe::CommittedState;
 use super::Run;
 pub use broken_routes::check_http_route;
 pub(super) use broken_routes::missing_ingress_classes;
-pub(super) use dump_baseline::is_unchanged_since_dump;
+pub(super) use dump_baseline::{is_unchanged_since_dump, was_failing_in_dump};
 pub use failed_commands::{CommandFailure, failed_commands};
 use jobs::{check_cron_job, check_job};
-use object_index::FinalStateIndex;
+pub(super) use object_index::FinalStateIndex;
 use pod_faults::{is_left_on_removed_node, node_of};
 use ports::PortEvidence;
 pub use stale_status::{ControlPlaneOutage, control_plane_outage};
@@ -47,9 +48,6 @@ type ObjectId = (Kind, ObjectKey);
 
 /// An object counts as stuck this long after its deletion timestamp.
 const DELETION_TIMEOUT: Span = Span::secs(30);
-
-/// The time by which a Job's pod should run, allowing for the image pull and initial backoff.
-const JOB_START_TIMEOUT: Span = Span::secs(60);
 
 /// The reason an object is unhealthy.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -216,7 +214,7 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
             found.entry(id).or_insert(reason);
         }
     }
-    let uncertain_ports = services::check_services(run, &index, &mut found);
+    let (uncertain_ports, exempt) = services::check_services(run, &index, &mut found);
     let (unresponsive, degraded) = stale_status::unresponsive_and_degraded_pods(run, model);
     for pod in &unresponsive {
         found
@@ -226,12 +224,19 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
     for pod in degraded {
         found.entry(root_owner(pod, model)).or_insert(UnhealthyReason::Pod(pod.metadata.key()));
     }
-    let exempt =
-        dump_baseline::remove_preexisting_failures(&mut found, run, (model, &unresponsive));
-    let down_with_node = stale_status::remove_daemon_sets_of_down_nodes(run, &mut found);
-    let mut past_failures = past_failures::past_failures(run, &index);
-    past_failures.retain(|(id, _)| !found.contains_key(id));
-    FinalHealth { unhealthy: found, exempt, down_with_node, past_failures, uncertain_ports }
+    let past_failures = past_failures::past_failures(run, &index);
+    let mut health = FinalHealth {
+        unhealthy: found,
+        exempt,
+        past_failures,
+        uncertain_ports,
+        ..Default::default()
+    };
+    dump_baseline::excuse_preexisting_failures(&mut health, run, (model, &unresponsive));
+    health.down_with_node =
+        stale_status::remove_daemon_sets_of_down_nodes(run, &mut health.unhealthy);
+    health.past_failures.retain(|(id, _)| !health.unhealthy.contains_key(id));
+    health
 }
 
 /// Follows controller references to the pod's top-level owner.
@@ -307,6 +312,11 @@ fn add_run_time_margin(before: Span) -> Span {
     before + before / 8 + Span::secs(1)
 }
 
+/// Whether a controller of Kubernetes itself removes this finalizer.
+pub fn is_built_in_finalizer(name: &str) -> bool {
+    name.contains("kubernetes.io/") || ["orphan", "foregroundDeletion"].contains(&name)
+}
+
 fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason> {
     let meta = object.meta();
     // A pod lost with its node is either replaced or reported as a missing replica.
@@ -318,7 +328,7 @@ fn check_stuck_deletion(object: &Object, now: SimTime) -> Option<UnhealthyReason
 
 /// Whether an object gets its own health check, rather than being covered by its controller's. Objects that a
 /// custom resource controls get their own, because the health of the custom resource is unknown.
-fn is_top_level(meta: &ObjectMeta) -> bool {
+pub(super) fn is_top_level(meta: &ObjectMeta) -> bool {
     !meta.is_terminating()
         && meta.controller().is_none_or(|owner| matches!(owner.kind, Kind::Custom(_)))
 }
@@ -334,7 +344,7 @@ fn check_object<'m>(
         return None;
     }
     if let Object::Job(job) = object {
-        return check_job(run, job, model)?.err();
+        return check_job(run, job, model);
     }
     if let Object::PersistentVolumeClaim(claim) = object {
         return unbound_claims::check_claim(claim, index, now);

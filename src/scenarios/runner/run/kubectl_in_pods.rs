@@ -7,7 +7,8 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest, in_cluster_kube
 use prova_shell::Stream;
 use prova_shell::files::absolute_path;
 
-use crate::api::Pod;
+use crate::api::{Kind, ObjectKey, Pod};
+use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::kernel::Slot;
 use crate::kubectl_session::parse_documents;
 use crate::runtime::{ExternalProgram, FileContent};
@@ -54,6 +55,18 @@ impl Run {
             || servers.all(|(server, _)| self.sim.links().severs(slot, server))
     }
 
+    /// Whether the pod's ServiceAccount comes from a cluster dump that omits its roles, so that a denial proves
+    /// nothing.
+    pub(super) fn lacks_roles(&self, pod: &Pod) -> bool {
+        let (roles, name) = (
+            [Kind::Role, Kind::ClusterRole, Kind::RoleBinding, Kind::ClusterRoleBinding],
+            &pod.spec.service_account_name,
+        );
+        let account = (Kind::ServiceAccount, ObjectKey::new(pod.metadata.namespace.clone(), name));
+        roles.into_iter().any(|kind| dump_omits(self, kind))
+            && (name == "default" || dumped(self, &account).is_some())
+    }
+
     pub(super) fn advance_kubectl_processes(&mut self) {
         let (before, revision) =
             (self.sim.last_event(), self.sim.world().external_programs_revision());
@@ -98,8 +111,7 @@ impl KubectlProcess {
             Ok(invocation) => {
                 let invocation =
                     invocation.with_environment(Environment { kubeconfig, is_terminal: false });
-                process.command =
-                    Some(KubectlStep::in_pod(invocation, process.program.pod.clone(), run));
+                process.command = Some(KubectlStep::in_pod(invocation, &process.program, run));
             }
             Err(usage) => process.exit(run, 1, usage + "\n"),
         }
@@ -192,7 +204,8 @@ impl KubectlProcess {
     }
 
     fn exit(&mut self, run: &mut Run, code: i32, stderr: String) {
-        if code != 0 && NOT_SIMULATED.iter().any(|mark| stderr.contains(mark)) {
+        let is_denied = stderr.contains("is forbidden: User") && run.lacks_roles(&self.program.pod);
+        if code != 0 && (is_denied || NOT_SIMULATED.iter().any(|mark| stderr.contains(mark))) {
             return self.report_not_simulated(run);
         }
         self.write(run, Stream::Stderr, stderr.into());
