@@ -337,6 +337,7 @@ impl ActorBuilder<'_> {
             proxy_cache: CacheUpdateMemo::default(),
             processes: super::container_processes::SharedProcessState::default(),
             assumes_dns: false,
+            client_addresses: (!self.configs.kubeadm.clients_follow_ports).then(OrderedMap::new),
             clients: self.build_clients()?,
             hosts: self.build_manual_hosts(),
         })

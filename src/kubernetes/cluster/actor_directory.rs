@@ -209,8 +209,11 @@ impl Directory {
         }
         let slots = (0..).map(Slot);
         let by_name = names.iter().cloned().zip(slots).collect();
-        let machine_by_name =
-            (0..).zip(&machines).map(|(number, machine)| (machine.name.clone(), number)).collect();
+        // A client may have the name of a node, which comes first and must not be hidden.
+        let mut named: Vec<_> =
+            machines.iter().map(|machine| machine.name.clone()).zip(0..).collect();
+        named.reverse();
+        let machine_by_name = named.into_iter().collect();
         let inner = DirectoryTables {
             control_planes: counts.control_planes,
             etcd_members: counts.etcd_members,

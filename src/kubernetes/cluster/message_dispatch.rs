@@ -1,14 +1,15 @@
 //! Exhaustive message dispatch: routes every message to its actor.
 
+use crate::api::ObjectKey;
 use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookService};
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
 use crate::hosts::ManualDeploymentActors;
-use crate::kernel::{Event, Shared, Slot, StartReason, World};
+use crate::kernel::{Event, OrderedMap, Shared, Slot, StartReason, World};
 use crate::kubelet::Kubelet;
 use crate::metrics_server::MetricsServer;
 use crate::proxy::{CacheUpdateMemo, Proxy};
-use crate::runtime::Runtime;
+use crate::runtime::{ClientAddress, Runtime};
 use crate::scheduler::Scheduler;
 use crate::traffic::TrafficGenerator;
 use crate::user_commands::UserCommands;
@@ -52,6 +53,9 @@ pub struct Cluster {
     /// See [`Cluster::assumes_dns`].
     pub(super) assumes_dns: bool,
     pub(super) clients: Vec<TrafficGenerator>,
+    /// The address at which each client calls each Service. It is kept here because a client's calls are
+    /// routed by many nodes. `None` if clients follow a Service's ports.
+    pub(super) client_addresses: Option<OrderedMap<(Slot, ObjectKey), ClientAddress>>,
     /// The manually administered hosts. If set, no Kubernetes process runs.
     pub(super) hosts: Option<ManualDeploymentActors>,
     /// The cloud provider and autoscaler, if configured.
@@ -221,7 +225,7 @@ impl World for Cluster {
                 }
                 self.nodes[n as usize].proxy.handle(cx, (from, msg), &mut self.proxy_cache);
             }
-            (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => self.dial(cx, n, &dial),
+            (Msg::Runtime(RuntimeIn::Dial(dial)), ActorRole::Runtime(n)) => self.dial(cx, n, *dial),
             (Msg::Runtime(msg), ActorRole::Runtime(n)) => self.deliver_to_runtime(cx, from, n, msg),
             (Msg::Scheduler(msg), ActorRole::Scheduler(n)) => {
                 self.schedulers[n as usize].handle(cx, from, msg);

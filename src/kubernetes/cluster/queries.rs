@@ -164,6 +164,14 @@ impl Cluster {
         &self.clients
     }
 
+    /// The port of a client's latest call to a Service, if the Service did not offer it over TCP.
+    #[doc(hidden)]
+    pub fn closed_port(&self, client: &str, service: &ObjectKey) -> Option<i32> {
+        let number = self.clients.iter().position(|traffic| traffic.client().name == client)?;
+        let slot = self.directory.slot(ActorRole::Traffic(u32::try_from(number).ok()?));
+        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.closed_port
+    }
+
     /// The node monitor grace period, after which a node without heartbeats is marked `Unknown`.
     pub fn silence_allowed(&self) -> Option<Span> {
         let manager = self.controllers.first()?;

@@ -319,13 +319,16 @@ fn driver_error(
     }
 }
 
-/// The untyped fields of a new volume's `spec`: `volumeAttributesClassName` and `csi.fsType`.
+/// The untyped fields of a new volume's `spec`: `volumeAttributesClassName`, `mountOptions` and `csi.fsType`.
 ///
 /// Source: kubernetes-csi/external-provisioner:pkg/controller/controller.go `Provision` (`fsType`).
 fn untyped_spec_fields(claim: &PersistentVolumeClaim, class: &StorageClass) -> Option<Value> {
     let mut spec = Map::new();
     if let Some(name) = claim.metadata.rest.at("/spec/volumeAttributesClassName") {
         spec.insert("volumeAttributesClassName".to_owned(), name.clone());
+    }
+    if let Some(options) = class.metadata.rest.at("/mountOptions") {
+        spec.insert("mountOptions".to_owned(), options.clone());
     }
     if class.is_zonal() && claim.spec.volume_mode != "Block" {
         let requested = class.metadata.rest.at("/parameters/csi.storage.k8s.io~1fstype");

@@ -229,7 +229,8 @@ fn database_address(
     (!is_unknown).then(|| (if is_socket { super::LOCALHOST } else { host }.to_owned(), port))
 }
 
-pub(super) fn classify_url(url: &str) -> Option<ServiceDependency> {
+#[doc(hidden)]
+pub fn classify_url(url: &str) -> Option<ServiceDependency> {
     let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
     let authority = authority.rsplit('@').next().unwrap_or_default();

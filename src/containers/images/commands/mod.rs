@@ -53,7 +53,7 @@ use crate::kernel::Span;
 #[doc(hidden)]
 pub use busybox_httpd::httpd_response;
 #[doc(hidden)]
-pub use contacted_hosts::classify_host;
+pub use contacted_hosts::{classify_host, classify_url};
 use environment::Environment;
 pub use failures::failures_after_startup::runtime_probe_failure;
 #[doc(hidden)]

@@ -48,6 +48,8 @@ pub struct Config {
     /// Whether the loader skips Helm test hooks, and gives numbered names to objects that have only
     /// `generateName`.
     pub adapt_charts: bool,
+    /// Whether a client without a `port` calls whichever port of its Service is first at that moment.
+    pub(crate) clients_follow_ports: bool,
 }
 
 /// Whether clusters have system pods by default.
@@ -55,7 +57,12 @@ pub const SYSTEM_PODS: bool = true;
 
 impl Default for Config {
     fn default() -> Self {
-        Config { system_pods: SYSTEM_PODS, assume_crds: false, adapt_charts: true }
+        Config {
+            system_pods: SYSTEM_PODS,
+            assume_crds: false,
+            adapt_charts: true,
+            clients_follow_ports: false,
+        }
     }
 }
 
@@ -78,6 +85,12 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[
         adapt_charts,
         "adapt-charts",
         "Prova: whether Helm's test hooks are left out and generateName gets a number"
+    ),
+    setting!(
+        Config,
+        clients_follow_ports,
+        "clients-follow-ports",
+        "Prova: whether clients follow a Service to another port"
     ),
 ];
 

@@ -76,6 +76,8 @@ use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
 #[doc(hidden)]
+pub use network::client_addresses::ClientAddress;
+#[doc(hidden)]
 pub use network::command_routing::{ClusterNetwork, RoutedRequest, route_request};
 pub use network::dns_resolver::DnsLookupMode;
 pub use network::kube_proxy_lifetime::is_kube_proxy;

@@ -126,7 +126,9 @@ fn backing_storage(volume: &PersistentVolume) -> Option<Value> {
         let root_only = is_root_only.then(|| json!({"hostPath": {"type": path.kind}}));
         return root_only.or_else(|| is_new.then(|| json!({"local": {"path": path.path}})));
     }
-    let fs_type = meta.rest.at("/spec/csi/fsType").filter(|_| is_new)?;
+    let options = meta.rest.at("/spec/mountOptions");
+    let sets_mode = options.is_some_and(|options| options.to_string().contains("X-mount.mode="));
+    let fs_type = meta.rest.at("/spec/csi/fsType").filter(|_| is_new && !sets_mode)?;
     Some(json!({"csi": {"fsType": fs_type}}))
 }
 

@@ -172,17 +172,12 @@ impl<'r> EndpointSelection<'r> {
         })
     }
 
-    /// The Service port, before translation to the target port.
-    pub(crate) fn service_port(&self) -> Option<i32> {
-        self.port.map(|port| port.port)
-    }
-
     pub(crate) fn is_terminating_only(&self) -> bool {
         self.terminating_only
     }
 }
 
-fn to_target_endpoint<'r>(
+pub(super) fn to_target_endpoint<'r>(
     (endpoint, port): (&'r Endpoint, &EndpointPort),
 ) -> Option<(TargetEndpoint, &'r Str)> {
     let pod = endpoint.target_ref.as_ref().map_or_else(ObjectKey::default, |pod| pod.key());

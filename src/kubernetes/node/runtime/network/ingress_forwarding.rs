@@ -13,6 +13,7 @@ use crate::wire::observer_notes::RequestLossReason;
 use crate::wire::pod_api_calls::InformerGroup;
 use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
 
+use super::client_addresses::tcp_ports;
 use super::endpoint_selection::EndpointSelection;
 use crate::runtime::Runtime;
 
@@ -125,8 +126,11 @@ fn pick_upstream(
     port: impl FnOnce(&Service) -> Option<i32>,
 ) -> IngressRouting {
     let service = rules.get(&route.service);
-    let endpoints =
-        service.and_then(|rules| Some(EndpointSelection::for_port(rules, port(&rules.service)?)));
+    let endpoints = service.and_then(|rules| {
+        let number = port(&rules.service)?;
+        let is_tcp = tcp_ports(&rules.service).any(|port| port.port == number);
+        is_tcp.then(|| EndpointSelection::for_port(rules, number))
+    });
     let Some(endpoints) =
         endpoints.filter(|endpoints| endpoints.count > 0 && !endpoints.is_terminating_only())
     else {

@@ -7,6 +7,7 @@
 //! | `refused_requests` | why a connection is refused |
 //! | `http_responses` | a server's response to a command, a probe or a client; proxies |
 //! | `data_plane` | rules, connections, requests |
+//! | `client_addresses` | the port at which a client calls a Service |
 //! | `dns_resolver` | DNS: the resolver's cache, queries to the cluster's DNS |
 //! | `service_routing` `endpoint_selection` | connection routing: entry points, policies, proxy modes |
 //! | `ingress_forwarding` | request routing in an ingress controller |
@@ -15,6 +16,7 @@
 //! | `network_policy_enforcement` | NetworkPolicy enforcement |
 
 pub(super) mod admission_webhook_serving;
+pub(super) mod client_addresses;
 pub(super) mod command_routing;
 pub(super) mod data_plane;
 pub(super) mod dns_resolver;

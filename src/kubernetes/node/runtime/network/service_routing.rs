@@ -1,6 +1,6 @@
 //! Routes a connection to one of a Service's pods, based on the address and entry point that the client used.
 
-use crate::api::service::ServiceType;
+use crate::api::service::{EndpointPort, ServiceType};
 use crate::api::{ObjectKey, Service, Str};
 use crate::kernel::{Digest, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
@@ -8,10 +8,11 @@ use crate::wire::dns::DnsAnswer;
 use crate::wire::kube_proxy_messages::IpvsScheduler;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules, ServiceRules};
 use crate::wire::observer_notes::RequestLossReason;
-use crate::wire::request_hop::{EndpointChoice, SelectionMethod};
+use crate::wire::request_hop::{EndpointChoice, EndpointScope, SelectionMethod};
 
+use super::client_addresses::CLOSED_PORT;
 use super::dns_resolver::resolve_service;
-use super::endpoint_selection::{EndpointSelection, NodeTopology};
+use super::endpoint_selection::{EndpointSelection, NodeTopology, to_target_endpoint};
 use crate::runtime::{MachineSpec, Runtime};
 
 /// The random stream for choosing an endpoint.
@@ -106,6 +107,11 @@ impl Runtime {
         (target, dial): (&ServiceRules, &DialRequest),
         external: bool,
     ) -> ConnectionRoute {
+        if dial.port == CLOSED_PORT {
+            // A node refuses a closed port. A cluster IP is virtual, so nothing answers there.
+            let refusal = ConnectionRoute::Rejected(RequestLossReason::Refused);
+            return if external { refusal } else { ConnectionRoute::Dropped };
+        }
         let endpoints = EndpointSelection::reachable_from(
             target,
             dial.port,
@@ -163,20 +169,24 @@ impl Runtime {
     }
 }
 
-/// A headless Service resolves to its ready pods, and the client dials one of them without port translation.
-/// A cached answer may point to deleted pods.
+/// A headless Service resolves to its ready pods, and the client dials one of them without port translation,
+/// so the Service needs no ports. A cached answer may point to deleted pods.
 fn route_headless(cx: &mut Cx<'_>, answer: &ServiceRules, dial: &DialRequest) -> ConnectionRoute {
-    let endpoints = EndpointSelection::for_port(answer, dial.port);
-    if endpoints.count == 0 || endpoints.is_terminating_only() {
+    let all = || answer.slices.iter().flat_map(|slice| &slice.endpoints);
+    let ready = || all().filter(|endpoint| endpoint.conditions.ready);
+    let first = answer.service.spec.ports.first().filter(|_| dial.port == 0);
+    let (port, protocol) =
+        first.map_or((dial.port, "TCP".into()), |first| (first.port, first.protocol.clone()));
+    let port = EndpointPort { port, protocol, ..EndpointPort::default() };
+    let among = ready().count();
+    if among == 0 || port.port <= 0 {
         return ConnectionRoute::Rejected(RequestLossReason::NoEndpoint);
     }
-    let found = endpoints.describe_choice(
-        SelectionMethod::Client,
-        endpoints.endpoint_at(cx.chance(ENDPOINT_STREAM).index(endpoints.count)),
-    );
-    route_to_endpoint_or_drop(found.map(|mut choice| {
-        choice.target.port = endpoints.service_port().unwrap_or(choice.target.port);
-        choice
+    let endpoint = ready().nth(cx.chance(ENDPOINT_STREAM).index(among));
+    let found = endpoint.and_then(|endpoint| to_target_endpoint((endpoint, &port)));
+    route_to_endpoint_or_drop(found.map(|(target, node)| {
+        let (by, reach) = (SelectionMethod::Client, EndpointScope::Everywhere);
+        EndpointChoice { by, among, reach, target, node: node.clone() }
     }))
 }
 

@@ -108,10 +108,17 @@ fn find_storage(pod: &Pod, position: usize, objects: &[Object]) -> Option<(Str, 
         .any(|field| claim.metadata.rest.at(field).is_some());
     let is_empty = is_new && is_provisioned && !is_clone;
     let is_disk = volume.metadata.rest.at("/spec/csi/fsType").and_then(Value::as_str).is_some();
-    Some((
-        network_storage_name(volume),
-        directory(is_empty, if is_empty && is_disk { 0o755 } else { 0o777 }),
-    ))
+    let default = if is_empty && is_disk { 0o755 } else { 0o777 };
+    Some((network_storage_name(volume), directory(is_empty, mount_mode(volume).unwrap_or(default))))
+}
+
+/// The mode that a volume's mount options give its root directory.
+///
+/// Source: util-linux's mount(8), `X-mount.mode`.
+fn mount_mode(volume: &PersistentVolume) -> Option<u32> {
+    let mut options = volume.metadata.rest.at("/spec/mountOptions")?.as_array()?.iter();
+    let mode = options.find_map(|option| option.as_str()?.strip_prefix("X-mount.mode="))?;
+    u32::from_str_radix(mode, 8).ok()
 }
 
 impl PodProcesses {

@@ -152,6 +152,17 @@ impl<'r> Explainer<'r> {
                 .and_then(|caller| self.model.pods_of(Kind::Service, caller).into_iter().next());
             return Some(self.policy_denial(denial, caller, service));
         }
+        let closed_port = self.run.sim().world().closed_port(&client.name, service);
+        let is_unrouted = request.pod.is_none()
+            && matches!(request.lost?, RequestLossReason::Refused | RequestLossReason::TimedOut);
+        if let Some(port) = closed_port.filter(|_| is_unrouted) {
+            let args: Args<'_> = &[("service", &name(Kind::Service, service)), ("port", &port)];
+            let finding = self.problem(RequestDiagnosis::PortNotOffered, args);
+            let cause = self.observation.facts.newest(Kind::Service, service);
+            return Some(
+                finding.about(Kind::Service, service).field("spec.ports").caused_by(cause),
+            );
+        }
         let entry_node = || {
             let machine = self.observation.directory.machine_of(request.asked?)?;
             Some(

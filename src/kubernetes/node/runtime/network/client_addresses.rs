@@ -1,0 +1,107 @@
+//! The port at which a client calls a Service. A real caller does not learn that a Service's ports changed.
+//!
+//! Simplified: a caller's configuration is read only from its environment variables.
+
+use crate::api::service::{ServicePort, ServiceType};
+use crate::api::{Container, ObjectKey, Service, Str};
+use crate::images::commands::classify_url;
+use crate::runtime::Runtime;
+use crate::wire::node_machine_messages::{DialRequest, EntryPoint};
+
+use super::dns_resolver::resolve_service;
+use super::service_routing::uses_dns;
+
+/// The port of a [`DialRequest`] whose address the Service does not offer over TCP.
+pub(super) const CLOSED_PORT: i32 = -1;
+const HTTP_PORT: i32 = 80;
+
+/// The address at which one client calls one Service.
+#[derive(Clone, Debug, Default)]
+#[doc(hidden)]
+pub struct ClientAddress {
+    /// The Service port of the first call, or 0 while the Service has had none to call.
+    port: i32,
+    /// The node port of the first call, or 0 if the client does not call one.
+    node_port: i32,
+    /// The variable that last gave the calling pod a port.
+    variable: Option<Str>,
+    /// The port of the latest call, if the Service did not offer it.
+    pub closed_port: Option<i32>,
+}
+
+pub(super) fn tcp_ports(service: &Service) -> impl Iterator<Item = &ServicePort> {
+    service.spec.ports.iter().filter(|port| matches!(port.protocol.as_str(), "" | "TCP"))
+}
+
+/// The variables of a container that name a Service, each with the port that it states. `X_HOST` may have its
+/// port in `X_PORT`.
+fn addresses_of<'c>(
+    container: &'c Container,
+    (namespace, service): (&'c str, &'c ObjectKey),
+) -> impl Iterator<Item = (&'c Str, Option<i32>)> {
+    let value = |name: &str| Some(&container.env.iter().rfind(|entry| entry.name == name)?.value);
+    let mentions = container.env.iter().filter(|entry| entry.value.contains(service.name.as_str()));
+    mentions.filter_map(move |entry| {
+        let mut url = value(&entry.name)?.to_string();
+        if let Some((name, _)) = url.split_once("$(").and_then(|(_, rest)| rest.split_once(')')) {
+            url = url.replace(&format!("$({name})"), value(name)?);
+        }
+        let named = classify_url(&if url.contains("://") { url } else { format!("tcp://{url}") })?;
+        let separate = || value(&format!("{}PORT", entry.name.strip_suffix("HOST")?))?.parse().ok();
+        (service.name == named.service
+            && service.namespace == named.namespace.as_deref().unwrap_or(namespace))
+        .then(|| (&entry.name, named.port.or_else(separate)))
+    })
+}
+
+impl Runtime {
+    /// The Service port that a connection reaches: the one in the calling pod's variable, or else the one
+    /// behind the address of the client's first call.
+    #[doc(hidden)]
+    pub fn port_to_dial(&self, dial: &DialRequest, address: &mut ClientAddress) -> i32 {
+        address.closed_port = None;
+        let Some(rules) = resolve_service(&self.rules, &dial.service) else { return dial.port };
+        let service = &rules.service;
+        if address.port == 0 {
+            let is_external = !uses_dns(&self.rules, dial);
+            let lacks_tcp = !service.spec.ports.is_empty() && tcp_ports(service).next().is_none();
+            if lacks_tcp || is_external && !service.is_on_nodes() {
+                return dial.port;
+            }
+            let first = tcp_ports(service).find(|port| dial.port == 0 || port.port == dial.port);
+            let uses_node_port = dial.door == EntryPoint::NodePort
+                || is_external && service.spec.kind == ServiceType::NodePort;
+            address.port = first.map_or(dial.port, |port| port.port);
+            address.node_port = first.filter(|_| uses_node_port).map_or(0, |port| port.node_port);
+        }
+        let number = match address.node_port {
+            0 => self.configured_port(dial, address).unwrap_or(address.port),
+            node_port => node_port,
+        };
+        if number == 0 || address.node_port == 0 && service.spec.is_headless() {
+            return number;
+        }
+        let offered =
+            |port: &ServicePort| if address.node_port == 0 { port.port } else { port.node_port };
+        let open = tcp_ports(service).find(|port| offered(port) == number);
+        address.closed_port = open.is_none().then_some(number);
+        open.map_or(CLOSED_PORT, |port| port.port)
+    }
+
+    /// The port in the calling pod's environment. A variable that has lost its port means port 80.
+    fn configured_port(&self, dial: &DialRequest, address: &mut ClientAddress) -> Option<i32> {
+        let key = dial.pod.as_ref()?;
+        let mut pods = self.sandboxes.values().map(|sandbox| &sandbox.pod);
+        let pod = pods
+            .find(|pod| pod.metadata.name == key.name && pod.metadata.namespace == key.namespace)?;
+        let containers = pod.spec.containers.iter();
+        let (name, port) = containers
+            .flat_map(|container| addresses_of(container, (&key.namespace, &dial.service)))
+            .map(|(name, port)| (address.variable.as_ref() == Some(name), name, port))
+            .filter(|(is_known, _, port)| *is_known || port.is_some())
+            .min_by_key(|(is_known, _, port)| (!is_known, *port != Some(address.port)))
+            .map(|(_, name, port)| (name.clone(), port))?;
+        address.variable = Some(name);
+        Some(port.unwrap_or(HTTP_PORT))
+    }
+}
