@@ -3,7 +3,7 @@
 use prova::course::practice::{self, Request};
 use prova::texts::Lang;
 
-use crate::fairness::{reviewed, workspace};
+use crate::fairness::workspace;
 use crate::review::incident;
 use crate::teachers::{run_prova, test_dir, write_file};
 
@@ -34,19 +34,12 @@ fn giving_up_names_the_cause_and_the_solution_remains_a_script() {
 }
 
 #[test]
-fn the_reference_makes_the_volume_writable_and_a_later_fs_group_is_credited() {
-    let (id, stock) = ("practice-storage-2-81301_2", "-n market sts/stock");
+fn the_reference_repair_leaves_the_volume_writable() {
+    let id = "practice-storage-2-81301_2";
     let repair = practice::repair_script(&Request::from_id(id).unwrap()).unwrap() + "sleep 60\n";
-    let group = r#""securityContext":{"fsGroup":1000}"#;
-    let mount = repair.replace(group, r#""securityContext":{}"#);
-    let touch = format!("learn {id} -- exec {stock} -- touch /data/t");
-    assert_eq!(
-        [&repair, &mount].map(|journal| run_prova(&touch, &[], &workspace(id, journal)).0),
-        [0, 1]
-    );
-    let grade = reviewed(id, &(mount + &repair));
-    let verdict = grade["review"]["commands"][1]["verdict"].to_string();
-    assert!(verdict.contains("part of the repair; fsGroup lets"), "{grade}");
+    assert!(!repair.contains("fsGroup"), "{repair}");
+    let touch = format!("learn {id} -- exec -n market sts/stock -- touch /data/t");
+    assert_eq!(run_prova(&touch, &[], &workspace(id, &repair)).0, 0);
 }
 
 #[test]

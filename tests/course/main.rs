@@ -30,6 +30,7 @@ mod practice_diagnosis;
 #[path = "../common/program.rs"]
 mod program;
 mod quiz;
+mod repairs;
 mod resilience;
 mod review;
 mod search;

@@ -4,6 +4,7 @@
 //! elapsed time.
 
 use std::fmt::Write as _;
+use std::sync::OnceLock;
 
 use serde::Deserialize;
 
@@ -51,6 +52,9 @@ pub struct Incident {
     /// The consequence for the application of each failed check or rule, by the name of the check or rule.
     #[serde(default)]
     pub(crate) otherwise: OrderedMap<String, BilingualText>,
+    /// The cached result of `Exercise::is_lenient`.
+    #[serde(skip)]
+    pub(crate) is_lenient: OnceLock<bool>,
 }
 
 fn one_minute() -> Duration {

@@ -111,6 +111,14 @@ impl Variant {
     }
 }
 
+impl Exercise {
+    /// An incident's solution, and its other correct scripts.
+    pub(crate) fn correct_scripts(&self) -> Vec<String> {
+        let others = self.also_right.iter().flat_map(|right| right.file_contents(self, self.lang));
+        others.flatten().chain(self.reference_texts(true)).collect()
+    }
+}
+
 /// Returns the problems with an exercise's variants. Correct variants run on `seeds` seeds.
 pub(super) fn check_variants(exercise: &Exercise, seeds: u64, lang: Lang) -> Vec<String> {
     let almost = exercise.almost.iter().map(|variant| (variant, false));

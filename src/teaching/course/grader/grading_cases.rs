@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::runner::Variation;
 use crate::scenario::expect::Expectation;
 use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
@@ -155,6 +156,10 @@ impl GradingRun<'_> {
         if let Some(incident) = &exercise.incident {
             origin = plan.until + incident.settle.0;
             plan.until = origin + self.case.and_then(|case| case.watch).unwrap_or(incident.watch).0;
+        }
+        if exercise.is_lenient() {
+            plan =
+                Variation::with_setting("clients-follow-ports".into(), "true".into()).apply(&plan);
         }
         if self.has_edits() {
             self.apply_edits(exercise, &mut plan)?;

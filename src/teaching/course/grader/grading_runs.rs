@@ -5,8 +5,7 @@ use std::sync::Arc;
 use crate::api::Object;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::narration::verdict;
-use crate::runner::{Run, SharedPrefix, UserAction, Variation};
-use crate::scenario::load::parse_action;
+use crate::runner::{Run, SharedPrefix};
 use crate::scenario::plan::Plan;
 use crate::simulation_texts::{Key as _, Lang};
 
@@ -14,6 +13,7 @@ use super::exercise_attempt::FIRST_SEED;
 use super::grading::{CheckResult, start_run, to_check_result};
 use super::grading_cases::{GradingRun, list_grading_runs};
 use super::grading_texts::GradingMessage;
+use super::regrading::{after_back_off, without_ended_tests};
 use super::verdict_wording::names_a_field;
 use crate::exercises::exercise_files::{has_same_identity, load_starter_plan, provided_objects};
 use crate::exercises::exercise_schema::Exercise;
@@ -21,9 +21,7 @@ use crate::exercises::incident_journal::Incident;
 use crate::practice::{Purpose, Request};
 use crate::solution_rules::built_in_rules::{ProtectedStateBaseline, can_violate_built_in_rules};
 use crate::solution_rules::object_fields::{self, ObjectFields};
-use crate::solution_rules::object_rules::{
-    RuleInputs, describe_first_difference, find_same_object,
-};
+use crate::solution_rules::object_rules::{RuleInputs, describe_first_difference};
 use crate::solution_rules::run_verdict_rule;
 use crate::solution_rules::stored_objects::stored_objects;
 
@@ -157,8 +155,8 @@ fn run_cases(
 
 /// Returns the check results, then the rule results, and the evidence used for the rules.
 ///
-/// If an incident fails while a Pod or Job of the learner's has ended, it is graded again with that test
-/// deleted, and the better result counts. Even an ended pod can stop an autoscaler that selects it.
+/// An incident that fails is graded again without the learner's ended tests, and once more after any back-off.
+/// The best result counts.
 pub(crate) fn run_checks_and_rules(
     exercise: &Exercise,
     plan: &Plan,
@@ -167,30 +165,24 @@ pub(crate) fn run_checks_and_rules(
     lang: Lang,
 ) -> Result<(Vec<CheckResult>, Option<RuleInputs>), String> {
     let failures = |lines: &[CheckResult]| lines.iter().filter(|line| !line.held).count();
-    let (lines, evidence) = grade_plan(exercise, plan, seed, detail, lang)?;
-    let failed = evidence.as_ref().filter(|_| exercise.incident.is_some() && failures(&lines) > 0);
-    let deletions =
-        failed.into_iter().flat_map(delete_ended_tests).map(|action| (plan.until, action));
-    let deletions: Vec<_> = deletions.collect();
-    if deletions.is_empty() {
-        return Ok((lines, evidence));
+    let mut best = grade_plan(exercise, plan, seed, detail, lang)?;
+    if failures(&best.0) == 0 || !exercise.is_attempted(plan) {
+        return Ok(best);
     }
-    let tidied =
-        grade_plan(exercise, &Variation::with_steps(deletions).apply(plan), seed, detail, lang)?;
-    Ok(if failures(&tidied.0) < failures(&lines) { tidied } else { (lines, evidence) })
-}
-
-fn delete_ended_tests(
-    RuleInputs { before, after, .. }: &RuleInputs,
-) -> impl Iterator<Item = UserAction> {
-    let tests = after
-        .iter()
-        .filter(|object| object.has_ended() && find_same_object(object, before).is_none());
-    tests.filter_map(|ObjectFields { kind, key, .. }| {
-        let (kind, name, namespace) = (kind.name().to_lowercase(), &key.name, &key.namespace);
-        let words = format!("kubectl(\"delete {kind} {name} -n {namespace} --now --wait=false\")");
-        Some(UserAction::new(parse_action(&words, Lang::En).ok()?, words))
-    })
+    if detail == Detail::Outcome {
+        // A run that stopped at its first failure has left no evidence.
+        return run_checks_and_rules(exercise, plan, seed, Detail::Explained, lang);
+    }
+    let Some(evidence) = &best.1 else { return Ok(best) };
+    let tidied = without_ended_tests(plan, evidence);
+    let later = after_back_off(tidied.as_ref().unwrap_or(plan), &evidence.run);
+    for plan in tidied.iter().chain(&later) {
+        if failures(&best.0) > 0 {
+            let graded = grade_plan(exercise, plan, seed, detail, lang)?;
+            best = if failures(&graded.0) < failures(&best.0) { graded } else { best };
+        }
+    }
+    Ok(best)
 }
 
 /// Manifests do not depend on the seed, so rules are checked against them only on the first seed.
@@ -208,7 +200,8 @@ fn grade_plan(
         (None, _) => None,
         (Some(run), Some((before, protected))) => {
             baseline = protected;
-            Some(RuleInputs { after: stored_objects(&run, &before), before, run })
+            let (after, is_lenient) = (stored_objects(&run, &before), exercise.is_lenient());
+            Some(RuleInputs { before, after, run, is_lenient })
         }
         (Some(run), None) => {
             let start = load_starter_plan(exercise)?;
@@ -349,7 +342,7 @@ fn collect_manifest_evidence(
             plan.objects.iter().chain(submitted.flat_map(|step| &step.objects)),
         )
     };
-    RuleInputs { before: objects(start), after: objects(plan), run }
+    RuleInputs { before: objects(start), after: objects(plan), run, is_lenient: true }
 }
 
 /// Returns a failure if the learner's manifests redefine an object of the hidden scenario.

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `grading` | grades the learner's file |
 //! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra test cases and additional seeds |
+//! | `regrading` | what must not cost a working repair its mark |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
 //! | `prediction_checks` | compares predictions with outcomes |
@@ -21,4 +22,5 @@ pub mod grading_seeds;
 pub mod grading_texts;
 pub mod learner_program;
 pub mod prediction_checks;
+pub(super) mod regrading;
 mod verdict_wording;

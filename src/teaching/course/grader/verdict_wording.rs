@@ -1,5 +1,6 @@
 //! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
 
+use crate::runner::narrow_to_deciding_part;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::verdict::ObservationText;
@@ -24,7 +25,11 @@ const TERMS: [(&str, &str); 6] = [
 /// already states it.
 fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
     match predicate {
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(consequence),
+        // It is unknown here which part failed, so only what is true of each part can be said.
+        Predicate::All(parts) | Predicate::Any(parts) => {
+            let messages = parts.iter().map(consequence);
+            messages.reduce(|a, b| if a == b { a } else { Some(GradingMessage::OtherState) })?
+        }
         Predicate::Not(part) => consequence(part).map(|_| GradingMessage::OtherState),
         Predicate::Ready(_) | Predicate::Available(_) | Predicate::RolledOut(_) => {
             Some(GradingMessage::PodsNotReady)
@@ -123,7 +128,10 @@ impl GradeReport {
     /// messages could reveal the cause, which the learner has to find.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
         let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
-            let message = match &check.that {
+            let name = exercise.check_name(number);
+            let seen =
+                self.lines.iter().find(|line| line.name == name).map_or("", |line| &line.seen);
+            let message = match &narrow_to_deciding_part(&check.that, seen) {
                 Expectation::Always(spec) => consequence(&spec.that),
                 Expectation::Never(spec) => {
                     consequence(&spec.that).map(|_| GradingMessage::OtherState)
@@ -137,8 +145,9 @@ impl GradeReport {
                 | Expectation::Requests(_)
                 | Expectation::Upkeep(_) => None,
             };
-            (exercise.check_name(number), message)
+            (name, message)
         });
+        let checks: Vec<_> = checks.collect();
         let rules = exercise.rules.iter().map(|rule| {
             (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
         });
@@ -147,7 +156,7 @@ impl GradeReport {
         if crate::practice::Request::from_id(&exercise.id).is_some() {
             self.lines.iter_mut().for_each(|line| line.case = None);
         }
-        for (name, message) in checks.chain(rules) {
+        for (name, message) in checks.into_iter().chain(rules) {
             let stated =
                 exercise.incident.as_ref().and_then(|incident| incident.otherwise.get(&name));
             let stated = stated.map(|consequence| consequence.text(exercise.lang));

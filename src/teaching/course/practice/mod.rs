@@ -36,6 +36,7 @@ mod verification;
 
 use std::sync::{PoisonError, RwLock};
 
+use crate::assets::embedded_assets::is_by_teacher;
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_schema::{Exercise, localized_exercise};
 use crate::kernel::OrderedMap;
@@ -109,6 +110,17 @@ pub fn near_misses(request: &Request) -> Vec<String> {
         cause.almost.iter().map(move |script| others.clone() + &script.to_journal())
     });
     journals.collect()
+}
+
+/// The correct repairs of an incident that has a teacher's file, as journals. Empty for any other incident.
+pub(crate) fn custom_repairs(request: &Request) -> Vec<String> {
+    let is_custom = |parts: &Parts| parts.iter().any(|part| is_by_teacher(&part.file.name));
+    let Some(parts) = Parts::draw(request).ok().filter(is_custom) else { return Vec::new() };
+    let journals = parts.causes.iter().flat_map(|cause| {
+        let others = task_files::repairs_except(&parts, Some(cause.name));
+        cause.also_right.iter().map(move |script| others.clone() + &script.to_journal())
+    });
+    journals.chain([task_files::repairs_except(&parts, None)]).collect()
 }
 
 /// A journal for each cause that repairs only that cause.

@@ -10,6 +10,7 @@ use crate::grader::exercise_attempt::FIRST_SEED;
 use crate::grader::grading::{CheckResult, Submission, start_run};
 use crate::grader::grading_cases::list_grading_runs;
 use crate::grader::grading_runs::{Detail, run_checks_and_rules};
+use crate::grader::regrading::after_back_off;
 use crate::kernel::SimTime;
 use crate::runner::{ExpectationOutcome, Run};
 use crate::scenario::plan::Plan;
@@ -85,9 +86,12 @@ impl Trial {
                 run.play_until(plan.until + COMMAND_DURATION);
                 self.check_commands(&run, exercise.lang)?;
                 let mut outcomes = run.finish().outcomes.into_iter().zip(meant);
-                return Ok(outcomes.any(|(outcome, is_meant)| {
-                    is_meant && matches!(outcome, ExpectationOutcome::Broken(_))
-                }));
+                // The grader would wait for a back-off, so such a run proves nothing.
+                let is_final = !exercise.is_attempted(plan) || after_back_off(plan, &run).is_none();
+                return Ok(is_final
+                    && outcomes.any(|(outcome, is_meant)| {
+                        is_meant && matches!(outcome, ExpectationOutcome::Broken(_))
+                    }));
             }
         }
         // Rules are evaluated without the extra grading cases, so drop those cases to save time.

@@ -43,8 +43,6 @@ pub(super) struct Replay {
     pub(super) void_safeguards: OrderedSet<VoidSafeguard>,
     /// The workloads whose next pod a quota would refuse.
     pub(super) refused_workloads: OrderedSet<String>,
-    /// The workloads whose pods have an `fsGroup`.
-    pub(super) fs_groups: OrderedSet<String>,
 }
 
 impl Replay {
@@ -100,8 +98,6 @@ pub(super) enum Reason {
     Voids(VoidSafeguard),
     /// Without the part, a quota would refuse the next pods of these workloads.
     AdmitsPods(String),
-    /// The part gives this workload an `fsGroup`, as the reference repair does.
-    AllowsWrites(String),
 }
 
 #[derive(Clone, Debug)]
@@ -294,22 +290,14 @@ impl<'r> Replays<'r> {
         })
     }
 
-    /// The workload to which both the part and the reference repair give an `fsGroup`.
-    fn find_added_fs_group(&mut self, bit: Selection) -> Option<String> {
-        let without = self.get(self.all & !bit)?;
-        let workload = self.whole.fs_groups.difference(&without.fs_groups).next()?.clone();
-        self.get(1 << self.count)?.fs_groups.contains(&workload).then_some(workload)
-    }
-
-    /// Recognizes a repair that changes no check: that of a workload whose next pod would be refused or could
-    /// not write to its volume, or that of one cause while the other fails the same checks.
+    /// Recognizes a repair that changes no check: that of a workload whose next pod would be refused, or
+    /// that of one cause while the other fails the same checks.
     fn credit_hidden_repair(&mut self, finding: &mut Finding, bit: Selection, innocent: Selection) {
         let refused = self.faithful(self.all & !bit).map(|without| without.refused_workloads);
         let saved =
             refused.iter().flat_map(|names| names.difference(&self.whole.refused_workloads));
         let saved: Vec<String> = saved.cloned().collect();
         let reason = (!saved.is_empty()).then(|| Reason::AdmitsPods(saved.join(", ")));
-        let reason = reason.or_else(|| self.find_added_fs_group(bit).map(Reason::AllowsWrites));
         let (count, causes) = (self.count, self.separate_repairs);
         let mut improves = |better: Selection, worse: Selection| {
             let pair = self.faithful(worse).zip(self.faithful(better));

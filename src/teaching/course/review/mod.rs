@@ -127,7 +127,7 @@ pub fn retry(
     Ok((names.iter().flatten().map(|name| workspace_path(exercise, name)).collect(), shortened))
 }
 
-fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {
+pub(crate) fn load_plan(exercise: &Exercise, journal: String) -> Result<Plan, String> {
     let loaded = load_graded_files(exercise, &exercise.build_in_memory_workspace(vec![journal]));
     let errors = render_load_errors(&loaded, exercise.lang);
     let Some(Submission::Scenario(scenario)) = loaded.value else { return Err(errors) };
@@ -188,11 +188,7 @@ fn replay(exercise: &Exercise, plan: &Plan) -> Result<Replay, String> {
     let after = inputs.as_ref().map_or(&[][..], |inputs| &inputs.after);
     let mut objects = OrderedMap::new();
     after.iter().for_each(|object| *objects.entry(identity(object)).or_default() += 1);
-    let has_fs_group = |object: &&ObjectFields| {
-        object.values.keys().any(|path| path.last().is_some_and(|field| field == "fsGroup"))
-    };
     Ok(Replay {
-        fs_groups: after.iter().filter(has_fs_group).map(ObjectFields::name).collect(),
         objects,
         state: fnv::hash_64(&format!(
             "{:?}",

@@ -39,7 +39,6 @@ crate::texts! {
         Rejected { tr: "yaptığı değişiklik kabul edilmiyor ({change})", en: "its change is rejected ({change})" },
         Voids { tr: "{object} artık etkili bir {kind} ile korunmuyor", en: "it leaves {object} without an effective {kind}" },
         AdmitsPods { tr: "bu komut olmasa kota şunların yeni podlarını reddederdi: {objects}", en: "without it, the quota would refuse the new pods of {objects}" },
-        AllowsWrites { tr: "fsGroup, {object} podlarının root olmadan birime yazabilmesini sağlıyor", en: "fsGroup lets the pods of {object} write to their volume without being root" },
         Cost { tr: "{count} isteğin kaybına yol açtı", en: "lost requests: {count}" },
         Breaks { tr: "bozdukları: {requirements}", en: "it breaks {requirements}" },
         Blocks { tr: "şunların sağlanmasını engelliyor: {requirements}", en: "it prevents meeting {requirements}" },
@@ -129,8 +128,6 @@ impl ReviewedCommand {
             clauses.push(ReviewText::Rejected.fill(lang, &[("change", change)]));
         } else if let Some(Reason::AdmitsPods(workloads)) = &self.reason {
             clauses.push(ReviewText::AdmitsPods.fill(lang, &[("objects", workloads)]));
-        } else if let Some(Reason::AllowsWrites(workload)) = &self.reason {
-            clauses.push(ReviewText::AllowsWrites.fill(lang, &[("object", workload)]));
         }
         if self.lost_requests > 0 {
             clauses.push(ReviewText::Cost.fill(lang, &[("count", self.lost_requests.to_string())]));

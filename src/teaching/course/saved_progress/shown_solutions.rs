@@ -52,6 +52,11 @@ pub fn is_pasted_solution(exercise: &Exercise, text: &str) -> bool {
         (exercise.incident.is_some() || line.starts_with('#') || line.starts_with("//"))
             && !starters.iter().any(|(_, starter)| starter.contains(line))
     };
+    // A journal repeats each typed command in a comment, so only a line of its own is a copy.
+    let is_copied = |line: &str| match exercise.incident {
+        Some(_) => line.is_empty() || text.lines().any(|written| written.trim() == line),
+        None => text.contains(line),
+    };
     let mut lines = solution.lines().map(str::trim);
-    lines.clone().any(is_distinctive) && lines.all(|line| text.contains(line))
+    lines.clone().any(is_distinctive) && lines.all(is_copied)
 }

@@ -160,6 +160,8 @@ pub(crate) struct RuleInputs {
     pub(crate) after: Vec<ObjectFields>,
     /// The finished base run.
     pub(crate) run: Run,
+    /// Whether variables and Ingress paths may be lost.
+    pub(crate) is_lenient: bool,
 }
 
 impl ObjectRule {
@@ -171,7 +173,7 @@ impl ObjectRule {
 
     /// Describes the violation (possibly as an empty string), or returns `None` if the rule holds.
     pub(crate) fn find_violation(&self, evidence: &RuleInputs, lang: Lang) -> Option<String> {
-        let RuleInputs { before, after, run } = evidence;
+        let RuleInputs { before, after, run, .. } = evidence;
         let fits = |object: &ObjectFields, patterns: &[String]| {
             patterns.iter().any(|pattern| object.matches(pattern))
         };

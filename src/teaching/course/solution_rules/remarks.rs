@@ -17,7 +17,7 @@ const MIN_REQUEST_MILLI: i64 = 10;
 const MIN_REQUEST_BYTES: i64 = 4 << 20;
 
 pub(crate) fn find_remarks(inputs: &RuleInputs, lang: Lang) -> Vec<String> {
-    let RuleInputs { before, after, run } = inputs;
+    let RuleInputs { before, after, run, .. } = inputs;
     let mut remarks = Vec::new();
     for object in after {
         let mut remark = |key: GradingMessage, node: &str| {

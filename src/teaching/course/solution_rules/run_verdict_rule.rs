@@ -42,7 +42,7 @@ pub(crate) fn find_in_objects(
     evidence: &RuleInputs,
     lang: Lang,
 ) -> Option<String> {
-    let RuleInputs { before, after, run } = evidence;
+    let RuleInputs { before, after, run, .. } = evidence;
     let catalog = &run.plan().cluster.catalog;
     let is_new = |object: &ObjectFields| find_same_object(object, before).is_none();
     // In an incident, a new standalone pod is assumed to be a debugging pod and is not checked.

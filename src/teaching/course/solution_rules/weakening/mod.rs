@@ -3,6 +3,7 @@
 
 mod alignment;
 mod effects;
+mod losses;
 mod safeguards;
 
 use serde::Deserialize;
@@ -15,8 +16,7 @@ use crate::simulation_texts::{Key as _, Lang};
 use super::equivalent_values::{default_value, effective_value, is_equivalent, parse_quantity};
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 use super::object_links::{
-    Variable, find_named, governs, ingress_backends, leads_to, selects_pods_of, serves, text_at,
-    variables, volume_of,
+    find_named, governs, ingress_backends, leads_to, selects_pods_of, text_at, volume_of,
 };
 use super::object_rules::{RuleInputs, describe_removed_section, find_same_object};
 use super::typed_path::TypedPath;
@@ -51,6 +51,7 @@ struct Comparison<'c> {
     allowances: &'c Allowances,
     before: &'c [ObjectFields],
     after: &'c [ObjectFields],
+    is_lenient: bool,
     lang: Lang,
 }
 
@@ -58,7 +59,8 @@ impl Allowances {
     /// Describes the first weakenings that are not allowed, each with its consequence.
     pub(crate) fn find_violation(&self, inputs: &RuleInputs, lang: Lang) -> Option<String> {
         let (before, after) = (&inputs.before[..], &inputs.after[..]);
-        let comparison = Comparison { allowances: self, before, after, lang };
+        let comparison =
+            Comparison { allowances: self, before, after, is_lenient: inputs.is_lenient, lang };
         let mut added: Vec<&ObjectFields> =
             after.iter().filter(|new| find_same_object(new, before).is_none()).collect();
         let changed = before.iter().filter_map(|old| {
@@ -71,7 +73,7 @@ impl Allowances {
         let mut findings: Vec<Finding> = changed.collect();
         findings.extend(added.iter().filter_map(|new| comparison.added(new)));
         findings.extend(after.iter().filter_map(|workload| comparison.second_budget(workload)));
-        findings.extend(before.iter().filter_map(|old| comparison.lost_address(old)));
+        findings.extend(before.iter().filter_map(|old| comparison.lost_variable(old)));
         let describe =
             |(weakening, change): &Finding| format!("{} ({change})", weakening.text(lang));
         let texts: Vec<String> = findings.iter().take(MAX_REPORTED).map(describe).collect();
@@ -147,7 +149,7 @@ impl Comparison<'_> {
         if old.kind == Kind::Secret {
             return earlier
                 .filter(|value| path[0] == "data" && !self.is_in_a_secret(value))
-                .map(|_| Weakening::Data);
+                .map(|_| Weakening::SecretValue);
         }
         let sibling = |tail: &[&str]| {
             let parent = path[..path.len() - 1].iter().cloned();
@@ -213,46 +215,6 @@ impl Comparison<'_> {
             && volume(old, self.before).is_some_and(|name| Some(name) == volume(new, self.after))
     }
 
-    /// Reports an environment variable that contained the address of a Service and no longer points to that
-    /// Service or to another Service for the same pods.
-    fn lost_address(&self, old: &ObjectFields) -> Option<Finding> {
-        let is_protected =
-            old.source.template().is_some() && !self.allowances.allows_variables(old);
-        let new = find_same_object(old, self.after).filter(|_| is_protected)?;
-        let current = variables(new, self.after);
-        variables(old, self.before).iter().find_map(|earlier| {
-            // Only treat a value with a port or a scheme as an address. A bare word may equal a Service name
-            // by chance.
-            let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'))?;
-            let is_same = |other: &ObjectFields| {
-                other.key == service.key
-                    || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
-            };
-            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
-            // `$(VAR)` references are not expanded, so a value that contains such a reference is accepted.
-            let is_kept = namesakes().any(|later| {
-                later.text == earlier.text
-                    || later.text.contains("$(")
-                    || later.service(self.after).is_some_and(is_same)
-            });
-            if is_kept || self.allowances.allows_variables(earlier.source) {
-                return None;
-            }
-            let value = |variable: Option<&Variable<'_>>| match variable {
-                Some(variable) if variable.source.kind == Kind::Secret => "…".to_owned(),
-                Some(variable) => Value::from(variable.text.as_str()).to_string(),
-                None => GradingMessage::Unset.text(self.lang).to_owned(),
-            };
-            let args = [
-                ("object", new.name()),
-                ("path", earlier.name.clone()),
-                ("before", value(Some(earlier))),
-                ("after", value(namesakes().next())),
-            ];
-            Some((Weakening::Address, GradingMessage::Differs.fill(self.lang, &args)))
-        })
-    }
-
     /// Reports the deletion of a protected object. If `added` has an equivalent object under another name,
     /// the deletion is treated as a rename, and that object is removed from `added`.
     fn deleted(&self, old: &ObjectFields, added: &mut Vec<&ObjectFields>) -> Option<Finding> {
@@ -296,7 +258,7 @@ impl Comparison<'_> {
             }
             () if new.kind == Kind::NetworkPolicy && self.opens_traffic(new) => Weakening::Policy,
             () if neighbors().any(|service| selects_pods_of(service, new)) => Weakening::Program,
-            () => return self.lower_minimum(new),
+            () => return self.lower_minimum(new).or_else(|| self.lost_paths(new)),
         };
         let added = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);
         Some(match new.values.iter().find(|field| is_exposed(*field)) {

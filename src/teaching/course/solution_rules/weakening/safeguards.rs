@@ -7,7 +7,9 @@ use crate::solution_rules::equivalent_values::parse_quantity;
 use crate::solution_rules::typed_path::TypedPath;
 
 use Direction::{AtLeast, AtMost, Fixed, Free, Kept, NotAdded, NotTo, Stays};
-use Weakening::{Budget, Data, Limit, Policy, Probe, Program, Replicas, Right, Security, Stopped};
+use Weakening::{
+    Budget, Data, Limit, Paths, Policy, Probe, Program, Replicas, Right, Security, Stopped,
+};
 
 crate::texts! {
     /// A kind of weakening. Its message describes the consequence for the application.
@@ -25,6 +27,9 @@ crate::texts! {
         Stopped { tr: "bir iş yükü duraklatılmış; sonraki değişiklikler ya da çalışmalar gerçekleşmeyecek", en: "a workload is paused, so later changes or runs will not happen" },
         Replicas { tr: "yükü taşıyacak ya da bozulan bir podun yerini tutacak kopyalar azalmış", en: "fewer replicas are left to carry the load or to stand in for a broken pod" },
         Address { tr: "bir program, çağırdığı bileşenin adresini yitirmiş; istekleri artık oraya ulaşmaz", en: "a program has lost the address of a component that it calls, so its requests no longer get there" },
+        Setting { tr: "bir program, ayarlarından birini yitirmiş", en: "a program has lost one of its settings" },
+        SecretValue { tr: "gizli bir değer kaybolmuş ya da değişmiş; sondaki satır sonu ve tırnaklar da değerin parçasıdır", en: "a secret value is lost or different; a trailing newline and quotes are part of a value" },
+        Paths { tr: "yalnızca tek bir yol yanıtlanıyor; altındaki yollar artık açılmaz", en: "only one path is served, so the paths below it no longer open" },
         Data { tr: "program, verisine artık eskisi gibi erişemiyor", en: "a program can no longer use its data as before" },
     }
 }
@@ -73,7 +78,7 @@ const SAFEGUARDS: &[(&str, Direction, Weakening)] = &[
     ("ServiceSpec.type", NotTo(r#""NodePort" "LoadBalancer""#), Security),
     ("ServicePort.nodePort", Kept, Program),
     ("ServiceSpec.publishNotReadyAddresses", NotTo("true"), Probe),
-    ("HTTPIngressPath.pathType", NotTo(r#""Exact""#), Program),
+    ("HTTPIngressPath.pathType", NotTo(r#""Exact""#), Paths),
     ("IngressSpec.tls Capabilities.drop", Kept, Security),
     ("Probe.failureThreshold Probe.initialDelaySeconds Probe.periodSeconds Probe.timeoutSeconds", AtMost, Probe),
     ("Probe.httpGet.host", NotAdded, Probe),

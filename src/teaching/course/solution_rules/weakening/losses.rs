@@ -1,0 +1,102 @@
+//! Finds the variables and the Ingress paths that worked before a repair and are lost after it.
+
+use serde_json::Value;
+
+use crate::api::ingress::{IngressRules, PathRule, PathType};
+use crate::api::{Kind, Object, Service};
+use crate::simulation_texts::Key as _;
+
+use super::safeguards::Weakening;
+use super::{Comparison, Finding};
+use crate::grader::grading_texts::GradingMessage;
+use crate::solution_rules::object_fields::ObjectFields;
+use crate::solution_rules::object_links::{Variable, find_named, serves, variables};
+use crate::solution_rules::object_rules::find_same_object;
+
+fn ingress_rules(object: &ObjectFields) -> Option<IngressRules> {
+    let Object::Stored(stored) = &object.source else { return None };
+    (object.kind == Kind::Ingress).then(|| IngressRules::of(stored))?
+}
+
+impl Comparison<'_> {
+    /// Reports an environment variable that is gone, that had its value from a Secret and has another now, or
+    /// that held the address of a Service and no longer points to a Service for the same pods.
+    pub(super) fn lost_variable(&self, old: &ObjectFields) -> Option<Finding> {
+        let is_protected =
+            old.source.template().is_some() && !self.allowances.allows_variables(old);
+        let new = find_same_object(old, self.after).filter(|_| is_protected)?;
+        let current = variables(new, self.after);
+        variables(old, self.before).iter().find_map(|earlier| {
+            // Only treat a value with a port or a scheme as an address. A bare word may equal a Service name
+            // by chance.
+            let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'));
+            let weakening = match service {
+                Some(_) => Weakening::Address,
+                None if self.is_lenient || earlier.text.is_empty() => return None,
+                None if earlier.source.kind == Kind::Secret => Weakening::SecretValue,
+                None => Weakening::Setting,
+            };
+            let is_same = |(service, other): (&ObjectFields, &ObjectFields)| {
+                other.key == service.key
+                    || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
+            };
+            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
+            // `$(VAR)` references are not expanded, so a value that contains such a reference is accepted.
+            let is_kept = namesakes().any(|later| {
+                later.text == earlier.text
+                    || later.text.contains("$(")
+                    || weakening == Weakening::Setting && !later.text.is_empty()
+                    || service.zip(later.service(self.after)).is_some_and(is_same)
+            });
+            if is_kept || self.allowances.allows_variables(earlier.source) {
+                return None;
+            }
+            let value = |variable: Option<&Variable<'_>>| match variable {
+                Some(variable) if variable.source.kind == Kind::Secret => "…".to_owned(),
+                Some(variable) => Value::from(variable.text.as_str()).to_string(),
+                None => GradingMessage::Unset.text(self.lang).to_owned(),
+            };
+            let args = [
+                ("object", new.name()),
+                ("path", earlier.name.clone()),
+                ("before", value(Some(earlier))),
+                ("after", value(namesakes().next())),
+            ];
+            Some((weakening, GradingMessage::Differs.fill(self.lang, &args)))
+        })
+    }
+
+    /// Reports a new Ingress that matches a path exactly which was a prefix before, unless an Ingress of the
+    /// same class sends the paths below it to the same Service.
+    pub(super) fn lost_paths(&self, new: &ObjectFields) -> Option<Finding> {
+        let added = ingress_rules(new).filter(|_| !self.is_lenient)?;
+        let rules_in = |objects: &[ObjectFields]| -> Vec<IngressRules> {
+            let neighbors = objects.iter().filter(|old| old.key.namespace == new.key.namespace);
+            neighbors.filter_map(ingress_rules).collect()
+        };
+        let (before, after) = (rules_in(self.before), rules_in(self.after));
+        let is_narrowed = |exact: &&PathRule| {
+            let (below, key) =
+                (format!("{}/*", exact.path.trim_end_matches('/')), &exact.backend.service);
+            let service = find_named(self.after, Kind::Service, &key.namespace, &key.name);
+            let service = service.and_then(|service| service.source.as_kind::<Service>());
+            let serves_rest = |ingress: &IngressRules| {
+                let rules =
+                    ingress.paths.iter().filter(|rule| rule.fits(&exact.host, &below).is_some());
+                let mut backends = rules.map(|rule| &rule.backend).chain(&ingress.default);
+                ingress.class == added.class
+                    && backends.any(|backend| {
+                        backend.service == *key
+                            && service.is_some_and(|service| backend.port_of(service).is_some())
+                    })
+            };
+            let mut earlier = before.iter().flat_map(|ingress| &ingress.paths);
+            exact.kind == PathType::Exact
+                && earlier.any(|rule| rule.kind != PathType::Exact && rule.path == exact.path)
+                && !after.iter().any(serves_rest)
+        };
+        let path = &added.paths.iter().find(is_narrowed)?.path;
+        let text = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);
+        Some((Weakening::Paths, format!("{text}, path: {path}, pathType: Exact")))
+    }
+}

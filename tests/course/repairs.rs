@@ -1,0 +1,194 @@
+//! Tests that a repair's mark agrees with the application: callers keep their addresses, nothing is lost, and
+//! waiting is free.
+
+use prova::course::embedded_assets;
+use prova::course::practice;
+use prova::texts::Lang;
+
+use crate::fairness::workspace;
+use crate::practice::{failed_checks, of_cause};
+use crate::side_by_side::parallel_map;
+use crate::size;
+use crate::teachers::{run_prova, test_dir, write_file};
+
+const CAUSES: &str = "scenarios/practice/causes";
+
+/// Seed 1 also tries the other correct repairs, and a learner who waits ten minutes.
+#[test]
+fn every_cause_is_proven() {
+    let files = std::fs::read_dir(format!("{}/{CAUSES}", env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let stem = |file: std::fs::DirEntry| file.file_name().to_str().unwrap().replace(".ron", "");
+    let mut names: Vec<String> = files.map(|file| stem(file.unwrap())).collect();
+    names.sort();
+    let topics = practice::topics(practice::current_edition(), Lang::En).unwrap();
+    assert_eq!(names.len(), topics.iter().map(|topic| topic.causes).sum::<usize>());
+    let dir = test_dir("repairs-causes");
+    parallel_map(&size::sample(names, 2), |name| {
+        let line = format!("practice --verify --cause {name} --seeds 1..{}", size::cases(1, 2));
+        let (code, printed) = run_prova(&line, &[], &dir);
+        assert_eq!(code, 0, "{name}: {printed}");
+    });
+}
+
+/// Runs `web`, which has the variables `env` and calls `api`, and makes `changes` before the requests are counted.
+fn run_with_changes(api: &str, env: &str, client: &str, changes: &[&str]) -> (i32, String) {
+    let workload = |name: &str, env: &str| {
+        format!(
+            "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: {name}}}, spec: {{selector: {{matchLabels: \
+             {{app: {name}}}}}, template: {{metadata: {{labels: {{app: {name}}}}}, spec: {{containers: [{{name: \
+             {name}, image: nginx, ports: [{{containerPort: 80}}], env: [{env}]}}]}}}}}}}}\n---\n"
+        )
+    };
+    let service = |name: &str, spec: &str| {
+        format!(
+            "{{apiVersion: v1, kind: Service, metadata: {{name: {name}}}, spec: {{selector: {{app: {name}}}, \
+             {spec}}}}}\n---\n"
+        )
+    };
+    let manifests = [
+        workload("web", env),
+        workload("api", ""),
+        service("web", "ports: [{port: 80}]"),
+        service("api", api),
+    ];
+    let steps = changes.iter().map(|change| format!("(at: \"30s\", do: kubectl({change:?})),"));
+    let scenario = format!(
+        "(title: \"ports\", until: \"70s\", cluster: (nodes: [(name: \"n1\")]), apply: [\"app.yaml\"], \
+         traffic: [(name: \"users\", {client}, rate: constant(1), even: true, start: \"20s\")], steps: [{}], \
+         expect: [requests(lost_at_most: 0, from: \"60s\")])",
+        steps.collect::<String>()
+    );
+    let hash = prova::kernel::fnv::hash_64(&format!("{scenario}{manifests:?}"));
+    let dir = test_dir(&format!("repairs-{hash:x}"));
+    write_file(&dir, "app.yaml", &manifests.concat());
+    write_file(&dir, "run.ron", &scenario);
+    run_prova("run run.ron --lang en", &[], &dir)
+}
+
+#[test]
+fn a_client_keeps_its_port_unless_its_variable_moves_too() {
+    let set = |field: &str, value: &str| {
+        format!(
+            r#"patch service api --type=json -p '[{{"op":"replace","path":"/spec/ports/0/{field}","value":{value}}}]'"#
+        )
+    };
+    let (port, udp, node) =
+        (set("port", "81"), set("protocol", "\"UDP\""), set("nodePort", "30002"));
+    let (inside, on_nodes) = (
+        "ports: [{port: 8080, targetPort: 80}]",
+        "type: NodePort, ports: [{port: 8080, targetPort: 80, nodePort: 30001}]",
+    );
+    let (direct, through) = ("service: \"api\"", "service: \"web\", through: [\"api\"]");
+    let url = "{name: API, value: 'api:8080'}";
+    let pair = "{name: API_HOST, value: api}, {name: API_PORT, value: '8080'}";
+    let rows: [(&str, &str, &str, &[&str], i32); 11] = [
+        (inside, "", direct, &[&port], 1),
+        (inside, "", direct, &[&udp], 1),
+        (on_nodes, "", direct, &[&port], 0),
+        (on_nodes, "", direct, &[&node], 1),
+        (inside, "{name: API, value: api}", through, &[], 0),
+        (inside, "{name: API, value: 'http://api/v1'}", through, &[], 1),
+        (inside, url, through, &[&port], 1),
+        (inside, url, through, &[&port, "set env deployment/web API=api.default.svc:81"], 0),
+        (inside, url, through, &["set env deployment/web API=api"], 1),
+        (inside, pair, through, &[&port, "set env deployment/web API_PORT=81"], 0),
+        ("clusterIP: None", "{name: API, value: 'api:80'}", through, &[], 0),
+    ];
+    parallel_map(&rows, |(api, env, client, changes, expected)| {
+        let (code, printed) = run_with_changes(api, env, client, changes);
+        assert_eq!(code, *expected, "{api} {env} {changes:?}: {printed}");
+        assert_eq!(printed.contains("the client calls TCP port"), code == 1, "{printed}");
+    });
+}
+
+#[test]
+fn a_repair_passes_whatever_back_off_has_grown() {
+    let request = of_cause("peak-quota", 1);
+    let repair = practice::repair_script(&request).unwrap();
+    assert_eq!(failed_checks(&request, &format!("sleep 10m\n{repair}")), [""; 0]);
+}
+
+#[test]
+fn a_second_ingress_may_be_exact_only_beside_one_that_serves_the_other_paths() {
+    let request = of_cause("ingress-class", 1);
+    let second = practice::near_misses(&request).pop().unwrap();
+    assert_eq!(failed_checks(&request, &second), ["changes"]);
+    let repair = practice::repair_script(&request).unwrap();
+    assert_eq!(failed_checks(&request, &(second + &repair)), [""; 0]);
+}
+
+#[test]
+fn feedback_on_a_wrong_value_names_the_newline() {
+    let request = of_cause("secret-key", 1);
+    let (id, journal) = (request.id(), practice::near_misses(&request).pop().unwrap());
+    let (code, printed) = run_prova("learn --once --lang en", &[&id], &workspace(&id, &journal));
+    assert!(code == 1 && printed.contains("newline"), "{printed}");
+}
+
+#[test]
+fn a_teachers_repair_may_remove_a_variable_or_move_a_port() {
+    let set_port = |port: &str| {
+        format!(
+            "patch service/${{name}} {{spec: {{ports: [{{$patch: replace}}, {{port: {port}, targetPort: ${{port}}}}]}}}}"
+        )
+    };
+    let rows = [
+        (
+            "container {env: [{name: DEBUG, value: all}]}".to_owned(),
+            "kubectl set env ${workload} DEBUG-".to_owned(),
+            r#"not(has(of: "${ref}", path: "pod.containers[0].env", is: "DEBUG"))"#,
+        ),
+        (
+            set_port("81"),
+            set_port("80"),
+            r#"has(of: "service/${service}", path: "spec.ports[0].port", is: 80)"#,
+        ),
+    ];
+    parallel_map(&rows, |(before, repair, rule)| {
+        let cause = format!(
+            r#"(topic: "own", at: [front], needs: ["namespaces"], before: "{before}", repair: "{repair}",
+                rules: [(name: "fixed", tr: "a", that: {rule})], almost: [(fails: "fixed", do: "sleep 1")],
+                symptom: (tr: "a"), why: (tr: "a"), real: (tr: "a"),
+                hints: [(tr: "a"), (tr: "b"), (tr: "c"), (tr: "d")])"#
+        );
+        let dir = test_dir(&format!("repairs-teacher-{}", before.len()));
+        write_file(&dir, &format!("course/{CAUSES}/own.ron"), &cause);
+        let (code, printed) =
+            run_prova("practice own --verify --seed 2 --course course", &[], &dir);
+        assert_eq!(code, 0, "{before}: {printed}");
+    });
+}
+
+#[test]
+fn a_misspelled_image_is_missing_from_a_registry_that_answers() {
+    let line = "practice --cause image-typo --seed 2 -- get events -A";
+    let printed = run_prova(line, &[], &test_dir("repairs-image")).1;
+    assert!(printed.contains("not found") && !printed.contains("Unavailable"), "{printed}");
+}
+
+#[test]
+fn the_verdict_describes_the_part_of_a_check_that_failed() {
+    let id = embedded_assets::exercise_ids().into_iter().find(|id| id.starts_with("09-x")).unwrap();
+    let dir = workspace(id, "kubectl set selector service kasa app=kasa,surum=v2\n");
+    let (code, printed) = run_prova("learn 09-x --once --lang en", &[], &dir);
+    assert!(code == 1 && printed.contains("0 ready endpoints"), "{printed}");
+}
+
+#[test]
+fn a_client_does_not_hide_the_node_whose_name_it_has() {
+    let (code, printed) =
+        run_prova("learn 21-a -- logs deploy/web", &[], &test_dir("repairs-logs"));
+    assert_eq!(code, 0, "{printed}");
+}
+
+#[test]
+fn a_typed_repair_is_no_copy_of_the_solution() {
+    let request = of_cause("image-tag", 2);
+    let (id, repair) = (request.id(), practice::repair_script(&request).unwrap());
+    let typed = test_dir("repairs-typed");
+    assert_eq!(run_prova(&format!("learn {id} -- {}", repair.trim()), &[], &typed).0, 0);
+    for (dir, is_copy) in [(typed, false), (workspace(&id, &repair), true)] {
+        let printed = run_prova("practice --once --json", &[&id], &dir).1;
+        assert!(printed.contains(&format!("\"solution_shown\":{is_copy}")), "{printed}");
+    }
+}
