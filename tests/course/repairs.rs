@@ -163,7 +163,7 @@ fn a_teachers_repair_may_remove_a_variable_or_move_a_port() {
 fn a_misspelled_image_is_missing_from_a_registry_that_answers() {
     let line = "practice --cause image-typo --seed 2 -- get events -A";
     let printed = run_prova(line, &[], &test_dir("repairs-image")).1;
-    assert!(printed.contains("not found") && !printed.contains("Unavailable"), "{printed}");
+    assert!(printed.contains("does not serve this image") && !printed.contains("Unavailable"), "{printed}");
 }
 
 #[test]
