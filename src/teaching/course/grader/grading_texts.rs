@@ -43,6 +43,7 @@ crate::texts! {
             tr: "{object}: {path} hiçbir zaman başarılı olamaz; program bu adreste, portta ya da yolda yanıt vermiyor",
             en: "{object}: {path} can never succeed; the program does not answer this host, port or path",
         },
+        NoTcpPort { tr: "istemciler TCP kullanıyor, ama {name} servisinin TCP portu yok", en: "the clients use TCP, but the Service {name} has no TCP port" },
         MissingPermission { tr: "{user} şunu yapamıyor: {what}", en: "{user} may not: {what}" },
         ExtraPermission { tr: "{user} şunları da yapabiliyor: {what}", en: "{user} may also: {what}" },
         AllowedConnection { tr: "{object} için şu bağlantıya izin veriliyor: karşı taraf {peer}, port {port}", en: "{object} is allowed a connection with the peer {peer} on the port {port}" },

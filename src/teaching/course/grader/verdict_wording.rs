@@ -1,6 +1,5 @@
 //! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
 
-use crate::runner::narrow_to_deciding_part;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::verdict::ObservationText;
@@ -21,16 +20,35 @@ const TERMS: [(&str, &str); 6] = [
     ("eviction", "tahliye"),
 ];
 
+/// Whether `seen`, the observed value of a failed `all`, begins with the subject of this part.
+fn is_subject_of(part: &Predicate, seen: &str) -> bool {
+    let subject = if let Predicate::Ready(spec) | Predicate::Available(spec) = part {
+        Some(spec.of.value.to_string())
+    } else if let Predicate::RolledOut(spec) = part {
+        Some(spec.of.value.to_string())
+    } else if let Predicate::Pods(spec) = part {
+        spec.of.as_ref().map(|target| target.value.to_string())
+    } else if let Predicate::Endpoints(spec) = part {
+        Some(spec.service.value.clone())
+    } else {
+        None
+    };
+    subject.is_some_and(|subject| seen.starts_with(&format!("{subject}: ")))
+}
+
 /// The consequence of a failed predicate for the application. `None` if the predicate's own description
 /// already states it.
-fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
+fn consequence(predicate: &Predicate, seen: &str) -> Option<GradingMessage> {
     match predicate {
-        // It is unknown here which part failed, so only what is true of each part can be said.
-        Predicate::All(parts) | Predicate::Any(parts) => {
-            let messages = parts.iter().map(consequence);
+        // Say only what is true of each part that may have failed.
+        Predicate::All(parts) => {
+            let is_known = parts.iter().any(|part| is_subject_of(part, seen));
+            let suspects = parts.iter().filter(|part| !is_known || is_subject_of(part, seen));
+            let messages = suspects.map(|part| consequence(part, seen));
             messages.reduce(|a, b| if a == b { a } else { Some(GradingMessage::OtherState) })?
         }
-        Predicate::Not(part) => consequence(part).map(|_| GradingMessage::OtherState),
+        Predicate::Any(parts) => parts.iter().find_map(|part| consequence(part, seen)),
+        Predicate::Not(part) => consequence(part, seen).map(|_| GradingMessage::OtherState),
         Predicate::Ready(_) | Predicate::Available(_) | Predicate::RolledOut(_) => {
             Some(GradingMessage::PodsNotReady)
         }
@@ -131,13 +149,13 @@ impl GradeReport {
             let name = exercise.check_name(number);
             let seen =
                 self.lines.iter().find(|line| line.name == name).map_or("", |line| &line.seen);
-            let message = match &narrow_to_deciding_part(&check.that, seen) {
-                Expectation::Always(spec) => consequence(&spec.that),
+            let message = match &check.that {
+                Expectation::Always(spec) => consequence(&spec.that, seen),
                 Expectation::Never(spec) => {
-                    consequence(&spec.that).map(|_| GradingMessage::OtherState)
+                    consequence(&spec.that, seen).map(|_| GradingMessage::OtherState)
                 }
                 Expectation::Eventually(spec) | Expectation::Settles(spec) => {
-                    consequence(&spec.that)
+                    consequence(&spec.that, seen)
                 }
                 Expectation::Before(_)
                 | Expectation::Count(_)
