@@ -20,12 +20,35 @@ const TERMS: [(&str, &str); 6] = [
     ("eviction", "tahliye"),
 ];
 
+/// Whether `seen`, the observed value of a failed `all`, begins with the subject of this part.
+fn is_subject_of(part: &Predicate, seen: &str) -> bool {
+    let subject = if let Predicate::Ready(spec) | Predicate::Available(spec) = part {
+        Some(spec.of.value.to_string())
+    } else if let Predicate::RolledOut(spec) = part {
+        Some(spec.of.value.to_string())
+    } else if let Predicate::Pods(spec) = part {
+        spec.of.as_ref().map(|target| target.value.to_string())
+    } else if let Predicate::Endpoints(spec) = part {
+        Some(spec.service.value.clone())
+    } else {
+        None
+    };
+    subject.is_some_and(|subject| seen.starts_with(&format!("{subject}: ")))
+}
+
 /// The consequence of a failed predicate for the application. `None` if the predicate's own description
 /// already states it.
-fn consequence(predicate: &Predicate) -> Option<GradingMessage> {
+fn consequence(predicate: &Predicate, seen: &str) -> Option<GradingMessage> {
     match predicate {
-        Predicate::All(parts) | Predicate::Any(parts) => parts.iter().find_map(consequence),
-        Predicate::Not(part) => consequence(part).map(|_| GradingMessage::OtherState),
+        // Say only what is true of each part that may have failed.
+        Predicate::All(parts) => {
+            let is_known = parts.iter().any(|part| is_subject_of(part, seen));
+            let suspects = parts.iter().filter(|part| !is_known || is_subject_of(part, seen));
+            let messages = suspects.map(|part| consequence(part, seen));
+            messages.reduce(|a, b| if a == b { a } else { Some(GradingMessage::OtherState) })?
+        }
+        Predicate::Any(parts) => parts.iter().find_map(|part| consequence(part, seen)),
+        Predicate::Not(part) => consequence(part, seen).map(|_| GradingMessage::OtherState),
         Predicate::Ready(_) | Predicate::Available(_) | Predicate::RolledOut(_) => {
             Some(GradingMessage::PodsNotReady)
         }
@@ -123,13 +146,16 @@ impl GradeReport {
     /// messages could reveal the cause, which the learner has to find.
     pub(super) fn hide_diagnoses(&mut self, exercise: &Exercise) {
         let checks = exercise.checks.iter().enumerate().map(|(number, check)| {
+            let name = exercise.check_name(number);
+            let seen =
+                self.lines.iter().find(|line| line.name == name).map_or("", |line| &line.seen);
             let message = match &check.that {
-                Expectation::Always(spec) => consequence(&spec.that),
+                Expectation::Always(spec) => consequence(&spec.that, seen),
                 Expectation::Never(spec) => {
-                    consequence(&spec.that).map(|_| GradingMessage::OtherState)
+                    consequence(&spec.that, seen).map(|_| GradingMessage::OtherState)
                 }
                 Expectation::Eventually(spec) | Expectation::Settles(spec) => {
-                    consequence(&spec.that)
+                    consequence(&spec.that, seen)
                 }
                 Expectation::Before(_)
                 | Expectation::Count(_)
@@ -137,8 +163,9 @@ impl GradeReport {
                 | Expectation::Requests(_)
                 | Expectation::Upkeep(_) => None,
             };
-            (exercise.check_name(number), message)
+            (name, message)
         });
+        let checks: Vec<_> = checks.collect();
         let rules = exercise.rules.iter().map(|rule| {
             (rule.name.clone(), names_a_field(&rule.that).then_some(GradingMessage::OtherState))
         });
@@ -147,7 +174,7 @@ impl GradeReport {
         if crate::practice::Request::from_id(&exercise.id).is_some() {
             self.lines.iter_mut().for_each(|line| line.case = None);
         }
-        for (name, message) in checks.chain(rules) {
+        for (name, message) in checks.into_iter().chain(rules) {
             let stated =
                 exercise.incident.as_ref().and_then(|incident| incident.otherwise.get(&name));
             let stated = stated.map(|consequence| consequence.text(exercise.lang));
