@@ -202,7 +202,7 @@ fn printed_commands_remedies_and_experiments_work_as_printed() {
 }
 
 #[test]
-fn only_a_worse_run_is_diagnosed() {
+fn changed_run_is_diagnosed_unless_it_only_lacks_an_outage() {
     let user = User::new("toleration");
     let run = "prova run node-failure --set default-unreachable-toleration-seconds";
     let [(better, passes), (worse, _)] =
@@ -210,7 +210,7 @@ fn only_a_worse_run_is_diagnosed() {
     let overridden = format!("{run}=600 --set default-unreachable-toleration-seconds=150");
     assert_eq!(verdict(&user.enter(&overridden).0), verdict(&better));
     assert!(
-        !passes && verdict(&better).contains("=150, 846 requests lost instead of 1,161."),
+        !passes && verdict(&better).contains("=150, 846 requests are lost instead of 1,161; 1 e"),
         "{better}"
     );
     assert!(!better.contains("Diagnosis") && !better.contains("cause: at"), "{better}");
@@ -224,46 +224,62 @@ fn setting_is_not_blamed_if_the_unchanged_run_fails_too() {
     let user = User::new("fails-anyway");
     std::fs::write(user.dir.join("s.ron"), crate::scenario(crate::FAILING)).unwrap();
     let report = user.enter("prova run s.ron --set proxy-mode=nftables").0;
-    assert!(
-        verdict(&report).starts_with("0/1") && !verdict(&report).contains("nftables"),
-        "{report}"
-    );
+    let verdict = verdict(&report);
+    assert!(verdict.starts_with("0/1") && !verdict.contains("cause: proxy-mode"), "{report}");
+    let figures =
+        "With proxy-mode=nftables, the run does not pass; 0/1 expectation holds in both runs.";
+    assert!(verdict.contains(figures), "{report}");
 }
 
 #[test]
-fn only_an_absent_harm_has_no_cause() {
-    let user = User::new("absent-harm");
-    for (expectation, is_absent) in [
-        (r#"never(that: ready("deployment/web"))"#, true),
-        (r#"always(that: not(any([ready("deployment/web"), leader(etcd)])))"#, true),
-        (r#"eventually(that: all([ready("deployment/web"), event(reason: "BackOff")]))"#, true),
-        (r#"eventually(that: condition(of: "node/n2", kind: "Ready", is: Unknown))"#, true),
-        (r#"count(of: event(reason: "FailedMount"), at_least: 1)"#, true),
-        (r#"settles(that: pods(phase: Pending, exactly: 1))"#, true),
-        (r#"never(that: pods(phase: Pending, at_least: 1))"#, false),
-        (r#"always(that: pods(phase: Pending, exactly: 0))"#, false),
-        (r#"never(that: exists("deployment/web"))"#, false),
-        (r#"eventually(that: condition(of: "node/n1", kind: "Ready", is: Unknown))"#, false),
-        (crate::FAILING, false),
+fn only_a_missing_outage_is_not_searched_for_causes() {
+    let user = User::new("missing-outage");
+    for (expectation, is_skipped) in [
+        (r#"eventually(that: endpoints(service: "web", exactly: 0), from: "30s")"#, true),
+        (r#"requests(lost_at_least: 1)"#, true),
+        (r#"requests(lost_at_least: 0, p99_at_most: "1us")"#, false),
+        (r#"never(that: endpoints(service: "web", exactly: 0))"#, false),
+        (r#"never(that: ready("deployment/web"))"#, false),
+        (r#"count(of: event(reason: "FailedMount"), at_least: 1)"#, false),
     ] {
-        std::fs::write(user.dir.join("s.ron"), crate::scenario(expectation)).unwrap();
+        let scenario = format!(
+            r#"(title: "t", until: "50s", expect: [{expectation}],
+            steps: [(at: "1s", do: kubectl("create deployment web --image=nginx --port=80")),
+                (at: "2s", do: kubectl("expose deployment web --port=80"))],
+            traffic: [(name: "users", service: "web", rate: constant(1), start: "30s")])"#
+        );
+        std::fs::write(user.dir.join("s.ron"), scenario).unwrap();
         let (json, passes) = user.enter("prova run s.ron --json");
-        assert_eq!((passes, json.contains(r#""causes":[]"#)), (false, is_absent), "{expectation}");
+        assert_eq!((passes, json.contains(r#""causes":[]"#)), (false, is_skipped), "{expectation}");
     }
 }
 
 #[test]
-fn dashboard_says_that_a_run_fails_only_for_an_absent_harm() {
+fn remedy_of_a_changed_run_repeats_its_settings() {
+    let user = User::new("second-setting");
+    let answer = user.enter("prova explain node-failure --set node-monitor-grace-period=20s").0;
+    assert!(answer.contains("=20s --set default-unreachable"), "{answer}");
+    let remedy = answer.split_once("What would have helped").unwrap().1;
+    let options = remedy.lines().find(|line| line.contains("--set")).unwrap();
+    let report = verdict(&user.enter(&format!("prova run node-failure {options}")).0);
+    let lost = report.split(" requests are lost").next().unwrap().rsplit(' ').next().unwrap();
+    assert!(flat(remedy).contains(&format!(": {lost} requests lost")), "{report}\n{remedy}");
+}
+
+#[test]
+fn dashboard_names_the_unmet_expectation_of_an_outage() {
     let frame =
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
     let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
-    for part in ["The expected harm did not happen", "Not met — While", "orders fail (seen: "] {
-        assert!(screen.contains(part), "{screen}");
-    }
+    assert!(
+        screen.contains("Not met — While") && screen.contains("orders fail (seen: "),
+        "{screen}"
+    );
+    assert!(!screen.contains("harm"), "{screen}");
 }
 
 #[test]
-fn copy_without_its_fault_blames_no_step() {
+fn copy_without_its_fault_names_a_step_only_if_the_expectation_holds_without_it() {
     let user = User::new("no-fault");
     for name in ["quorum-loss", "scheduler-stopped", "stale-read"] {
         user.enter(&format!("prova new {name}-2.ron --from {name}"));
@@ -273,7 +289,9 @@ fn copy_without_its_fault_blames_no_step() {
         let kept = text.lines().filter(|line| !faults.iter().any(|fault| line.contains(fault)));
         std::fs::write(file, kept.collect::<Vec<_>>().join("\n")).unwrap();
         let (report, passes) = user.enter(&format!("prova run {name}-2.ron"));
-        assert!(!passes && !report.contains("cause:") && !report.contains("Diagnosis"), "{report}");
+        let [causes, measured] = ["cause:", "without this step, the expectation"]
+            .map(|part| flat(&report).matches(part).count());
+        assert!(!passes && causes == measured, "{report}");
     }
 }
 

@@ -6,6 +6,7 @@
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod answers;
+mod branch_comparison;
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;
@@ -16,6 +17,7 @@ mod exercises;
 mod frame;
 mod guided_path;
 mod headline;
+mod interventions;
 mod key_bindings;
 mod kubectl;
 mod large_clusters;
@@ -155,7 +157,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
     for expected in
-        ["daha erken toparlandı", "Kaybolan istek sayısı 604 azaldı", "300 s yerine 30 s"]
+        ["s arasında hazır pod", "1.161 yerine 557 istek kayboluyor", "300 s yerine 30 s"]
     {
         assert!(outcome.contains(expected), "{expected}: {outcome}");
     }

@@ -449,14 +449,14 @@ fn highlighted_lesson_passage_does_not_underline_panel_margin() {
 }
 
 #[test]
-fn branch_comparison_shows_recovery_time_of_both_branches() {
+fn branch_comparison_shows_the_time_without_pods_of_both_branches() {
     for size in [(120, 36), (160, 45)] {
         let mut app = open_at("node-failure", "50s", size);
         keys(&mut app, ": ayar space default-unreachable-toleration-seconds=30 enter end f enter");
         let text = screen_text(&mut app);
         let row =
-            text.lines().find(|line| line.contains("database toparlandı")).unwrap_or_default();
-        assert!(row.split_whitespace().skip(2).eq(["424", "s", "154", "s"]), "{text}");
+            text.lines().find(|line| line.contains("database: hazır pod")).unwrap_or_default();
+        assert!(row.split_whitespace().skip(7).eq(["363,7", "s", "93,7", "s"]), "{text}");
         let empty = text.lines().rev().skip(2).take_while(|line| line.is_empty()).count();
         assert!(empty * 4 < usize::from(size.1), "{text}");
     }

@@ -102,14 +102,18 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
         panic!("no comparison: {}", plain_text(&mut app));
     };
     assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [846, 1_161]);
-    assert!(screen.headline.says.ends_with("315 fewer requests lost."), "{:?}", screen.headline);
+    assert!(
+        screen.headline.says.contains("846 requests are lost instead of 1,161"),
+        "{:?}",
+        screen.headline
+    );
     // The pods are evicted 150 s after the taint, at 258.7 s.
     assert!(screen.top.letters().contains("259.0"), "{}", screen.top.letters());
     assert_saved_fork_is_the_same_run(&mut app);
 }
 
 #[test]
-fn remedy_is_judged_against_the_original() {
+fn remedy_is_measured_against_the_original() {
     let mut app = ask_about_dead_node();
     text_when_idle(&mut app);
     keys(&mut app, "c end esc 1");
@@ -120,7 +124,7 @@ fn remedy_is_judged_against_the_original() {
             show_verdict(&mut app);
         }
         let (text, headline) = (text_when_idle(&mut app), app.screen().headline);
-        assert!(headline.says.starts_with("Better than the original: 846 requests"), "{text}");
+        assert!(headline.says.starts_with("With this change, 846 requests"), "{text}");
         assert!(headline.more.contains("150 s instead of 300 s"), "{text}");
         assert!(!text.contains("failed") && !text.contains("does not pass"), "{text}");
     }
@@ -133,15 +137,15 @@ fn remedy_is_judged_against_the_original() {
 }
 
 #[test]
-fn fork_made_by_hand_is_judged_against_the_original_and_diagnosed_only_if_worse() {
-    for (seconds, opening) in [(150, "Better than the original: 846"), (600, "Worse than")] {
+fn fork_made_by_hand_is_measured_against_the_original_and_diagnosed_unless_it_lacks_an_outage() {
+    for (seconds, opening) in [(150, "With this change, 846"), (600, "With this change, 1,4")] {
         let mut app = open("node-failure", English::options());
         keys(&mut app, &format!("g 109s enter c enter enter ctrl-u {seconds} enter esc end"));
         wait_for_seek(&mut app);
         assert!(app.screen().headline.says.starts_with(opening), "{}", plain_text(&mut app));
         show_verdict(&mut app);
         let text = text_when_idle(&mut app);
-        assert!(text.contains("instead of 1,161") && text.contains("no longer does"), "{text}");
+        assert!(text.contains("instead of 1,161") && text.contains("no longer hold"), "{text}");
         assert_eq!(
             [text.contains("cause: at 60"), text.contains(HELPED)],
             [seconds == 600; 2],

@@ -17,6 +17,7 @@ crate::texts! {
         },
         Passed { tr: "Sonuç: {held}/{all} beklenti tuttu", en: "Verdict: {held}/{all} expectation(s) held" },
         Failed { tr: "Sonuç: {held}/{all} beklenti tuttu, {broken} tutmadı", en: "Verdict: {held}/{all} expectation(s) held, {broken} did not" },
+        FailedAndOpen { tr: "Sonuç: {held}/{all} beklenti tuttu, {broken} tutmadı, {count} belirsiz", en: "Verdict: {held}/{all} expectation(s) held, {broken} did not, {count} (is|are) inconclusive" },
         Nothing {
             tr: "Sonuç: koşu bittiğinde her şey ayakta (beklenti yazılmamış)",
             en: "Verdict: everything that was applied is up at the end (no expectations were written)",

@@ -3,9 +3,9 @@
 //! The enums of a verdict are non-exhaustive, so each `match` needs a wildcard arm. No variant reaches it,
 //! because Clippy rejects a wildcard that covers a known variant.
 
-mod absent_harm;
 mod command_errors;
 mod comparison;
+mod expected_outage;
 mod fold_repeats;
 mod past_failures;
 mod unhealthy_objects;
@@ -25,9 +25,9 @@ use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
-pub use absent_harm::{harmful_failures, is_harm_absent};
 pub(super) use command_errors::with_order_hint;
-pub use comparison::{ComparisonText, MIN_SAVED_REQUESTS, RunComparison, is_clear_drop};
+pub use comparison::{ComparisonText, RunComparison};
+pub use expected_outage::{failures_to_diagnose, lacks_outage};
 use past_failures::OutcomeText;
 pub(super) use past_failures::describe_past_failure;
 pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
@@ -50,7 +50,9 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     };
     // Failed commands and unhealthy objects count as implicit expectations.
     let unnamed = verdict.reasons.iter().filter(|reason| is_unnamed(&reason.cause)).count();
-    let passed = report.outcomes.iter().filter(|outcome| !outcome.is_broken()).count();
+    let [passed, open] = [VerdictStatus::Passed, VerdictStatus::Inconclusive].map(|status| {
+        (0..report.outcomes.len()).filter(|number| verdict.expectation(*number) == status).count()
+    });
     let all = report.outcomes.len() + unnamed;
     let by_hand = run.plan().by_hand.is_some();
     if verdict.status == VerdictStatus::Inconclusive && verdict.caveats().next().is_none() {
@@ -82,6 +84,7 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
         VerdictStatus::Passed => {
             (if by_hand { VerdictText::NothingByHand } else { VerdictText::Nothing }, 0)
         }
+        VerdictStatus::Failed if open > 0 => (VerdictText::FailedAndOpen, open),
         VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
         VerdictStatus::Failed => {
             (if by_hand { VerdictText::DownByHand } else { VerdictText::Down }, 0)
@@ -91,7 +94,7 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
     let args = [
         ("held", passed),
         ("all", all),
-        ("broken", all - passed),
+        ("broken", all - passed - open),
         ("count", count),
         ("down", unnamed),
     ];

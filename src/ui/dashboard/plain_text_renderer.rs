@@ -117,19 +117,7 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
         lines.extend(console_lines(console, lang).into_iter().map(plain));
         return lines;
     }
-    // Pictures and diagrams already include their headline.
-    let page_lines: Vec<SpokenLine> = screen
-        .panels
-        .iter()
-        .flat_map(|panel| describe_page_with_targets(&panel.page, lang))
-        .collect();
-    for sentence in
-        [&screen.headline.says, &screen.headline.more].map(|text| collapse_whitespace(text))
-    {
-        if !sentence.is_empty() && !page_lines.iter().any(|line| line.text.contains(&sentence)) {
-            lines.push(plain(sentence));
-        }
-    }
+    let headline_position = lines.len();
     for panel in &screen.panels {
         lines.push(plain(format!("{}:", collapse_whitespace(&panel.title.letters()))));
         let title = collapse_whitespace(&panel.page.title.letters());
@@ -138,6 +126,15 @@ fn collect_sentences(screen: &Screen) -> Vec<ScreenSentence> {
             .filter(|line| line.text != title);
         lines.extend(page_lines.map(in_panel(panel.focus)));
     }
+    // Most pictures and diagrams already include their headline.
+    let is_missing = |sentence: &String| {
+        let mut page_lines = lines[headline_position..].iter();
+        !sentence.is_empty() && !page_lines.any(|line| line.text.contains(sentence))
+    };
+    let headline = [&screen.headline.says, &screen.headline.more];
+    let headline = headline.map(|text| collapse_whitespace(text)).into_iter().filter(is_missing);
+    let headline: Vec<ScreenSentence> = headline.map(plain).collect();
+    lines.splice(headline_position..headline_position, headline);
     let notes = crate::dashboard::cells::guiding_sentences(screen).unwrap_or_default();
     lines.extend(notes.iter().map(|sentence| plain(sentence.letters())));
     lines.extend(timeline_sentences(screen).into_iter().map(plain));

@@ -93,6 +93,47 @@ fn later_step_that_breaks_the_same_expectation_does_not_clear_the_first() {
     assert_eq!(with_labels(scenario, 35..36).blamed(&["run"]), [40]);
 }
 
+#[test]
+fn cause_of_a_written_expectation_names_it_and_stands_apart_from_the_diagnosis() {
+    let fields = r#"until: "3m", expect: [always(that: not(cordoned("n1")), note: "n1 is open")]"#;
+    let scenario = Scenario { fields: fields.to_owned(), ..web("named") }
+        .step(20, r#"crash(node("n2"))"#)
+        .step(100, r#"cordon("n1")"#);
+    let text = scenario.text(&["run"]);
+    let parts = ["Diagnosis", "Not met:", "cause: at 100 s", "the expectation “n1 is open” holds"];
+    let positions = parts.map(|part| text.find(part));
+    assert!(positions[0].is_some() && positions.is_sorted(), "{text}");
+}
+
+#[test]
+fn event_that_never_comes_without_the_steps_either_is_diagnosed_and_has_no_cause() {
+    let fields = r#"until: "2m", expect: [eventually(that: event(reason: "BackOff"))]"#;
+    let scenario =
+        Scenario { fields: fields.to_owned(), ..web("awaited") }.step(20, r#"crash(node("n2"))"#);
+    let text = scenario.text(&["run"]);
+    assert!(text.contains("n2 is down") && !text.contains("cause: "), "{text}");
+    assert_eq!(scenario.json(&["run"])["causes"][0]["status"], "no-step");
+}
+
+#[test]
+fn outage_is_not_confused_with_one_that_a_later_step_begins_in_the_replay() {
+    let output = crate::prova(
+        &["explain", "network-policy", "customer", "--lang", "en"],
+        &web("policy").dir,
+    );
+    let text = crate::stdout_text(&output);
+    assert!(text.contains("cause: at 180 s") && !text.contains("no single step"), "{text}");
+}
+
+#[test]
+fn inconclusive_expectation_is_not_counted_as_held() {
+    let fields = r#"until: "30s", expect: [never(that: ready("deployment/web")), requests(lost_at_most: 0)],
+        traffic: [(name: "users", service: "web", rate: constant(0))]"#;
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 80)];
+    let text = Scenario::new("counts", objects, fields).text(&["run"]);
+    assert!(text.contains("0/2 expectations held, 1 did not, 1 is inconclusive"), "{text}");
+}
+
 fn with_labels(scenario: Scenario, times: std::ops::Range<u64>) -> Scenario {
     let label = |number: u64| kubectl(&format!("label deployment web step{number}=x"));
     times.fold(scenario, |scenario, at| scenario.step(at, &label(at)))

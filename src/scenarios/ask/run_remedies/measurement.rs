@@ -4,16 +4,28 @@ use crate::api::Str;
 use crate::ask::survey::WorkloadId;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
-use crate::narration::verdict::{MIN_SAVED_REQUESTS, harmful_failures, is_clear_drop};
+use crate::narration::verdict::{failures_to_diagnose, lacks_outage};
 use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
 
 use super::divergence::History;
 use super::scope::Scope;
 
+/// The smallest drop in lost requests that counts as an improvement, unless no loss remains. A change shifts
+/// the random latencies, so a smaller drop may be noise.
+const MIN_SAVED_REQUESTS: u64 = 3;
+
+/// Whether `after` is over 10% below `before`. The drop must be at least three, unless no loss remains.
+const fn is_clear_drop(before: u64, after: u64) -> bool {
+    let saved = before.saturating_sub(after);
+    (saved >= MIN_SAVED_REQUESTS || after == 0) && saved * 10 > before
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measurement {
     status: Option<VerdictStatus>,
-    has_harmful_failure: bool,
+    has_failure: bool,
+    /// The unmet expectations of an outage.
+    missing_outages: OrderedSet<usize>,
     /// The number of requests that all clients lost.
     pub(super) lost: u64,
     /// The number of lost requests in the scope of the search.
@@ -55,7 +67,10 @@ impl Measurement {
         let (lost, is_whole_run) = (observation.metrics.all_requests().1, *scope == Scope::Run);
         Measurement {
             status: Some(report.verdict.status),
-            has_harmful_failure: harmful_failures(run, &report).next().is_some(),
+            has_failure: failures_to_diagnose(run, &report).next().is_some(),
+            missing_outages: (0..report.outcomes.len())
+                .filter(|number| lacks_outage(*number, run, &report))
+                .collect(),
             lost,
             lost_in_scope: if is_whole_run { lost } else { loss_times.len() as u64 },
             has_failed_object,
@@ -72,7 +87,7 @@ impl Measurement {
     }
 
     pub(super) fn has_failed(&self) -> bool {
-        self.has_harmful_failure
+        self.has_failure
     }
 
     pub(super) fn has_passed(&self) -> bool {
@@ -111,9 +126,13 @@ impl Measurement {
     }
 
     /// Whether this run is better than `original` and has no new problem. A change that blocks a drain or a
-    /// rollout does not qualify: it avoids lost requests only by canceling that step.
+    /// rollout does not qualify: it avoids lost requests only by canceling that step. Nor does a change that
+    /// meets an expectation by causing an outage.
     pub(super) fn improves_on(&self, original: &Measurement) -> bool {
         self.is_better_than(original)
+            && original.missing_outages.is_subset(&self.missing_outages)
+            && !(self.lost >= original.lost + MIN_SAVED_REQUESTS
+                && is_clear_drop(self.lost, original.lost))
             && self.unhealthy.is_subset(&original.unhealthy)
             && self.unfinished_drains.is_subset(&original.unfinished_drains)
             && self.ineffective_steps <= original.ineffective_steps

@@ -7,7 +7,7 @@ use crate::observe::FactKind;
 use crate::runner::{ExpectationOutcome, PastFailure, Run, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::Lang;
-use crate::verdict::harmful_failures;
+use crate::verdict::failures_to_diagnose;
 use crate::wire::Note;
 
 use super::{Explanation, Subject, explain};
@@ -20,14 +20,14 @@ pub(super) const MAX_SUBJECTS: usize = 3;
 /// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
 /// the manifests specify.
 pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
-    let failures: Vec<(SimTime, Subject)> = harmful_failures(run, report)
+    let failures: Vec<(SimTime, Subject)> = failures_to_diagnose(run, report)
         .filter_map(|reason| failed_subject(run, report, &reason.cause))
         .take(MAX_SUBJECTS)
         .collect();
     let at = failures.first()?.0;
     // What is wrong with the cluster at the end says nothing about an object that is gone.
-    let is_past =
-        harmful_failures(run, report).all(|reason| matches!(reason.cause, VerdictCause::Past(..)));
+    let is_past = failures_to_diagnose(run, report)
+        .all(|reason| matches!(reason.cause, VerdictCause::Past(..)));
     // Replaying a large cluster would take too long, so a large run is explained at its end instead.
     let replay = (at < run.now() && !run.is_large()).then(|| run.replay_until(at)).flatten();
     let run = replay.as_ref().unwrap_or(run);

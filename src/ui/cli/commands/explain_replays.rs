@@ -5,6 +5,8 @@ use serde_json::{Value, json};
 use crate::ask::{InvestigationResult, Remedy};
 use crate::runner::Run;
 use crate::scenario::load::classify_manifest_name;
+use crate::scenario::settings;
+use crate::ui_texts::escaping::shell_quote as quoted;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::output::console::{CliScreen, CliTextStyle};
@@ -35,7 +37,18 @@ pub(super) fn print_remedies(
         screen.write_wrapped("  ", &remedy.text(lang), CliTextStyle::Plain, 4);
         let steps = remedy.scenario_steps().into_iter().filter(|_| is_scenario);
         let steps = steps.map(|step| TrialText::Step.fill(lang, &[("step", step)]));
-        for command in remedy.command_lines(lang).into_iter().chain(steps) {
+        let mut commands = remedy.command_lines(lang);
+        if let Some(assignment) = remedy.assignment() {
+            // The remedy was measured together with the run's own `--set` options.
+            let name = |setting: &str| {
+                settings::find(setting.split('=').next()?).ok().map(|one| one.full_name())
+            };
+            let earlier =
+                prepared.overrides.settings.iter().filter(|one| name(one) != name(assignment));
+            let earlier: String = earlier.map(|one| format!("--set {} ", quoted(one))).collect();
+            commands.iter_mut().for_each(|command| command.insert_str(0, &earlier));
+        }
+        for command in commands.into_iter().chain(steps) {
             screen.write_line(&format!("    {}", screen.styled(&command, CliTextStyle::Dim)));
         }
     }
@@ -45,12 +58,17 @@ pub(super) fn print_remedies(
     if result.remedies.remedies.iter().all(|remedy| remedy.commands().is_none()) {
         return;
     }
+    let seed = prepared.overrides.seed.map(|seed| format!("--seed {seed}")).unwrap_or_default();
     let Some(name) = built_in_name(prepared) else {
         let hint = if is_scenario { TrialText::InScenario } else { TrialText::InManifest };
-        return screen.write_wrapped("  ", hint.text(lang), CliTextStyle::Plain, 2);
+        screen.write_wrapped("  ", hint.text(lang), CliTextStyle::Plain, 2);
+        if !prepared.overrides.settings.is_empty() {
+            let command = format_command_line("run", &prepared.names, &prepared.overrides, &seed);
+            screen.write_line(&format!("    {command}"));
+        }
+        return;
     };
     let copy = format!("{}-2.ron", name.replace('/', "-"));
-    let seed = prepared.overrides.seed.map(|seed| format!("--seed {seed}")).unwrap_or_default();
     screen.write_wrapped("  ", TrialText::InCopy.text(lang), CliTextStyle::Plain, 2);
     screen.write_line(&format!("    prova new {copy} --from {name}"));
     let command = format_command_line("run", &[copy], &prepared.overrides, &seed);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::kernel::OrderedMap;
 use crate::narration::verdict::RunComparison;
-use crate::runner::{Run, RunOptions};
+use crate::runner::{Run, RunOptions, RunReport};
 use crate::scenario::load::load;
 use crate::ui_texts::cli::CliMessage;
 
@@ -14,7 +14,7 @@ use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
 use crate::cli::run_playback_loop::advance_run;
 
-/// Returns the changed settings and their effect, if the run passes only without them.
+/// Returns the changed settings and their effect, if the run does not pass with them.
 pub(super) fn compare_with_unchanged(
     prepared: &PreparedPlan,
     run: &Run,
@@ -28,7 +28,8 @@ pub(super) fn compare_with_unchanged(
     let changes: OrderedMap<String, String> =
         changes.map(|setting| (name(&setting), setting)).collect();
     let changes: Vec<String> = changes.values().cloned().map(with_bug_name).collect();
-    if changes.is_empty() || run.is_large() || screen.hides_answers || run.report().passed() {
+    let is_decided = |report: RunReport| report.passed() || report.verdict.found_a_bug();
+    if changes.is_empty() || run.is_large() || screen.hides_answers || is_decided(run.report()) {
         return None;
     }
     let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
@@ -38,8 +39,7 @@ pub(super) fn compare_with_unchanged(
     unchanged.skip_inspection();
     let progress = ProgressIndicator::start(CliMessage::Running, screen);
     advance_run(&mut unchanged, None, &mut [], &progress);
-    let comparison = RunComparison::between(&unchanged, run)?;
-    comparison.no_longer_passes().then(|| (changes.join(", "), comparison))
+    Some((changes.join(", "), RunComparison::between(&unchanged, run, screen.lang)?))
 }
 
 fn with_bug_name(setting: String) -> String {

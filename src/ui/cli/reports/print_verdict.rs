@@ -5,7 +5,7 @@ use crate::kernel::OrderedMap;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Explanation, Problem, explain_failure, find_causes};
 use crate::narration::story::{Highlight, list_names, translate_status};
-use crate::narration::verdict::{self as words, ComparisonText};
+use crate::narration::verdict::{self as words, ComparisonText, RunComparison};
 use crate::observe::is_system_pod;
 use crate::runner::{
     Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
@@ -101,16 +101,28 @@ pub(crate) fn print_report(
         screen.write_line("");
     }
     let explanation = explain_failure(run, report, screen.lang).filter(|_| !screen.hides_answers);
-    if !print_change(prepared, run, screen) {
+    let change = compare_with_unchanged(prepared, run, screen);
+    if let Some(change) = change.as_ref().filter(|(_, result)| result.no_longer_passes()) {
+        print_change(prepared, run, change, screen);
+        if let Some(explanation) = &explanation {
+            print_causes(&replay_causes(run, true, screen), screen);
+            print_diagnosis(explanation, screen);
+        }
+    } else {
         print_headline(run, report, screen);
-        if !screen.hides_answers && print_diagnosis(run, explanation.as_ref(), false, screen) {
+        change.iter().for_each(|change| print_comparison(change, screen));
+        explanation.iter().for_each(|explanation| print_diagnosis(explanation, screen));
+        let causes = replay_causes(run, false, screen);
+        // A written expectation may be unmet for another reason than the diagnosed one.
+        let (diagnosed, unmet) = causes.split_at(if run.plan().is_bare { causes.len() } else { 0 });
+        print_causes(diagnosed, screen);
+        if explanation.is_some() || !diagnosed.is_empty() {
             let heading = StoryEnding::NotMet.text(screen.lang);
             screen.write_line(&screen.styled(heading, CliTextStyle::Bold));
         }
         print_expectations(run, report, screen);
         print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
-    } else if explanation.is_some() {
-        print_diagnosis(run, explanation.as_ref(), true, screen);
+        print_causes(unmet, screen);
     }
     if screen.options.quiet {
         print_assumptions(run, report, screen);
@@ -132,17 +144,16 @@ pub(crate) fn print_report(
     }
 }
 
-/// If the run passes only without its `--set` and `--bug` options, prints their effect and what no longer
-/// holds. Returns whether it did.
-fn print_change(prepared: &PreparedPlan, run: &Run, screen: &mut CliScreen) -> bool {
-    let Some((change, comparison)) = compare_with_unchanged(prepared, run, screen) else {
-        return false;
-    };
+/// Prints the verdict of a run that passes only without its `--set` and `--bug` options.
+fn print_change(
+    prepared: &PreparedPlan,
+    run: &Run,
+    (change, comparison): &(String, RunComparison),
+    screen: &mut CliScreen,
+) {
     let (lang, report) = (screen.lang, &run.report());
-    let args = [("change", change), ("effect", comparison.effect(lang))];
-    let style =
-        if comparison.has_harmful_failure() { CliTextStyle::Bad } else { CliTextStyle::Bold };
-    screen.write_wrapped("", &ComparisonText::Verdict.fill(lang, &args), style, 0);
+    let args = [("change", change), ("effect", &comparison.effect())];
+    screen.write_wrapped("", &ComparisonText::Verdict.fill(lang, &args), CliTextStyle::Bold, 0);
     let headline = words::headline(run, report, lang);
     let counts = headline.split_once(": ").map_or("", |(_, counts)| counts);
     let text = format!("{counts}. {}", ComparisonText::NoLonger.text(lang));
@@ -150,23 +161,37 @@ fn print_change(prepared: &PreparedPlan, run: &Run, screen: &mut CliScreen) -> b
     print_expectations(run, report, screen);
     print_other_reasons(&FindingLocator::new(prepared), run, report, screen);
     print_causes(&[ComparisonText::Cause.fill(lang, &args)], screen);
-    true
 }
 
-/// Prints the verdict of an ended run if no diagnosis accounts for it, because a changed setting or an absent
-/// harm decides it. Returns whether a setting does.
+/// Prints the effect of `--set` and `--bug` on a run that does not pass without them either.
+fn print_comparison((change, comparison): &(String, RunComparison), screen: &mut CliScreen) {
+    let args = [("change", change), ("effect", &comparison.effect())];
+    print_causes(&[ComparisonText::Named.fill(screen.lang, &args)], screen);
+    print_causes(&comparison.differences, screen);
+}
+
+/// Prints the verdict of an ended run if no diagnosis accounts for it, because a changed setting or a missing
+/// outage decides it. Returns whether a setting does.
 pub(crate) fn print_undiagnosed_verdict(
     prepared: &PreparedPlan,
     run: &Run,
     screen: &mut CliScreen,
 ) -> bool {
-    let (is_changed, report) = (print_change(prepared, run, screen), &run.report());
-    let is_harmless = words::harmful_failures(run, report).next().is_none();
-    if !is_changed && is_harmless && report.verdict.status == VerdictStatus::Failed {
+    let (change, report) = (compare_with_unchanged(prepared, run, screen), &run.report());
+    if let Some(change) = change.as_ref().filter(|(_, result)| result.no_longer_passes()) {
+        print_change(prepared, run, change, screen);
+        return true;
+    }
+    let is_undiagnosed = report.verdict.status == VerdictStatus::Failed
+        && words::failures_to_diagnose(run, report).next().is_none();
+    if is_undiagnosed || change.is_some() {
         print_headline(run, report, screen);
+    }
+    change.iter().for_each(|change| print_comparison(change, screen));
+    if is_undiagnosed {
         print_expectations(run, report, screen);
     }
-    is_changed
+    false
 }
 
 fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
@@ -192,29 +217,25 @@ fn print_headline(run: &Run, report: &RunReport, screen: &mut CliScreen) {
     screen.write_wrapped("", &text, paint, 0);
 }
 
-/// Prints the diagnosis of a failed run, and the steps that replays show to be its cause. Returns whether
-/// there was any. If a changed setting is the cause, only the steps that are needed as well are reported.
-fn print_diagnosis(
-    run: &Run,
-    explanation: Option<&Explanation>,
-    is_changed: bool,
-    screen: &mut CliScreen,
-) -> bool {
-    let lang = screen.lang;
-    if let Some(explanation) = explanation {
-        let at = number_format::compact_timestamp(lang, explanation.at);
-        let heading = ExplanationText::Diagnosis.fill(lang, &[("at", at)]);
-        screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
-        print_findings(explanation, screen);
+fn print_diagnosis(explanation: &Explanation, screen: &mut CliScreen) {
+    let at = number_format::compact_timestamp(screen.lang, explanation.at);
+    let heading = ExplanationText::Diagnosis.fill(screen.lang, &[("at", at)]);
+    screen.write_line(&screen.styled(&heading, CliTextStyle::Bold));
+    print_findings(explanation, screen);
+}
+
+/// The `cause:` lines of a failed run. If a changed setting is the cause, only the steps that are needed as well
+/// are reported.
+fn replay_causes(run: &Run, is_changed: bool, screen: &mut CliScreen) -> Vec<String> {
+    if screen.hides_answers {
+        return Vec::new();
     }
     let mut problems = Problem::of_verdict(run, &run.report());
     let progress = ProgressIndicator::start(MinorCommandText::Replaying, screen);
     let causes = find_causes(run, problems.clone());
     drop(progress);
     problems.retain(|problem| !is_changed || causes.status_of(problem) == "replayed");
-    let causes = causes.lines(&problems, false, run, lang);
-    print_causes(&causes, screen);
-    explanation.is_some() || !causes.is_empty()
+    causes.lines(&problems, false, run, screen.lang)
 }
 
 /// Limits the number of lines printed for each status.
@@ -281,10 +302,6 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         print_status_line(status, &title, screen);
         if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
             print_violation(&expectation.value, violation, screen);
-            if words::is_harm_absent(number, run, report) {
-                let text = ComparisonText::HarmAbsent.text(lang);
-                screen.write_wrapped("      ", text, CliTextStyle::Plain, 6);
-            }
         }
     }
     limiter.print_omitted_counts(screen);

@@ -105,8 +105,7 @@ pub(crate) fn add_causes(value: &mut Value, run: &Run, report: &RunReport, lang:
             nearest_cause(&expectation, (failure.at, failure.about.as_ref()), observation)
                 .filter(|fact| !observation.facts.is_beginning(*fact))
         };
-        let cause =
-            replayed.or_else(nearest).filter(|_| !words::is_harm_absent(number, run, report));
+        let cause = replayed.or_else(nearest).filter(|_| !words::lacks_outage(number, run, report));
         let cause = cause.and_then(|fact| {
             let (at, text) = describe_cause(fact, observation, lang)?;
             Some(json!({"fact": fact.0, "at_ns": at.as_nanos(), "text": text}))

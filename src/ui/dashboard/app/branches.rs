@@ -2,7 +2,7 @@
 
 use crate::ask::Remedy;
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::{branch_comparison_page, describe_differences, remedy_index};
+use crate::dashboard::views::{comparison_with_commands, describe_differences, remedy_index};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::narration::verdict::RunComparison;
@@ -279,7 +279,8 @@ impl UiState {
         };
         let both = side(first).zip(side(second));
         both.map_or_else(Page::default, |(first, second)| {
-            branch_comparison_page([first, second], session.now(), self.display.lang)
+            let (now, lang) = (session.now(), self.display.lang);
+            comparison_with_commands([first, second], now, &session.typed_commands, lang)
         })
     }
 
@@ -380,27 +381,29 @@ impl UiState {
 }
 
 impl OpenScenario {
-    /// The branch that this fork is judged against, once the fork has ended.
+    /// The branch that this fork is compared with, once the fork has ended.
     fn base_branch(&self) -> Option<usize> {
         let Branch { remedy, origin, timeline, .. } = &self.branches[self.current];
         let base = remedy.unwrap_or(0);
         let is_hidden = self.hides_answers() || self.has_open_questions;
-        let is_judged = origin.is_none() && timeline.run().is_over() && !is_hidden;
+        let is_ended_fork = origin.is_none() && timeline.run().is_over() && !is_hidden;
         let has_same_end = self.branches.get(base)?.timeline.end() == timeline.end();
-        (is_judged && has_same_end && base != self.current && !self.is_large_cluster())
+        (is_ended_fork && has_same_end && base != self.current && !self.is_large_cluster())
             .then_some(base)
     }
 
-    /// What this fork changes and what that does, if it is better than its base or no longer passes.
+    /// What this fork changes and what that does. A violated invariant is left to the verdict.
     pub(super) fn compare_with_base(&self, lang: Lang) -> Option<(String, RunComparison)> {
         let (base, run) =
             (self.branches[self.base_branch()?].timeline.known(), self.timeline().run());
-        let comparison = RunComparison::between(base, run)?;
+        let comparison = RunComparison::between(base, run, lang)
+            .filter(|_| !run.report().verdict.found_a_bug())?;
         // Only a remedy adds steps to the plan, and the fork's name describes them.
         let is_remedy = run.plan().steps.len() > base.plan().steps.len()
             && run.actions().len() == base.actions().len();
-        let name = is_remedy.then(|| self.branches[self.current].name.clone());
-        Some((name.unwrap_or_else(|| describe_differences(base, run, lang)), comparison))
+        let name = is_remedy.then(|| format!("{}.", self.branches[self.current].name));
+        let differences = || describe_differences([base, run], &self.typed_commands, lang).0;
+        Some((name.unwrap_or_else(differences), comparison))
     }
 
     /// The branch whose outcome is being compared. `None` for a large cluster, which is not simulated ahead

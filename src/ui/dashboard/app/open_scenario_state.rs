@@ -12,7 +12,7 @@ use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::dashboard::views::VIEWS;
+use crate::dashboard::views::{TypedCommands, VIEWS};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{RunOptions, Timeline};
@@ -57,7 +57,7 @@ pub(super) struct Branch {
     /// The case and seed, if this is the scenario's original run or a graded run. A user action on such a run
     /// creates a new branch.
     pub(super) origin: Option<(Option<String>, u64)>,
-    /// For a remedy's fork, the branch that it improves. Any other fork is judged against the first branch.
+    /// For a remedy's fork, the branch that it improves. Any other fork is compared with the first branch.
     pub(super) remedy: Option<usize>,
 }
 
@@ -75,6 +75,7 @@ pub(super) struct OpenScenario {
     pub(super) name: String,
     pub(super) lesson: Option<Chapter>,
     pub(super) branches: Vec<Branch>,
+    pub(super) typed_commands: TypedCommands,
     pub(super) current: usize,
     pub(super) view: usize,
     pub(super) last_view: usize,
@@ -175,6 +176,7 @@ impl OpenScenario {
                 origin: Some((None, FIRST_SEED)),
                 remedy: None,
             }],
+            typed_commands: TypedCommands::new(),
             current: 0,
             view,
             last_view: 0,
@@ -273,7 +275,7 @@ impl OpenScenario {
     pub(super) fn inherit_state_from(&mut self, old: OpenScenario) {
         let now = old.now();
         (self.view, self.last_view, self.pace) = (old.view, old.last_view, old.pace);
-        self.reached = old.reached;
+        (self.reached, self.typed_commands) = (old.reached, old.typed_commands);
         for (pane, old) in self.panes.iter_mut().zip(&old.panes) {
             pane.filter = old.filter.clone();
         }

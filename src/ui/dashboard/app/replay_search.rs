@@ -10,6 +10,7 @@ use crate::dashboard::views::{Replayed, VIEWS, target_subject};
 use crate::kernel::{Digest, SimTime};
 use crate::narration::explanation::{EarlierProblem, HistorySearch, Past, Subject};
 use crate::narration::explanation::{explain, top_level_owner};
+use crate::narration::verdict::failures_to_diagnose;
 use crate::runner::{Run, Variation};
 use crate::ui_texts::Lang;
 
@@ -223,11 +224,12 @@ impl App {
             None
         } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
         {
-            // If a fork fails without doing harm, its change is the only cause.
+            // If a fork only lacks an expected outage, its change is the only cause.
+            let run = session.timeline().run();
             let comparison = session.compare_with_base(self.ui.display.lang);
-            comparison
-                .is_none_or(|(_, result)| result.has_harmful_failure())
-                .then_some(Subject::Cluster)
+            let is_explained = comparison.is_some_and(|(_, result)| result.no_longer_passes())
+                && failures_to_diagnose(run, &run.report()).next().is_none();
+            (!is_explained).then_some(Subject::Cluster)
         } else {
             let target = is_visible(Focus::Why).then(|| self.causes_panel_target(session));
             let cx = self.ui.view_context(session, Focus::Why);

@@ -8,13 +8,13 @@ use super::Headline;
 /// The outcomes of two branches.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct BranchComparison {
-    /// Summarizes how and why the outcomes differ.
+    /// The figures of both branches, and the change between them.
     pub head: Headline,
     /// Both branches, the older one first.
     pub sides: [BranchOutcome; 2],
-    /// How much earlier or later the newer branch reached the same event.
+    /// Always `None`. The field remains for compatibility.
     pub gain: Option<TimeDifference>,
-    /// Explains the initial difference between the branches and the resulting losses.
+    /// The expectations whose results differ.
     pub why: Vec<String>,
     /// Events that happened at the same time in both branches.
     pub marks: Vec<(SimTime, String)>,
@@ -52,14 +52,14 @@ pub struct WorkloadAvailability {
     pub gaps: Vec<AvailabilityGap>,
 }
 
-/// A period with fewer working pods than desired.
+/// A period with constant numbers of ready and desired pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AvailabilityGap {
     /// The start time.
     pub from: SimTime,
-    /// The end time, or `None` if the workload never recovered.
+    /// The end time, or `None` if the period lasts until the end of the run.
     pub until: Option<SimTime>,
-    /// The lowest number of working pods.
+    /// The number of ready pods on running machines.
     pub works: usize,
     /// The desired number of pods.
     pub wanted: usize,

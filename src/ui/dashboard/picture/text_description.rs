@@ -267,7 +267,6 @@ fn describe_comparison<'a>(
     for side in &comparison.sides {
         describe_branch(side, lang, out);
     }
-    out.extend(comparison.gain.iter().map(|gain| (None, gain.text.clone())));
     for (at, name) in &comparison.marks {
         let args = [("at", number_format::format_timestamp(lang, *at)), ("name", name.clone())];
         out.push((None, BranchOutcomeText::Both.fill(lang, &args)));
@@ -275,13 +274,10 @@ fn describe_comparison<'a>(
     out.extend(comparison.why.iter().map(|text| (None, text.clone())));
 }
 
-/// Lists when each workload lacked pods, and the lost requests.
+/// Lists when each workload lacked pods, and the marks that only this branch has.
 fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSentence<'_>>) {
     for row in &side.rows {
         let names = [("side", side.name.clone()), ("name", row.name.clone())];
-        if row.gaps.is_empty() {
-            out.push((None, BranchOutcomeText::Whole.fill(lang, &names)));
-        }
         for gap in &row.gaps {
             let [side, name] = names.clone();
             let mut args = vec![
@@ -302,9 +298,6 @@ fn describe_branch(side: &BranchOutcome, lang: Lang, out: &mut Vec<PictureSenten
             out.push((None, key.fill(lang, &args)));
         }
     }
-    let args =
-        [("side", side.name.clone()), ("lost", number_format::format_count(lang, side.lost))];
-    out.push((None, BranchOutcomeText::LostOf.fill(lang, &args)));
     for (at, name) in &side.marks {
         let args = [
             ("side", side.name.clone()),

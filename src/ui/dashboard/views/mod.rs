@@ -71,7 +71,7 @@ mod zone_summary;
 use details::{object_detail, process_detail};
 
 pub use branch_outcomes::branch_comparison_page;
-pub(crate) use branch_outcomes::describe_differences;
+pub(crate) use branch_outcomes::{TypedCommands, comparison_with_commands, describe_differences};
 pub use card::whole_chain;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;

@@ -5,7 +5,7 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Explanation, explain_failure};
-use crate::narration::verdict::{ComparisonText, RunComparison};
+use crate::narration::verdict::RunComparison;
 use crate::narration::{expectations, verdict};
 use crate::runner::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::ui_texts::Key as _;
@@ -46,7 +46,7 @@ fn status_role(status: VerdictStatus) -> Role {
 }
 
 /// The expectations and other reasons of a verdict, the worst first, and then its remarks and assumptions.
-fn check_lines(cx: &ViewContext<'_>, report: &RunReport, lists_passed: bool) -> Vec<Text> {
+fn check_lines(cx: &ViewContext<'_>, report: &RunReport) -> Vec<Text> {
     let (run, lang) = (cx.run, cx.lang);
     let line =
         |(status, text): (VerdictStatus, String)| Text::state(status_role(status), text, cx.ascii);
@@ -64,7 +64,6 @@ fn check_lines(cx: &ViewContext<'_>, report: &RunReport, lists_passed: bool) -> 
         run.plan().expect.iter().map(|check| &check.value).enumerate().map(expectation);
     let mut lines: Vec<_> =
         expectations.chain(verdict::reason_lines(run, report, lang, false)).collect();
-    lines.retain(|(status, _)| lists_passed || *status != VerdictStatus::Passed);
     lines.stable_sort_by_key(|(status, _)| std::cmp::Reverse(*status));
     let remarks = report
         .verdict
@@ -88,7 +87,7 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
     };
     let status = report.verdict.status;
     let headline = Text::new(status_role(status), verdict::headline(run, &report, lang));
-    let prose = check_lines(cx, &report, true);
+    let prose = check_lines(cx, &report);
     let blocks = match diagnosis_blocks(cx, &report) {
         Some(diagnosis) => {
             [vec![Block::Prose(vec![headline])], diagnosis, vec![Block::Prose(prose)]].concat()
@@ -105,23 +104,18 @@ fn diagnosis_blocks(cx: &ViewContext<'_>, report: &RunReport) -> Option<Vec<Bloc
     Some(super::why::explanation_blocks(cx, &diagnosis, Replayed::default()))
 }
 
-/// The verdict of a fork that no longer passes: the change, its effect, what no longer holds, and any harm.
+/// The verdict of a fork: the change, its effect, the expectations that differ, and then all of them.
 pub(crate) fn fork_verdict_page(
     cx: &ViewContext<'_>,
     change: String,
-    comparison: RunComparison,
+    comparison: &RunComparison,
 ) -> Page {
-    let (lang, report) = (cx.lang, cx.run.report());
-    let role = if comparison.is_better() { Role::Good } else { Role::Warning };
-    let mut prose = vec![
-        Text::plain(change),
-        Text::new(role, comparison.sentence(lang)),
-        Text::plain(ComparisonText::NoLonger.text(lang)),
-    ];
-    prose.extend(check_lines(cx, &report, false));
+    let report = cx.run.report();
+    let summary = [&[change, comparison.sentence(cx.lang)], &comparison.differences[..]].concat();
+    let prose = summary.into_iter().map(Text::plain).chain(check_lines(cx, &report)).collect();
     let blocks =
         [vec![Block::Prose(prose)], diagnosis_blocks(cx, &report).unwrap_or_default()].concat();
-    Page { title: Text::new(role, comparison.effect(lang)), blocks }
+    Page { title: Text::plain(comparison.effect()), blocks }
 }
 
 /// Adds the run's result to the map's headline when the run ends. Before that, if the run can no longer pass,
@@ -139,14 +133,7 @@ pub(super) fn add_verdict_to_headline(head: &mut Headline, cx: &ViewContext<'_>)
     let short = VerdictViewText::Short
         .fill(lang, &[("status", verdict::status_label(report.verdict.status, lang))]);
     if let Some(reason) = verdict::main_reason(run, &report, lang) {
-        let is_harmless = report.verdict.status == VerdictStatus::Failed
-            && !cx.hides_answers
-            && verdict::harmful_failures(run, &report).next().is_none();
-        head.says = match (is_harmless, is_healthy) {
-            (true, _) => format!("{short} {}", verdict::ComparisonText::HarmAbsent.text(lang)),
-            (false, true) => short,
-            (false, false) => format!("{short} {}", head.says),
-        };
+        head.says = if is_healthy { short } else { format!("{short} {}", head.says) };
         // Keep the headline's detail line only if it diagnoses the problem for which the run failed. An unmet
         // expectation may have nothing to do with the state at the end.
         let is_unmet = |number| report.verdict.expectation(number) == VerdictStatus::Failed;

@@ -6,9 +6,8 @@ use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::remedy_gain;
 use prova_figures::{FigureSpec, RenderOptions, draw_live};
 use prova_kernel::SimTime;
-use prova_narration::expectations;
 use prova_narration::number_format::format_count;
-use prova_narration::verdict::{ComparisonText, RunComparison};
+use prova_narration::verdict::RunComparison;
 use prova_runner::{Run, SeekTarget, Timeline, Variation};
 use prova_ui_texts::{Key as _, Lang};
 use serde_json::{Value, json};
@@ -31,7 +30,7 @@ pub(super) struct Fork {
     /// The time up to which the results were measured.
     end: SimTime,
     /// The comparison with the original, once the player has reached `end`.
-    outcome: OnceLock<Option<ForkOutcome>>,
+    outcome: OnceLock<Option<RunComparison>>,
     /// Whether the fork has yet to reach the time of the run.
     is_behind: bool,
     reserved_height: i32,
@@ -39,34 +38,15 @@ pub(super) struct Fork {
     saved_player: (FigureSpec, SimTime),
 }
 
-#[derive(Debug)]
-struct ForkOutcome {
-    headline: String,
-    unmet: Option<String>,
-}
-
 /// Compares the original with its fork. A scene's run is extended for experiments and so has no verdict at
 /// `end`, which is why both are replayed as runs that end there.
-fn compare(runs: [&Run; 2], end: SimTime, lang: Lang) -> Option<ForkOutcome> {
+fn compare(runs: [&Run; 2], end: SimTime, lang: Lang) -> Option<RunComparison> {
     let [original, fork] = runs.map(|run| {
         let mut replay = Variation::default().start_until(run, end)?;
         replay.play_until(end);
         Some(replay)
     });
-    let comparison = RunComparison::between(&original?, fork.as_ref()?)?;
-    let unmet = list_unmet(&fork?, lang).filter(|_| comparison.no_longer_passes());
-    Some(ForkOutcome { headline: comparison.sentence(lang), unmet })
-}
-
-/// Names the expectations that an ended fork does not meet.
-fn list_unmet(run: &Run, lang: Lang) -> Option<String> {
-    let report = run.report();
-    let results = run.plan().expect.iter().zip(&report.outcomes);
-    let unmet = results.filter(|(_, outcome)| outcome.is_broken());
-    let titles: Vec<String> =
-        unmet.map(|(expected, _)| expectations::title(&expected.value, lang)).collect();
-    (!titles.is_empty())
-        .then(|| format!("{} {}", ComparisonText::NoLonger.text(lang), titles.join("; ")))
+    RunComparison::between(&original?, &fork?, lang)
 }
 
 impl Workbench {
@@ -160,11 +140,10 @@ impl Workbench {
                 && let Some(outcome) =
                     fork.outcome.get_or_init(|| compare([cx.run, run], fork.end, cx.lang))
             {
-                let state = std::mem::replace(&mut frame.headline, outcome.headline.clone());
+                let state = std::mem::replace(&mut frame.headline, outcome.sentence(cx.lang));
                 frame.text = frame.text.replacen(&state, &frame.headline, 1);
-                if let Some(unmet) = &outcome.unmet {
-                    view["results"][1] = json!(format!("{}. {unmet}", fork.results[1]));
-                }
+                let results = [&fork.results[1..], &outcome.differences].concat();
+                view["results"][1] = json!(results.join(". "));
             }
             fork.reserved_height = frame.reserved_height;
             view["picture"] =

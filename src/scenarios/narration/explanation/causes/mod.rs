@@ -41,6 +41,8 @@ enum Attribution {
     HidingStep(usize),
     /// The problem occurs even if all steps are omitted.
     NoStep,
+    /// An expectation requires something that does not happen without the steps either.
+    NeverHappens,
     /// The problem remains if any single step is omitted, and disappears if all steps are omitted.
     NoSingleStep,
     /// The replays would exceed the event limit.
@@ -69,6 +71,8 @@ struct Conclusion {
     contributions: Vec<Contribution>,
     /// Whether some earlier steps were never omitted alone, and so may be causes too.
     is_partial: bool,
+    /// Whether the problem is an expectation that holds without any one of the attributed steps.
+    holds_without: bool,
 }
 
 /// An incremental search for the causes of some problems of a run.
@@ -140,14 +144,47 @@ impl CauseSearch {
                 Err(_) if self.is_budget_spent() => Attribution::OverBudget,
                 Err(_) => Attribution::OverLimit,
             };
+            let (attribution, holds_without) = match self.check_expectation(index, &attribution) {
+                Err(Interruption::Paused) => return None,
+                checked => checked.unwrap_or((attribution, false)),
+            };
             let contributions = match self.contributions(index, &steps, &attribution) {
                 Err(Interruption::Paused) => return None,
                 found => found.unwrap_or_default(),
             };
             let is_partial = steps.len() < step_count && !attribution.is_undetermined();
-            conclusions.push(Conclusion { problem, attribution, contributions, is_partial });
+            conclusions.push(Conclusion {
+                problem,
+                attribution,
+                contributions,
+                is_partial,
+                holds_without,
+            });
         }
         Some(Causes::new(self.replays.original(), &self.steps, conclusions))
+    }
+
+    /// Returns the attribution, and whether the expectation holds without each of its steps. If an expectation
+    /// is unmet without all steps too, only a step that breaks its object is a cause.
+    fn check_expectation(
+        &mut self,
+        index: usize,
+        attribution: &Attribution,
+    ) -> Result<(Attribution, bool), Interruption> {
+        let mut holds = matches!(attribution, Attribution::Steps(_));
+        for &step in attribution.steps() {
+            holds = holds && self.without(index, &[step])?.holds;
+        }
+        let all_steps: Vec<usize> = self.steps.iter().map(|step| step.number).collect();
+        let (problem, run) = (&self.problems[index], self.replays.original());
+        let is_about_state = problem.written_expectation(run).is_some() && !problem.is_loss(run);
+        let never_happens = problem.is_awaited(run) && *attribution == Attribution::NoStep
+            || is_about_state
+                && !holds
+                && !attribution.is_undetermined()
+                && self.without(index, &all_steps)?.is_present
+                && self.without(index, &[])?.class.is_none();
+        Ok((if never_happens { Attribution::NeverHappens } else { attribution.clone() }, holds))
     }
 
     fn is_budget_spent(&self) -> bool {

@@ -12,10 +12,10 @@ use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{Fact, FactKind};
-use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause};
+use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
-use crate::verdict::harmful_failures;
+use crate::verdict::failures_to_diagnose;
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestLossReason;
 
@@ -69,6 +69,8 @@ type ProblemClass = (Discriminant<Condition>, &'static str);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sighting {
     pub(super) is_present: bool,
+    /// Whether the expectation holds, if that is the problem. An inconclusive one is neither unmet nor held.
+    pub(super) holds: bool,
     /// Whether the replay never created the object that has the problem in the original run.
     pub(super) lacks_object: bool,
     pub(super) class: Option<ProblemClass>,
@@ -162,7 +164,7 @@ impl Problem {
     /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
     /// fail.
     pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
-        let failed = harmful_failures(run, report)
+        let failed = failures_to_diagnose(run, report)
             .filter(|reason| !matches!(reason.cause, VerdictCause::Invariant(_)));
         let problems = failed.take(MAX_SUBJECTS).map(|reason| {
             let subject = failed_subject(run, report, &reason.cause);
@@ -283,6 +285,19 @@ impl Problem {
         }
     }
 
+    /// The expectation that failed, unless it is an implicit one.
+    pub(super) fn written_expectation<'r>(&self, run: &'r Run) -> Option<&'r Expectation> {
+        Some(&run.plan().expect.get(self.expectation()?).filter(|_| !run.plan().is_bare)?.value)
+    }
+
+    /// Whether the problem is a written expectation that waits for something to happen.
+    pub(super) fn is_awaited(&self, run: &Run) -> bool {
+        use Expectation::{Before, Count, Eventually, Settles};
+        let expectation = self.written_expectation(run);
+        matches!(expectation, Some(Eventually(_) | Settles(_) | Before(_)))
+            || matches!(expectation, Some(Count(spec)) if spec.at_least.or(spec.exactly) > Some(0))
+    }
+
     /// Whether the problem is known only from a diagnosis, and not from a verdict or a count.
     pub(super) const fn is_diagnosed(&self) -> bool {
         !matches!(self.symptom, Symptom::Verdict(_) | Symptom::LostRequests(..))
@@ -302,6 +317,9 @@ impl Problem {
     pub(super) fn label(&self, run: &Run, lang: Lang) -> Option<String> {
         if let Symptom::LostRequests(..) = &self.symptom {
             return Some(CauseText::Losses.text(lang).to_owned());
+        }
+        if let Some(expectation) = self.written_expectation(run) {
+            return Some(format!("“{}”", expectations::title(expectation, lang)));
         }
         let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
         let object = self.object.as_ref().map(|(kind, key)| object_name(*kind, key));
@@ -350,7 +368,7 @@ impl Problem {
         seen.is_present |= match &self.symptom {
             Symptom::Verdict(cause) => {
                 seen.lost = lost_requests(replay, None);
-                stops.last() == Some(&stop) && self.fails(cause, replay)
+                stops.last() == Some(&stop) && self.fails(cause, replay, &mut seen.holds)
             }
             Symptom::Diagnosis(subject, condition) => {
                 let is_same = |other: &Condition| match condition {
@@ -405,9 +423,10 @@ impl Problem {
         findings.find_map(|finding| faulty_object(&finding))
     }
 
-    fn fails(&self, cause: &VerdictCause, replay: &Run) -> bool {
+    fn fails(&self, cause: &VerdictCause, replay: &Run, holds: &mut bool) -> bool {
         let report = replay.report();
         if let VerdictCause::Expectation(number) = cause {
+            *holds = report.verdict.expectation(*number) == VerdictStatus::Passed;
             return report.outcomes.get(*number).is_some_and(ExpectationOutcome::is_broken);
         }
         report.verdict.reasons.iter().any(|reason| {

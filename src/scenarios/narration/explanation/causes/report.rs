@@ -21,6 +21,9 @@ crate::simulation_texts::texts! {
         Step { tr: "neden: {at} anında {step}", en: "cause: at {at}: {step}" },
         Hides { tr: "{cause} (bu adım olmayınca başka bir sorun ortaya çıkıyor)", en: "{cause} (without it, another problem appears)" },
         About { tr: "{cause} (sorun: {problems})", en: "{cause} (problem: {problems})" },
+        Unmet { tr: "{cause} (tutmayan beklenti: {problems})", en: "{cause} (unmet expectation: {problems})" },
+        Holds { tr: "{cause}; bu adım olmayınca {problems} beklentisi tutuyor", en: "{cause}; without this step, the expectation {problems} holds" },
+        AllHold { tr: "{cause}; bu adım olmayınca {problems} beklentileri tutuyor", en: "{cause}; without this step, the expectations {problems} hold" },
         Together { tr: "Sorun, bu adımların hepsi bir araya gelince çıkıyor.", en: "The problem needs all of these steps together." },
         NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
         NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
@@ -66,6 +69,7 @@ impl Attribution {
             Attribution::Steps(steps) => steps,
             Attribution::HidingStep(step) => std::slice::from_ref(step),
             Attribution::NoStep
+            | Attribution::NeverHappens
             | Attribution::NoSingleStep
             | Attribution::OverLimit
             | Attribution::OverBudget
@@ -127,15 +131,15 @@ impl Causes {
     pub fn status_of(&self, problem: &Problem) -> &'static str {
         match self.attribution(problem) {
             Some(Attribution::Steps(_) | Attribution::HidingStep(_)) => "replayed",
-            Some(Attribution::NoStep) | None => "no-step",
+            Some(Attribution::NoStep | Attribution::NeverHappens) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
             Some(Attribution::OverLimit | Attribution::OverBudget) => "over-limit",
             Some(Attribution::NotReproduced) => "not-determined",
         }
     }
 
-    /// Formats the lines that begin with `cause:`. Each line names its problems if they have different causes, or
-    /// if `is_labeled` is set.
+    /// Formats the lines that begin with `cause:`. Each line names its problems if they have different causes, if
+    /// one is a written expectation, or if `is_labeled` is set.
     pub fn lines(
         &self,
         problems: &[Problem],
@@ -158,11 +162,20 @@ impl Causes {
             labels.dedup();
             let sentences = self.sentences(attribution, problems[0], run, lang);
             let is_joint = sentences.len() > 1 && !problems[0].is_per_process();
+            let is_written = |problem: &&Problem| problem.written_expectation(run).is_some();
+            let holds = |one: &&Problem| self.conclusion(one).is_some_and(|one| one.holds_without);
+            let text = match (problems.iter().all(holds), labels.len()) {
+                _ if !problems.iter().all(is_written) => CauseText::About,
+                (true, 1) => CauseText::Holds,
+                (true, _) => CauseText::AllHold,
+                (false, _) => CauseText::Unmet,
+            };
+            let is_named = groups.len() > 1 || is_labeled || problems.iter().any(is_written);
             lines.extend(sentences.into_iter().map(|cause| {
-                if groups.len() == 1 && !is_labeled || labels.is_empty() {
+                if !is_named || labels.is_empty() {
                     return cause;
                 }
-                CauseText::About.fill(lang, &[("cause", cause), ("problems", labels.join(", "))])
+                text.fill(lang, &[("cause", cause), ("problems", labels.join(", "))])
             }));
             lines.extend(is_joint.then(|| CauseText::Together.text(lang).to_owned()));
         }
@@ -204,7 +217,7 @@ impl Causes {
                     .map(|cause| CauseText::Hides.fill(lang, &[("cause", cause)]))
                     .collect();
             }
-            Attribution::NotReproduced => return Vec::new(),
+            Attribution::NotReproduced | Attribution::NeverHappens => return Vec::new(),
             Attribution::NoStep => CauseText::NoStep,
             Attribution::NoSingleStep => CauseText::NoSingleStep,
             Attribution::OverLimit if self.is_large => CauseText::Large,
@@ -241,7 +254,7 @@ impl Causes {
         let is_misleading = match attribution {
             Attribution::OverLimit | Attribution::OverBudget | Attribution::NotReproduced => return,
             Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
-            Attribution::NoStep => chain.iter().any(is_cleared),
+            Attribution::NoStep | Attribution::NeverHappens => chain.iter().any(is_cleared),
             // Any of several steps may cause the problem alone, so keep the chain from its step to the
             // effect.
             Attribution::NoSingleStep => false,

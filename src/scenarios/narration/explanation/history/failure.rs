@@ -8,7 +8,7 @@ use crate::kernel::{SimTime, Span};
 use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::earlier_problems::EarlierText;
-use crate::verdict::{describe_past_failure, harmful_failures};
+use crate::verdict::{describe_past_failure, failures_to_diagnose};
 use crate::{expectations, observed_values};
 
 use super::episode::{Episode, Explained, Impact};
@@ -26,7 +26,8 @@ impl Explainer<'_> {
         // If an implicit expectation names the object, the verdict keeps its fate as a remark.
         let is_failed = report.verdict.status == VerdictStatus::Failed;
         let remarks = report.verdict.remarks.iter().filter(|_| is_failed);
-        let causes = harmful_failures(self.run, report).map(|reason| &reason.cause).chain(remarks);
+        let causes =
+            failures_to_diagnose(self.run, report).map(|reason| &reason.cause).chain(remarks);
         let findings = causes.filter_map(|cause| {
             let VerdictCause::Past(kind, key, failure) = cause else { return None };
             let text = describe_past_failure(*kind, key, failure, self.lang);
@@ -55,7 +56,7 @@ impl Explainer<'_> {
     pub(super) fn failure(&self, episodes: &[Episode]) -> Option<Explained> {
         let (plan, report) = (self.run.plan(), self.run.is_over().then(|| self.run.report())?);
         // The implicit expectations of plain manifests apply to the final state, which is described anyway.
-        let reason = harmful_failures(self.run, &report).find(|reason| {
+        let reason = failures_to_diagnose(self.run, &report).find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
                 || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
         });

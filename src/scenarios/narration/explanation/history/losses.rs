@@ -183,13 +183,17 @@ impl ClientLosses {
         for (index, stretches) in problems.iter().enumerate() {
             let phases = divide(stretches);
             let until = phases.last().map_or(from, |phase| phase.until);
+            let last_sent = stretches.last().map_or(until, |(series, _)| series.last);
             let next = problems.get(index + 1).map(|next| next[0].0.first);
             let to = next.map_or(explainer.now, |next| until + next.since(until) / 2);
+            // In a replay, the step that ends this outage or a later one may begin another.
+            let step = steps.iter().filter(|step| **step + PROPAGATION >= last_sent).min();
+            let end = step.map_or(to, |step| to.min(until.max(*step)));
             let losses = || stretches.iter().flat_map(|(_, losses)| losses);
             if losses().filter(|loss| loss.attribution.1).count() * 3 >= losses().count() {
                 episodes.push(Episode {
                     impact: Impact::LostRequests,
-                    losses: Some((client.clone(), from, to)),
+                    losses: Some((client.clone(), from, end)),
                     is_ongoing: next.is_none() && explainer.ongoing_loss(client).is_some(),
                     phases,
                 });

@@ -52,7 +52,7 @@ pub(super) struct KubectlPrompt {
     exercise_id: Option<String>,
     /// The input lines that have not been run yet.
     queued: VecDeque<String>,
-    branch_name: String,
+    command_line: String,
     /// The count of opened scenarios and the timeline position at the last poll.
     position: Option<(usize, ClientPosition)>,
     /// The virtual time that the running command has skipped by sleeping.
@@ -181,7 +181,7 @@ impl KubectlPrompt {
         let label = shell.prompt().unwrap_or_default().to_owned();
         let line = shell.enter_line(line);
         if label != "> " {
-            self.branch_name = line.chars().take(BRANCH_NAME_CHARS).collect();
+            self.command_line.clone_from(&line);
             self.output.begin_command();
         }
         self.print(Role::Strong, &format!("{label}{line}"));
@@ -244,11 +244,20 @@ impl KubectlPrompt {
     fn poll_shell(&mut self, ui: &mut UiState) -> bool {
         let shell = self.shell.as_mut().filter(|shell| !shell.is_idle());
         let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
-        let changes = session.with_timeline_mut(&self.branch_name, |timeline| {
+        let name: String = self.command_line.chars().take(BRANCH_NAME_CHARS).collect();
+        let actions = session.timeline().actions().iter();
+        let earlier = actions.filter(|(at, _)| *at <= session.now()).count();
+        let changes = session.with_timeline_mut(&name, |timeline| {
             shell.poll(timeline);
             // The first write discards all later actions, so there is at most one branch.
             shell.take_branches().pop()
         });
+        if changes.has_written {
+            let writes = session.branches[session.current].timeline.actions().iter().skip(earlier);
+            let line = |(at, words)| ((at, words), self.command_line.clone());
+            let writes = writes.map(|(at, action)| (at, action.words.clone()));
+            session.typed_commands.extend(writes.map(line));
+        }
         // A scene of the web workbench has no list of branches. It offers Undo instead.
         if changes.has_branched && !(session.is_scratch && session.is_reading) {
             let args = [("number", (session.current + 1).to_string())];

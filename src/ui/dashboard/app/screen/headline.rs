@@ -30,7 +30,7 @@ impl App {
             .or_else(|| self.fork_headline(panels))
     }
 
-    /// Judges a fork against the original run, in the views whose headline would give the verdict.
+    /// Compares a fork with the original run, in the views whose headline would give the verdict.
     fn fork_headline(&self, panels: &[Panel]) -> Option<Headline> {
         let session = self.ui.session.as_deref()?;
         let (change, comparison) = session.compare_with_base(self.ui.display.lang)?;
@@ -39,7 +39,7 @@ impl App {
             matches!(main.page.picture(), Some(Picture::Cluster(_) | Picture::Chart(_)));
         (is_diagram || session.shows_verdict()).then(|| Headline {
             says: comparison.sentence(self.ui.display.lang),
-            more: change,
+            more: format!("{change} {}", comparison.differences.join(". ")).trim_end().to_owned(),
             step: String::new(),
         })
     }

@@ -5,8 +5,8 @@ use crate::dashboard::cells::styled_line::{display_width, truncate, wrap_styled_
 use crate::dashboard::cells::timeline_strip::{AxisRange, column_at};
 use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::Tint;
-use crate::dashboard::page_model::Text;
-use crate::dashboard::picture::{AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference};
+use crate::dashboard::page_model::{Block, Table, Text};
+use crate::dashboard::picture::{AvailabilityGap, BranchComparison, BranchOutcome};
 use crate::dashboard::screen_model::TimelineStrip;
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format;
@@ -14,13 +14,15 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 
-use super::branch_result_numbers::{draw_result_table, result_rows};
+use super::branch_result_numbers::draw_result_table;
 use super::canvas::PictureCanvas;
 use super::time_axis;
 
 /// The maximum number of workloads shown for each branch.
 const MAX_WORKLOADS: usize = 4;
 const MAX_ROWS_PER_WORKLOAD: usize = 4;
+/// The number of figures that take precedence over the bars of further workloads.
+const MIN_FIGURES: usize = 3;
 
 struct BranchLayout {
     strip: TimelineStrip,
@@ -52,10 +54,12 @@ impl BranchLayout {
     }
 }
 
+/// `blocks` are those of the comparison's page, which include the table and the legend.
 pub(super) fn draw_branch_comparison(
     canvas: &mut PictureCanvas<'_>,
     top: usize,
     comparison: &BranchComparison,
+    blocks: &[Block],
 ) {
     let (total_width, height) = (canvas.width(), canvas.height());
     let strip = TimelineStrip {
@@ -70,36 +74,41 @@ pub(super) fn draw_branch_comparison(
     let losses = comparison.sides.iter().any(|side| side.lost > 0);
     let rows = comparison.sides[0].rows.len().min(MAX_WORKLOADS);
     let mut layout = BranchLayout { strip, track, rows, losses, step: MAX_ROWS_PER_WORKLOAD };
-    let reasons = comparison
-        .why
-        .iter()
-        .flat_map(|text| wrap_styled_text(&Text::plain(text.as_str()), total_width - 4));
-    let reasons: Vec<Text> = reasons.collect();
-    // Reserve rows for the time difference, the labelled axis, and the explanations.
-    let around = top + 3 + 1 + reasons.len();
-    let figures = result_rows(canvas.lang, comparison, rows);
-    // To fit the result table, bars may get thinner but keep the gap between them.
-    let below = |step: usize| if step > 2 { figures.len() + 1 } else { 0 };
-    while layout.step > 1 && around + 2 * layout.branch_height() + below(layout.step) >= height {
+    let (table, legend) = match blocks {
+        [_, Block::Table(table), Block::Prose(legend), ..] => (table, &legend[..]),
+        _ => (&Table::default(), &[][..]),
+    };
+    let wrap = |text: &Text| wrap_styled_text(text, total_width.saturating_sub(4));
+    let differences: Vec<Text> =
+        comparison.why.iter().flat_map(|text| wrap(&Text::plain(text.as_str()))).collect();
+    let legend: Vec<Text> = legend.iter().flat_map(wrap).collect();
+    // Besides the branches, there are a row between them, the labelled axis and the table's header.
+    let needed = |layout: &BranchLayout| top + 2 * layout.branch_height() + 4 + differences.len();
+    while layout.step > 1 && needed(&layout) + table.rows.len() + legend.len() + 2 > height {
         layout.step -= 1;
     }
-    while layout.rows > 1 && around + 2 * layout.branch_height() > height {
+    while layout.rows > 1 && needed(&layout) + table.rows.len().min(MIN_FIGURES) > height {
         layout.rows -= 1;
     }
     let second = top + layout.branch_height() + 1;
     draw_branch(canvas, top, &layout, &comparison.sides[0]);
-    if let Some(gain) = &comparison.gain {
-        draw_time_difference(canvas, second - 1, &layout, gain);
-    }
     draw_branch(canvas, second, &layout, &comparison.sides[1]);
     let axis = (second + layout.branch_height()).min(height.saturating_sub(2));
     draw_time_axis(canvas, axis, &layout, comparison);
-    for (row, line) in (axis + 3..height).zip(&reasons) {
-        canvas.draw_text(2, row, &line.letters(), Tint::Text);
+    let free = height.saturating_sub(needed(&layout));
+    let figures =
+        table.rows.len().min(free.saturating_sub(legend.len()).max(MIN_FIGURES)).min(free);
+    let spacing = usize::from(free >= figures + legend.len() + 2);
+    let mut row = axis + 2 + spacing;
+    if figures > 0 {
+        draw_result_table(canvas, row, table, figures);
+        row += 1 + figures + spacing;
     }
-    let free = axis + 3 + reasons.len() + 1;
-    if free + figures.len() <= height {
-        draw_result_table(canvas, free, &figures);
+    let lines = differences.iter().map(|line| (line, Tint::Text));
+    let legend = legend.iter().filter(|_| row + differences.len() + legend.len() <= height);
+    for (y, (line, tint)) in (row..height).zip(lines.chain(legend.map(|line| (line, Tint::Quiet))))
+    {
+        canvas.draw_text(2, y, &line.letters(), tint);
     }
 }
 
@@ -189,31 +198,6 @@ fn format_seconds(canvas: &PictureCanvas<'_>, span: Span) -> String {
     match span.as_secs() {
         0 => number_format::format_span(canvas.lang, span),
         _ => format!("{} s", (span.as_nanos() + 500_000_000) / 1_000_000_000),
-    }
-}
-
-/// Draws an arrow between the times of the same event in the two branches.
-fn draw_time_difference(
-    canvas: &mut PictureCanvas<'_>,
-    y: usize,
-    layout: &BranchLayout,
-    gain: &TimeDifference,
-) {
-    let [old, new] = gain.moments.map(|at| layout.column_for_time(at));
-    let (from, to) = (old.min(new), old.max(new));
-    let sooner = new < old;
-    let tint = if sooner { Tint::Live } else { Tint::Wait };
-    let line = "━".repeat(to.saturating_sub(from));
-    canvas.draw_text(from, y, &line, tint);
-    canvas.draw_text(from, y, if sooner { "◀" } else { "┣" }, tint);
-    canvas.draw_text(to, y, if sooner { "┫" } else { "▶" }, tint);
-    let text = format!(" {} ", gain.text);
-    if display_width(&text) + 4 <= to - from {
-        canvas.draw_centered((from + to) / 2, y, &text, tint);
-    } else if to + 1 + display_width(&text) <= layout.end_column() {
-        canvas.draw_text(to + 1, y, &text, tint);
-    } else {
-        canvas.draw_right_aligned(from, y, &text, tint);
     }
 }
 

@@ -116,7 +116,9 @@ pub(super) fn draw_picture(canvas: &mut PictureCanvas<'_>, screen: &Screen, pict
         }
         Picture::Futures(comparison) => {
             canvas.area.height = canvas.area.height.saturating_sub(FooterLayout::Tabs.row_count());
-            branch_timelines::draw_branch_comparison(canvas, 3, comparison);
+            let panel = screen.panels.iter().find(|panel| panel.page.picture().is_some());
+            let blocks = panel.map_or(&[][..], |panel| &panel.page.blocks);
+            branch_timelines::draw_branch_comparison(canvas, 3, comparison, blocks);
         }
     }
 }

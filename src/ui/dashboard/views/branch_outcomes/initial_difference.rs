@@ -1,40 +1,57 @@
 //! The initial difference between two branches: a flag, a step, a user action or the random seed.
 
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedMap, OrderedSet, SimTime};
 use crate::narration::number_format;
 use crate::runner::Run;
-use crate::scenario::plan::PlannedStep;
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
-use crate::scenario::steps::action_label;
+use crate::scenario::steps::{Action, action_label};
 use crate::ui_texts::dashboard::views::compare::BranchChangeText;
 use crate::ui_texts::{Key as _, Lang};
 
-/// One difference in the inputs, with a summary and a short note for each branch.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct BranchDifference {
-    pub(super) summary: String,
-    pub(super) notes: [String; 2],
-}
+/// The command line behind each API request from the prompt, by the request's time and text.
+pub(crate) type TypedCommands = OrderedMap<(SimTime, String), String>;
 
-/// All differences between the inputs of two runs.
-pub(super) fn branch_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
-    let mut differences = flag_differences(first, second, lang);
-    differences.extend(step_differences(first, second, lang));
-    differences.extend(user_action_differences(first, second, lang));
-    let seeds = [first, second].map(|run| run.sim().seed().to_string());
+/// Sentences about what differs, and a short note for each branch.
+type BranchDifference = (String, [String; 2]);
+
+/// Says what was changed between two runs. The notes are the values of the first setting or of the seed.
+pub(crate) fn describe_differences(
+    runs: [&Run; 2],
+    commands: &TypedCommands,
+    lang: Lang,
+) -> BranchDifference {
+    let mut differences = flag_differences(runs, lang);
+    let seeds = runs.map(|run| run.sim().seed().to_string());
     if seeds[0] != seeds[1] {
-        let args = [("old", seeds[0].as_str()), ("new", seeds[1].as_str())];
-        differences.push(BranchDifference {
-            summary: BranchChangeText::Seed.fill(lang, &args),
-            notes: seeds.map(|seed| BranchChangeText::SeedNote.fill(lang, &[("seed", seed)])),
-        });
+        differences.push((
+            BranchChangeText::Seed.fill(lang, &[("old", &seeds[0]), ("new", &seeds[1])]),
+            seeds.map(|seed| BranchChangeText::SeedNote.fill(lang, &[("seed", seed)])),
+        ));
     }
-    differences
+    let (mut sentences, notes): (Vec<String>, Vec<_>) = differences.into_iter().unzip();
+    let [old, new] = runs.map(|run| labeled_steps(run, commands, lang));
+    for (steps, mut others, key) in [
+        (&old, new.clone(), BranchChangeText::Without),
+        (&new, old.clone(), BranchChangeText::With),
+    ] {
+        let mut last = None;
+        for (at, action, label) in steps {
+            if let Some(index) = others.iter().position(|one| (one.0, one.1) == (*at, *action)) {
+                others.remove(index);
+            // One command can send several requests.
+            } else if last.replace(label) != Some(label) || !matches!(action, Action::Request(_)) {
+                let at = number_format::compact_timestamp(lang, *at);
+                sentences.push(key.fill(lang, &[("at", &at), ("what", label)]));
+            }
+        }
+    }
+    sentences.extend(sentences.is_empty().then(|| BranchChangeText::Nothing.text(lang).to_owned()));
+    (sentences.join(" "), notes.into_iter().next().unwrap_or_default())
 }
 
-fn flag_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
-    let overrides = [first, second].map(|run| &run.plan().cluster.settings);
+fn flag_differences(runs: [&Run; 2], lang: Lang) -> Vec<BranchDifference> {
+    let overrides = runs.map(|run| &run.plan().cluster.settings);
     let names: OrderedSet<&String> =
         overrides.iter().flat_map(|settings| settings.keys()).collect();
     let describe = |name: &String| {
@@ -46,8 +63,7 @@ fn flag_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifferen
         }
         let formatted = values.map(|value| format_flag_value(setting.flag, &value, lang));
         let args = [("old", formatted[0].as_str()), ("new", &formatted[1]), ("flag", setting.flag)];
-        let summary = BranchChangeText::of_flag(setting.flag).fill(lang, &args);
-        Some(BranchDifference { summary, notes: formatted })
+        Some((BranchChangeText::Flag.fill(lang, &args), formatted))
     };
     names.into_iter().filter_map(describe).collect()
 }
@@ -63,55 +79,20 @@ fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
     span.map_or_else(|| value.to_owned(), |span| number_format::compact_duration(lang, span.0))
 }
 
-/// Plan steps that only one of the runs has.
-fn step_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
-    let (old, new) = (&first.plan().steps, &second.plan().steps);
-    let is_same = |step: &PlannedStep, other: &PlannedStep| {
-        step.at == other.at && step.action.value == other.action.value
+/// The steps of the plan and the user's actions, each with the words that the user knows it by.
+fn labeled_steps<'r>(
+    run: &'r Run,
+    commands: &TypedCommands,
+    lang: Lang,
+) -> Vec<(SimTime, &'r Action, String)> {
+    let name = |action: &Action| {
+        format!("{} {}", action_label(action.word(), lang), action.whom()).trim_end().to_owned()
     };
-    let only_in = |from: &[PlannedStep],
-                   others: &[PlannedStep],
-                   key: BranchChangeText|
-     -> Vec<BranchDifference> {
-        let missing = from.iter().filter(|step| !others.iter().any(|other| is_same(step, other)));
-        let describe = |step: &PlannedStep| {
-            let name = action_label(step.action.value.word(), lang);
-            let has_note = !step.note.is_empty() && lang == Lang::Tr;
-            let label = if has_note { step.note.as_str() } else { name };
-            let args = [
-                ("at", number_format::format_timestamp(lang, step.at)),
-                ("what", label.to_owned()),
-            ];
-            BranchDifference { summary: key.fill(lang, &args), notes: Default::default() }
-        };
-        missing.map(describe).collect()
-    };
-    let mut differences = only_in(old, new, BranchChangeText::Without);
-    differences.extend(only_in(new, old, BranchChangeText::With));
-    differences
-}
-
-/// User actions that only one of the runs has.
-fn user_action_differences(first: &Run, second: &Run, lang: Lang) -> Vec<BranchDifference> {
-    let describe_actions = |run: &Run| -> Vec<(String, String)> {
-        let actions = run.actions().iter();
-        actions
-            .map(|(at, action)| (number_format::format_timestamp(lang, at), action.words.clone()))
-            .collect()
-    };
-    let (old, new) = (describe_actions(first), describe_actions(second));
-    let only_in = |from: &[(String, String)],
-                   others: &[(String, String)],
-                   key: BranchChangeText|
-     -> Vec<BranchDifference> {
-        let missing = from.iter().filter(|action| !others.contains(action));
-        let describe = |(at, label): &(String, String)| {
-            let summary = key.fill(lang, &[("at", at.as_str()), ("what", label)]);
-            BranchDifference { summary, notes: Default::default() }
-        };
-        missing.map(describe).collect()
-    };
-    let mut differences = only_in(&old, &new, BranchChangeText::Without);
-    differences.extend(only_in(&new, &old, BranchChangeText::With));
-    differences
+    let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
+    let performed = run.actions().iter().map(|(at, step)| {
+        let is_request = matches!(step.action, Action::Request(_));
+        let words = if is_request { name(&step.action) } else { step.words.clone() };
+        (at, &step.action, commands.get(&(at, step.words.clone())).cloned().unwrap_or(words))
+    });
+    planned.map(|(at, action)| (at, action, name(action))).chain(performed).collect()
 }

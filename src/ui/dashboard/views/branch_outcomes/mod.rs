@@ -1,31 +1,53 @@
-//! Compares the pod availability and lost requests of two branches, and explains the difference.
+//! Compares the ready pods, lost requests and expectations of two branches.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `workload_availability` | each workload's availability gaps |
+//! | `workload_availability` | each workload's ready and desired pods over time |
 //! | `initial_difference` | the initial difference between the branches |
-//! | `summary_sentence` | a one-sentence summary of the difference |
 
 mod initial_difference;
-mod summary_sentence;
 mod workload_availability;
 
-use crate::api::ObjectKey;
-use crate::dashboard::page_model::{Block, Page, Text};
+use crate::dashboard::page_model::{Block, Column, Page, PageRow, SizeTier, Table, Text};
 use crate::dashboard::picture::{
-    AvailabilityGap, BranchComparison, BranchOutcome, Headline, Picture, WorkloadAvailability,
+    BranchComparison, BranchOutcome, Headline, Picture, WorkloadAvailability,
 };
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
-use crate::observe::{Observation, ResponseCounts};
-use crate::runner::{MarkKind, Run, Timeline};
+use crate::narration::number_format::{format_count, format_timestamp, rounded_duration};
+use crate::narration::verdict::RunComparison;
+use crate::observe::Observation;
+use crate::runner::{MarkKind, Timeline};
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::shared_helpers::display_key;
-use workload_availability::AvailabilityHistory;
+pub(crate) use initial_difference::{TypedCommands, describe_differences};
+use workload_availability::{Periods, availability_by_workload, etcd_leadership};
 
-/// The smallest difference in startup time between two branches that is reported.
-const MIN_STARTUP_DIFFERENCE: Span = Span::secs(1);
+/// A startup that ends this close together in both branches is not shown.
+const MAX_STARTUP_DIFFERENCE: Span = Span::secs(1);
+
+/// One workload, or etcd's leadership, in both branches.
+struct ComparedRow {
+    sides: [WorkloadAvailability; 2],
+    /// The label of the total time of the gaps.
+    label: BranchOutcomeText,
+    difference: Option<CountDifference>,
+}
+
+/// The whole seconds in which the numbers of ready pods are constant and differ.
+#[derive(Clone, Copy)]
+struct CountDifference {
+    from: u64,
+    until: u64,
+    ready: [usize; 2],
+}
+
+impl CountDifference {
+    fn pod_seconds(self) -> u64 {
+        self.until.saturating_sub(self.from) * self.ready[0].abs_diff(self.ready[1]) as u64
+    }
+}
 
 /// Builds a page that compares the outcomes of two branches over the period that both have simulated. The
 /// older branch comes first.
@@ -36,135 +58,152 @@ pub fn branch_comparison_page(
     now: SimTime,
     lang: Lang,
 ) -> Page {
+    comparison_with_commands(branches, now, &TypedCommands::new(), lang)
+}
+
+/// Like [`branch_comparison_page`], but names API requests by the commands that sent them.
+pub(crate) fn comparison_with_commands(
+    branches: [(&Timeline, String); 2],
+    now: SimTime,
+    commands: &TypedCommands,
+    lang: Lang,
+) -> Page {
     let timelines = [branches[0].0, branches[1].0];
+    let runs = timelines.map(Timeline::known);
     let end = timelines[0].end().max(timelines[1].end());
-    let frontiers =
-        timelines.map(|timeline| if timeline.is_explored() { end } else { timeline.frontier().at });
-    let frontier = frontiers[0].min(frontiers[1]);
-    let mut comparison =
-        BranchComparison { now, end, known: frontier, ..BranchComparison::default() };
-    let observations = timelines.map(|timeline| timeline.known().seen());
-    let [Some(old), Some(new)] = observations else { return Page::default() };
-    let rows = availability_rows([old, new], frontier, lang);
-    let differences =
-        initial_difference::branch_differences(timelines[0].known(), timelines[1].known(), lang);
+    let known = timelines.map(|one| if one.is_explored() { end } else { one.frontier().at });
+    let known = known[0].min(known[1]);
+    let [Some(old), Some(new)] = runs.map(|run| run.seen()) else { return Page::default() };
+    let ends = timelines.map(Timeline::end);
+    let rows = compare_rows([old, new], known.min(ends[0]).min(ends[1]), lang);
+    let (more, notes) = describe_differences(runs, commands, lang);
     let marks = timelines.map(|timeline| timeline_mark_labels(timeline, lang));
     let common: Vec<(SimTime, String)> =
         marks[0].iter().filter(|mark| marks[1].contains(mark)).cloned().collect();
-    let names = branches.map(|(_, name)| name);
-    for (side, (((rows, observation), branch_marks), name)) in
-        rows.into_iter().zip([old, new]).zip(marks).zip(names).enumerate()
-    {
-        let seconds: Vec<ResponseCounts> = observation.flow.seconds().collect();
-        comparison.sides[side] = BranchOutcome {
-            name,
-            note: differences
-                .first()
-                .map(|difference| difference.notes[side].clone())
-                .unwrap_or_default(),
-            rows,
-            lost: observation.metrics.all_requests().1,
-            seconds,
-            marks: branch_marks.into_iter().filter(|mark| !common.contains(mark)).collect(),
-        };
-    }
-    comparison.marks = common;
-    let verdict =
-        summary_sentence::summarize_outcome(&comparison, timelines.map(Timeline::known), lang);
-    let more = describe_differences(timelines[0].known(), timelines[1].known(), lang);
-    comparison.head = Headline { says: verdict.summary, more, step: String::new() };
-    comparison.gain = verdict.time_difference;
-    comparison.why.extend(summary_sentence::explain_losses([old, new], &comparison, lang));
-    if frontier < end {
-        let at = crate::narration::number_format::format_timestamp(lang, frontier);
-        let progress = BranchOutcomeText::SoFar.fill(lang, &[("at", at)]);
-        // A branch that is still being simulated would seem never to recover.
-        comparison.head.says.clone_from(&progress);
-        comparison.why.push(progress);
-    }
-    let title = Text::plain(comparison.head.says.as_str());
-    Page { title, blocks: vec![Block::Picture(Picture::Futures(Box::new(comparison)))] }
-}
-
-/// Says what was changed between two runs.
-pub(crate) fn describe_differences(first: &Run, second: &Run, lang: Lang) -> String {
-    let differences = initial_difference::branch_differences(first, second, lang).into_iter();
-    let sentences: Vec<String> = differences.map(|difference| difference.summary).collect();
-    if sentences.is_empty() {
-        summary_sentence::no_difference_text(lang)
-    } else {
-        sentences.join(" ")
-    }
-}
-
-/// The workloads that lacked pods in either branch, largest difference first.
-fn availability_rows(
-    observations: [&Observation; 2],
-    end: SimTime,
-    lang: Lang,
-) -> [Vec<WorkloadAvailability>; 2] {
-    let mut histories = observations.map(workload_availability::availability_by_workload);
-    let names: OrderedSet<ObjectKey> =
-        histories.iter().flat_map(|workloads| workloads.keys()).cloned().collect();
-    let mut pairs: Vec<[WorkloadAvailability; 2]> = Vec::new();
-    for key in names {
-        let mut take = |side: usize| histories[side].remove(&key).unwrap_or_default();
-        let histories = [take(0), take(1)];
-        let starts = has_startup_difference(&histories, end);
-        let row = |history: AvailabilityHistory| {
-            let start = history.start.filter(|_| starts);
-            WorkloadAvailability {
-                name: display_key(&key),
-                gaps: start.into_iter().chain(history.gaps).collect(),
-            }
-        };
-        pairs.push(histories.map(row));
-    }
-    pairs.push(observations.map(|observation| write_outage_row(observation, lang)));
-    pairs.retain(|pair| pair.iter().any(|row| !row.gaps.is_empty()));
-    pairs.stable_sort_by_key(|pair| std::cmp::Reverse(difference_rank(pair, end)));
-    let (old, new): (Vec<WorkloadAvailability>, Vec<WorkloadAvailability>) =
-        pairs.into_iter().map(|[old, new]| (old, new)).unzip();
-    [old, new]
-}
-
-/// Returns a sort key based on how much a workload's downtime differs between the branches. A total outage
-/// ranks higher.
-fn difference_rank(pair: &[WorkloadAvailability; 2], end: SimTime) -> (Span, Span) {
-    let [old, new] = [pair[0].long(end), pair[1].long(end)];
-    let differs = old.max(new).as_nanos() - old.min(new).as_nanos();
-    // Differences under 100 ms are noise.
-    let differs = Span::millis(differs / 100_000_000 * 100);
-    let had_outage = pair.iter().flat_map(|row| &row.gaps).any(|gap| gap.works == 0);
-    (if had_outage { differs + Span::secs(1) } else { differs }, old.max(new))
-}
-
-/// Whether a workload started much later, or never, in one of the branches.
-fn has_startup_difference(histories: &[AvailabilityHistory; 2], end: SimTime) -> bool {
-    let durations =
-        [&histories[0], &histories[1]].map(|history| history.start.map(|start| start.long(end)));
-    let [Some(old), Some(new)] = durations else { return false };
-    let finished =
-        |history: &AvailabilityHistory| history.start.is_none_or(|start| start.until.is_some());
-    old.max(new).as_nanos() - old.min(new).as_nanos() > MIN_STARTUP_DIFFERENCE.as_nanos()
-        || finished(&histories[0]) != finished(&histories[1])
-}
-
-/// The periods when etcd had no leader and so accepted no writes.
-fn write_outage_row(observation: &Observation, lang: Lang) -> WorkloadAvailability {
-    let gap = |from: SimTime, until: Option<SimTime>| AvailabilityGap {
-        from,
-        until,
-        works: 0,
-        wanted: 1,
+    let drawn = || rows.iter().filter(|row| row.sides.iter().any(|side| !side.gaps.is_empty()));
+    let sides = [(0, old), (1, new)].map(|(side, observation)| BranchOutcome {
+        name: branches[side].1.clone(),
+        note: notes[side].clone(),
+        rows: drawn().map(|row| row.sides[side].clone()).collect(),
+        lost: observation.metrics.all_requests().1,
+        seconds: observation.flow.seconds().collect(),
+        marks: marks[side].iter().filter(|mark| !common.contains(mark)).cloned().collect(),
+    });
+    let (says, why, results) = match RunComparison::between(runs[0], runs[1], lang) {
+        Some(result) => {
+            let table = Block::Table(result_table(&sides, &rows, ends, lang));
+            let legend = drawn().next().map(|_| Text::plain(BranchOutcomeText::Legend.text(lang)));
+            let blocks = vec![table, Block::Prose(legend.into_iter().collect())];
+            (result.sentence(lang), result.differences, blocks)
+        }
+        None => {
+            let at = [("at", format_timestamp(lang, known))];
+            (BranchOutcomeText::SoFar.fill(lang, &at), Vec::new(), Vec::new())
+        }
     };
-    let finished =
-        observation.metrics.leaderless.iter().map(|(from, span)| gap(*from, Some(*from + *span)));
-    let open = observation.metrics.leaderless_since.map(|from| gap(from, None));
-    WorkloadAvailability {
-        name: BranchOutcomeText::Writes.text(lang).to_owned(),
-        gaps: finished.chain(open).collect(),
+    let title = Text::plain(says.as_str());
+    let head = Headline { says, more, step: String::new() };
+    let picture = BranchComparison { head, sides, gain: None, why, marks: common, now, end, known };
+    let picture = vec![Block::Picture(Picture::Futures(Box::new(picture)))];
+    Page { title, blocks: [picture, results].concat() }
+}
+
+/// The rows of both branches. Outages that differ come first, and then the largest differences.
+fn compare_rows(observations: [&Observation; 2], end: SimTime, lang: Lang) -> Vec<ComparedRow> {
+    let mut histories = observations.map(availability_by_workload);
+    let workloads: OrderedSet<_> = histories.iter().flat_map(OrderedMap::keys).cloned().collect();
+    let leader = BranchOutcomeText::Leader.text(lang);
+    let sides = gaps(leader, &observations.map(etcd_leadership));
+    let mut rows =
+        vec![ComparedRow { sides, label: BranchOutcomeText::NoLeader, difference: None }];
+    for id in workloads {
+        let periods = histories.each_mut().map(|history| history.remove(&id).unwrap_or_default());
+        let (sides, difference) =
+            (gaps(&display_key(&id.1), &periods), widest_apart(&periods, end));
+        rows.push(ComparedRow { sides, label: BranchOutcomeText::TooFew, difference });
     }
+    rows.stable_sort_by_key(|row| {
+        let [old, new] = row.sides.each_ref().map(|side| side.long(end).as_secs());
+        let size = row.difference.map_or(old.abs_diff(new), CountDifference::pod_seconds);
+        let has_outage = row.sides.iter().flat_map(|side| &side.gaps).any(|gap| gap.works == 0);
+        std::cmp::Reverse((has_outage && size > 1, size, has_outage, old.max(new)))
+    });
+    rows
+}
+
+/// The periods with too few ready pods, without a startup that both branches share.
+fn gaps(name: &str, periods: &[Periods; 2]) -> [WorkloadAvailability; 2] {
+    let started = periods.each_ref().map(|periods| {
+        periods.iter().find(|one| (1..=one.works).contains(&one.wanted)).map(|one| one.from)
+    });
+    let is_shared = started[0]
+        .zip(started[1])
+        .is_some_and(|(old, new)| old.max(new).since(old.min(new)) <= MAX_STARTUP_DIFFERENCE);
+    [0, 1].map(|side| {
+        let from = started[side].filter(|_| is_shared).unwrap_or(SimTime::ZERO);
+        let gaps = periods[side].iter().filter(|one| one.works < one.wanted && one.from >= from);
+        WorkloadAvailability { name: name.to_owned(), gaps: gaps.copied().collect() }
+    })
+}
+
+/// The period in which the numbers of ready pods differ by the most pod-seconds.
+fn widest_apart(periods: &[Periods; 2], end: SimTime) -> Option<CountDifference> {
+    let times: OrderedSet<SimTime> = periods.iter().flatten().map(|one| one.from).collect();
+    let ready_at = |at: SimTime, periods: &Periods| {
+        periods[..periods.partition_point(|one| one.from <= at)].last().map_or(0, |one| one.works)
+    };
+    let mut counts: Vec<(SimTime, [usize; 2])> = (times.into_iter().filter(|at| *at < end))
+        .map(|at| (at, periods.each_ref().map(|periods| ready_at(at, periods))))
+        .collect();
+    counts.dedup_by_key(|(_, ready)| *ready);
+    let ends = counts.iter().skip(1).map(|(at, _)| *at).chain([end]);
+    // Rounding inward keeps the counts true throughout the printed period.
+    let differences = counts.iter().zip(ends).map(|(&(from, ready), until)| CountDifference {
+        from: from.as_secs() + 1,
+        until: until.as_secs(),
+        ready,
+    });
+    differences.filter(|one| one.pod_seconds() > 0).max_by_key(|one| one.pod_seconds())
+}
+
+/// The figures of two ended branches: the lost requests, and then those of each row.
+fn result_table(
+    sides: &[BranchOutcome; 2],
+    rows: &[ComparedRow],
+    ends: [SimTime; 2],
+    lang: Lang,
+) -> Table {
+    let mut figures = Vec::new();
+    if sides.iter().flat_map(|side| &side.seconds).any(|counts| counts.all() > 0) {
+        let lost = sides.each_ref().map(|side| format_count(lang, side.lost));
+        figures.push((BranchOutcomeText::LostRequests.text(lang).to_owned(), lost));
+    }
+    for row in rows {
+        let name = ("name", row.sides[0].name.clone());
+        if let Some(CountDifference { from, until, ready }) = row.difference {
+            let args = [name.clone(), ("from", from.to_string()), ("until", until.to_string())];
+            let label = BranchOutcomeText::ReadyPods.fill(lang, &args);
+            figures.push((label, ready.map(|count| count.to_string())));
+        }
+        let times = [0, 1].map(|side| row.sides[side].long(ends[side]));
+        if times != [Span::ZERO; 2] {
+            let times = times.map(|time| rounded_duration(lang, time));
+            figures.push((row.label.fill(lang, &[name]), times));
+        }
+    }
+    let column = |head: &str| Column {
+        head: head.to_owned(),
+        from: SizeTier::Small,
+        least: 0,
+        share: 0,
+        right: !head.is_empty(),
+    };
+    let rows = figures.into_iter().map(|(label, [old, new])| PageRow {
+        cells: [label, old, new].map(Text::plain).into(),
+        ..PageRow::default()
+    });
+    let columns = ["", &sides[0].name, &sides[1].name].map(column).into();
+    Table { columns, rows: rows.collect(), ..Table::default() }
 }
 
 /// Returns the time and name of each bookmark in the timeline, and of each scenario step that does not

@@ -1,224 +1,198 @@
-//! The availability of each workload in a run: the periods with fewer working pods than desired.
+//! The numbers of ready and desired pods of each workload over a run, and whether etcd had a leader.
 //!
-//! A pod counts while it is Ready and its machine is running. This reflects what clients experience, since
-//! Kubernetes detects a dead machine much later.
+//! A pod counts while it is Ready and its machine is running, since Kubernetes detects a dead machine much later.
 
 use crate::api::{Kind, Object, ObjectKey, Str, well_known_constants};
 use crate::cluster::ActorRole;
 use crate::dashboard::picture::AvailabilityGap;
-use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime, Slot};
-use crate::observe::{FactKind, ObjectChange, Observation};
+use crate::kernel::{KernelNote, OrderedMap, OrderedSet, SimTime};
+use crate::observe::{FactKind, Observation};
 use crate::wire::Note;
+use crate::wire::etcd::member_number;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
 
-type WorkloadKey = (Kind, ObjectKey);
+pub(super) type WorkloadKey = (Kind, ObjectKey);
 
-/// Tracks a workload's replicas while the recorded history of the run is replayed.
-#[derive(Default)]
-struct ReplicaTally {
-    desired: usize,
-    available: usize,
-    open: Option<AvailabilityGap>,
-    history: AvailabilityHistory,
-}
+/// Consecutive periods with constant counts. Those with too few ready pods are the gaps.
+pub(super) type Periods = Vec<AvailabilityGap>;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct AvailabilityHistory {
-    /// The initial startup period, which lasts until all pods are first available. It does not count as an
-    /// outage by itself.
-    pub(super) start: Option<AvailabilityGap>,
-    /// The periods after startup during which the workload had too few available pods.
-    pub(super) gaps: Vec<AvailabilityGap>,
-}
+/// The kinds that are counted, owners before their dependents.
+const KINDS: [Kind; 6] = [
+    Kind::Deployment,
+    Kind::StatefulSet,
+    Kind::DaemonSet,
+    Kind::ReplicationController,
+    Kind::ReplicaSet,
+    Kind::Pod,
+];
 
-#[derive(Clone)]
 struct TrackedPod {
     workload: WorkloadKey,
     node: Str,
-    ready: bool,
+    is_ready: bool,
     /// Whether the pod crashed with its machine, regardless of its reported status.
-    crashed: bool,
+    has_crashed: bool,
 }
 
 /// Computes availability by replaying facts in order.
 #[derive(Default)]
 struct AvailabilityTracker {
-    workloads: OrderedMap<WorkloadKey, ReplicaTally>,
+    now: SimTime,
+    workloads: OrderedMap<WorkloadKey, Periods>,
     pods: OrderedMap<ObjectKey, TrackedPod>,
     /// The Deployment that owns each ReplicaSet.
     owners: OrderedMap<ObjectKey, ObjectKey>,
     down_nodes: OrderedSet<Str>,
 }
 
+/// Changes the counts from `at` on.
+fn update(periods: &mut Periods, at: SimTime, change: impl FnOnce(&mut AvailabilityGap)) {
+    let (works, wanted) = periods.last().map_or((0, 0), |last| (last.works, last.wanted));
+    let mut next = AvailabilityGap { from: at, until: None, works, wanted };
+    change(&mut next);
+    periods.pop_if(|last| last.from == at);
+    match periods.last_mut() {
+        Some(last) if (last.works, last.wanted) == (next.works, next.wanted) => last.until = None,
+        Some(last) => {
+            last.until = Some(at);
+            periods.push(next);
+        }
+        None => periods.push(next),
+    }
+}
+
+/// The periods with and without a leader that is neither crashed nor frozen.
+pub(super) fn etcd_leadership(observation: &Observation) -> Periods {
+    let (mut periods, mut leader, mut frozen) = (Periods::new(), None, OrderedSet::new());
+    for (_, fact) in observation.facts.iter() {
+        if let FactKind::Noted(Note::Raft(RaftNote::Role { member, role, .. })) = &fact.what {
+            let member = member_number(*member);
+            let other = leader.filter(|leader| *leader != member);
+            leader = (*role == RaftRole::Leader).then_some(member).or(other);
+        } else if let FactKind::Noted(Note::Kernel(
+            note @ (KernelNote::Crashed(slot)
+            | KernelNote::Paused(slot)
+            | KernelNote::Resumed(slot)),
+        )) = &fact.what
+            && let Some(ActorRole::Etcd(index)) = observation.directory.role(*slot)
+        {
+            let member = u64::from(index) + 1;
+            leader.take_if(|leader| *leader == member && matches!(note, KernelNote::Crashed(_)));
+            frozen.remove(&member);
+            frozen.extend(matches!(note, KernelNote::Paused(_)).then_some(member));
+        } else {
+            continue;
+        }
+        let works = usize::from(leader.is_some_and(|leader| !frozen.contains(&leader)));
+        update(&mut periods, fact.at, |next| (next.works, next.wanted) = (works, 1));
+    }
+    periods
+}
+
 pub(super) fn availability_by_workload(
     observation: &Observation,
-) -> OrderedMap<ObjectKey, AvailabilityHistory> {
-    let mut tracker = AvailabilityTracker::default();
+) -> OrderedMap<WorkloadKey, Periods> {
+    // The objects of a cluster dump exist before the first fact.
+    let mut initial: OrderedMap<WorkloadKey, Option<&Object>> = OrderedMap::new();
     for (_, fact) in observation.facts.iter() {
-        let affected = match &fact.what {
-            FactKind::Changed(change) => tracker.on_object_changed(change),
-            FactKind::Noted(Note::Kernel(note)) => {
-                let machine = |slot: Slot| {
-                    let is_machine =
-                        matches!(observation.directory.role(slot), Some(ActorRole::Runtime(_)));
-                    let machine = observation.directory.machine_of(slot).filter(|_| is_machine)?;
-                    Some(machine.name.clone())
-                };
-                tracker.on_machine_event(*note, machine)
-            }
-            FactKind::Noted(_) => continue,
-        };
-        affected.iter().for_each(|workload| tracker.update_gaps(workload, fact.at));
+        let FactKind::Changed(change) = &fact.what else { continue };
+        initial.entry((change.kind, change.key.clone())).or_insert(change.old.as_ref());
     }
-    let histories =
-        tracker.workloads.into_iter().map(|((_, key), ReplicaTally { open, mut history, .. })| {
-            history.gaps.extend(open);
-            (key, history)
-        });
-    histories.collect()
+    let mut tracker = AvailabilityTracker::default();
+    for kind in KINDS {
+        for key in observation.model.keys(kind) {
+            initial.entry((kind, key.clone())).or_insert(observation.model.get(kind, key));
+        }
+        for (id, object) in initial.iter().filter(|(id, _)| id.0 == kind) {
+            tracker.on_object_changed(id.clone(), *object);
+        }
+    }
+    for (_, fact) in observation.facts.iter() {
+        tracker.now = fact.at;
+        match &fact.what {
+            FactKind::Changed(change) => {
+                tracker.on_object_changed((change.kind, change.key.clone()), change.new.as_ref());
+            }
+            FactKind::Noted(Note::Kernel(note)) => tracker.on_machine_event(*note, observation),
+            FactKind::Noted(_) => {}
+        }
+    }
+    tracker.workloads
 }
 
 impl AvailabilityTracker {
-    /// Returns the workloads whose availability may have changed.
-    fn on_object_changed(&mut self, change: &ObjectChange) -> Vec<WorkloadKey> {
-        if change.key.namespace == well_known_constants::NS_KUBE_SYSTEM {
-            return Vec::new();
+    fn on_object_changed(&mut self, id: WorkloadKey, object: Option<&Object>) {
+        if id.1.namespace == well_known_constants::NS_KUBE_SYSTEM || !KINDS.contains(&id.0) {
+            return;
         }
-        let count = |number: i32| usize::try_from(number).unwrap_or(0);
-        let workload = (change.kind, change.key.clone());
-        let desired = match &change.new {
-            Some(Object::Deployment(object)) => count(object.spec.replicas),
-            Some(Object::StatefulSet(object)) => count(object.spec.replicas),
-            Some(Object::ReplicationController(object)) => count(object.spec.replicas),
-            Some(Object::DaemonSet(object)) => count(object.status.desired_number_scheduled),
-            Some(Object::ReplicaSet(object)) => match object.metadata.controller() {
-                Some(owner) => {
-                    let deployment =
-                        ObjectKey::new(change.key.namespace.clone(), owner.name.clone());
-                    self.owners.insert(change.key.clone(), deployment);
-                    return Vec::new();
-                }
-                None => count(object.spec.replicas),
-            },
-            None if self.workloads.contains_key(&workload) => 0,
-            Some(_) | None if change.kind == Kind::Pod => return self.on_pod_changed(change),
-            Some(_) | None => return Vec::new(),
+        let owner = object.and_then(|object| object.meta().controller());
+        let owner = owner
+            .map(|owner| (owner.kind, ObjectKey::new(id.1.namespace.clone(), owner.name.clone())));
+        let desired = match (object, owner) {
+            (_, owner) if id.0 == Kind::Pod => return self.on_pod_changed(id.1, object, owner),
+            (Some(Object::ReplicaSet(_)), Some((_, deployment))) => {
+                self.owners.insert(id.1, deployment);
+                return;
+            }
+            (Some(Object::DaemonSet(set)), _) => set.status.desired_number_scheduled,
+            (Some(object), _) => object.replicas().unwrap_or(0),
+            (None, _) => 0,
         };
-        self.workloads.entry(workload.clone()).or_default().desired = desired;
-        vec![workload]
+        let desired = usize::try_from(desired).unwrap_or(0);
+        update(self.workloads.entry(id).or_default(), self.now, |next| next.wanted = desired);
     }
 
-    fn on_pod_changed(&mut self, change: &ObjectChange) -> Vec<WorkloadKey> {
-        let Some(Object::Pod(pod)) = change.either() else { return Vec::new() };
-        let Some(owner) = pod.metadata.controller() else { return Vec::new() };
-        let key = ObjectKey::new(change.key.namespace.clone(), owner.name.clone());
-        let workload = match (owner.kind, self.owners.get(&key)) {
-            (Kind::ReplicaSet, Some(deployment)) => (Kind::Deployment, deployment.clone()),
-            (kind, _) => (kind, key),
-        };
+    fn on_pod_changed(&mut self, key: ObjectKey, pod: Option<&Object>, owner: Option<WorkloadKey>) {
+        let before = self.remove_pod(&key);
+        let (Some(Object::Pod(pod)), Some(owner)) = (pod, owner) else { return };
+        let deployment = self.owners.get(&owner.1).filter(|_| owner.0 == Kind::ReplicaSet);
+        let workload = deployment.map_or(owner, |key| (Kind::Deployment, key.clone()));
         let node = pod.spec.node_name.clone();
-        let before = self.remove_pod(&change.key);
-        if change.new.is_some() {
-            let ready = pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating();
-            // Trust the reported status again once the machine is back up.
-            let crashed =
-                before.is_some_and(|tracked| tracked.crashed) && self.down_nodes.contains(&node);
-            let tracked = TrackedPod { workload: workload.clone(), node, ready, crashed };
-            self.insert_pod(change.key.clone(), tracked);
-        }
-        vec![workload]
+        let is_ready = pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating();
+        // Trust the reported status again once the machine is back up.
+        let has_crashed =
+            before.is_some_and(|tracked| tracked.has_crashed) && self.down_nodes.contains(&node);
+        self.insert_pod(key, TrackedPod { workload, node, is_ready, has_crashed });
     }
 
-    fn is_available(&self, tracked: &TrackedPod) -> bool {
-        tracked.ready && !tracked.crashed && !self.down_nodes.contains(&tracked.node)
+    fn count_pod(&mut self, pod: &TrackedPod, change: isize) {
+        if pod.is_ready && !pod.has_crashed && !self.down_nodes.contains(&pod.node) {
+            let periods = self.workloads.entry(pod.workload.clone()).or_default();
+            update(periods, self.now, |next| next.works = next.works.saturating_add_signed(change));
+        }
     }
 
     fn remove_pod(&mut self, key: &ObjectKey) -> Option<TrackedPod> {
-        let tracked = self.pods.remove(key)?;
-        if self.is_available(&tracked) {
-            let count = self.workloads.entry(tracked.workload.clone()).or_default();
-            count.available = count.available.saturating_sub(1);
-        }
-        Some(tracked)
+        self.pods.remove(key).inspect(|pod| self.count_pod(pod, -1))
     }
 
-    fn insert_pod(&mut self, key: ObjectKey, tracked: TrackedPod) {
-        if self.is_available(&tracked) {
-            self.workloads.entry(tracked.workload.clone()).or_default().available += 1;
-        }
-        self.pods.insert(key, tracked);
+    fn insert_pod(&mut self, key: ObjectKey, pod: TrackedPod) {
+        self.count_pod(&pod, 1);
+        self.pods.insert(key, pod);
     }
 
     /// Handles a crash, pause, restart or resume. Only whole machines are considered.
-    fn on_machine_event(
-        &mut self,
-        note: KernelNote,
-        machine: impl Fn(Slot) -> Option<Str>,
-    ) -> Vec<WorkloadKey> {
+    fn on_machine_event(&mut self, note: KernelNote, observation: &Observation) {
         let (slot, is_down, crashes) = match note {
             KernelNote::Crashed(slot) => (slot, true, true),
             KernelNote::Paused(slot) => (slot, true, false),
             KernelNote::Restarted(slot) | KernelNote::Resumed(slot) => (slot, false, false),
-            KernelNote::Lost { .. } | KernelNote::Held { .. } => return Vec::new(),
+            KernelNote::Lost { .. } | KernelNote::Held { .. } => return,
         };
-        let Some(name) = machine(slot) else { return Vec::new() };
-        let on_node = self.pods.iter().filter(|(_, tracked)| tracked.node == name);
-        let on_node: Vec<ObjectKey> = on_node.map(|(key, _)| key.clone()).collect();
-        let removed: Vec<(ObjectKey, TrackedPod)> = on_node
-            .into_iter()
-            .filter_map(|key| Some((key.clone(), self.remove_pod(&key)?)))
-            .collect();
-        if is_down {
-            self.down_nodes.insert(name);
-        } else {
-            self.down_nodes.remove(&name);
-        }
-        let mut affected = Vec::new();
-        for (key, tracked) in removed {
-            affected.push(tracked.workload.clone());
-            self.insert_pod(key, TrackedPod { crashed: tracked.crashed || crashes, ..tracked });
-        }
-        affected
-    }
-
-    /// Starts, updates or ends the current period during which the workload has too few available pods.
-    fn update_gaps(&mut self, workload: &WorkloadKey, at: SimTime) {
-        let Some(count) = self.workloads.get_mut(workload) else { return };
-        let (available, desired) = (count.available, count.desired);
-        let short = available < desired;
-        if count.history.start.is_none_or(|start| start.until.is_none()) {
-            let start = &mut count.history.start;
-            if desired > 0 && start.is_none() {
-                *start = Some(AvailabilityGap {
-                    from: at,
-                    until: None,
-                    works: available,
-                    wanted: desired,
-                });
-            }
-            if let Some(start) = start.as_mut().filter(|_| !short) {
-                start.until = Some(at);
-            }
+        let directory = &observation.directory;
+        let (Some(ActorRole::Runtime(_)), Some(machine)) =
+            (directory.role(slot), directory.machine_of(slot))
+        else {
             return;
-        }
-        match (short, &mut count.open) {
-            (true, None) => {
-                count.open = Some(AvailabilityGap {
-                    from: at,
-                    until: None,
-                    works: available,
-                    wanted: desired,
-                })
-            }
-            (true, Some(gap)) => {
-                (gap.works, gap.wanted) = (gap.works.min(available), gap.wanted.max(desired));
-            }
-            (false, Some(gap)) => {
-                let closed = AvailabilityGap { until: Some(at), ..*gap };
-                count.open = None;
-                // Ignore gaps of zero length.
-                count.history.gaps.extend((closed.from < at).then_some(closed));
-            }
-            (false, None) => {}
+        };
+        let on_node = self.pods.iter().filter(|(_, pod)| pod.node == machine.name);
+        let on_node: Vec<ObjectKey> = on_node.map(|(key, _)| key.clone()).collect();
+        let removed: Vec<(TrackedPod, ObjectKey)> =
+            on_node.into_iter().filter_map(|key| Some((self.remove_pod(&key)?, key))).collect();
+        self.down_nodes.remove(&machine.name);
+        self.down_nodes.extend(is_down.then(|| machine.name.clone()));
+        for (pod, key) in removed {
+            self.insert_pod(key, TrackedPod { has_crashed: pod.has_crashed || crashes, ..pod });
         }
     }
 }

@@ -76,8 +76,11 @@ fn an_ended_fork_is_compared_with_the_original_and_names_what_no_longer_holds() 
     bench.send(json!({"do": "act", "key": "remedy/0"}));
     bench.send(json!({"do": "seek", "at": 540_000}));
     let fork = &bench.state["picture"]["fork"];
-    assert_has(&fork["picture"]["says"], "Better than the original: 846 requests lost");
-    assert_has(&fork["results"][1], "no longer does: While the only database is dead");
+    assert_has(
+        &fork["picture"]["says"],
+        "With this change, 846 requests are lost instead of 1,161",
+    );
+    assert_has(&fork["results"][1], "no longer holds: While the only database is dead");
 }
 
 #[test]

@@ -45,10 +45,8 @@ impl App {
         let key = (session.focus == Focus::Main).then(|| self.words().key(Command::Fork));
         let replayed = Replayed { fork_key: key.as_deref(), ..session.replayed(&Subject::Cluster) };
         let mut page = match session.compare_with_base(cx.lang) {
-            Some((change, result)) if result.no_longer_passes() => {
-                fork_verdict_page(cx, change, result)
-            }
-            _ => VIEWS[session.view].page(cx),
+            Some((change, result)) => fork_verdict_page(cx, change, &result),
+            None => VIEWS[session.view].page(cx),
         };
         page.blocks.extend(replayed.blocks(cx));
         page
