@@ -267,6 +267,17 @@ fn remedy_of_a_changed_run_repeats_its_settings() {
 }
 
 #[test]
+fn change_that_passes_only_by_causing_the_expected_outage_is_no_remedy() {
+    let user = User::new("caused-outage");
+    let explain =
+        |setting| user.enter(&format!("prova explain node-unreachable --set {setting}")).0;
+    let late = explain("node-monitor-grace-period=100s");
+    assert!(late.contains("was tried") && !late.contains(": the run passes"), "{late}");
+    let repaired = explain("default-unreachable-toleration-seconds=600");
+    assert!(repaired.contains("instead of 600 s: the run passes"), "{repaired}");
+}
+
+#[test]
 fn dashboard_names_the_unmet_expectation_of_an_outage() {
     let frame =
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";

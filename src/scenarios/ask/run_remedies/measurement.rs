@@ -20,6 +20,11 @@ const fn is_clear_drop(before: u64, after: u64) -> bool {
     (saved >= MIN_SAVED_REQUESTS || after == 0) && saved * 10 > before
 }
 
+pub(super) fn faulty_objects(run: &Run) -> OrderedSet<WorkloadId> {
+    let unhealthy = unhealthy_objects(run).into_iter().filter(|(_, reason)| reason.is_fault());
+    unhealthy.map(|(object, _)| object).collect()
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Measurement {
     status: Option<VerdictStatus>,
@@ -57,8 +62,7 @@ impl Measurement {
             .flat_map(|(first, last)| [first + Span::secs(1), first + last.since(first) / 2, last]);
         let times: OrderedSet<SimTime> =
             failures.chain(losses).map(|at| at.min(run.now())).collect();
-        let unhealthy = unhealthy_objects(run).into_iter().filter(|(_, reason)| reason.is_fault());
-        let unhealthy: OrderedSet<WorkloadId> = unhealthy.map(|(object, _)| object).collect();
+        let unhealthy = faulty_objects(run);
         let mut failed_objects =
             unhealthy.iter().chain(problems.iter().filter_map(Problem::object));
         let has_failed_object = failed_objects.any(|object| scope.fails_with(object));
@@ -111,11 +115,15 @@ impl Measurement {
         !self.is_whole_run && self.lost_in_scope == 0 && !self.has_failed_object
     }
 
+    pub(super) const fn saves_requests_of(&self, other: &Measurement) -> bool {
+        is_clear_drop(other.lost_in_scope, self.lost_in_scope)
+    }
+
     /// Whether this run passes while `other` fails, or clearly loses fewer requests. A subject that has a
     /// problem in `other` must itself do better, and not at the expense of other clients.
     pub(super) fn is_better_than(&self, other: &Measurement) -> bool {
         let passes = self.has_passed() && other.has_failed();
-        let saves_requests = is_clear_drop(other.lost_in_scope, self.lost_in_scope);
+        let saves_requests = self.saves_requests_of(other);
         if self.is_whole_run || other.is_subject_well() {
             return passes || saves_requests;
         }

@@ -22,12 +22,13 @@ mod scope;
 mod settings;
 mod similar_names;
 
-use crate::kernel::{SimTime, StableSort as _};
+use crate::ask::survey::WorkloadId;
+use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::narration::explanation::{Subject, top_level_owner};
 use crate::runner::{Interruption, Replays, Run, RunOptions, Variation};
 
 use candidates::{Candidate, Change};
-use measurement::Measurement;
+use measurement::{Measurement, faulty_objects};
 pub use report::{Remedies, Remedy};
 use scope::Scope;
 
@@ -41,6 +42,14 @@ const MAX_CANDIDATES: usize = 10;
 struct Reading {
     measurement: Measurement,
     candidates: Vec<Candidate>,
+    /// The unhealthy objects at each time at which the original run has a problem.
+    unhealthy: OrderedSet<(SimTime, WorkloadId)>,
+}
+
+impl Reading {
+    fn record_health(run: &Run, at: SimTime, reading: &mut Reading) {
+        reading.unhealthy.extend(faulty_objects(run).into_iter().map(|object| (at, object)));
+    }
 }
 
 /// An incremental search for remedies.
@@ -125,7 +134,8 @@ impl RemedySearch {
             return Ok(candidates.clone());
         }
         let (subject, moments) = (&self.subject, &baseline.problem_times);
-        let examine = |run: &Run, _: SimTime, reading: &mut Reading| {
+        let examine = |run: &Run, at: SimTime, reading: &mut Reading| {
+            Reading::record_health(run, at, reading);
             candidates::collect(run, subject, &mut reading.candidates);
         };
         let (original, mut reading) = (self.replays.original(), Reading::default());
@@ -213,9 +223,21 @@ impl RemedySearch {
         changes: &[Change],
         baseline: &Measurement,
     ) -> Result<Option<Remedy>, Interruption> {
-        let measurement = self.measure(&candidates::to_variation(changes))?;
+        let variation = candidates::to_variation(changes);
+        let measurement = self.measure(&variation)?;
         if !measurement.improves_on(baseline) {
             return Ok(None);
+        }
+        // A written expectation may require an outage, which a change can cause without saving any request.
+        let (original, times) = (self.replays.original(), &baseline.problem_times);
+        let is_transient = times.iter().any(|at| *at < original.plan().until);
+        if is_transient && !original.plan().is_bare && !measurement.saves_requests_of(baseline) {
+            let before =
+                self.replays.result(&Variation::default(), times, &Reading::record_health)?;
+            let after = self.replays.result(&variation, times, &Reading::record_health)?;
+            if !after.unhealthy.is_subset(&before.unhealthy) {
+                return Ok(None);
+            }
         }
         // Any change of a pod template replaces the pods, which may by chance land on a node that does not fail.
         // So the change must also be better than a mere restart at the same time.
