@@ -8,7 +8,7 @@ use crate::kernel::{SimTime, Span};
 use crate::runner::{ExpectationOutcome, PastFailure, RunReport, VerdictCause};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::earlier_problems::EarlierText;
-use crate::verdict::{describe_past_failure, harmful_failures};
+use crate::verdict::{describe_past_failure, failures_to_diagnose};
 use crate::{expectations, observed_values};
 
 use super::episode::{Episode, Explained, Impact};
@@ -24,13 +24,13 @@ impl Explainer<'_> {
     /// Explains the objects that failed the run and are gone, which a diagnosis of the end cannot see.
     fn removed_objects(&self, report: &RunReport) -> Option<Explained> {
         // If an implicit expectation names the object, the verdict keeps its fate as a remark.
-        let failed: Vec<Subject> = harmful_failures(self.run, report)
+        let failed: Vec<Subject> = failures_to_diagnose(self.run, report)
             .filter_map(|reason| Some(failed_subject(self.run, report, &reason.cause)?.1))
             .collect();
         let remarks = report.verdict.remarks.iter().filter(|cause| {
             matches!(cause, VerdictCause::Past(kind, key, _) if failed.contains(&Subject::Object(*kind, key.clone())))
         });
-        let causes = harmful_failures(self.run, report).map(|reason| &reason.cause).chain(remarks);
+        let causes = failures_to_diagnose(self.run, report).map(|reason| &reason.cause).chain(remarks);
         let findings = causes.filter_map(|cause| {
             let VerdictCause::Past(kind, key, failure) = cause else { return None };
             let text = describe_past_failure(*kind, key, failure, self.lang);
@@ -59,7 +59,7 @@ impl Explainer<'_> {
     pub(super) fn failure(&self, episodes: &[Episode]) -> Option<Explained> {
         let (plan, report) = (self.run.plan(), self.run.is_over().then(|| self.run.report())?);
         // The implicit expectations of plain manifests apply to the final state, which is described anyway.
-        let reason = harmful_failures(self.run, &report).find(|reason| {
+        let reason = failures_to_diagnose(self.run, &report).find(|reason| {
             matches!(reason.cause, VerdictCause::Command(_))
                 || !plan.is_bare && matches!(reason.cause, VerdictCause::Expectation(_))
         });
