@@ -181,7 +181,7 @@ fn invalid_request_returns_an_error() {
         assert!(frame.as_ref().is_err_and(|error| error.contains(reason)), "{reason}: {frame:?}");
     }
     let mut page = FigurePage::new(&good);
-    assert!(page.draw(page.at).expect("a frame").headline.contains("All is well"));
+    assert!(page.draw(page.at).expect("a frame").headline.contains("No problem is visible"));
     let mut heal = |at| page.player.apply_step(&(at, "heal".to_owned()), Lang::En);
     assert!(heal(7_000).is_ok() && heal(6_000).is_err_and(|why| why.contains("must lie between")));
 }

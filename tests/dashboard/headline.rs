@@ -1,8 +1,13 @@
 //! Tests that the map's headline is accurate, that pressing `w` explains it, and that lessons do not reveal
 //! answers early.
 
-use prova::dashboard::app::DisplayOptions;
+use prova::cluster::ElectionGroup;
+use prova::dashboard::app::{App, DisplayOptions};
+use prova::narration::explanation::{Subject, explain};
+use prova::observe::{Fact, FactKind};
+use prova::wire::Note;
 
+use crate::interventions::Intervened;
 use crate::stage::{keys, open, screen_text};
 
 #[test]
@@ -140,7 +145,7 @@ fn headline_and_why_panel_give_the_diagnosis_of_a_failing_probe() {
     let mut app = crate::stage::open_text(WRONG_PROBE, english());
     keys(&mut app, "g 2m enter 1");
     let text = screen_text(&mut app);
-    assert!(text.contains("readinessProbe") && !text.contains("All is well"), "{text}");
+    assert!(text.contains("readinessProbe") && !text.contains("No problem is visible"), "{text}");
     keys(&mut app, "w");
     let text = screen_text(&mut app);
     assert!(text.contains("nothing listens on port 9090"), "{text}");
@@ -156,7 +161,6 @@ fn headline_does_not_claim_replacements_that_a_webhook_rejects() {
 
 #[test]
 fn diagnosis_has_the_problems_that_the_headline_reports() {
-    use prova::narration::explanation::{Subject, explain};
     let rows = [
         ("api-flood", "g 250s", "cannot keep up", "over its concurrency limit"),
         ("where-data-lives", "g 100s", "Data is lost", "data is lost"),
@@ -212,4 +216,66 @@ fn why_panel_explains_the_headline_and_names_its_keys() {
         let text = screen_text(&mut app);
         assert!(text.contains(expected), "{presses}: {text}");
     }
+}
+
+/// A shop whose Service sends to a closed port until 60 s, beside a Service whose Deployment has no replicas.
+const CLOSED_PORT: &str = r##"(title: "t", until: "2m", apply: [inline(r#"
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: archive}, spec: {replicas: 0, selector: {matchLabels: {app: archive}}, template: {metadata: {labels: {app: archive}}, spec: {containers: [{name: web, image: nginx}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: archive}, spec: {selector: {app: archive}, ports: [{port: 80}]}}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: shop, labels: {app: shop}}, spec: {containers: [{name: web, image: nginx}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {selector: {app: shop}, ports: [{port: 80, targetPort: 9000}]}}
+"#)], traffic: [(name: "buyers", service: "shop", rate: constant(5), start: "30s")],
+    steps: [(at: "60s", do: kubectl(r#"patch service shop --type=merge -p '{"spec":{"ports":[{"port":80,"targetPort":80}]}}'"#))])"##;
+
+fn picture_headline(app: &mut App) -> String {
+    let screen = app.screen();
+    let head = screen.panels[0].page.picture().expect("a picture").head();
+    format!("{} {}", head.says, head.more)
+}
+
+#[test]
+fn lost_requests_are_explained_by_their_own_service_and_are_past_after_the_repair() {
+    let mut app = crate::stage::open_text(CLOSED_PORT, english());
+    keys(&mut app, "g 50s enter 1");
+    let text = picture_headline(&mut app);
+    assert!(text.contains("being lost") && text.contains("9000"), "{text}");
+    assert!(!text.contains("archive"), "{text}");
+
+    let run = app.timeline().expect("a run").1.run();
+    let facts = run.seen().expect("an observation").facts.iter();
+    let is_loss = |fact: &Fact| matches!(fact.what, FactKind::Noted(Note::Request(_)));
+    let (loss, _) = facts.filter(|(_, fact)| is_loss(fact)).last().expect("a lost request");
+    let explanation = explain(run, &Subject::Fact(loss), prova::texts::Lang::En);
+    assert!(
+        explanation.diagnosis.iter().any(|finding| finding.text.contains("9000")),
+        "{explanation:?}"
+    );
+    assert_eq!(explanation.chain[0].fact, loss);
+
+    keys(&mut app, "g 64s enter");
+    let text = picture_headline(&mut app);
+    assert!(text.starts_with("The last lost request was"), "{text}");
+}
+
+#[test]
+fn election_sentences_claim_no_lease_and_no_quorum_that_is_missing() {
+    let mut lease = Intervened::open("leader-election");
+    keys(&mut lease.app, "g 103s enter 5");
+    assert!(picture_headline(&mut lease.app).contains("still names"));
+    lease.enter("kubectl delete lease kube-scheduler -n kube-system");
+    keys(&mut lease.app, "g 103100ms enter");
+    let text = picture_headline(&mut lease.app);
+    assert!(text.starts_with("Nobody holds the Lease."), "{text}");
+
+    let mut isolated = Intervened::open("leader-election");
+    keys(&mut isolated.app, "g 40s enter");
+    isolated.enter("do partition([etcd(3)], [etcd(1), etcd(2)])");
+    keys(&mut isolated.app, "g 40500ms enter");
+    let etcd =
+        explain(isolated.run(), &Subject::Group(ElectionGroup::Etcd), prova::texts::Lang::En);
+    let remarks: Vec<&str> = etcd.remarks.iter().map(|remark| remark.text.as_str()).collect();
+    assert_eq!(remarks, ["etcd-3 leads; a write needs a quorum, which is 2 of 3 members"]);
 }

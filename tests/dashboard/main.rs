@@ -16,6 +16,7 @@ mod exercises;
 mod frame;
 mod guided_path;
 mod headline;
+mod headline_claims;
 mod interventions;
 mod key_bindings;
 mod kubectl;

@@ -22,7 +22,7 @@ fn assert_shows_problem(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(picture.contains(part), "{part}:\n{text}");
     }
-    assert!(!text.contains("Her şey yolunda"), "{text}");
+    assert!(!text.contains("Görünen bir sorun yok"), "{text}");
 }
 
 /// A scenario with a Deployment, and a Service that selects `label`.
@@ -68,7 +68,7 @@ fn only_services_without_endpoints_are_highlighted() {
     assert_shows_problem(&text, &["hiç uç yok", "app=stal ", "app=stall", "▀▄ ▄▀"]);
     let text =
         screen_at(&mut open_text(&stall_scenario("stall", ""), small_screen_options()), "20s");
-    assert!(text.contains("Her şey yolunda") && !text.contains("Service"), "{text}");
+    assert!(text.contains("Görünen bir sorun yok") && !text.contains("Service"), "{text}");
 }
 
 #[test]

@@ -60,7 +60,7 @@ fn reported_problem(run: &Run) -> Option<String> {
 }
 
 #[test]
-fn all_is_well_never_stands_beside_a_problem() {
+fn calm_headline_never_stands_beside_a_diagnosed_problem() {
     const MOMENTS: u64 = 60;
     let sample = [
         "operator",
@@ -92,7 +92,7 @@ fn all_is_well_never_stands_beside_a_problem() {
                         run.now()
                     ));
                 }
-                if says == "All is well." {
+                if says == "No problem is visible." {
                     calm += 1;
                     let contradiction =
                         problem.clone().or(more.contains("none of them").then_some(more));
@@ -133,7 +133,7 @@ fn map_names_zones_and_clients_and_shows_a_rollout_until_it_is_complete() {
 #[test]
 fn map_and_menus_tell_what_is_true_now() {
     let rows = [
-        ("isolated-leader", "g 61400ms enter 1", "★ thinks it leads", "All is well"),
+        ("isolated-leader", "g 61400ms enter 1", "★ thinks it leads", "No problem is visible"),
         ("quorum-loss", "g 90s enter 1", "no majority", "→ Unknown"),
         ("leader-election", "g 70s enter 1 down enter", "(etcd-3) crashed", "deployment/"),
         ("leader-election", "g 70s enter 1 down m", "recover(etcd(3))", "destroy its disk"),
@@ -146,19 +146,19 @@ fn map_and_menus_tell_what_is_true_now() {
             "node-failure",
             "g 50s enter : set space default-unreachable-toleration-seconds=30 enter end",
             "557 requests lost instead of 1,161",
-            "All is well",
+            "No problem is visible",
         ),
         (
             "scale-up",
             "g 50s enter : do space crash(node(\"n1\")) enter g 60s enter 1",
             "n1 is down",
-            "All is well",
+            "No problem is visible",
         ),
         (
             "scale-up",
             "g 50s enter : do space crash(node(\"n1\")) enter g 60s enter",
             "n1 is dead",
-            "All is well",
+            "No problem is visible",
         ),
     ];
     for (scenario, line, shown, absent) in rows {

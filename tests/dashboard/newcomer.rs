@@ -114,7 +114,7 @@ fn result_step_shows_the_time_of_the_outcome() {
     keys(&mut app, "enter");
     let text = screen_text(&mut app);
     assert!(text.contains("Hiçbiri.") && text.contains("120,0"), "{text}");
-    assert!(!text.contains("Her şey yolunda") && !text.contains("Tahmin edin."), "{text}");
+    assert!(!text.contains("Görünen bir sorun yok") && !text.contains("Tahmin edin."), "{text}");
 }
 
 #[test]

@@ -215,7 +215,7 @@ fn unhealthy_cluster_is_not_reported_as_healthy() {
         ("node-unreachable", "600500ms", "düğümün döndüğünü henüz bilmiyor"),
         ("full-disk", "250s", "n1 düğümü darda: DiskPressure."),
         ("full-disk", "250s", "▲ DiskPressure"),
-        ("isolated-leader", "61s", "etcd-3, etcd'nin çoğunluğundan koptu."),
+        ("isolated-leader", "61s", "etcd-3, etcd'nin çoğunluğuna ulaşamıyor."),
         ("fixed-address", "100s", "n1 düğümünde kube-proxy durdu."),
         ("etcd-full", "545s", "NOSPACE"),
         ("expired-certificates", "630s", "sertifikalarını reddediyor"),
@@ -223,7 +223,10 @@ fn unhealthy_cluster_is_not_reported_as_healthy() {
         ("rolling-update", "5m", "frontend v3 podu hazır değil: ImagePullBackOff."),
     ] {
         let text = screen_text(&mut open_at(name, moment, (120, 36)));
-        assert!(text.contains(expected) && !text.contains("Her şey yolunda"), "{name}: {text}");
+        assert!(
+            text.contains(expected) && !text.contains("Görünen bir sorun yok"),
+            "{name}: {text}"
+        );
     }
 }
 

@@ -10,18 +10,17 @@ crate::texts! {
 }
 
 crate::texts! {
+    /// What the autoscaler chose, and when. Its status may be old, so these say nothing about the present.
     pub enum ScalingHeadline {
-        Grows { tr: "{metric} hedefi aştı: ölçekleyici pod sayısını artırdı ({from} → {to}).", en: "{metric} rose above target: scaled up from {from} to {to} pod(s)." },
-        Shrinks { tr: "{metric} hedefin altında: ölçekleyici pod sayısını azalttı ({from} → {to}).", en: "{metric} fell below target: scaled down from {from} to {to} pod(s)." },
-        Rescaled { tr: "Ölçekleyici pod sayısını değiştirdi ({from} → {to}).", en: "The autoscaler scaled from {from} to {to} pod(s)." },
-        Enough { tr: "Bu yük için {to} pod yetiyor.", en: "{to} pod(s) (is|are) enough for this load." },
-        WaitsToShrink { tr: "Daha az pod yeterli, ama ölçekleyici küçültmeden önce bekliyor.", en: "Fewer pods would do, but the autoscaler waits to scale down." },
-        WaitsToGrow { tr: "Daha çok pod gerekiyor, ama ölçekleyici büyütmeden önce bekliyor.", en: "More pods are needed, but the autoscaler waits to scale up." },
-        AtMax { tr: "Daha çok pod gerekiyor, ama üst sınır {to}.", en: "More pods are needed, but the maximum is {to}." },
-        AtMin { tr: "Yük az: ölçekleyici alt sınırda ({to} pod) duruyor.", en: "The load is low: the autoscaler stays at its minimum, {to} pod(s)." },
-        WaitsForPods { tr: "Ölçekleyici, henüz ölçülemeyen podları bekliyor.", en: "The autoscaler waits for pods that are not measured yet." },
-        NoMetrics { tr: "Ölçekleyici ölçüm bekliyor.", en: "The autoscaler is waiting for metrics." },
-        Stuck { tr: "Ölçekleyici çalışamıyor: pod sayısı yüke göre değişmez.", en: "The autoscaler cannot work: pods will not follow the load." },
+        Grows { tr: "{at} anında {metric} hedefin üstündeydi: pod sayısı arttı ({from} → {to}).", en: "At {at}, {metric} was above target: scaled up from {from} to {to} pod(s)." },
+        Shrinks { tr: "{at} anında {metric} hedefin altındaydı: pod sayısı azaldı ({from} → {to}).", en: "At {at}, {metric} was below target: scaled down from {from} to {to} pod(s)." },
+        Rescaled { tr: "Ölçekleyici {at} anında pod sayısını değiştirdi ({from} → {to}).", en: "At {at}, the autoscaler scaled from {from} to {to} pod(s)." },
+        Kept { tr: "Ölçekleyici {at} anında {to} podda karar kıldı.", en: "At {at}, the autoscaler kept {to} pod(s)." },
+        HeldDown { tr: "Ölçekleyici {at} anında küçültmeyi bekletti: {to} pod.", en: "At {at}, the autoscaler held back a scale-down: {to} pod(s)." },
+        HeldUp { tr: "Ölçekleyici {at} anında büyütmeyi bekletti: {to} pod.", en: "At {at}, the autoscaler held back a scale-up: {to} pod(s)." },
+        AtMax { tr: "Ölçekleyici {at} anında üst sınırda ({to} pod) kaldı.", en: "At {at}, the autoscaler stayed at its maximum, {to} pod(s)." },
+        AtMin { tr: "Ölçekleyici {at} anında alt sınırda ({to} pod) kaldı.", en: "At {at}, the autoscaler stayed at its minimum, {to} pod(s)." },
+        NoResult { tr: "Ölçekleyici {at} anında pod sayısını belirleyemedi.", en: "At {at}, the autoscaler could not set the number of pods." },
     }
 }
 
@@ -33,12 +32,11 @@ crate::texts! {
         Tolerance { tr: "Karar: {to} pod. Hedeften sapma, tolerans ({detail}) içinde kalıyor.", en: "Decision: {to} pod(s). The deviation is within the tolerance of {detail}." },
         DownWindow { tr: "Karar: {to} pod. Son {detail} içindeki en büyük sonuç geçerli (stabilization).", en: "Decision: {to} pod(s), the highest result of the last {detail} (stabilization)." },
         UpWindow { tr: "Karar: {to} pod. Son {detail} içindeki en küçük sonuç geçerli (stabilization).", en: "Decision: {to} pod(s), the lowest result of the last {detail} (stabilization)." },
-        Max { tr: "Karar: {to} pod. maxReplicas daha fazlasına izin vermiyor.", en: "Decision: {to} pod(s). maxReplicas allows no more." },
-        Min { tr: "Karar: {to} pod. minReplicas daha azına izin vermiyor.", en: "Decision: {to} pod(s). minReplicas allows no fewer." },
-        UpPolicy { tr: "Karar: {to} pod. Büyüme hızı sınırlı (scaleUp policy).", en: "Decision: {to} pod(s). The scale-up policy limits the rate of growth." },
-        DownPolicy { tr: "Karar: {to} pod. Küçülme hızı sınırlı (scaleDown policy).", en: "Decision: {to} pod(s). The scale-down policy limits the rate of removal." },
-        Unmeasured { tr: "Karar: {to} pod. Hazır olmayan ya da ölçülemeyen podlar ihtiyatla sayıldı.", en: "Decision: {to} pod(s). Unready or unmeasured pods count conservatively." },
-        Rounding { tr: "Karar: {to} pod. Kayan noktalı sonuç yukarı yuvarlandı.", en: "Decision: {to} pod(s). The floating-point result was rounded up." },
+        Max { tr: "Karar: {to} pod. maxReplicas daha fazlasına izin vermedi.", en: "Decision: {to} pod(s). maxReplicas allowed no more." },
+        Min { tr: "Karar: {to} pod. minReplicas daha azına izin vermedi.", en: "Decision: {to} pod(s). minReplicas allowed no fewer." },
+        UpPolicy { tr: "Karar: {to} pod. Büyüme kuralı (scaleUp policy) daha fazlasına izin vermedi.", en: "Decision: {to} pod(s). The scale-up policy allowed no more." },
+        DownPolicy { tr: "Karar: {to} pod. Küçülme kuralı (scaleDown policy) daha azına izin vermedi.", en: "Decision: {to} pod(s). The scale-down policy allowed no fewer." },
+        Unreported { tr: "Karar: {to} pod. Hazır olmayan podlar, eksik ölçüm ya da yuvarlama sonucu değiştirebilir.", en: "Decision: {to} pod(s). Unready pods, missing samples or rounding can change the result." },
         Disabled { tr: "Hesap yok: kopya sayısı elle sıfırlanınca ölçekleme kapanır.", en: "No calculation: a workload that is scaled to zero by hand is left alone." },
         NoRequest { tr: "Hesap yok: hedef, talebe (requests) oranlanır; bir konteynerin talebi yok.", en: "No calculation: the target is a share of requests; a container has none." },
         NoMetrics { tr: "Hesap yok: bir ölçüm alınamadı. Pod sayısı değişmez.", en: "No calculation: a metric is missing. The number of pods stays." },

@@ -57,7 +57,7 @@ crate::texts! {
         StaleCopy { tr: "{process} üyesinin kopyası {revision} revizyonunda kaldı, öteki üyeler ise {latest} revizyonuna ulaştı; --consistency=s (serializable) ile yapılan okuma lidere sorulmadan bu eski kopyadan yanıtlanır", en: "the copy of {process} is stale, at revision {revision} while other members have reached {latest}; a serializable read (--consistency=s) is answered from it without asking the leader" },
         Throttled { tr: "API sunucusu dolu; kuyruğa sığmayan istekleri 429 ile geri çeviriyor", en: "the API server is over its concurrency limit, and rejects requests with 429" },
         Leads { tr: "lider {process}; kirayı (Lease) o tutuyor", en: "{process} leads: it holds the Lease" },
-        HasQuorum { tr: "şu anki lider {process}; çoğunluk için {all} üyeden {quorum:possessive} yettiğinden yazmalar kesinleşiyor ¦ all=1: şu anki lider {process}; tek üye olduğundan yazmalar onun onayıyla kesinleşiyor", en: "{process} leads, and writes are committed, because {quorum} of {all} members are a quorum" },
+        HasQuorum { tr: "şu anki lider {process}; bir yazmanın kesinleşmesi için {all} üyeden {quorum:possessive} yeter ¦ all=1: şu anki lider {process}; tek üye olduğundan yazmalar onun onayıyla kesinleşir", en: "{process} leads; a write needs a quorum, which is {quorum} of {all} members" },
         ServersUp { tr: "{all} API sunucusunun {count:part} çalışıyor ¦ count=0: hiçbir API sunucusu çalışmıyor ¦ all=1: API sunucusu çalışıyor", en: "{count} of {all} API servers answer" },
     }
 }

@@ -74,7 +74,10 @@ fn every_front_end_shows_the_same_status() {
         let view = stdout_text(&ask(&["frame", "m.yaml", "--keys", "end : verdict enter"]));
         assert!(view.contains(&format!("Verdict  {word}")), "{view}");
         let before_the_end = stdout_text(&ask(&["frame", "m.yaml", "--at", "30s"]));
-        assert_eq!(before_the_end.contains("All is well"), status == VerdictStatus::Passed);
+        assert_eq!(
+            before_the_end.contains("No problem is visible"),
+            status == VerdictStatus::Passed
+        );
     }
 }
 

@@ -57,10 +57,8 @@ pub enum ScalingLimit {
     MinReplicas,
     UpPolicy,
     DownPolicy,
-    /// Some pods are not ready or have no sample, and were counted conservatively.
-    UnmeasuredPods,
-    /// Floating-point arithmetic gave slightly more than a whole number.
-    Rounding,
+    /// The status names no limit. Unready or unmeasured pods and floating-point rounding can both do this.
+    Unreported,
     /// Scaling is disabled because the workload has no replicas.
     Disabled,
     /// A container has no resource request.
@@ -265,9 +263,9 @@ impl ScalingDecision {
             let stabilized = || self.stabilization_limit(scaler, (windows, is_lowered), earlier);
             scaling_limited_reason(scaler, is_lowered)
                 .or_else(stabilized)
-                .unwrap_or_else(|| self.infer_fallback_limit())
+                .unwrap_or(ScalingLimit::Unreported)
         });
-        if self.limit == Some(ScalingLimit::UnmeasuredPods) {
+        if self.limit == Some(ScalingLimit::Unreported) {
             self.proposal = self.desired;
         }
     }
@@ -328,16 +326,6 @@ impl ScalingDecision {
             }
         };
         (is_reported || self.rescaled && within.any(holds)).then_some(limit)
-    }
-
-    /// Returns the limit to report when no status condition explains the difference from the formula's
-    /// result.
-    fn infer_fallback_limit(&self) -> ScalingLimit {
-        let ratio =
-            self.deciding_metric().and_then(MetricReading::value_to_target_ratio).unwrap_or(0.0);
-        let is_rounded =
-            ((ratio * self.formula_replicas() as f64).ceil() - self.desired as f64).abs() < 0.5;
-        if is_rounded { ScalingLimit::Rounding } else { ScalingLimit::UnmeasuredPods }
     }
 }
 

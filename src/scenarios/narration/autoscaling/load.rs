@@ -1,7 +1,8 @@
 //! The request rate that clients send to a workload over time, from their curves and `load_change` steps.
 
 use crate::api::{Kind, ObjectKey};
-use crate::kernel::{SimTime, Span};
+use crate::cluster::ActorRole;
+use crate::kernel::{KernelNote, SimTime, Slot, Span};
 use crate::observe::{FactId, FactKind, Observation};
 use crate::runner::Run;
 use crate::scenario::schema::Traffic;
@@ -16,10 +17,33 @@ const TREND_SECS: usize = 3_600;
 /// The clients whose requests reach a workload. Rates are in thousandths of a request per second.
 #[derive(Debug)]
 pub struct ClientLoad {
-    /// Each client's name and rate curves, with their start times.
-    clients: Vec<(String, Vec<(SimTime, RateCurve)>)>,
+    clients: Vec<ClientRates>,
     /// The `load_change` steps that affected these clients.
     changes: Vec<(SimTime, FactId)>,
+}
+
+#[derive(Debug)]
+struct ClientRates {
+    name: String,
+    slot: Slot,
+    /// The rate curves, with their start times.
+    curves: Vec<(SimTime, RateCurve)>,
+    /// When the client stopped (false) or ran again (true), together with its node.
+    runs: Vec<(SimTime, bool)>,
+}
+
+impl ClientRates {
+    fn record(&mut self, at: SimTime, note: &KernelNote) {
+        let slot = self.slot;
+        if [KernelNote::Crashed(slot), KernelNote::Paused(slot)].contains(note) {
+            self.runs.push((at, false));
+        } else if [KernelNote::Restarted(slot), KernelNote::Resumed(slot)].contains(note) {
+            self.runs.push((at, true));
+        }
+        // A client that restarts begins its curve again.
+        let curve = self.curves.last().filter(|_| *note == KernelNote::Restarted(slot));
+        self.curves.extend(curve.map(|(_, curve)| (at, curve.clone())));
+    }
 }
 
 impl ClientLoad {
@@ -40,14 +64,17 @@ impl ClientLoad {
                 })
         };
         let mut load = ClientLoad { clients: Vec::new(), changes: Vec::new() };
-        for (spec, traffic) in run.plan().traffic.iter().zip(run.sim().world().clients()) {
+        let clients = run.plan().traffic.iter().zip(run.sim().world().clients());
+        for (number, (spec, traffic)) in (0..).zip(clients) {
             let client = traffic.client();
             let routed = routed_services(spec, client.url.is_some(), observation);
             let mut services = [&client.service].into_iter().chain(&*client.through).chain(&routed);
             if services.any(selects_workload) {
                 let until = spec.until.as_ref().map(|until| until.value.0);
                 let curve = spec.rate.value.curve(spec.even).between(spec.start.value.0, until);
-                load.clients.push((spec.name.value.clone(), vec![(SimTime::ZERO, curve)]));
+                let slot = observation.directory.slot(ActorRole::Traffic(number));
+                let (name, curves) = (spec.name.value.clone(), vec![(SimTime::ZERO, curve)]);
+                load.clients.push(ClientRates { name, slot, curves, runs: Vec::new() });
             }
         }
         load.record_load_changes(run, observation);
@@ -56,12 +83,15 @@ impl ClientLoad {
 
     fn record_load_changes(&mut self, run: &Run, observation: &Observation) {
         for (id, fact) in observation.facts.iter() {
+            if let FactKind::Noted(Note::Kernel(note)) = &fact.what {
+                self.clients.iter_mut().for_each(|client| client.record(fact.at, note));
+            }
             let FactKind::Noted(Note::Fault { name: "load_change", target, .. }) = &fact.what
             else {
                 continue;
             };
             let mut clients = self.clients.iter_mut();
-            let Some((_, curves)) = clients.find(|(name, _)| name == target.as_str()) else {
+            let Some(client) = clients.find(|client| client.name == target.as_str()) else {
                 continue;
             };
             let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
@@ -71,15 +101,16 @@ impl ClientLoad {
                 (at <= fact.at && change.traffic.value == target.as_str()).then_some((at, change))
             });
             if let Some((_, change)) = rates.max_by_key(|(at, _)| *at) {
-                curves.push((fact.at, change.rate.value.curve(false)));
+                client.curves.push((fact.at, change.rate.value.curve(false)));
                 self.changes.push((fact.at, id));
             }
         }
     }
 
     pub fn client_rates(&self, at: SimTime) -> impl Iterator<Item = (&str, u64)> {
-        self.clients.iter().map(move |(name, curves)| {
-            let curve = curves.iter().rfind(|(from, _)| *from <= at);
+        self.clients.iter().map(move |ClientRates { name, curves, runs, .. }| {
+            let is_running = runs.iter().rfind(|(from, _)| *from <= at).is_none_or(|run| run.1);
+            let curve = curves.iter().rfind(|(from, _)| is_running && *from <= at);
             (name.as_str(), curve.map_or(0, |(from, curve)| curve.at(at.since(*from))))
         })
     }

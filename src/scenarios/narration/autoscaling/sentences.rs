@@ -55,8 +55,7 @@ impl ScalingDecision {
             Some(ScalingLimit::MinReplicas) => (ScalingDecisionText::Min, String::new()),
             Some(ScalingLimit::UpPolicy) => (ScalingDecisionText::UpPolicy, String::new()),
             Some(ScalingLimit::DownPolicy) => (ScalingDecisionText::DownPolicy, String::new()),
-            Some(ScalingLimit::UnmeasuredPods) => (ScalingDecisionText::Unmeasured, String::new()),
-            Some(ScalingLimit::Rounding) => (ScalingDecisionText::Rounding, String::new()),
+            Some(ScalingLimit::Unreported) => (ScalingDecisionText::Unreported, String::new()),
             Some(ScalingLimit::Disabled) => (ScalingDecisionText::Disabled, String::new()),
             Some(ScalingLimit::NoRequest) => (ScalingDecisionText::NoRequest, String::new()),
             Some(ScalingLimit::NoMetrics) => (ScalingDecisionText::NoMetrics, String::new()),
@@ -68,35 +67,30 @@ impl ScalingDecision {
         key.fill(lang, &[("detail", detail), ("from", from), ("to", to)])
     }
 
-    /// Summarizes the decision in one sentence.
+    /// Says in one sentence what the autoscaler chose, and when.
     pub fn headline(&self, lang: Lang) -> String {
+        use ScalingLimit as Limit;
         let reading = self.deciding_metric();
         let is_above = reading.is_some_and(|reading| reading.value > Some(reading.target));
         let grows = self.desired > self.current;
-        let key = match (&self.limit, self.rescaled) {
-            (_, true) if reading.is_none() || grows != is_above => ScalingHeadline::Rescaled,
-            (_, true) if grows => ScalingHeadline::Grows,
-            (_, true) => ScalingHeadline::Shrinks,
-            (None | Some(ScalingLimit::Tolerance(_) | ScalingLimit::Rounding), _) => {
-                ScalingHeadline::Enough
+        let key = match &self.limit {
+            _ if self.rescaled && (reading.is_none() || grows != is_above) => {
+                ScalingHeadline::Rescaled
             }
-            (Some(ScalingLimit::DownWindow(_) | ScalingLimit::DownPolicy), _) => {
-                ScalingHeadline::WaitsToShrink
+            _ if self.rescaled && grows => ScalingHeadline::Grows,
+            _ if self.rescaled => ScalingHeadline::Shrinks,
+            None | Some(Limit::Tolerance(_) | Limit::Unreported) => ScalingHeadline::Kept,
+            Some(Limit::DownWindow(_) | Limit::DownPolicy) => ScalingHeadline::HeldDown,
+            Some(Limit::UpWindow(_) | Limit::UpPolicy) => ScalingHeadline::HeldUp,
+            Some(Limit::MaxReplicas) => ScalingHeadline::AtMax,
+            Some(Limit::MinReplicas) => ScalingHeadline::AtMin,
+            Some(Limit::NoMetrics | Limit::Disabled | Limit::NoRequest | Limit::Failed(_)) => {
+                ScalingHeadline::NoResult
             }
-            (Some(ScalingLimit::UpWindow(_) | ScalingLimit::UpPolicy), _) => {
-                ScalingHeadline::WaitsToGrow
-            }
-            (Some(ScalingLimit::MaxReplicas), _) => ScalingHeadline::AtMax,
-            (Some(ScalingLimit::MinReplicas), _) => ScalingHeadline::AtMin,
-            (Some(ScalingLimit::UnmeasuredPods), _) => ScalingHeadline::WaitsForPods,
-            (Some(ScalingLimit::NoMetrics), _) => ScalingHeadline::NoMetrics,
-            (
-                Some(ScalingLimit::Disabled | ScalingLimit::NoRequest | ScalingLimit::Failed(_)),
-                _,
-            ) => ScalingHeadline::Stuck,
         };
+        let at = number_format::compact_duration(lang, Span::secs(self.at.as_secs()));
         let metric = reading.map(|reading| reading.label(lang)).unwrap_or_default();
         let (from, to) = (self.current.to_string(), self.desired.to_string());
-        key.fill(lang, &[("metric", metric), ("from", from), ("to", to)])
+        key.fill(lang, &[("at", at), ("metric", metric), ("from", from), ("to", to)])
     }
 }

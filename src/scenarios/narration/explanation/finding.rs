@@ -115,7 +115,7 @@ impl Finding {
     }
 
     /// This finding, its first reason, the first reason of that, and so on.
-    pub(super) fn path(&self) -> impl Iterator<Item = &Finding> {
+    pub fn path(&self) -> impl Iterator<Item = &Finding> {
         std::iter::successors(Some(self), |finding| finding.reasons.first())
     }
 

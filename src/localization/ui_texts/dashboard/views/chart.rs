@@ -17,7 +17,7 @@ crate::texts! {
         Time { tr: "zaman", en: "time" },
         Calculation { tr: "Ölçekleyicinin (HPA) son hesabı", en: "The autoscaler's (HPA) latest calculation" },
         Nothing { tr: "Henüz çizilecek bir şey yok.", en: "There is nothing to plot yet." },
-        Receives { tr: "saniyede {rate} istek geliyor", en: "{rate} requests arrive per second" },
+        Receives { tr: "istemciler saniyede {rate} istek gönderiyor", en: "clients send {rate} requests per second" },
         ReadyOf { tr: "{wanted} podun {ready:part} hazır ¦ wanted=0: pod istenmiyor ¦ wanted=1 ready=0: tek pod hazır değil ¦ ready=0: {wanted} podun hiçbiri hazır değil ¦ wanted=1: {ready} pod hazır", en: "{ready} of {wanted} pod(s) ready" },
         Totals {
             tr: "Şimdiye kadar {served} istek yanıtlandı, {lost} istek kayboldu.",

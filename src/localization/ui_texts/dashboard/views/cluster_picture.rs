@@ -144,16 +144,17 @@ crate::texts! {
         BuildingMore { tr: "Henüz hiçbir düğüm kaydolmadı.", en: "No node has registered yet." },
         BuildingNodes { tr: "Hazır düğüm: {ready}/{nodes}.", en: "Ready nodes: {ready} of {nodes}." },
         NotAllReady { tr: "Hazır olmayan düğüm var.", en: "Not every node is ready." },
-        Calm { tr: "Her şey yolunda.", en: "All is well." },
+        Calm { tr: "Görünen bir sorun yok.", en: "No problem is visible." },
         CalmMore { tr: "Bütün podlar çalışıyor ({pods}).", en: "Every pod is running ({pods})." },
         CalmEmpty { tr: "Düğümler hazır; sistem podlarından başka çalışan pod yok.", en: "The nodes are ready; no pods run but those of the system." },
         CalmServed { tr: "Saniyede {rate} istek geliyor; hepsi yanıtlanıyor.", en: "{rate} request(s) (comes|come) every second; all are answered." },
         Starting { tr: "Podlar başlıyor.", en: "Pods are starting." },
         Ending { tr: "{count} pod kapanıyor.", en: "{count} pod(s) (is|are) terminating." },
+        Stopping { tr: "{count} podda konteyner durduruluyor.", en: "A container is stopping in {count} pod(s)." },
         Slowed { tr: "{name} podları geç yanıt veriyor.", en: "The {name} pods answer late." },
         SlowedMore { tr: "Müşteri beklemekten vazgeçerse isteği kaybolur.", en: "A customer who gives up waiting loses the request." },
         ServersDown { tr: "{count} API sunucusu çalışmıyor.", en: "API servers are down ({count})." },
-        ServersDownMore { tr: "İstekleri ötekiler yanıtlıyor.", en: "The others answer." },
+        ServersDownMore { tr: "Ötekiler çalışıyor.", en: "The others are running." },
         SlowDisks { tr: "etcd'nin {count} üyesinin diski yavaş.", en: "Members of etcd have a slow disk ({count})." },
         SlowMembers { tr: "Diski yavaş olanlar: {names}.", en: "With a slow disk: {names}." },
         SlowDisksMore { tr: "Her yazma, çoğunluğun diskine ulaşana dek bekler.", en: "Every write waits until a majority has it on disk." },
@@ -177,18 +178,14 @@ crate::texts! {
             en: "The customers know: requests to {node} get no answer.",
         },
         Heard { tr: "{node} öldü; Kubernetes artık biliyor.", en: "{node} is dead, and Kubernetes knows." },
+        DeadNotReady { tr: "{node} öldü; zaten hazır sayılmıyordu.", en: "{node} is dead; it was already not ready." },
         Off { tr: "{node} kapatıldı.", en: "{node} was shut down." },
-        HeardMore {
-            tr: "Düğüm dönmezse podlarının yerine başka düğümlerde yenileri açılır.",
-            en: "Unless it returns, its pods are replaced on other nodes.",
-        },
+        HeardMore { tr: "Oradaki {count} pod tahliye edilmiş değil.", en: "{count} pod(s) there (has|have) not been evicted." },
+        HeardTerminating { tr: "Oradaki {count} pod Terminating durumunda.", en: "{count} pod(s) there (is|are) Terminating." },
+        ReadyInCluster { tr: "Kümede istenen pod: {wanted}; hazır olan: {ready}.", en: "In the cluster, {ready} of {wanted} wanted pod(s) (is|are) ready." },
         HeardStays {
             tr: "Oradaki podların yerine yenisi açılmaz.",
             en: "Nothing replaces the pods there.",
-        },
-        HeardNowhere {
-            tr: "Yeni podların başlayabileceği başka bir düğüm yok.",
-            en: "There is no other node for its pods.",
         },
         HeardEmpty {
             tr: "Orada uygulama podu yok.",
@@ -199,11 +196,8 @@ crate::texts! {
             en: "Requests to {node} get no answer.",
         },
         ZoneDead { tr: "{zone} bölgesi çöktü: {names}.", en: "Zone {zone} is down: {names}." },
-        ManyDead { tr: "{count} makine öldü: {names}.", en: "{count} machines are dead: {names}." },
-        ManyDeadMore {
-            tr: "Kubernetes şimdiye dek {known} makinenin öldüğünü fark etti.",
-            en: "Kubernetes knows of {known} of them.",
-        },
+        ManyDead { tr: "{count} makine çalışmıyor: {names}.", en: "{count} machines are down: {names}." },
+        ManyDeadMore { tr: "Kubernetes {known} makineyi artık hazır saymıyor.", en: "Kubernetes has marked {known} of them as not ready." },
         ManyUnheard { tr: "Kubernetes henüz hiçbirini fark etmedi.", en: "Kubernetes knows of none of them yet." },
         MachineFrozen { tr: "{node} dondu: yaşam sinyali de yanıt da gelmiyor.", en: "{node} is frozen: no heartbeats, no answers." },
         ZoneCut { tr: "{zone} bölgesi {secs} saniyedir sessiz.", en: "Zone {zone} has been silent for {secs} second(s)." },
@@ -213,16 +207,10 @@ crate::texts! {
             tr: "Makineler çalışıyor, ama Kubernetes'e ulaşamıyor.",
             en: "The machines are running; they cannot reach Kubernetes.",
         },
-        CutKnown {
-            tr: "Kubernetes {count} düğümden haber alamıyor; oradaki podlar hâlâ çalışıyor.",
-            en: "Nodes that Kubernetes does not hear from: {count}; their pods keep running.",
-        },
+        CutKnown { tr: "Kubernetes {count} düğümden haber alamıyor; bu, çalışan podları durdurmaz.", en: "Nodes that Kubernetes does not hear from: {count}; that stops no running pod." },
         KubeletFrozen { tr: "{node} düğümünün kubelet'i dondu.", en: "The kubelet of {node} is frozen." },
         KubeletDead { tr: "{node} düğümünün kubelet'i çöktü.", en: "The kubelet of {node} has crashed." },
-        KubeletMore {
-            tr: "Podlar çalışıyor, ama Kubernetes'e haber gitmiyor.",
-            en: "The pods run, but Kubernetes gets no updates.",
-        },
+        KubeletMore { tr: "Bu, çalışan podları durdurmaz; ama Kubernetes'e haber gitmiyor.", en: "That stops no running pod, but Kubernetes gets no updates." },
         NodeDeleted { tr: "Düğüm silindi, makinesi çalışıyor: {names}.", en: "The Node is deleted, and its machine keeps running: {names}." },
         NodeDeletedMore {
             tr: "Kubernetes oraya pod göndermez; kubelet yeniden başlarsa düğümü yine kaydeder.",
@@ -236,22 +224,15 @@ crate::texts! {
             tr: "Orada bir pod çalışmıyor; kubelet onaramıyor, Kubernetes de görmüyor.",
             en: "A pod there is not running: the kubelet cannot fix it, and Kubernetes does not see it.",
         },
-        KubeletKnown {
-            tr: "Kubernetes düğümden haber alamıyor; oradaki podlar hâlâ çalışıyor.",
-            en: "Kubernetes does not hear from the node; its pods keep running.",
-        },
         RuntimeDead { tr: "{node} düğümünde çalışma zamanı çöktü.", en: "The container runtime of {node} has crashed." },
-        RuntimeMore {
-            tr: "Podlar çalışıyor, ama yenisi başlatılamaz, eskisi durdurulamaz.",
-            en: "Its pods are running, but none can be started or stopped.",
-        },
+        RuntimeMore { tr: "Bu, çalışan podları durdurmaz; ama yenisi başlatılamaz, eskisi durdurulamaz.", en: "That stops no running pod, but none can be started or stopped." },
         ProxyDead { tr: "{node} düğümünde kube-proxy durdu.", en: "The kube-proxy of {node} has stopped." },
         ProxyMore {
             tr: "Yazdığı kurallar yerinde duruyor, ama podlar değişince güncellenmeyecek.",
             en: "The rules that it wrote stay; they go stale when pods change.",
         },
         NoSpace { tr: "etcd'nin kotası doldu (NOSPACE).", en: "etcd has reached its quota (NOSPACE)." },
-        MemberCut { tr: "{names}, etcd'nin çoğunluğundan koptu.", en: "Cut off from etcd's majority: {names}." },
+        MemberCut { tr: "{names}, etcd'nin çoğunluğuna ulaşamıyor.", en: "{names} cannot reach a majority of etcd." },
         MemberCutMore {
             tr: "Kopan taraf hiçbir şey yazamaz; bildikleri eskiyebilir.",
             en: "That side can write nothing, and what it knows may go stale.",
@@ -277,15 +258,9 @@ crate::texts! {
             tr: "etcd'nin {count} üyesi çalışmıyor; çoğunluk ayakta.",
             en: "Members of etcd are down ({count}); a majority is up.",
         },
-        MembersDownMore {
-            tr: "Yazmalar sürüyor; {count} üye daha durursa hiçbir şey yazılamaz.",
-            en: "Writes go on; with {count} more down, nothing can be written.",
-        },
-        NoLeader { tr: "etcd'nin lideri yok; yeni lider seçiliyor.", en: "etcd has no leader; a new one is being elected." },
-        NoLeaderMore {
-            tr: "Seçim bitene dek hiçbir şey yazılamaz. Çalışan podlar etkilenmez.",
-            en: "Until then nothing can be written. Running pods run on.",
-        },
+        MembersDownMore { tr: "Yazmak için çoğunluk yeter; {count} üye daha durursa hiçbir şey yazılamaz.", en: "A write needs only a majority; with {count} more down, nothing can be written." },
+        NoLeader { tr: "etcd'nin lideri yok.", en: "etcd has no leader." },
+        NoLeaderMore { tr: "Bir üye seçimi kazanmadıkça hiçbir şey yazılamaz. Çalışan podlar etkilenmez.", en: "Nothing can be written until a member wins an election. Running pods run on." },
         NoMajority {
             tr: "etcd çoğunluğunu kaybetti; ayakta kalan üye: {alive}/{all}.",
             en: "etcd has lost its majority: {alive} of {all} member(s) (is|are) up.",
@@ -301,15 +276,9 @@ crate::texts! {
         IdleScheduler { tr: "Lider zamanlayıcı yok: yeni podlar yerleşemez.", en: "No scheduler leads: new pods find no node." },
         IdleControllers { tr: "Lider denetleyici yok: eksilen podların yerine yenisi gelmez.", en: "No controller manager leads: missing pods are not replaced." },
         IdleMore { tr: "Çalışan podlar bundan etkilenmez.", en: "Running pods run on." },
-        NoRoom {
-            tr: "{count} pod bekliyor: hiçbir düğümde yer yok.",
-            en: "No node has room; pods waiting: {count}.",
-        },
-        NoRoomMore { tr: "{name} podu {cpu} çekirdek istiyor; hiçbir düğümde o kadar boş yer yok.", en: "A {name} pod requests {cpu} core(s); no node has that much free." },
-        NoMemory {
-            tr: "{count} pod bekliyor: hiçbir düğümün belleği yetmiyor.",
-            en: "No node has enough memory; pods waiting: {count}.",
-        },
+        NoRoom { tr: "{count} pod bekliyor: uygun düğümlerde yer yok.", en: "No eligible node has room; pods waiting: {count}." },
+        NoRoomMore { tr: "{name} podu {cpu} çekirdek istiyor.", en: "A {name} pod requests {cpu} core(s)." },
+        NoMemory { tr: "{count} pod bekliyor: uygun düğümlerin belleği yetmiyor.", en: "No eligible node has enough memory; pods waiting: {count}." },
         NoMatch {
             tr: "{count} pod bekliyor: hiçbir düğüm istenen koşullara uymuyor.",
             en: "No node meets their requirements; pods waiting: {count}.",
@@ -319,6 +288,7 @@ crate::texts! {
         OverloadMore { tr: "İstekler sırada bekliyor; çok bekleyenler kayboluyor.", en: "Requests queue up; those that wait too long are lost." },
         OverloadScaler { tr: "HPA {secs} saniye sonra yeniden bakacak.", en: "The HPA syncs again in {secs} second(s)." },
         Losing { tr: "İstekler kayboluyor: son üç saniyede {lost} kayıp.", en: "Requests are being lost: {lost} in the last three seconds." },
+        LastLoss { tr: "En son {secs} saniye önce bir istek kayboldu.", en: "The last lost request was {secs} second(s) ago." },
         LosingMore {
             tr: "Aynı sürede {served} istek yanıtlandı.",
             en: "Answered in the same time: {served}.",
@@ -350,10 +320,7 @@ crate::texts! {
             tr: "Yeterli sayıda pod sağlıklı olana dek kubectl yeniden dener.",
             en: "kubectl tries again until enough pods are healthy.",
         },
-        Rollout {
-            tr: "{name} güncelleniyor: {old} podlarının yerini birer birer {new} alıyor.",
-            en: "{name} is being updated: {new} takes the place of {old}, one by one.",
-        },
+        Rollout { tr: "{name} güncelleniyor: {old} podlarının yerini {new} alıyor.", en: "{name} is being updated: {new} takes the place of {old}." },
         RolloutMore { tr: "Hazır pod: {ready}; istenen: {wanted}.", en: "Ready pods: {ready}; wanted: {wanted}." },
     }
 }

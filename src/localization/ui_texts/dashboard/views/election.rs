@@ -147,8 +147,8 @@ crate::texts! {
         LeaseTaken { tr: "{duration} bekledi; süre dolunca kiraya adını ilk o yazdı.", en: "It was the first to read and update it after its own {duration} had passed." },
         LeaseFirst { tr: "Kiraya adını ilk o yazdı.", en: "It was the first to write its name into the Lease." },
         LeaseStale { tr: "Kiranın sahibi hâlâ {name} görünüyor, ama kira yenilenmiyor.", en: "The Lease still names {name}; nobody renews it." },
-        LeaseFree { tr: "Kiranın henüz sahibi yok.", en: "Nobody holds the Lease yet." },
-        LeaseRule { tr: "Oylama yok: her yedek süreyi kendisi tutar; süre dolunca ilk yazan kazanır.", en: "No vote: each standby counts on its own clock, and the first update wins." },
+        LeaseFree { tr: "Kiranın sahibi yok.", en: "Nobody holds the Lease." },
+        LeaseRule { tr: "Oylama yok: bir yedek süreyi kendisi tutar; süre dolunca ilk yazan kazanır.", en: "No vote: a standby counts on its own clock, and the first update wins." },
     }
 }
 

@@ -23,7 +23,8 @@ impl Explainer<'_> {
             Subject::Process(slot) => {
                 self.group_of(*slot).filter(|_| cause.is_none() || self.is_running(*slot))
             }
-            Subject::Cluster | Subject::ApiServers | Subject::Client(_) | Subject::Fact(_) => None,
+            Subject::Fact(_) => return self.latest_fact(subject),
+            Subject::Cluster | Subject::ApiServers | Subject::Client(_) => None,
         };
         if let Some(group) = group {
             return cause.max(self.latest_election(group));

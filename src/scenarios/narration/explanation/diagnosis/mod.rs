@@ -130,7 +130,7 @@ impl Explainer<'_> {
             Subject::ApiServers => self.api_server_findings(),
             Subject::Process(slot) => self.process_findings(*slot),
             Subject::Client(client) => self.client_findings(client),
-            Subject::Fact(_) => Vec::new(),
+            Subject::Fact(id) => self.lost_request_findings(*id),
         }
     }
 

@@ -107,6 +107,16 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
+    /// Why a request was lost, if the fact records one. The present state explains only a recent loss.
+    pub(super) fn lost_request_findings(&self, id: FactId) -> Vec<Finding> {
+        let at = self.time_of(id);
+        let Some(Note::Request(request)) = self.note(id) else { return Vec::new() };
+        if self.now.since(at) > RECENT_LOSS {
+            return self.pod_failures(id, request, at);
+        }
+        self.loss_reasons(id, request, at)
+    }
+
     /// Explains a lost request, preferably by the failures recorded at the pods since `since`. If the
     /// Service still has a problem, reports that instead, because its finding names the field to change.
     pub(crate) fn loss_reasons(

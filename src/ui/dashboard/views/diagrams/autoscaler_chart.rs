@@ -11,10 +11,11 @@ use crate::narration::autoscaling::{
     ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
 };
 use crate::ui_texts::Key as _;
-use crate::ui_texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
+use crate::ui_texts::autoscaling::{FormulaText, ScalingDecisionText};
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::time_series::{SAMPLES, empty_chart, new_plot, pod_plots};
+use crate::views::map;
 use crate::views::shared_helpers::display_key;
 
 const MAX_AUTOSCALERS: usize = 50;
@@ -58,13 +59,12 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
     };
     chart.formula = Some(latest.map_or_else(pending, |decision| decision.build_formula(lang)));
     chart.head.says = latest.map_or_else(
-        || ScalingHeadline::NoMetrics.text(lang).to_owned(),
+        || ScalingDecisionText::NotYet.text(lang).to_owned(),
         |decision| decision.headline(lang),
     );
-    chart.head.more = summarize_load_and_pods(cx, &key, &chart.plots);
-    if let Some(fault) = crate::views::map::machine_fault_headline(cx) {
-        chart.head.more = format!("{fault} {}", chart.head.more);
-    }
+    let load = summarize_load_and_pods(cx, &key, &chart.plots);
+    let parts = [map::machine_fault_headline(cx), map::describe_recent_losses(cx), load];
+    chart.head.more = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let choice = |hpa: &&HorizontalPodAutoscaler| AutoscalerChoice {
         target: Target::Object(Kind::HorizontalPodAutoscaler, hpa.key()),
         name: display_key(&hpa.key()),
@@ -135,7 +135,11 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
 }
 
 /// The current load and pod counts, for the second line of the headline.
-fn summarize_load_and_pods(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[Plot]) -> String {
+fn summarize_load_and_pods(
+    cx: &ViewContext<'_>,
+    workload: &ObjectKey,
+    plots: &[Plot],
+) -> Option<String> {
     let (lang, now) = (cx.lang, cx.run.now());
     let format_value =
         |curve: &StepCurve| ValueUnit::Rate.format_value(lang, curve.value_at(now).unwrap_or(0));
@@ -150,10 +154,7 @@ fn summarize_load_and_pods(cx: &ViewContext<'_>, workload: &ObjectKey, plots: &[
         (PlotKind::Pods | PlotKind::Usage | PlotKind::Losses, _) => None,
     };
     let clauses: Vec<String> = plots.iter().filter_map(clause).collect();
-    if clauses.is_empty() {
-        return String::new();
-    }
-    format!("{}: {}.", display_key(workload), clauses.join("; "))
+    (!clauses.is_empty()).then(|| format!("{}: {}.", display_key(workload), clauses.join("; ")))
 }
 
 /// The first pod created by the latest rescale, if that was a scale-up.

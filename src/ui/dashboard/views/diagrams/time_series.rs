@@ -10,6 +10,7 @@ use crate::observe::{FactKind, ResponseCounts};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::chart::{ChartHeadline, ChartLabel};
 
+use crate::views::map::describe_recent_losses;
 use crate::views::metrics::{WORKLOAD_KINDS, workload_progress};
 use crate::views::shared_helpers::display_key;
 
@@ -74,7 +75,8 @@ pub(crate) fn build_chart(cx: &ViewContext<'_>) -> MetricsChart {
     if served + lost > 0 {
         let counts = [("served", served), ("lost", lost)];
         let counts = counts.map(|(name, count)| (name, number_format::format_count(lang, count)));
-        chart.head.more = ChartLabel::Totals.fill(lang, &counts);
+        let parts = [describe_recent_losses(cx), Some(ChartLabel::Totals.fill(lang, &counts))];
+        chart.head.more = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     }
     if workloads.len() > WORKLOADS_MAX {
         workloads.stable_sort_by_key(|(_, pods)| pods.ready >= pods.wanted);

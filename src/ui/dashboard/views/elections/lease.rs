@@ -101,7 +101,9 @@ fn build_headline(
         key.fill(lang, &[("name", picture.seats[index].name.as_str())])
     };
     let Some(winner) = phase.winner else {
-        let summary = phase.old_leader.map(|holder| named(ElectionText::LeaseStale, holder));
+        let is_stored = picture.lease.as_ref().is_some_and(|lease| !lease.is_empty());
+        let holder = phase.old_leader.filter(|_| is_stored);
+        let summary = holder.map(|holder| named(ElectionText::LeaseStale, holder));
         let last = picture
             .rows
             .last()

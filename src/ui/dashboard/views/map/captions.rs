@@ -48,7 +48,7 @@ pub(super) fn describe_finding(
     let reason = finding.main_reason().map(|reason| sentence(&reason));
     let is_about_application = finding.object.as_ref().is_some_and(|(kind, _)| *kind != Kind::Node)
         || finding.condition == Condition::RequestsLost;
-    let caption = control_plane_caption(cx, (finding, findings))
+    let caption = control_plane_caption(cx, cluster, (finding, findings))
         .or_else(|| node_caption(cx, cluster, finding))
         .or_else(|| pod_caption(cx, cluster, finding))
         .or_else(|| application_caption(cx, cluster, finding));
@@ -64,6 +64,12 @@ pub(super) fn describe_finding(
         }
         None => (sentence(&finding.text), reason.unwrap_or_default()),
     }
+}
+
+/// Counts the requests that were lost in the last three seconds, if there are any.
+pub(in crate::dashboard::views) fn describe_recent_losses(cx: &ViewContext<'_>) -> Option<String> {
+    let lost = cx.seen.flow.sum_of_late(cx.run.now()).lost;
+    (lost > 0).then(|| PictureHeadline::Losing.fill(cx.lang, &[("lost", lost.to_string())]))
 }
 
 /// Whether a finding without a caption describes only a visible symptom, and so does not reveal its cause.
@@ -83,10 +89,11 @@ fn format_size(lang: Lang, count: usize) -> String {
 #[expect(clippy::wildcard_enum_match_arm, reason = "other conditions have other captions")]
 fn control_plane_caption(
     cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
     (finding, findings): (&Finding, &[Finding]),
 ) -> Option<HeadlineText> {
     let lang = cx.lang;
-    let is_isolated = |reason: &Finding| matches!(reason.condition, Condition::MemberIsolated(_));
+    let running = cluster.etcd.iter().filter(|member| member.votes && !member.standing.is_down());
     Some(match finding.condition {
         Condition::NoApiServer => {
             fill(PictureHeadline::NoApi, PictureHeadline::NoApiMore, lang, &[])
@@ -100,7 +107,8 @@ fn control_plane_caption(
         Condition::NoQuorum { alive: 0, .. } => {
             fill(PictureHeadline::NoMember, PictureHeadline::NoMajorityMore, lang, &[])
         }
-        Condition::NoQuorum { .. } if finding.reasons.iter().any(is_isolated) => return None,
+        // `alive` counts the members that reach each other, as the finding's own text says.
+        Condition::NoQuorum { alive, .. } if alive != running.count() => return None,
         Condition::NoQuorum { alive, voters } => {
             let args = [("all", voters.to_string()), ("alive", alive.to_string())];
             fill(PictureHeadline::NoMajority, PictureHeadline::NoMajorityMore, lang, &args)
@@ -211,7 +219,8 @@ fn pod_caption(
             fill(PictureHeadline::Slowed, PictureHeadline::SlowedMore, lang, &[("name", name)])
         }
         Condition::PodOverloaded => {
-            let next = cluster.scaler.as_ref().and_then(|scaler| scaler.next);
+            let scaler = cluster.scaler.as_ref().filter(|scaler| scaler.name == name);
+            let next = scaler.and_then(|scaler| scaler.next);
             let detail = if next.is_some() {
                 PictureHeadline::OverloadScaler
             } else {
@@ -310,14 +319,18 @@ fn application_caption(
             lang,
             &[("name", name)],
         ),
-        Condition::RequestsLost => {
-            let recent = cluster
-                .customers
-                .map(|customers| customers.late)
-                .filter(|recent| recent.lost > 0)?;
-            let args = [("served", recent.served.to_string()), ("lost", recent.lost.to_string())];
-            fill(PictureHeadline::Losing, PictureHeadline::LosingMore, lang, &args)
-        }
+        Condition::RequestsLost => match describe_recent_losses(cx) {
+            Some(losses) => {
+                let served = [("served", cluster.customers?.late.served.to_string())];
+                (losses, PictureHeadline::LosingMore.fill(lang, &served))
+            }
+            None => {
+                let clients = cx.seen.metrics.clients.values();
+                let last = clients.filter_map(|counts| Some(counts.lost_between?.1)).max()?;
+                let age = [("secs", cx.run.now().since(last).as_secs().to_string())];
+                (PictureHeadline::LastLoss.fill(lang, &age), String::new())
+            }
+        },
         Condition::Other if is_about_custom_resource(finding) => {
             (describe_missing_operator(cx)?, String::new())
         }

@@ -1,6 +1,7 @@
 //! Adds countdowns to the map for running timeouts: tolerations, grace periods, back-offs and detach
 //! timeouts.
 
+use crate::api::well_known_constants::{TAINT_NOT_READY, TAINT_UNREACHABLE};
 use crate::api::{Kind, Object, ObjectKey};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
@@ -53,7 +54,14 @@ fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Cou
             continue;
         };
         let waits = node_timeouts(cx.run, object, !is_crowded).into_iter();
-        let waits = waits.filter(|_| node.is_monitored);
+        // The node controller is about to remove its own taints from a node that is ready again.
+        let is_back = node.belief == ReportedStatus::Ready
+            && object
+                .spec
+                .taints
+                .iter()
+                .any(|taint| taint.key == TAINT_UNREACHABLE || taint.key == TAINT_NOT_READY);
+        let waits = waits.filter(|_| node.is_monitored && !is_back);
         result.extend(
             waits.filter_map(|wait| build_countdown(cx, (&node.target, &node.name), &wait)),
         );
@@ -80,10 +88,10 @@ fn build_countdown(
 }
 
 /// Returns the countdowns for pod grace periods and restart back-offs. The kubelet enforces them, so it
-/// must be running.
+/// must be running and in contact with an API server.
 fn pod_countdowns(cx: &ViewContext<'_>, node: &NodeView) -> Vec<Countdown> {
     let has_kubelet = node.belief == ReportedStatus::Ready
-        && matches!(node.fault, None | Some(MachineFault::Cut | MachineFault::ProxyDead));
+        && matches!(node.fault, None | Some(MachineFault::ProxyDead));
     let pods = node.pods.iter().filter(|_| has_kubelet);
     let countdowns = pods.filter_map(|view| {
         build_countdown(

@@ -11,7 +11,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::captions::{HeadlineText, describe_finding};
+use super::captions::{HeadlineText, describe_finding, describe_recent_losses};
 use super::custom_resources::{describe_missing_operator, is_about_custom_resource};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
@@ -41,13 +41,24 @@ pub(super) fn build_headline(
         Condition::Other => !is_changing || !cx.hides_answers,
         condition => !is_changing || *condition != Condition::Settling,
     });
+    // While requests are lost, their reason comes before the problems of other applications.
+    let is_application = |finding: &&Finding| {
+        (Condition::PodSlow..=Condition::RequestsLost).contains(&finding.condition)
+    };
+    let losses = findings.iter().filter(|finding| finding.condition == Condition::RequestsLost);
+    let reasons = losses.filter(|loss| !loss.reasons.is_empty()).flat_map(Finding::path);
+    let reason = reasons.filter(is_application).min_by_key(|finding| &finding.condition);
+    let first = first.filter(is_application).and(reason).or(first);
     let (summary, mut detail) = match (first, &orders) {
         (Some(finding), _) => describe(finding),
         (None, Some(orders)) if !is_changing => (orders.clone(), String::new()),
         (None, _) => pods,
     };
     // A narrow screen truncates the detail, so the impact on clients comes first.
-    let mut impact = orders.filter(|orders| *orders != summary);
+    // The reason for a loss is more important than its count.
+    let mut losses = describe_recent_losses(cx).filter(|text| orders.is_none() && *text != summary);
+    let unexplained = losses.take_if(|_| first.filter(is_application).is_none());
+    let mut impact = orders.filter(|orders| *orders != summary).or(unexplained);
     for finding in first.iter().flat_map(|_| findings) {
         let (other, reason) = describe(finding);
         let is_loss = [Condition::DataLost, Condition::OrdersLost].contains(&finding.condition);
@@ -72,7 +83,7 @@ pub(super) fn build_headline(
         None => [startup.or(Some(detail)), countdown, None, assumption],
     };
     let operator = describe_missing_operator(cx).filter(|operator| *operator != summary);
-    let parts = [operator].into_iter().chain(parts).flatten();
+    let parts = [operator].into_iter().chain(parts).chain([losses]).flatten();
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     Headline { says: summary, more: parts.join(" "), step: String::new() }
 }
@@ -116,11 +127,9 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
     let pages = others.find(|other| other.views_pages && other.hops.first() == route.hops.first());
     let key = match pages.map(|other| other.state) {
         Some(ElementState::Well) => LayerHeadline::PagesButNoOrders,
-        Some(ElementState::Degraded) => LayerHeadline::MostPagesNoOrders,
-        Some(
-            ElementState::Idle | ElementState::Starting | ElementState::Broken | ElementState::Lost,
-        )
-        | None => LayerHeadline::OrdersFail,
+        Some(ElementState::Degraded) => LayerHeadline::SomePagesNoOrders,
+        Some(ElementState::Broken | ElementState::Lost) => LayerHeadline::NoPagesNoOrders,
+        Some(ElementState::Idle | ElementState::Starting) | None => LayerHeadline::OrdersFail,
     };
     Some(key.fill(lang, &[("name", name)]))
 }
@@ -128,8 +137,8 @@ fn describe_failing_orders(cluster: &ClusterPicture, lang: Lang) -> Option<Strin
 /// Builds a headline from the numbers of running, starting and terminating pods.
 fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
     let all_pods = || cluster.nodes().flat_map(|node| &node.pods).filter(|pod| !pod.is_completed());
-    let terminating = all_pods().filter(|pod| pod.look == PodDisplayState::Ends).count();
-    let pods = all_pods().count() - terminating;
+    let ending = || all_pods().filter(|pod| pod.look == PodDisplayState::Ends);
+    let pods = all_pods().count() - ending().count();
     let ready = all_pods().filter(|pod| pod.look == PodDisplayState::Works).count();
     // Desired pods that do not exist yet count as not ready.
     let desired = pods.saturating_add(cluster.missing);
@@ -159,11 +168,13 @@ fn describe_pods(cluster: &ClusterPicture, lang: Lang) -> HeadlineText {
         };
         return (summary.fill(lang, &[("count", cluster.missing.to_string())]), detail);
     }
-    if terminating > 0 {
-        return (
-            PictureHeadline::Ending.fill(lang, &[("count", terminating.to_string())]),
-            String::new(),
-        );
+    // A container also stops without its pod being deleted, for example after a failed liveness probe.
+    let (key, ended) = match ending().filter(|pod| pod.word == "Terminating").count() {
+        0 => (PictureHeadline::Stopping, ending().count()),
+        terminating => (PictureHeadline::Ending, terminating),
+    };
+    if ended > 0 {
+        return (key.fill(lang, &[("count", ended.to_string())]), String::new());
     }
     let rate = cluster.customers.map_or(0, |customers| customers.rate / 1_000);
     let detail = match (rate, pods) {

@@ -1,15 +1,20 @@
 //! The headline for a machine fault: the actual state, and the state that Kubernetes reports.
 
+use crate::api::well_known_constants::READY;
+use crate::api::{Kind, Node, ObjectKey, Resource as _};
 use crate::dashboard::picture::{
-    ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, ReportedStatus, TimeoutKind,
+    ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, PodView, ReportedStatus,
+    TimeoutKind,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
+use crate::observe::is_system_pod;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::HeadlineText;
+use super::missing_pods::workloads_with_replica_counts;
 
 pub(super) fn machine_caption(
     cx: &ViewContext<'_>,
@@ -17,17 +22,12 @@ pub(super) fn machine_caption(
     node: &NodeView,
 ) -> Option<HeadlineText> {
     let lang = cx.lang;
-    let kubelet_detail = match node.belief {
-        _ if node.pods.iter().any(|pod| {
-            matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Starts(_))
-        }) =>
-        {
-            PictureHeadline::KubeletLacks
-        }
-        ReportedStatus::Unknown | ReportedStatus::Deleted => PictureHeadline::KubeletKnown,
-        ReportedStatus::Ready | ReportedStatus::NotReady | ReportedStatus::Nothing => {
-            PictureHeadline::KubeletMore
-        }
+    let is_stuck =
+        |pod: &PodView| matches!(pod.look, PodDisplayState::Broken | PodDisplayState::Starts(_));
+    let kubelet_detail = if node.pods.iter().any(is_stuck) {
+        PictureHeadline::KubeletLacks
+    } else {
+        PictureHeadline::KubeletMore
     };
     let (summary, detail) = match node.fault? {
         MachineFault::Dead | MachineFault::Frozen => return describe_down_nodes(cx, cluster),
@@ -58,44 +58,36 @@ fn format_secs(span: Option<Span>) -> String {
     span.map_or(0, Span::as_secs).to_string()
 }
 
-/// Describes what happens to the pods of a node that is known to be unreachable.
-fn describe_pod_impact(cluster: &ClusterPicture, node: &NodeView, lang: Lang) -> String {
-    let is_schedulable = |other: &NodeView| {
-        other.name != node.name
-            && other.fault.is_none_or(|fault| fault == MachineFault::ProxyDead)
-            && !other.cordoned
-            && other.belief == ReportedStatus::Ready
+/// Counts the pods that remain on a node that is known to be unreachable, and those that are ready.
+fn describe_pod_impact(cx: &ViewContext<'_>, node: &NodeView) -> String {
+    let (lang, model) = (cx.lang, &cx.seen.model);
+    let pods = model.pods_on(&node.name).filter(|pod| !is_system_pod(pod) && !pod.is_terminal());
+    let (terminating, bound): (Vec<_>, Vec<_>) =
+        pods.partition(|pod| pod.metadata.is_terminating());
+    let (key, count) = match (bound.len(), terminating.len()) {
+        (0, 0) => return PictureHeadline::HeardEmpty.text(lang).to_owned(),
+        _ if !node.pods.is_empty() && node.pods.iter().all(|pod| !pod.replaced) => {
+            return PictureHeadline::HeardStays.text(lang).to_owned();
+        }
+        (0, count) => (PictureHeadline::HeardTerminating, count),
+        (count, _) => (PictureHeadline::HeardMore, count),
     };
-    let replaced = node.pods.iter().filter(|pod| pod.replaced).count();
-    let is_evicted =
-        node.pods.iter().filter(|pod| pod.replaced).all(|pod| pod.word == "Terminating");
-    let mut others = cluster.nodes().flat_map(|node| &node.pods);
-    let is_replacing = cluster.missing + cluster.queue > 0
-        || others.any(|pod| matches!(pod.look, PodDisplayState::Starts(_)));
-    let key = if node.pods.is_empty() {
-        PictureHeadline::HeardEmpty.pair()
-    } else if replaced == 0 {
-        PictureHeadline::HeardStays.pair()
-    } else if !cluster.nodes().any(is_schedulable) {
-        PictureHeadline::HeardNowhere.pair()
-    } else if !is_evicted {
-        PictureHeadline::HeardMore.pair()
-    } else if is_replacing {
-        LayerHeadline::Replacing.pair()
-    } else if replaced < node.pods.len() {
-        LayerHeadline::PartlyReplaced.pair()
-    } else {
-        LayerHeadline::Replaced.pair()
-    };
-    let left = node.pods.len() - replaced;
-    key.fill(
-        lang,
-        &[
-            ("node", node.name.to_string()),
-            ("count", replaced.to_string()),
-            ("left", left.to_string()),
-        ],
-    )
+    let (mut ready, mut wanted) = (0, 0);
+    for (workload, [_, desired]) in workloads_with_replica_counts(cx) {
+        ready += model.count_pods_of(workload, |_, is_ready| is_ready).unwrap_or(0).min(desired);
+        wanted += desired;
+    }
+    let args = [("ready", ready.to_string()), ("wanted", wanted.to_string())];
+    let totals = (wanted > 0).then(|| PictureHeadline::ReadyInCluster.fill(lang, &args));
+    let there = key.fill(lang, &[("count", count.to_string())]);
+    [there].into_iter().chain(totals).collect::<Vec<_>>().join(" ")
+}
+
+/// Whether the node was not ready before its machine's latest fault, which Kubernetes then cannot detect.
+fn was_not_ready_before_fault(cx: &ViewContext<'_>, node: &NodeView) -> Option<bool> {
+    let object = cx.seen.model.get(Kind::Node, &ObjectKey::new("", node.name.clone()))?;
+    let changed = Node::of(object)?.status.conditions.get(&READY)?.last_transition_time?;
+    Some(changed.0 < cx.seen.facts.get(cx.seen.facts.fault_on(&node.name)?)?.at)
 }
 
 /// Describes crashed or frozen nodes.
@@ -131,17 +123,13 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
         (Some(MachineFault::Frozen), _) => PictureHeadline::MachineFrozen,
         _ if node.was_shut_down => PictureHeadline::Off,
         (_, 0) => PictureHeadline::Unheard,
+        _ if was_not_ready_before_fault(cx, node) == Some(true) => PictureHeadline::DeadNotReady,
         (_, _) => PictureHeadline::Heard,
     };
     let detail = if node.is_retired() && node.answers.lost == 0 && !cluster.is_crowded() {
         PictureHeadline::HeardEmpty.text(lang).to_owned()
     } else if detected > 0 {
-        // In a large cluster, the map model does not include individual pods.
-        if cluster.is_crowded() {
-            PictureHeadline::HeardMore.text(lang).to_owned()
-        } else {
-            describe_pod_impact(cluster, node, lang)
-        }
+        describe_pod_impact(cx, node)
     } else if !node.is_monitored {
         LayerHeadline::Unmonitored.text(lang).to_owned()
     } else if node.answers.lost > 0 {

@@ -52,6 +52,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map as words;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
+pub(super) use captions::describe_recent_losses;
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 

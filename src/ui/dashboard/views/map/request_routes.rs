@@ -7,6 +7,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{display_key, is_process_running};
 use crate::kernel::{OrderedSet, Span};
 use crate::narration::client_names::client_name;
+use crate::runtime::PodActivity;
 use crate::traffic::TrafficGenerator;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
@@ -96,11 +97,12 @@ fn client_route(
     // waiting.
     let will_fail = hops.len() > 1 && traffic.rate() > 0 && hops.iter().any(|(_, is_up)| !is_up);
     let state = if will_fail { ElementState::Lost } else { client_state(cx, traffic) };
-    // A Service with no healthy pod fails every request, while other losses are intermittent.
+    // A Service whose pods are all down or hang fails every request, while other losses are intermittent.
+    let blocked = services.iter().position(|key| is_unresponsive(cx, key, down));
     let last = cx.seen.ways.of(&client.name).and_then(|paths| paths.lost.as_ref());
     let last =
         || services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
-    let breaks_at = hops.iter().position(|(_, is_up)| !is_up).or_else(last).unwrap_or(0);
+    let breaks_at = blocked.or_else(last).unwrap_or(0);
     let orders_here = |other: &TrafficGenerator| {
         other.client().service == client.service && !other.client().through.is_empty()
     };
@@ -115,6 +117,18 @@ fn client_route(
             && cx.run.sim().world().clients().iter().any(orders_here),
         stop_reason: None,
     }
+}
+
+fn is_unresponsive(cx: &ViewContext<'_>, service: &ObjectKey, down: &OrderedSet<&Str>) -> bool {
+    let (slices, world) = (cx.seen.model.slices_of(service), cx.run.sim().world());
+    let endpoints = slices.iter().flat_map(|slice| &slice.endpoints);
+    endpoints.filter(|one| one.conditions.ready && !down.contains(&one.node_name)).all(|endpoint| {
+        let key = endpoint.target_ref.as_ref().map(|pod| pod.key());
+        let mut pods = world.aboard(&endpoint.node_name, cx.run.now()).into_iter();
+        pods.any(|(pod, activity)| {
+            activity == PodActivity::Hangs && Some(pod.metadata.key()) == key
+        })
+    })
 }
 
 /// The current health of a client's requests.

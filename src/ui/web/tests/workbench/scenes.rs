@@ -122,7 +122,7 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     bench.send(json!({"do": "select", "key": "node:n2"}));
     bench.send(open_fork);
     bench.send(json!({"do": "seek", "at": 30_000}));
-    assert_has(&bench.state["picture"]["fork"]["picture"]["says"], "All is well");
+    assert_has(&bench.state["picture"]["fork"]["picture"]["says"], "No problem is visible");
     bench.call(json!({"do": "press", "key": "node:n1"}));
     assert!(bench.state["picture"]["fork"].is_null(), "the fork lacks the new fault");
 }
