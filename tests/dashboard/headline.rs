@@ -152,11 +152,11 @@ fn headline_and_why_panel_give_the_diagnosis_of_a_failing_probe() {
 }
 
 #[test]
-fn headline_does_not_claim_replacements_that_a_webhook_rejects() {
+fn headline_names_the_webhook_that_rejects_replacements() {
     let mut app = open("admission-webhook", english());
     keys(&mut app, "g 4m enter 1");
     let text = screen_text(&mut app);
-    assert!(text.contains("webhook podlar.bekci") && !text.contains("have replaced"), "{text}");
+    assert!(text.contains("No new bekci pods") && text.contains("webhook podlar.bekci"), "{text}");
 }
 
 #[test]

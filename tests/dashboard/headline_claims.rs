@@ -78,7 +78,9 @@ impl Checker {
                     found.insert((*pattern).to_owned(), text.clone());
                 }
             }
-            if world.lost_within(Span::secs(1)) && !text.contains("lost") && !text.contains("fail")
+            if world.lost_within(Span::secs(1))
+                && !text.contains("being lost")
+                && !text.contains("fail")
             {
                 found.insert(format!("view {view} is silent about lost requests"), text.clone());
             }

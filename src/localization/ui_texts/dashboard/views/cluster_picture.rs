@@ -174,8 +174,8 @@ crate::texts! {
             en: "Its last heartbeat came {secs} second(s) ago; Kubernetes waits for at least {grace}.",
         },
         UnheardLost {
-            tr: "Müşteriler farkında: {node} makinesine giden istekler yanıtsız kalıyor.",
-            en: "The customers know: requests to {node} get no answer.",
+            tr: "İstemciler farkında: {node} makinesine giden istekler yanıtsız kalıyor.",
+            en: "The clients know: requests to {node} get no answer.",
         },
         Heard { tr: "{node} öldü; Kubernetes artık biliyor.", en: "{node} is dead, and Kubernetes knows." },
         DeadNotReady { tr: "{node} öldü; zaten hazır sayılmıyordu.", en: "{node} is dead; it was already not ready." },
@@ -190,10 +190,6 @@ crate::texts! {
         HeardEmpty {
             tr: "Orada uygulama podu yok.",
             en: "No application has a pod there.",
-        },
-        UnheardLostHere {
-            tr: "{node} makinesine giden istekler yanıtsız kalıyor.",
-            en: "Requests to {node} get no answer.",
         },
         ZoneDead { tr: "{zone} bölgesi çöktü: {names}.", en: "Zone {zone} is down: {names}." },
         ManyDead { tr: "{count} makine çalışmıyor: {names}.", en: "{count} machines are down: {names}." },

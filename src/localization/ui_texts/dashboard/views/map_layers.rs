@@ -121,7 +121,6 @@ crate::texts! {
         KillIn { tr: "{name} {secs} saniye içinde kapanmazsa öldürülecek.", en: "{name} is killed unless it ends within {secs} s." },
         RestartIn { tr: "{name} {secs} saniye sonra yeniden başlatılacak.", en: "{name} is restarted in {secs} s." },
         DetachIn { tr: "Disk {secs} saniye sonra {name} düğümünden zorla sökülecek.", en: "The disk is detached from {name} by force in {secs} s." },
-        Evicting { tr: "{node} öldü; bekleme bitti, podları tahliye ediliyor.", en: "{node} is dead; the wait is over and its pods are evicted." },
         UnheardLong { tr: "Son yaşam sinyali {secs} saniye önceydi.", en: "Its last heartbeat came {secs} second(s) ago." },
         Unmonitored { tr: "Düğümleri izleyen bir denetleyici yöneticisi yok.", en: "No controller manager is watching the nodes." },
         EvictedByTaint { tr: "{name} podu, düğümündeki leke yüzünden tahliye ediliyor", en: "the {name} pod is evicted from its tainted node" },

@@ -62,7 +62,7 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         || ScalingDecisionText::NotYet.text(lang).to_owned(),
         |decision| decision.headline(lang),
     );
-    let load = summarize_load_and_pods(cx, &key, &chart.plots);
+    let load = summarize_plots(cx, &key, &chart.plots);
     let parts = [map::machine_fault_headline(cx), map::describe_recent_losses(cx), load];
     chart.head.more = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let choice = |hpa: &&HorizontalPodAutoscaler| AutoscalerChoice {
@@ -135,11 +135,7 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
 }
 
 /// The current load and pod counts, for the second line of the headline.
-fn summarize_load_and_pods(
-    cx: &ViewContext<'_>,
-    workload: &ObjectKey,
-    plots: &[Plot],
-) -> Option<String> {
+fn summarize_plots(cx: &ViewContext<'_>, key: &ObjectKey, plots: &[Plot]) -> Option<String> {
     let (lang, now) = (cx.lang, cx.run.now());
     let format_value =
         |curve: &StepCurve| ValueUnit::Rate.format_value(lang, curve.value_at(now).unwrap_or(0));
@@ -154,7 +150,7 @@ fn summarize_load_and_pods(
         (PlotKind::Pods | PlotKind::Usage | PlotKind::Losses, _) => None,
     };
     let clauses: Vec<String> = plots.iter().filter_map(clause).collect();
-    (!clauses.is_empty()).then(|| format!("{}: {}.", display_key(workload), clauses.join("; ")))
+    (!clauses.is_empty()).then(|| format!("{}: {}.", display_key(key), clauses.join("; ")))
 }
 
 /// The first pod created by the latest rescale, if that was a scale-up.

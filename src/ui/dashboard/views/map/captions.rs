@@ -221,11 +221,8 @@ fn pod_caption(
         Condition::PodOverloaded => {
             let scaler = cluster.scaler.as_ref().filter(|scaler| scaler.name == name);
             let next = scaler.and_then(|scaler| scaler.next);
-            let detail = if next.is_some() {
-                PictureHeadline::OverloadScaler
-            } else {
-                PictureHeadline::OverloadMore
-            };
+            let detail =
+                next.map_or(PictureHeadline::OverloadMore, |_| PictureHeadline::OverloadScaler);
             let seconds = next.unwrap_or_default().as_secs().to_string();
             fill(PictureHeadline::Overload, detail, lang, &[("name", name), ("secs", seconds)])
         }

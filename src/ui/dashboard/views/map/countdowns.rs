@@ -2,7 +2,7 @@
 //! timeouts.
 
 use crate::api::well_known_constants::{TAINT_NOT_READY, TAINT_UNREACHABLE};
-use crate::api::{Kind, Object, ObjectKey};
+use crate::api::{Kind, Object, ObjectKey, Taint};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     ClusterPicture, Countdown, MachineFault, NodeView, ReportedStatus, TimeoutKind,
@@ -55,12 +55,8 @@ fn collect_countdowns(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Vec<Cou
         };
         let waits = node_timeouts(cx.run, object, !is_crowded).into_iter();
         // The node controller is about to remove its own taints from a node that is ready again.
-        let is_back = node.belief == ReportedStatus::Ready
-            && object
-                .spec
-                .taints
-                .iter()
-                .any(|taint| taint.key == TAINT_UNREACHABLE || taint.key == TAINT_NOT_READY);
+        let is_own = |taint: &Taint| taint.key == TAINT_UNREACHABLE || taint.key == TAINT_NOT_READY;
+        let is_back = node.belief == ReportedStatus::Ready && object.spec.taints.iter().any(is_own);
         let waits = waits.filter(|_| node.is_monitored && !is_back);
         result.extend(
             waits.filter_map(|wait| build_countdown(cx, (&node.target, &node.name), &wait)),

@@ -41,24 +41,15 @@ pub(super) fn build_headline(
         Condition::Other => !is_changing || !cx.hides_answers,
         condition => !is_changing || *condition != Condition::Settling,
     });
-    // While requests are lost, their reason comes before the problems of other applications.
-    let is_application = |finding: &&Finding| {
-        (Condition::PodSlow..=Condition::RequestsLost).contains(&finding.condition)
-    };
-    let losses = findings.iter().filter(|finding| finding.condition == Condition::RequestsLost);
-    let reasons = losses.filter(|loss| !loss.reasons.is_empty()).flat_map(Finding::path);
-    let reason = reasons.filter(is_application).min_by_key(|finding| &finding.condition);
-    let first = first.filter(is_application).and(reason).or(first);
+    let first = first.filter(is_application).and(reason_for_losses(findings)).or(first);
     let (summary, mut detail) = match (first, &orders) {
         (Some(finding), _) => describe(finding),
         (None, Some(orders)) if !is_changing => (orders.clone(), String::new()),
         (None, _) => pods,
     };
-    // A narrow screen truncates the detail, so the impact on clients comes first.
-    // The reason for a loss is more important than its count.
     let mut losses = describe_recent_losses(cx).filter(|text| orders.is_none() && *text != summary);
-    let unexplained = losses.take_if(|_| first.filter(is_application).is_none());
-    let mut impact = orders.filter(|orders| *orders != summary).or(unexplained);
+    // A narrow screen truncates the detail, so the impact on clients comes first.
+    let mut impact = orders.filter(|orders| *orders != summary);
     for finding in first.iter().flat_map(|_| findings) {
         let (other, reason) = describe(finding);
         let is_loss = [Condition::DataLost, Condition::OrdersLost].contains(&finding.condition);
@@ -70,6 +61,8 @@ pub(super) fn build_headline(
             break;
         }
     }
+    // Losses that the summary explains are counted last.
+    let impact = impact.or_else(|| losses.take_if(|_| first.filter(is_application).is_none()));
     let startup = pod_startup(cluster)
         .filter(|_| detail.is_empty() || summary == PictureHeadline::Starting.text(lang));
     let running = cluster.countdowns.iter().filter(|countdown| !countdown.remaining.is_zero());
@@ -86,6 +79,17 @@ pub(super) fn build_headline(
     let parts = [operator].into_iter().chain(parts).chain([losses]).flatten();
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     Headline { says: summary, more: parts.join(" "), step: String::new() }
+}
+
+fn is_application(finding: &&Finding) -> bool {
+    (Condition::PodSlow..=Condition::RequestsLost).contains(&finding.condition)
+}
+
+/// The most severe reason for the current losses, which comes before the problems of other applications.
+fn reason_for_losses(findings: &[Finding]) -> Option<&Finding> {
+    let losses = findings.iter().filter(|finding| finding.condition == Condition::RequestsLost);
+    let reasons = losses.filter(|loss| !loss.reasons.is_empty()).flat_map(Finding::path);
+    reasons.filter(is_application).min_by_key(|finding| &finding.condition)
 }
 
 /// Whether the headline's detail line should report `other` as a separate problem. It then replaces the

@@ -3,13 +3,12 @@
 use crate::api::well_known_constants::READY;
 use crate::api::{Kind, Node, ObjectKey, Resource as _};
 use crate::dashboard::picture::{
-    ClusterPicture, Countdown, MachineFault, NodeView, PodDisplayState, PodView, ReportedStatus,
-    TimeoutKind,
+    ClusterPicture, MachineFault, NodeView, PodDisplayState, PodView, ReportedStatus,
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::Span;
 use crate::observe::is_system_pod;
-use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
+use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -133,12 +132,7 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
     } else if !node.is_monitored {
         LayerHeadline::Unmonitored.text(lang).to_owned()
     } else if node.answers.lost > 0 {
-        let mut clients = cluster.routes.iter().map(|route| route.name.as_str());
-        let customers = PictureLabel::Customers.text(lang);
-        match cluster.client_label == customers || clients.any(|client| client == customers) {
-            true => PictureHeadline::UnheardLost.fill(lang, &name),
-            false => PictureHeadline::UnheardLostHere.fill(lang, &name),
-        }
+        PictureHeadline::UnheardLost.fill(lang, &name)
     } else {
         let grace = cx.run.sim().world().silence_allowed();
         let is_overdue = node.beat > grace.map(|grace| grace + DETECTION_DELAY);
@@ -149,13 +143,6 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
         };
         key.fill(lang, &[("secs", format_secs(node.beat)), ("grace", format_secs(grace))])
     };
-    let is_due = |countdown: &Countdown| {
-        countdown.target == node.target
-            && countdown.timeout == TimeoutKind::Toleration
-            && countdown.remaining.is_zero()
-    };
-    let is_evicting = summary == PictureHeadline::Heard && cluster.countdowns.iter().any(is_due);
-    let summary = if is_evicting { LayerHeadline::Evicting.pair() } else { summary.pair() };
     Some((summary.fill(lang, &name), detail))
 }
 

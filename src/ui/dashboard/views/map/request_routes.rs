@@ -125,9 +125,7 @@ fn is_unresponsive(cx: &ViewContext<'_>, service: &ObjectKey, down: &OrderedSet<
     endpoints.filter(|one| one.conditions.ready && !down.contains(&one.node_name)).all(|endpoint| {
         let key = endpoint.target_ref.as_ref().map(|pod| pod.key());
         let mut pods = world.aboard(&endpoint.node_name, cx.run.now()).into_iter();
-        pods.any(|(pod, activity)| {
-            activity == PodActivity::Hangs && Some(pod.metadata.key()) == key
-        })
+        pods.any(|(pod, state)| state == PodActivity::Hangs && Some(pod.metadata.key()) == key)
     })
 }
 
