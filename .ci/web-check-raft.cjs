@@ -56,9 +56,9 @@ async function readRaftChapters(visitor, base) {
   await page.locator(".komutlar", { hasText: "move-leader" }).locator(".due").click();
   await page.locator("#says", { hasText: /^etcd-2 lider/ }).waitFor();
   await rest(page);
-  // Playback first stops on the finished election, unless that ended within the command.
-  const notice = page.locator("#note", { hasText: "hemen önce durdu" });
-  if (await notice.count() === 0) await page.click("#play");
+  // The page's own commands start no playback.
+  const notice = page.locator("#note", { hasText: "önce durdu" });
+  await page.click("#play");
   await notice.waitFor();
   await rest(page);
   assert.match(await page.innerText("#says"), /^etcd-2 lider/);

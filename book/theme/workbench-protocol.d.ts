@@ -46,8 +46,8 @@ declare namespace Workbench {
 
     /** What xterm.js passes to `onData`. The engine edits the line, completes it, and keeps the history. */
     | { do: "input"; data: string }
-    /** Runs lines in turn, after writing `files`. It may follow `scene` at once. */
-    | { do: "run"; text: string; files?: Record<string, string> }
+    /** Runs lines in turn, after writing `files`. It may follow `scene` at once. With `own`, the clock plays afterwards even if the scene suggests the line. */
+    | { do: "run"; text: string; files?: Record<string, string>; own?: boolean }
     /** Answers the event `edit_object`. To cancel, send the text unchanged. */
     | { do: "edited"; text: string }
     /** Answered by the event `diagnostics`. */
@@ -85,6 +85,8 @@ declare namespace Workbench {
     scenario: string;
     /** The scene waits for a prediction, so the selection has no explanation. */
     predicting?: boolean;
+    /** The commands that the page suggests. Entered in this order, they start no playback. */
+    commands?: string[];
     /** Replaces the scenario's own seed. */
     seed?: number;
     /** A figure's kind (map, raft, chart, ...) or a dashboard view. By default, what suits the scenario. */

@@ -7,7 +7,7 @@ use prova::course::grading::load_embedded;
 use prova::course::lesson_steps::{LessonStep, load_lesson};
 use prova::course::prediction_checks::shuffled_options;
 use prova::course::{Exercise, LearnerProgress, Submission};
-use prova::dashboard::app::App;
+use prova::dashboard::app::{App, HostEffect};
 use prova::dashboard::hosting::chapter_ids;
 use prova::kernel::Span;
 use prova::texts::Lang;
@@ -200,9 +200,12 @@ fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
     enter_command(&mut app, &format!("sleep {}", 58 - settled));
     enter_command(&mut app, "kubectl scale deploy sef --replicas=8");
     assert_eq!(wait_for_pause(&mut app), 59);
-    assert!(screen_text(&mut app).contains("just before the scenario's own fault at 60 s"));
+    assert!(screen_text(&mut app).contains("before the scenario's own step at 60 s"));
     enter_command(&mut app, "kubectl scale deploy sef --replicas=9");
-    assert!((61..=89).contains(&wait_for_pause(&mut app)), "an announced fault is passed");
+    assert_eq!(wait_for_pause(&mut app), 59);
+    enter_command(&mut app, "sleep 5");
+    assert_eq!(wait_for_pause(&mut app), 64);
+    assert!(screen_text(&mut app).contains("Meanwhile, the scenario ran its own step at 60 s"));
 }
 
 #[test]
@@ -211,7 +214,7 @@ fn stop_before_a_fault_is_announced_after_a_sleep_and_loses_no_line() {
     let keys = closing_prompt(chapter, Lang::En).0;
     let blocked = "kubectl run b --image=busybox:1.36 -- sleep 3600\nkubectl delete pod b";
     for (lines, result) in [
-        ("sleep 29\nkubectl run a --image=nginx:1.27", "own fault at 60 s"),
+        ("sleep 29\nkubectl run a --image=nginx:1.27", "own step at 60 s"),
         (&format!("{blocked}\nkubectl create ns late\nkubectl get ns late"), "late Active"),
     ] {
         let input = format!("{keys}\nenter\nenter\nenter\n{lines}");
@@ -230,6 +233,51 @@ fn unrelated_change_keeps_the_output_of_a_later_suggestion() {
     let screens = lesson_screens(chapter, Lang::En, &input);
     assert!(screens[4].contains("web 0/1 Pending"), "{}", screens[4]);
     assert!(screens[6].contains("kube-system Active"), "a command ends a watch: {}", screens[6]);
+}
+
+/// The keys that open the last kubectl step of a chapter that contains `command`.
+fn keys_to_command(chapter: &str, command: &str) -> String {
+    let has_command = |step: &LessonStep| matches!(step, LessonStep::Kubectl(block) if block.lines.concat().contains(command));
+    keys_to_step(steps(chapter, Lang::En).iter().rposition(has_command).expect(command))
+}
+
+#[test]
+fn passing_state_outlasts_an_own_command() {
+    let own_pod = "kubectl run mine --image=nginx:1.27";
+    for (chapter, command, input, expected) in [
+        (
+            "05-istenen-ve-gozlenen",
+            "--replicas=4",
+            "kubectl scale rs web --replicas=1\nenter\nenter\nenter\nenter",
+            "web 4 4",
+        ),
+        (
+            "12-uzlasma-lider-secimi",
+            "run web",
+            &format!("{own_pod}\nkubectl get pod mine"),
+            "Pending",
+        ),
+        ("13-uzlasma-gunluk", "get configmap fiyat", "kubectl get pods\nenter", "timed out"),
+        ("17-kampanya-gunu", "sleep 30", &format!("{own_pod}\nenter"), "frontend 3/5"),
+    ] {
+        let input = format!("{}\n{input}", keys_to_command(chapter, command));
+        let screen = lesson_screens(chapter, Lang::En, &input).pop().expect("a screen");
+        assert!(screen.contains(expected), "{chapter}: {screen}");
+    }
+}
+
+#[test]
+fn clock_plays_as_soon_as_the_editor_closes() {
+    let (mut app, chapter) =
+        (App::new(English::options(), LearnerProgress::default()), "21-disaridan-gelen");
+    app.resume_course(Some(chapter));
+    keys(&mut app, &closing_prompt(chapter, Lang::En).0);
+    wait_for_pause(&mut app);
+    assert!(screen_text(&mut app).contains("edits to files are discarded"));
+    enter_command(&mut app, "kubectl edit deployment web");
+    let Some(HostEffect::EditText(text)) = app.effects().pop() else { panic!("no editor") };
+    app.provide(Ok(vec![(String::new(), text.replace("replicas: 2", "replicas: 3").into_bytes())]));
+    assert!(app.is_playing(), "{}", screen_text(&mut app));
 }
 
 #[test]

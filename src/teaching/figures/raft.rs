@@ -50,7 +50,7 @@ pub(super) fn draw_star(canvas: &mut SvgCanvas, (x, y): Point) {
 }
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
-    let election = figure_models::election_model(cx);
+    let election = figure_models::figure_election_model(cx);
     // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
     let has_steps = election.is_takeover
         || (election.rows.iter())

@@ -145,8 +145,7 @@ impl TaskPanel<'_> {
         let minutes = exercise.minutes.to_string();
         let state =
             [("state", state.text(lang).to_owned()), ("attempts", attempts), ("minutes", minutes)];
-        let skipped: Vec<String> = self.skipped.iter().map(|id| exercise_title(id, lang)).collect();
-        let (skipped, instructions) = (skipped.join(", "), exercise.blocks_with_backticks());
+        let instructions = exercise.blocks_with_backticks();
         // The panel already shows the title.
         let mut text = prose_to_lines(&instructions, self.words);
         if text.first().is_some_and(|first| first.letters().replace('`', "") == exercise.title) {
@@ -164,8 +163,12 @@ impl TaskPanel<'_> {
         let progress =
             Text::state(role, ExercisePanelText::Progress.fill(lang, &state), self.ascii);
         text.push(progress.and(Role::Faint, format!(" · prova learn {}", short_id(&exercise.id))));
-        if !skipped.is_empty() {
-            let missing = ExercisePanelText::Missing.fill(lang, &[("ids", skipped)]);
+        if let Some(latest) = self.skipped.last() {
+            let args = [
+                ("count", self.skipped.len().to_string()),
+                ("title", exercise_title(latest, lang)),
+            ];
+            let missing = ExercisePanelText::Missing.fill(lang, &args);
             text.push(Text::state(Role::Unknown, missing, self.ascii));
         }
         let mut blocks = vec![Block::Prose(text)];

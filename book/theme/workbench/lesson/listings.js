@@ -2,11 +2,9 @@
 import { all, button, fill, find, make } from "../dom.js";
 import { emit, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
-import { currentScene, idOf, run, show } from "./scenes.js";
+import { commandsOf, currentScene, idOf, run, show } from "./scenes.js";
 
 const blocks = all(".komutlar");
-/** @param {HTMLElement} block */
-const commandsOf = (block) => all("pre b", block).map((line) => line.textContent);
 /** @param {Node} first @param {Node} second */
 const precedes = (first, second) => first.compareDocumentPosition(second) & Node.DOCUMENT_POSITION_FOLLOWING;
 
@@ -70,7 +68,7 @@ for (const box of all(".dosya")) {
   find("p", box).append(button("{{Düzenle|Edit}}", async () => {
     await show(scene ?? currentScene(), "editor");
     emit("file", state.files?.find((file) => file.label === name)?.name ?? name);
-  }), isObject ? button("▶ {{Uygula|Apply}}", () => run(scene, written ?? `kubectl apply -f ${name}`)) : "");
+  }), isObject ? button("▶ {{Uygula|Apply}}", () => run(scene, written ?? `kubectl apply -f ${name}`, true)) : "");
 }
 
 // Prose also mentions commands by name, or with a placeholder. Only a whole command gets a button.

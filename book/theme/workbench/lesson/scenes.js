@@ -25,6 +25,8 @@ let current = scenes[0];
 const pending = { scenes: 0, commands: 0 };
 
 export const currentScene = () => current;
+/** @param {HTMLElement} block */
+export const commandsOf = (block) => all("pre b", block).map((line) => line.textContent);
 /** @param {HTMLElement} node */
 const figureOf = (node) => JSON.parse(find(".stills", node).dataset.figure ?? "");
 /** @param {HTMLElement} node @returns {Page.Tab} */
@@ -124,7 +126,7 @@ export async function openCurrent(play = true) {
   const wasOpen = state.player?.scene === idOf(node);
   if (!wasOpen) setOpening(true);
   pending.scenes++;
-  await send({ do: "scene", id: idOf(node), ...describe(node), setting: settingOf(node), whole: wholeOf(node), files, predicting: node.matches(".kilitli") });
+  await send({ do: "scene", id: idOf(node), ...describe(node), setting: settingOf(node), whole: wholeOf(node), files, commands: commandsOf(node), predicting: node.matches(".kilitli") });
   pending.scenes--;
   settle();
   const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
@@ -146,10 +148,10 @@ export async function watch(node) {
 }
 
 /** @param {HTMLElement | undefined} scene @param {string} text */
-export async function run(scene, text) {
+export async function run(scene, text, own = false) {
   pending.commands++;
   // Queued together, so that no other scene can open between them while the engine starts.
-  await Promise.all([show(scene ?? current, "shell"), send({ do: "run", text })]);
+  await Promise.all([show(scene ?? current, "shell"), send({ do: "run", text, own })]);
   pending.commands--;
 }
 

@@ -58,7 +58,7 @@ async function apply(file) {
   await saveDrafts();
   selectTab("shell");
   const word = /^[\w./-]+$/.test(file.label) ? file.label : `'${file.label.replaceAll("'", "'\\''")}'`;
-  send({ do: "run", text: `kubectl apply -f ${word}` });
+  send({ do: "run", text: `kubectl apply -f ${word}`, own: true });
 }
 
 async function addFile() {

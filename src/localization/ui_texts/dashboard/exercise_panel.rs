@@ -72,7 +72,7 @@ crate::texts! {
         Tried { tr: "denendi", en: "tried" },
         Solved { tr: "bitti", en: "done" },
         Skipped { tr: "atlandı", en: "skipped" },
-        Missing { tr: "Atladığınız ön alıştırmalar: {ids}", en: "Skipped before this: {ids}" },
+        Missing { tr: "Atladığınız ön alıştırmalar: {count} (sonuncusu: {title})", en: "Skipped before this: {count} (the latest: {title})" },
         SolutionTitle { tr: "Örnek çözüm", en: "Solution (yours may differ)" },
         SolutionLater { tr: "Çözüm, alıştırma bitince gösterilir; {key_hint} ipucu verir.", en: "The solution is shown when the exercise is done; {key_hint} gives a hint." },
         AgainTitle { tr: "Baştan başlansın mı?", en: "Begin again?" },

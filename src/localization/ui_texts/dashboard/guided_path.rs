@@ -99,6 +99,14 @@ crate::texts! {
             tr: "(komutunuzun ardından saat {span} ilerledi; daha fazlası için: sleep 30)",
             en: "(the clock played for {span} after your command; for more, type sleep 30)",
         },
+        ClockPaused { tr: "(saat duruyor; ilerletmek için: sleep 30)", en: "(the clock is paused; to advance it, type sleep 30)" },
+        StoppedInElection { tr: "Lider seçimi sürdüğü için saat ilerletilmedi.", en: "The clock did not play, because a leader election is under way." },
+        StoppedForSuggestions {
+            tr: "Kalan önerilen komutların çıktısı değişmesin diye saat durdu.",
+            en: "The clock stopped, so that the remaining suggested commands keep their output.",
+        },
+        Returned { tr: "(saat, önerilen komut için geri alındı: {at})", en: "(the clock was turned back to {at} for the suggested command)" },
+        EditsEndWithStep { tr: "Dosyalardaki değişiklikleriniz bu adımdan çıkınca silinir.", en: "Your edits to files are discarded when you leave this step." },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },
 

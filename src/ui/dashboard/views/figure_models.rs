@@ -1,7 +1,7 @@
 //! Exposes the view models used by the book's figures.
 
 use crate::api::{Kind, Time};
-use crate::cluster::ActorRole;
+use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::flow_diagram_model::FlowDiagram;
 use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::{
@@ -32,6 +32,18 @@ pub fn custom_resource_cards(cx: &ViewContext<'_>) -> Vec<ObjectCard> {
 
 pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {
     raft_election::build_picture(cx, &Election::shown(cx.seen))
+}
+
+/// The election for a figure. It is etcd's, unless a step of the run targets a component that holds a Lease:
+/// a figure about a partition of etcd must not turn to the Leases that the partition lets expire.
+#[doc(hidden)]
+pub fn figure_election_model(cx: &ViewContext<'_>) -> ElectionPicture {
+    let scripted = cx.run.plan().steps.iter().map(|step| step.action.value.whom());
+    let mut targets = scripted.chain(cx.run.actions().iter().map(|(_, own)| own.action.whom()));
+    if targets.any(|target| target.contains("scheduler") || target.contains("controller")) {
+        return election_model(cx);
+    }
+    raft_election::build_picture(cx, &Election::latest(cx.seen, ElectionGroup::Etcd))
 }
 
 pub fn chart_model(cx: &ViewContext<'_>) -> MetricsChart {

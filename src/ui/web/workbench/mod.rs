@@ -91,7 +91,9 @@ struct Activity {
     opened_pod: Option<prova_dashboard::page_model::Target>,
     /// The steps that the player has reacted to.
     known_steps: Vec<Step>,
-    /// The announcement of the scripted fault before which the clock has stopped.
+    /// The end of the playback that follows the student's own command.
+    settles_at: Option<SimTime>,
+    /// The announcement of the scripted step before which the clock has stopped.
     fault_notice: Option<String>,
     /// The undo stack: for each of the student's changes, the number of scenario steps that preceded it.
     undo_counts: Vec<usize>,
@@ -190,7 +192,10 @@ impl Workbench {
             Request::Undo => self.undo()?,
             Request::Reset => self.reset()?,
             Request::Input { data } => self.handle_terminal_input(&data),
-            Request::Run { text, files } => {
+            Request::Run { text, files, own } => {
+                if own == Some(true) {
+                    self.host.app.skip_suggestion(&text);
+                }
                 self.save_files(&files.unwrap_or_default())?;
                 self.run_lines(&text)?;
             }

@@ -51,6 +51,7 @@ impl Workbench {
         self.open =
             Activity { run_number: Some(self.host.app.run_number()), ..Activity::default() };
         self.open.scenario_end = Some(end);
+        self.host.app.suggest_commands(requested.commands.clone());
         if let Some((name, value)) = &requested.setting {
             self.host.app.change_scratch_setting(name, value)?;
         }

@@ -126,8 +126,8 @@ impl Workbench {
             let until = time_of(self.open.spec.until).min(self.end());
             let result = self.open.result_at.filter(|at| now < *at && !self.is_changed());
             let until = result.map_or(until, |at| at.min(until));
-            let stop = self.host.app.stop_before_scripted_fault().filter(|_| self.is_changed());
-            let until = stop.map_or(until, |(at, _)| at.min(until));
+            let stop = self.host.app.next_scripted_stop().filter(|_| self.is_changed());
+            let until = self.open.settles_at.or(stop).map_or(until, |at| at.min(until));
             let to = after(self.pace_toward(result)).min(until).max(now);
             if self.open.spec.kind == "raft" && self.shows_picture {
                 self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
@@ -207,7 +207,7 @@ impl Workbench {
     pub(super) fn follow_changes(&mut self) {
         self.open.spec.until = self.open.spec.until.max(millis_of(self.now()));
         let steps = self.steps();
-        let imminent = self.host.app.imminent_fault_notice().filter(|_| self.is_changed());
+        let imminent = self.host.app.imminent_step_notice().filter(|_| self.is_changed());
         if self.open.known_steps != steps && !self.host.app.is_in_incident() {
             let pairs = steps.iter().zip(&self.open.known_steps);
             let kept = pairs.take_while(|(new, old)| new == old).count();
@@ -216,14 +216,29 @@ impl Workbench {
             self.forget_derived_runs();
             if self.host.app.has_changed_since(kept) {
                 self.adapt_pace(WRITE_PACE);
-                self.play_aftermath();
+                // A link and an exercise have no lesson, so their clock plays for a fixed time.
+                if !matches!(self.open.source, Source::Scene(_)) {
+                    self.play_aftermath();
+                    self.open.is_playing = imminent.is_none();
+                }
             }
-            // The clock runs into a scripted fault only after it has been announced.
-            self.open.is_playing &= imminent.is_none() || imminent == self.open.fault_notice;
         }
+        self.follow_change_playback();
         let notice = imminent.filter(|_| !self.open.is_playing);
         if self.open.fault_notice != notice {
             (self.open.fault_notice, self.open.drawn) = (notice, None);
+        }
+    }
+
+    /// Plays as far as a lesson in the terminal would after the student's own command.
+    fn follow_change_playback(&mut self) {
+        // The next command has ended a playback that is still marked as playing here.
+        let is_playing =
+            self.open.is_playing && self.open.settles_at.is_none_or(|at| self.now() < at);
+        let until = self.host.app.change_playback_end(is_playing);
+        if std::mem::replace(&mut self.open.settles_at, until) != until {
+            self.open.is_playing = until.is_some();
+            self.open.spec.until = self.open.spec.until.max(until.map_or(0, millis_of));
         }
     }
 
@@ -247,6 +262,8 @@ impl Workbench {
     /// Injects or clears a fault. Any steps after the current time are discarded, as they are for an API
     /// write.
     pub(super) fn perform(&mut self, fault: &[String]) -> Result<(), String> {
+        self.open.is_playing &= self.open.settles_at.is_none();
+        self.follow_change_playback();
         let (now, mut steps) = (self.now(), self.steps());
         let replaces_script = self.replaces_script(fault);
         let rewrites_past = replaces_script && self.has_script_begun();

@@ -32,7 +32,7 @@ pub(super) enum Request {
     Undo,
     Reset,
     Input { data: String },
-    Run { text: String, files: Option<Texts> },
+    Run { text: String, files: Option<Texts>, own: Option<bool> },
     Edited { text: String },
     Lint { name: String, text: String },
     Save { files: Texts },
@@ -88,6 +88,8 @@ pub(super) struct Scene {
     pub(super) switches: Vec<Switch>,
     pub(super) actions: Vec<TimedStep>,
     pub(super) files: Texts,
+    /// The commands that the page suggests for this scene.
+    pub(super) commands: Vec<String>,
     pub(super) script: Script,
     /// Whether the scene waits for the reader's prediction.
     pub(super) predicting: bool,

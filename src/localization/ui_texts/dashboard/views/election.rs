@@ -153,10 +153,12 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// The warnings about a scenario's own fault that follows one of the user's.
+    /// The warnings about a scenario's own step that follows one of the user's.
     pub enum ScriptedFaultText {
         Ahead { tr: "Senaryonun kendi arızası da gelecek ({at}): {fault}", en: "The scenario's own fault will follow at {at}: {fault}" },
         Added { tr: "Senaryo, sizinkine kendi arızasını ekledi ({at}): {fault}", en: "The scenario added its own fault to yours at {at}: {fault}" },
-        StoppedBefore { tr: "Saat, senaryonun kendi arızasından ({at}) hemen önce durdu: {fault}", en: "The clock stopped just before the scenario's own fault at {at}: {fault}" },
+        StoppedBefore { tr: "Saat, senaryonun kendi adımından ({at}) önce durdu: {step}", en: "The clock stopped before the scenario's own step at {at}: {step}" },
+        Meanwhile { tr: "Bu arada senaryo kendi adımını uyguladı ({at}): {step}", en: "Meanwhile, the scenario ran its own step at {at}: {step}" },
+        Ends { tr: "arıza sona erer ({fault})", en: "a fault ends ({fault})" },
     }
 }

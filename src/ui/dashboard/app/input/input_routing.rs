@@ -174,11 +174,12 @@ impl App {
     pub fn provide(&mut self, files: Result<Vec<(String, Vec<u8>)>, String>) {
         self.kubectl.provide_files(files);
         self.poll_kubectl();
+        self.with_lessons(LessonNavigator::update_guided_path);
     }
 
     /// Polls the running command at the cursor's time. Returns true if the screen changed.
     pub(in crate::app) fn poll_kubectl(&mut self) -> bool {
-        let App { ui, kubectl, exercises, .. } = self;
+        let App { ui, kubectl, exercises, lessons } = self;
         kubectl.prepare_shell(ui, exercises.exercise());
         let mut has_changed = false;
         loop {
@@ -191,6 +192,9 @@ impl App {
                 continue;
             }
             let Some(line) = kubectl.next_line(ui) else { return has_changed };
+            if !exercises.is_open() {
+                lessons.begin_command(ui, kubectl, &line);
+            }
             if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
                 kubectl.enter_line(&line);
             }

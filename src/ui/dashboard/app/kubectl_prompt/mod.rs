@@ -7,7 +7,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Console, KeyHint};
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::compact_duration;
 use crate::prompt_shell::{HostFiles, LineEditor, Output, Status, Workstation, screen_text};
 use crate::ui_texts::Key as _;
@@ -229,6 +229,18 @@ impl KubectlPrompt {
             );
         }
         has_changed || before != std::mem::discriminant(&self.status())
+    }
+
+    /// Turns the clock back, but not the files. Does nothing while a background job runs.
+    pub(super) fn return_to(&mut self, ui: &mut UiState, at: SimTime) {
+        let shell = self.shell.as_mut().filter(|shell| shell.is_idle());
+        let session = ui.session.as_mut().filter(|session| at < session.now());
+        let (Some(shell), Some(session)) = (shell, session) else { return };
+        session.timeline_mut().seek(at);
+        shell.keep_files();
+        let text =
+            GuidedPathText::Returned.fill(ui.display.lang, &[("at", ui.format_current_time())]);
+        self.print_wrapped(Role::Faint, &text, ui.display.size.0);
     }
 
     fn follow_rewind(&mut self, ui: &UiState) {

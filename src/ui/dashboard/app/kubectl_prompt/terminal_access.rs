@@ -81,6 +81,7 @@ impl App {
         self.kubectl.print(role, &format!("{line}\n"));
         if let Some(command) = line.strip_prefix("$ ").filter(|_| role == Role::Strong) {
             self.kubectl.editor.add_to_history(command);
+            self.skip_suggestion(command);
         }
     }
 }

@@ -1,8 +1,13 @@
-//! Plays the clock after the student's own change at a lesson's prompt, until that change has settled.
+//! The clock at a lesson's prompt, in the terminal and in the browser.
+//!
+//! After the student's own change, the clock plays until that change has settled. It stops before each step of
+//! the scenario, and before a state that the lesson shows has passed. A command that sleeps or waits goes on,
+//! and the prompt names the steps that it passed.
 //!
 //! Invariant: a suggested command starts no playback, because its output was checked at a fixed time.
 
 use crate::api::{Kind, Str};
+use crate::cluster::ElectionGroup;
 use crate::dashboard::app::App;
 use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -10,6 +15,7 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::Role;
+use crate::dashboard::views::elections::Election;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::number_format::rounded_duration;
 use crate::observe::{FactId, FactKind};
@@ -18,104 +24,219 @@ use crate::scenario::steps::Action;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::LessonNavigator;
+
 const MAX_SETTLE_SECS: u64 = 30;
 /// How long the clock plays after the last write, so that watchers such as kube-proxy can act on it.
 const PROPAGATION_SECS: u64 = 3;
 /// How long a command may block in a front end without a clock. It exceeds a pod's default grace period.
 const MAX_WAIT: Span = Span::secs(40);
 
+type WriteTimes = OrderedMap<(Kind, Str), Vec<SimTime>>;
+
 #[derive(Debug, Default)]
 pub(super) struct ChangePlayback {
-    /// Whether the running command is the one that the lesson suggested.
-    pub(super) is_suggested: bool,
-    /// The run before the current command.
+    /// The lesson's commands that have not been run yet.
+    pub(super) suggestions: Vec<String>,
+    /// The run before the student's own commands that no playback has followed yet.
     baseline: Option<Run>,
-    /// The time at which the current playback began.
-    started_at: Option<SimTime>,
-    /// The announcement of a scripted fault, to print when the clock stops.
-    fault_notice: Option<String>,
-    /// The last announcement that was printed. The next change plays through that fault.
-    announced: Option<String>,
+    /// While a command runs, the time up to which the scenario's steps were reported.
+    reported_until: Option<SimTime>,
+    /// Whether the running command is `watch`, which would erase a report.
+    is_redrawing: bool,
+    /// The time and the number of actions before an own command that began during an election.
+    election_moment: Option<(SimTime, usize)>,
+    playback: Option<Playback>,
+}
+
+#[derive(Debug)]
+struct Playback {
+    from: SimTime,
+    until: SimTime,
+    /// Why the playback ends before the change has settled.
+    reason: Option<String>,
 }
 
 impl ChangePlayback {
-    /// Starts or ends the playback. Returns true if the screen changed.
-    pub(super) fn update(
-        &mut self,
-        ui: &mut UiState,
-        kubectl: &mut KubectlPrompt,
-        has_suggestion: bool,
-    ) -> bool {
-        let (display, has_focus) = (ui.display, kubectl.has_keyboard_focus(ui));
-        let session = ui.session.as_mut().filter(|session| session.seek.is_none());
-        let Some(session) = session.filter(|session| !session.is_large_cluster()) else {
+    pub(super) fn new(suggestions: Vec<String>) -> ChangePlayback {
+        ChangePlayback { suggestions, ..ChangePlayback::default() }
+    }
+
+    fn until(&self) -> Option<SimTime> {
+        self.playback.as_ref().map(|playback| playback.until)
+    }
+
+    /// Removes the next suggestion if `line` is that command, and returns whether it is.
+    fn take_suggestion(&mut self, line: &str) -> bool {
+        // The word `kubectl` is optional, and a flag takes its value after a space or an equals sign.
+        let words = |command: &str| -> Vec<String> {
+            let words = command.lines().take(1).flat_map(|line| line.split([' ', '=']));
+            let words = words.filter(|word| !word.is_empty());
+            words.skip_while(|word| ["kubectl", "k"].contains(word)).map(str::to_owned).collect()
+        };
+        let is_next = self.suggestions.first().is_some_and(|next| words(next) == words(line));
+        self.suggestions.drain(..usize::from(is_next));
+        is_next
+    }
+
+    fn begin_command(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt, line: &str) {
+        self.report_steps(ui, kubectl);
+        self.skip_playback(ui, kubectl);
+        let is_suggested = self.take_suggestion(line);
+        // A command that only reads can outlast the election for which the suggestion was written.
+        if let Some((at, count)) = self.election_moment.take_if(|_| is_suggested)
+            && ui.session.as_ref().is_some_and(|open| open.timeline().actions().len() == count)
+        {
+            kubectl.return_to(ui, at);
+        }
+        let Some(run) = ui.session.as_ref().map(|session| session.timeline().run()) else { return };
+        if line.contains("sleep") {
+            self.election_moment = None;
+        } else if !is_suggested && is_electing(run) {
+            self.election_moment.get_or_insert((run.now(), run.actions().len()));
+        }
+        self.baseline =
+            (!is_suggested).then(|| self.baseline.take().unwrap_or_else(|| run.clone()));
+        (self.reported_until, self.is_redrawing) = (Some(run.now()), line.starts_with("watch "));
+    }
+
+    /// Names the scenario's steps that the running command has passed. Returns whether there were any.
+    fn report_steps(&mut self, ui: &UiState, kubectl: &mut KubectlPrompt) -> bool {
+        let (Some(since), Some(session)) = (&mut self.reported_until, &ui.session) else {
             return false;
         };
-        let was_playing = session.playing;
-        let stop = session.stop_at.take_if(|_| !was_playing);
-        if let Some(stop) = stop {
-            let (now, started_at) = (session.now(), self.started_at.take());
-            if let Some(from) = started_at.filter(|from| *from < now) {
-                let span = rounded_duration(display.lang, now.since(from));
-                let text = GuidedPathText::ClockPlayed.fill(display.lang, &[("span", span)]);
-                kubectl.print_wrapped(Role::Faint, &text, display.size.0);
-            }
-            if let Some(notice) = self.fault_notice.take().filter(|_| now == stop) {
-                kubectl.print_wrapped(Role::Warning, &notice, display.size.0);
-                self.announced = Some(notice);
-            }
+        let notices = session.scripted_steps_since(*since, ui.display.lang);
+        notices
+            .iter()
+            .for_each(|text| kubectl.print_wrapped(Role::Warning, text, ui.display.size.0));
+        *since = session.now();
+        !notices.is_empty()
+    }
+
+    /// Jumps to the end of the playback, so that the next command runs at the same time however fast it comes.
+    fn skip_playback(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) {
+        if let (Some(until), Some(session)) = (self.until(), &mut ui.session) {
+            let until = until.max(session.now());
+            session.stop();
+            session.timeline_mut().seek(until);
+            self.end_playback(ui, kubectl);
         }
-        if kubectl.has_running_command() || kubectl.is_reading() {
-            if was_playing && !self.is_suggested && session.stop_at.is_none() {
-                (session.stop_at, self.fault_notice) =
-                    self.next_stop(session, display.lang).unzip();
-            }
-            return stop.is_some();
+    }
+
+    /// Says how far the clock has played, and why no further. Returns whether there was a playback.
+    fn end_playback(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) -> bool {
+        let (Some(playback), Some(session)) = (self.playback.take(), &mut ui.session) else {
+            return false;
+        };
+        let (now, lang, columns) = (session.now(), ui.display.lang, ui.display.size.0);
+        session.stop_at = None;
+        if let Some(reason) = playback.reason.filter(|_| now == playback.until) {
+            kubectl.print_wrapped(Role::Warning, &reason, columns);
         }
-        let is_own = !std::mem::take(&mut self.is_suggested) && has_focus;
+        let span = rounded_duration(lang, now.since(playback.from.min(now)));
+        let has_played = playback.from < now && now <= playback.until;
+        let text =
+            if has_played { GuidedPathText::ClockPlayed } else { GuidedPathText::ClockPaused };
+        kubectl.print_wrapped(Role::Faint, &text.fill(lang, &[("span", span)]), columns);
+        true
+    }
+
+    /// Starts or ends the playback, whose clock the front end advances. Returns true if it printed anything.
+    fn update(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt, is_playing: bool) -> bool {
+        if ui.client_position().is_none() {
+            return false;
+        }
+        let is_running = kubectl.has_running_command() || kubectl.is_reading();
+        let mut has_printed = !is_playing && self.end_playback(ui, kubectl);
+        has_printed |= !(is_running && self.is_redrawing) && self.report_steps(ui, kubectl);
+        if is_running {
+            return has_printed;
+        }
+        let Some(session) = &ui.session else { return has_printed };
+        let now = session.now();
+        self.reported_until = None;
+        self.election_moment.take_if(|(at, _)| *at >= now);
         // A clock that the student or an API client has started keeps running.
-        let may_play = !session.is_served && (!was_playing || self.started_at.is_some());
-        let run = session.timeline().run();
-        let baseline = self.baseline.replace(run.clone()).filter(|_| is_own && may_play);
-        let until = baseline.and_then(|baseline| settled_at(run, baseline, has_suggestion));
-        until.inspect(|until| self.play(session, *until, display.lang)).or(stop).is_some()
+        let may_play = !is_playing && !session.is_served && !session.is_large_cluster();
+        let baseline = self.baseline.take().filter(|_| may_play && kubectl.has_keyboard_focus(ui));
+        let Some(baseline) = baseline else { return has_printed };
+        self.playback = self.plan_playback(session, baseline, ui.display.lang);
+        self.until() == Some(now) && self.end_playback(ui, kubectl) || has_printed
     }
 
-    /// A `sleep` may have passed the usual stop before a fault. The clock then stops at once.
-    fn next_stop(&self, session: &OpenScenario, lang: Lang) -> Option<(SimTime, String)> {
-        match session.imminent_fault_notice(lang) {
-            Some(notice) if self.announced.as_ref() != Some(&notice) => {
-                Some((session.now(), notice))
-            }
-            Some(_) | None => session.stop_before_scripted_fault(lang),
+    /// The playback after the actions that `baseline` lacks. Returns `None` if they change nothing.
+    ///
+    /// Both runs are simulated ahead, because a quiet period proves nothing: a probe or an autoscaler reacts
+    /// many seconds later, and the scenario changes other objects in the meantime.
+    fn plan_playback(&self, session: &OpenScenario, baseline: Run, lang: Lang) -> Option<Playback> {
+        let (run, has_suggestion) = (session.timeline().run(), !self.suggestions.is_empty());
+        let last_action_at = |run: &Run| run.actions().iter().last().map(|(at, _)| at);
+        if last_action_at(run) == last_action_at(&baseline) {
+            return None;
         }
-    }
-
-    fn play(&mut self, session: &mut OpenScenario, until: SimTime, lang: Lang) {
-        let (stop, notice) = self.next_stop(session, lang).filter(|(at, _)| *at <= until).unzip();
-        self.fault_notice = notice;
-        self.started_at.get_or_insert(session.now());
-        session.stop_at = stop.or(Some(until));
-        session.pace = PlaybackSpeed::default();
-        session.play();
+        let (from, now) = (baseline.now(), run.now());
+        let election = (is_electing(&baseline) && is_electing(run)).then_some(now);
+        let limit = (now + Span::secs(MAX_SETTLE_SECS)).min(run.plan().until);
+        let writes = [run.clone(), baseline].map(|run| write_times(run, from, limit));
+        let settled = settled_at(run, from, &writes, has_suggestion)?.min(limit);
+        let pod_change = first_unrelated_pod_change(&writes, now).filter(|_| has_suggestion);
+        let with_reason = |at: Option<SimTime>, text: GuidedPathText| {
+            at.map(|at| (at, text.text(lang).to_owned()))
+        };
+        let stops = [
+            with_reason(election, GuidedPathText::StoppedInElection),
+            session.stop_before_scripted_step(now, lang),
+            with_reason(pod_change, GuidedPathText::StoppedForSuggestions),
+        ];
+        // The remaining suggestions must also end before the stop.
+        let reserve = sleep_duration(&self.suggestions);
+        let stops = stops.into_iter().flatten();
+        let stops = stops.map(|(at, reason)| (at.saturating_sub(reserve).max(now), reason));
+        let (stop, reason) =
+            stops.filter(|(at, _)| *at <= settled).min_by_key(|stop| stop.0).unzip();
+        Some(Playback { from: now, until: stop.unwrap_or(settled), reason })
     }
 }
 
-/// When the actions that `baseline` lacks have taken effect. Returns `None` if they change nothing.
-///
-/// Both runs are simulated ahead, because a quiet period proves nothing: a probe or an autoscaler reacts
-/// many seconds later, and the scenario changes other objects in the meantime. While a suggested command
-/// remains, those objects are not waited for, because that command may be meant to show them in transition.
-fn settled_at(run: &Run, baseline: Run, has_suggestion: bool) -> Option<SimTime> {
-    let (from, now) = (baseline.now(), run.now());
-    let last_action_at = |run: &Run| run.actions().iter().last().map(|(at, _)| at);
-    if last_action_at(run) == last_action_at(&baseline) {
-        return None;
-    }
+/// Whether a leader is missing, and its election would end by itself.
+fn is_electing(run: &Run) -> bool {
+    let groups = [ElectionGroup::Etcd, ElectionGroup::Scheduler, ElectionGroup::Controllers];
+    let mut elections =
+        run.seen().into_iter().flat_map(|seen| groups.map(|group| Election::latest(seen, group)));
+    elections.any(|election| election.is_takeover() && election.can_be_won(run))
+}
+
+/// The total duration of the `sleep` commands in `lines`.
+fn sleep_duration(lines: &[String]) -> Span {
+    let commands = lines.iter().flat_map(|line| line.split(';'));
+    let secs =
+        commands.filter_map(|command| command.trim().strip_prefix("sleep ")?.parse::<u16>().ok());
+    Span::secs(secs.map(u64::from).sum())
+}
+
+/// The last moment before a pod changes that would also change without the student's actions.
+fn first_unrelated_pod_change(
+    [changed, unchanged]: &[WriteTimes; 2],
+    now: SimTime,
+) -> Option<SimTime> {
+    let unrelated = changed.iter().filter(|(object, times)| {
+        object.0 == Kind::Pod && unchanged.get(*object).map(Vec::len) == Some(times.len())
+    });
+    let first = unrelated.filter_map(|(_, times)| times.iter().find(|at| **at > now)).min();
+    first.map(|at| at.saturating_sub(Span::secs(1)))
+}
+
+/// When the actions after `from` have taken effect. While a suggested command remains, objects that change in
+/// both runs are not waited for, because that command may be meant to show them in transition.
+fn settled_at(
+    run: &Run,
+    from: SimTime,
+    [changed, unchanged]: &[WriteTimes; 2],
+    has_suggestion: bool,
+) -> Option<SimTime> {
+    let now = run.now();
     let own_writes =
         run.actions().iter().filter(|(at, action)| *at > from && is_unrecorded_write(action));
-    let limit = (now + Span::secs(MAX_SETTLE_SECS)).min(run.plan().until);
-    let [changed, unchanged] = [run.clone(), baseline].map(|run| write_times(run, from, limit));
     let last_write = changed
         .iter()
         .filter(|(object, times)| unchanged.get(*object).map(Vec::len) != Some(times.len()))
@@ -125,7 +246,7 @@ fn settled_at(run: &Run, baseline: Run, has_suggestion: bool) -> Option<SimTime>
         })
         .chain(own_writes.map(|(at, _)| at))
         .max()?;
-    let settled = (last_write + Span::secs(PROPAGATION_SECS)).clamp(now, limit.max(now));
+    let settled = (last_write + Span::secs(PROPAGATION_SECS)).max(now);
     let secs = settled.since(now).as_secs();
     (secs > 0).then(|| now + Span::secs(secs))
 }
@@ -141,13 +262,9 @@ fn is_unrecorded_write(action: &UserAction) -> bool {
 }
 
 /// The times after `from` and up to `until` at which each object is written.
-fn write_times(
-    mut run: Run,
-    from: SimTime,
-    until: SimTime,
-) -> OrderedMap<(Kind, Str), Vec<SimTime>> {
+fn write_times(mut run: Run, from: SimTime, until: SimTime) -> WriteTimes {
     run.play_on(until.since(run.now().min(until)));
-    let mut times: OrderedMap<_, Vec<SimTime>> = OrderedMap::new();
+    let mut times = WriteTimes::new();
     let Some(observation) = run.seen() else { return times };
     let facts = (0..).map_while(|id| observation.facts.get(FactId(id)));
     for fact in facts.filter(|fact| fact.at > from) {
@@ -163,7 +280,54 @@ fn write_times(
     times
 }
 
+impl LessonNavigator {
+    /// Called before the prompt runs a line, unless an exercise is open.
+    pub(in crate::app) fn begin_command(
+        &mut self,
+        ui: &mut UiState,
+        kubectl: &mut KubectlPrompt,
+        line: &str,
+    ) {
+        if let Some(clock) = self.change_playback.as_mut().filter(|_| !kubectl.is_reading()) {
+            clock.begin_command(ui, kubectl, line);
+        }
+    }
+
+    /// Lets the dashboard's own clock do the playback. Returns true if the screen changed.
+    pub(super) fn play_change(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt) -> bool {
+        let Some(clock) = &mut self.change_playback else { return false };
+        let is_playing = ui.session.as_ref().is_some_and(|session| session.playing);
+        let has_printed = clock.update(ui, kubectl, is_playing);
+        let until = clock.until().filter(|_| !is_playing && ui.client_position().is_some());
+        if let Some(session) = ui.session.as_mut().filter(|_| until.is_some()) {
+            (session.stop_at, session.pace) = (until, PlaybackSpeed::default());
+            session.play();
+        }
+        has_printed || until.is_some()
+    }
+}
+
 impl App {
+    /// Gives the prompt of the open run a lesson's clock, and the commands that the lesson suggests.
+    #[doc(hidden)]
+    pub fn suggest_commands(&mut self, commands: Vec<String>) {
+        self.lessons.change_playback = Some(ChangePlayback::new(commands));
+    }
+
+    /// Counts the next suggestion as run if `line` is that command.
+    #[doc(hidden)]
+    pub fn skip_suggestion(&mut self, line: &str) {
+        self.lessons.change_playback.iter_mut().for_each(|clock| _ = clock.take_suggestion(line));
+    }
+
+    /// The time up to which a front end that advances the clock itself must play after the student's change.
+    #[doc(hidden)]
+    pub fn change_playback_end(&mut self, is_playing: bool) -> Option<SimTime> {
+        let clock = self.lessons.change_playback.as_mut()?;
+        clock.update(&mut self.ui, &mut self.kubectl, is_playing);
+        clock.until()
+    }
+
     /// Stops a jump that the student began before returning to a lesson's prompt. A command then runs at the
     /// time on the screen, and does not block the dashboard until the jump ends.
     pub(in crate::app) fn stop_seek_at_lesson_prompt(&mut self) {
@@ -196,17 +360,8 @@ impl App {
         {
             self.tick(Span::millis(4));
         }
-        let is_settling = self
-            .lessons
-            .guide
-            .as_ref()
-            .is_some_and(|guide| guide.change_playback.started_at.is_some());
-        if let Some(session) = self.ui.session.as_mut().filter(|_| is_settling)
-            && let Some(until) = session.stop_at
-        {
-            let until = until.max(session.now());
-            session.stop();
-            session.timeline_mut().seek(until);
+        if let Some(clock) = &mut self.lessons.change_playback {
+            clock.skip_playback(&mut self.ui, &mut self.kubectl);
             self.tick(Span::ZERO);
         }
     }

@@ -1,7 +1,5 @@
 //! Offers a chapter's kubectl commands one by one in the live prompt.
 
-use std::sync::Arc;
-
 use crate::course::lesson_steps::{CommandsStep, LessonStep};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -15,6 +13,7 @@ use crate::kernel::Span;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
+use super::change_playback::ChangePlayback;
 use super::guided_run::WatchPhase;
 use super::{KeyOutcome, LessonContext, LessonNavigator};
 
@@ -27,8 +26,6 @@ const FAST_FORWARD_SPEED: u32 = 300;
 /// The learner's progress through a block of commands.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct KubectlStepState {
-    /// The number of commands already run.
-    done: usize,
     /// Whether the clock is running for a blocking command.
     is_playing: bool,
     /// Whether the next Enter stops the blocking command.
@@ -51,7 +48,7 @@ impl LessonNavigator {
     }
 
     fn suggested_command(&self) -> Option<&str> {
-        self.step_commands()?.lines.get(self.guide.as_ref()?.kubectl_step.done).map(String::as_str)
+        self.change_playback.as_ref()?.suggestions.first().map(String::as_str)
     }
 
     pub(super) fn has_suggestion(&self) -> bool {
@@ -73,6 +70,7 @@ impl LessonNavigator {
         kubectl: &mut KubectlPrompt,
         commands: &CommandsStep,
     ) {
+        self.change_playback = Some(ChangePlayback::new(commands.lines.clone()));
         self.open_step_scenario(ui, &commands.moment.scenario, RUN_EXTENSION);
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return };
         // This is a scratch run, so writes don't need a new branch.
@@ -92,6 +90,9 @@ impl LessonNavigator {
             [GuidedPathText::TryIt, GuidedPathText::Rewound].map(|text| text.text(ui.display.lang));
         let note = if commands.marks.rewinds { format!("({rewound}) ") } else { String::new() };
         kubectl.print(Role::Faint, &(note + hint));
+        if commands.lines.iter().chain(&commands.after).any(|text| text.contains(".yaml")) {
+            kubectl.print(Role::Faint, GuidedPathText::EditsEndWithStep.text(ui.display.lang));
+        }
     }
 
     /// Shows the next paragraph about the commands' output; false if none is left.
@@ -133,17 +134,8 @@ impl LessonNavigator {
                 }
             }
             (Key::Enter, suggested) => {
-                let line = if typed.trim().is_empty() { suggested.clone() } else { Some(typed) };
+                let line = if typed.trim().is_empty() { suggested } else { Some(typed) };
                 let line = line.unwrap_or_default();
-                // A flag takes its value after a space or an equals sign.
-                let is_same = |command: &String| {
-                    strip_kubectl_prefix(command)
-                        .replace('=', " ")
-                        .split_whitespace()
-                        .eq(strip_kubectl_prefix(&line).replace('=', " ").split_whitespace())
-                };
-                guide.change_playback.is_suggested = suggested.as_ref().is_some_and(is_same);
-                state.done += usize::from(guide.change_playback.is_suggested);
                 let follows = line.contains("logs") && line.contains(" -f");
                 state.enter_stops = follows || line.contains(" -w") || line.contains("watch");
                 return KeyOutcome::Entered(line.trim().to_owned());
@@ -185,15 +177,12 @@ impl LessonNavigator {
     ) -> bool {
         self.provide_manifests(ui, kubectl);
         let (is_waiting, is_seeking) = (kubectl.needs_clock(), self.is_seeking(ui));
-        let Some(guide) = self.guide.as_mut().filter(|_| !is_seeking) else { return false };
-        let (lesson, state) = (Arc::clone(&guide.lesson), &mut guide.kubectl_step);
-        let Some(LessonStep::Kubectl(commands)) = lesson.steps.get(guide.step) else {
-            return false;
-        };
+        let is_active = !is_seeking && self.step_commands().is_some();
+        let has_run_all = !self.has_suggestion() && !kubectl.has_running_command();
+        let Some(guide) = self.guide.as_mut().filter(|_| is_active) else { return false };
+        let state = &mut guide.kubectl_step;
         let has_changed = std::mem::replace(&mut state.is_playing, is_waiting) != is_waiting;
-        let is_over = !kubectl.has_running_command()
-            && state.done == commands.lines.len()
-            && state.comments == 0;
+        let is_over = has_run_all && state.comments == 0;
         if has_changed && is_waiting {
             play_at_speed(ui, WAITING_SPEED);
         } else if let Some(session) = ui.session.as_mut().filter(|_| has_changed) {
@@ -223,10 +212,4 @@ fn play_at_speed(ui: &mut UiState, speed: u32) {
         session.pace = PlaybackSpeed::from_multiplier(speed);
         session.play();
     }
-}
-
-/// Removes the leading `kubectl` from a command, because it is optional.
-fn strip_kubectl_prefix(line: &str) -> &str {
-    let line = line.trim_start();
-    line.strip_prefix("kubectl ").or_else(|| line.strip_prefix("k ")).unwrap_or(line)
 }

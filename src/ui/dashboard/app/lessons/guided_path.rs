@@ -30,7 +30,6 @@ pub(super) struct GuidedPath {
     pub(super) form: AnswerForm,
     pub(super) phase: WatchPhase,
     pub(super) kubectl_step: KubectlStepState,
-    pub(super) change_playback: ChangePlayback,
     /// Why the step's run or exercise cannot be opened.
     pub(super) error: Option<String>,
     /// The most recently watched run, kept for reuse by the next step with the same scenario.
@@ -149,7 +148,6 @@ impl LessonNavigator {
                     form: AnswerForm::default(),
                     phase: WatchPhase::Idle,
                     kubectl_step: KubectlStepState::default(),
-                    change_playback: ChangePlayback::default(),
                     error: None,
                     cached_session: None,
                 }));
@@ -198,7 +196,7 @@ impl LessonNavigator {
     /// Returns to the course overview.
     pub(crate) fn leave_guided_path(&mut self, cx: &mut LessonContext<'_>) {
         self.close_step(cx);
-        self.guide = None;
+        self.close_lesson();
         cx.ui.home.selected = None;
     }
 
@@ -215,7 +213,7 @@ impl LessonNavigator {
         guide.page = if direction == EntryDirection::Back { usize::MAX } else { 0 };
         (guide.form, guide.kubectl_step) = (AnswerForm::default(), KubectlStepState::default());
         (guide.phase, guide.error) = (WatchPhase::Idle, None);
-        guide.change_playback = ChangePlayback::default();
+        self.change_playback = Some(ChangePlayback::default());
         self.lessons.last.clone_from(&lesson.front_matter.id);
         let record = self.lessons.of(&lesson.front_matter.id);
         (record.step, record.reached) = (guide.step, record.reached.max(guide.step));
@@ -345,16 +343,14 @@ impl LessonNavigator {
         if let Some(open_id) = cx.exercises.open_exercise() {
             // Opening a different exercise exits the step-by-step lesson.
             if !matches!(guide.current_step(), LessonStep::Exercise(id) if id == open_id) {
-                self.guide = None;
+                self.close_lesson();
             }
             return false;
         }
         let has_changed =
             self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl);
-        let suggests = self.has_suggestion();
-        let guide = self.guide.as_mut().filter(|guide| guide.phase == WatchPhase::Idle);
-        guide.is_some_and(|guide| guide.change_playback.update(cx.ui, cx.kubectl, suggests))
-            || has_changed
+        let is_idle = self.guide.as_ref().is_some_and(|guide| guide.phase == WatchPhase::Idle);
+        is_idle && self.play_change(cx.ui, cx.kubectl) || has_changed
     }
 
     pub(crate) fn open_quiz(&mut self, cx: &mut LessonContext<'_>, chapter: &str) {

@@ -23,6 +23,8 @@ pub(super) struct LessonNavigator {
     unsaved: guided_path::UnsavedChanges,
     /// The open chapter of the guided path. Its runs are in `session`.
     guide: Option<Box<guided_path::GuidedPath>>,
+    /// The clock at the prompt of the open step, or of a scene in the browser.
+    change_playback: Option<change_playback::ChangePlayback>,
 }
 
 /// The parts of the dashboard that a lesson step opens and closes.
@@ -47,7 +49,7 @@ impl LessonNavigator {
     }
 
     pub(super) fn close_lesson(&mut self) {
-        self.guide = None;
+        (self.guide, self.change_playback) = (None, None);
     }
 
     /// Opens a step of the current chapter at its beginning.

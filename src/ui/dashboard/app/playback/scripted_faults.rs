@@ -1,17 +1,18 @@
-//! Announces the scenario's own faults once the user has changed the run, because the two add up.
+//! Announces the scenario's own steps once the user has changed the run, because the two add up.
 
 use crate::dashboard::app::App;
+use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::menus::action_menu::is_fault;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::page_model::Role;
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::number_format::compact_timestamp;
 use crate::scenario::plan::PlannedStep;
-use crate::scenario::steps::action_label;
+use crate::scenario::steps::{StepEffect, action_label};
 use crate::ui_texts::dashboard::views::election::ScriptedFaultText;
 use crate::ui_texts::{Key as _, Lang};
 
-/// How long before a scripted fault the clock stops. The margin leaves time for a few requests.
+/// How long before a scripted step the clock stops. The margin leaves time for a few requests.
 const STOP_MARGIN: Span = Span::millis(500);
 
 fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> String {
@@ -23,27 +24,58 @@ fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> Str
     key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", fault)])
 }
 
+/// A step of the scenario or, if `at` is later than that step, the end of its fault.
+struct ScriptedStep<'plan> {
+    at: SimTime,
+    step: &'plan PlannedStep,
+}
+
+impl ScriptedStep<'_> {
+    fn describe(&self, key: ScriptedFaultText, lang: Lang) -> String {
+        let (action, note) = (&self.step.action.value, &self.step.note);
+        let name = format!("{} {}", action_label(action.word(), lang), action.whom());
+        let step = match (name.trim_end(), self.at > self.step.at) {
+            (name, true) => ScriptedFaultText::Ends.fill(lang, &[("fault", name)]),
+            (name, false) if note.is_empty() => name.to_owned(),
+            (name, false) => format!("{note} ({name})"),
+        };
+        key.fill(lang, &[("at", compact_timestamp(lang, self.at)), ("step", step)])
+    }
+}
+
 impl OpenScenario {
-    fn first_scripted_fault_after(&self, at: SimTime) -> Option<&PlannedStep> {
-        let steps = self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved);
+    /// The scenario's changes and recoveries after `after`, including the end of each fault that has a duration.
+    /// An unsolved exercise keeps them secret.
+    fn scripted_steps(&self, after: SimTime) -> Vec<ScriptedStep<'_>> {
+        let mut steps = Vec::new();
+        for step in self.timeline().run().plan().steps.iter().filter(|_| !self.is_unsolved) {
+            steps.push(ScriptedStep { at: step.at, step });
+            if let StepEffect::Begins { lasting: Some(lasting), .. } = step.action.value.effect() {
+                steps.push(ScriptedStep { at: step.at + lasting.0, step });
+            }
+        }
+        steps.retain(|next| next.at > after && !is_etcdctl_read(&next.step.action.value));
+        steps.stable_sort_by_key(|next| next.at);
         steps
-            .filter(|step| step.at > at && is_fault(step.action.value.word()))
-            .min_by_key(|step| step.at)
     }
 
-    pub(in crate::app) fn stop_before_scripted_fault(
+    /// The time at which the clock stops for the first scripted step after `after`, and its announcement.
+    pub(in crate::app) fn stop_before_scripted_step(
         &self,
+        after: SimTime,
         lang: Lang,
     ) -> Option<(SimTime, String)> {
-        let step = self.first_scripted_fault_after(self.now() + STOP_MARGIN)?;
-        let notice = describe_fault(ScriptedFaultText::StoppedBefore, step, lang);
-        Some((step.at.saturating_sub(STOP_MARGIN), notice))
+        let next = self.scripted_steps(after).into_iter().next()?;
+        Some((
+            next.at.saturating_sub(STOP_MARGIN),
+            next.describe(ScriptedFaultText::StoppedBefore, lang),
+        ))
     }
 
-    pub(in crate::app) fn imminent_fault_notice(&self, lang: Lang) -> Option<String> {
-        let step = self.first_scripted_fault_after(self.now())?;
-        (step.at <= self.now() + STOP_MARGIN)
-            .then(|| describe_fault(ScriptedFaultText::StoppedBefore, step, lang))
+    /// A sentence for each scripted step between `since` and the cursor.
+    pub(in crate::app) fn scripted_steps_since(&self, since: SimTime, lang: Lang) -> Vec<String> {
+        let passed = self.scripted_steps(since).into_iter().filter(|step| step.at <= self.now());
+        passed.map(|step| step.describe(ScriptedFaultText::Meanwhile, lang)).collect()
     }
 
     /// The scenario's faults that follow the user's first fault. An unsolved exercise keeps them secret.
@@ -80,17 +112,21 @@ impl App {
         Some(describe_fault(ScriptedFaultText::Ahead, step, self.ui.display.lang))
     }
 
-    /// The time at which the clock stops when it plays after the student's change, and the announcement of the
-    /// scripted fault that follows. Once the clock has reached that time, this returns the next such stop.
+    /// The time at which the clock stops for the first scripted step that is more than `STOP_MARGIN` ahead.
     #[doc(hidden)]
-    pub fn stop_before_scripted_fault(&self) -> Option<(SimTime, String)> {
-        self.ui.session.as_ref()?.stop_before_scripted_fault(self.ui.display.lang)
+    pub fn next_scripted_stop(&self) -> Option<SimTime> {
+        let session = self.ui.session.as_ref()?;
+        let next = session.scripted_steps(session.now() + STOP_MARGIN).into_iter().next()?;
+        Some(next.at.saturating_sub(STOP_MARGIN))
     }
 
-    /// The announcement of a scripted fault whose stop the clock has reached, and which has yet to happen.
+    /// The announcement of a scripted step whose stop the clock has reached, and which has yet to happen.
     #[doc(hidden)]
-    pub fn imminent_fault_notice(&self) -> Option<String> {
-        self.ui.session.as_ref()?.imminent_fault_notice(self.ui.display.lang)
+    pub fn imminent_step_notice(&self) -> Option<String> {
+        let session = self.ui.session.as_ref()?;
+        let (at, notice) =
+            session.stop_before_scripted_step(session.now(), self.ui.display.lang)?;
+        (at <= session.now()).then_some(notice)
     }
 
     /// Warns of the next scripted fault. Called after the user has injected a fault.

@@ -1,6 +1,7 @@
 //! The chart of one autoscaler: the load, its metrics against their targets, the pods, and its formula.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, Pod, Resource as _};
+use crate::cluster::ElectionGroup;
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{
     AutoscalerChoice, MetricsChart, Plot, PlotKind, ScalingFormula, StepCurve, ValueUnit,
@@ -10,6 +11,7 @@ use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::autoscaling::{
     ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
 };
+use crate::observe::election_log::ElectionEventKind;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::autoscaling::{FormulaText, ScalingDecisionText, ScalingHeadline};
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
@@ -120,18 +122,47 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
         let same = decision.readings.iter().find(|other| other.is_same_metric(reading));
         (decision.at, same.and_then(|same| same.value))
     };
-    let label = match reading.value.map(|value| unit.format_value(lang, value)) {
+    let points = without_controller_outages(cx, history.iter().map(point).collect());
+    let label = match points
+        .last()
+        .and_then(|(_, value)| *value)
+        .map(|value| unit.format_value(lang, value))
+    {
         None => ChartLabel::Unknown.text(lang).to_owned(),
         Some(value) if unit == ValueUnit::Percent => {
             ChartLabel::OfRequest.fill(lang, &[("value", value)])
         }
         Some(value) => value,
     };
-    let curve = StepCurve { label, points: history.iter().map(point).collect() };
+    let curve = StepCurve { label, points };
     let target =
         FormulaText::Target.fill(lang, &[("value", unit.format_value(lang, reading.target))]);
     let rule = Some((reading.target, target));
     Plot { unit, rule, ..new_plot(PlotKind::Usage, &reading.label(lang), curve) }
+}
+
+/// Interrupts a curve of the autoscaler's readings while the controller manager has no leader, because the
+/// status then keeps a value that nothing has measured.
+fn without_controller_outages(
+    cx: &ViewContext<'_>,
+    mut points: Vec<(SimTime, Option<u64>)>,
+) -> Vec<(SimTime, Option<u64>)> {
+    let (mut leader, mut kept) = (None, None);
+    for event in cx.seen.elections.events(ElectionGroup::Controllers) {
+        let index = points.partition_point(|(at, _)| *at <= event.at);
+        if matches!(event.kind, ElectionEventKind::Won { .. } | ElectionEventKind::LeaseRenewed) {
+            leader = Some(event.member);
+            points.splice(index..index, kept.take().map(|value| (event.at, value)));
+        } else if matches!(
+            event.kind,
+            ElectionEventKind::StateChanged { .. } | ElectionEventKind::SteppedDown { .. }
+        ) && leader.take_if(|member| *member == event.member).is_some()
+        {
+            kept = points[..index].last().map(|(_, value)| *value);
+            points.insert(index, (event.at, None));
+        }
+    }
+    points
 }
 
 /// The current load and pod counts, for the second line of the headline.

@@ -17,7 +17,7 @@ fn millis(bench: &Bench) -> u64 {
 fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
     for (at, change) in [
         ("30s", "etcdctl move-leader 2 --endpoints=etcd-3:2379"),
-        ("50s", "kubectl create configmap mine"),
+        ("58s", "kubectl create configmap mine"),
         ("59700ms", "kubectl create configmap mine"),
     ] {
         let mut bench = Bench::open(election_at(at));
@@ -32,10 +32,10 @@ fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
                 bench.rest();
             }
             assert!((59_500..60_000).contains(&millis(&bench)), "{command}: {}", millis(&bench));
-            assert_has(&bench.state["picture"]["note"], "before the scenario's own fault at 60");
+            assert_has(&bench.state["picture"]["note"], "before the scenario's own step at 60");
         }
         let mut bench = bench.reload(election_at(at));
-        assert_has(&bench.state["picture"]["note"], "own fault at 60");
+        assert_has(&bench.state["picture"]["note"], "own step at 60");
         bench.send(json!({"do": "play", "on": true}));
         bench.rest();
         assert_has(&bench.state["picture"]["says"], "It won 2 of 3 votes");

@@ -4,6 +4,7 @@
 mod changes;
 mod course;
 mod generated;
+mod lesson_clock;
 mod scenes;
 mod shell;
 mod stored_0_3_0;
