@@ -187,6 +187,7 @@ impl LessonNavigator {
             play_at_speed(ui, WAITING_SPEED);
         } else if let Some(session) = ui.session.as_mut().filter(|_| has_changed) {
             session.stop();
+            session.stop_at = None;
         }
         is_over && self.print_next_commentary(ui, kubectl) || has_changed
     }
@@ -209,6 +210,8 @@ fn play_at_speed(ui: &mut UiState, speed: u32) {
     if let Some(session) =
         ui.session.as_mut().filter(|session| session.now() < session.timeline().end())
     {
+        // A clock with a fixed stop does not pause on the result of an election.
+        session.stop_at = Some(session.timeline().end());
         session.pace = PlaybackSpeed::from_multiplier(speed);
         session.play();
     }
