@@ -208,7 +208,7 @@ fn is_electing(run: &Run) -> bool {
 
 /// The total duration of the `sleep` commands in `lines`.
 fn sleep_duration(lines: &[String]) -> Span {
-    let commands = lines.iter().flat_map(|line| line.split(';'));
+    let commands = lines.iter().flat_map(|line| line.split([';', '&']));
     let secs =
         commands.filter_map(|command| command.trim().strip_prefix("sleep ")?.parse::<u16>().ok());
     Span::secs(secs.map(u64::from).sum())

@@ -28,8 +28,11 @@ fn the_clock_stops_before_a_scripted_fault_until_the_student_plays_on() {
                 // The student's own election first stops on its finished diagram.
                 assert_has(&bench.state["picture"]["says"], "etcd-2");
                 assert!(millis(&bench) < 31_000);
-                bench.send(json!({"do": "play", "on": true}));
-                bench.rest();
+                // Play goes to the end of the change's playback, and then on to the scripted fault.
+                for _ in 0..2 {
+                    bench.send(json!({"do": "play", "on": true}));
+                    bench.rest();
+                }
             }
             assert!((59_500..60_000).contains(&millis(&bench)), "{command}: {}", millis(&bench));
             assert_has(&bench.state["picture"]["note"], "before the scenario's own step at 60");

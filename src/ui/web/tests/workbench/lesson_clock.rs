@@ -106,7 +106,7 @@ fn the_next_command_runs_at_the_same_time_however_fast_it_comes() {
 #[test]
 fn the_apply_button_plays_the_clock_even_for_a_suggested_line() {
     for (own, is_playing) in [(false, false), (true, true)] {
-        let (mut bench, lines, _) = open_block("21-disaridan-gelen", "apply -f nodeport.yaml");
+        let (mut bench, lines, _) = open_block("21-disaridan-gelen", "apply -f policy.yaml");
         bench.send(json!({"do": "run", "text": lines[0], "own": own}));
         assert_eq!(bench.state["player"]["playing"], is_playing);
     }
@@ -121,7 +121,7 @@ fn a_figure_about_etcd_never_turns_to_a_lease() {
             json!({"do": "scene", "id": "a", "scenario": scenario, "kind": "raft", "at": at}),
         );
         assert_eq!(
-            bench.state["picture"]["svg"].to_string().contains("holderIdentity"),
+            bench.state["picture"]["svg"].to_string().contains("transitions:"),
             has_lease,
             "{scenario}"
         );
