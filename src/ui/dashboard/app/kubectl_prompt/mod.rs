@@ -238,6 +238,7 @@ impl KubectlPrompt {
         let (Some(shell), Some(session)) = (shell, session) else { return };
         session.timeline_mut().seek(at);
         shell.keep_files();
+        self.position = None;
         let text =
             GuidedPathText::Returned.fill(ui.display.lang, &[("at", ui.format_current_time())]);
         self.print_wrapped(Role::Faint, &text, ui.display.size.0);
