@@ -12,6 +12,7 @@ const { chromium } = require("playwright-core");
 // An older release, because the newer one needs a command that Firefox ESR lacks.
 const { firefox } = require("playwright-esr");
 const { takeCourse, useCards } = require("./web-check-course.cjs");
+const { keepTypedText } = require("./web-check-drafts.cjs");
 const { readRaftChapters } = require("./web-check-raft.cjs");
 
 const site = path.resolve(process.argv[2]);
@@ -292,6 +293,7 @@ server.listen(0, "127.0.0.1", async () => {
       "cards laptop": () => course(browser, served, "en/", LAPTOP, useCards),
       "cards phone": () => course(browser, local, "", PHONE, useCards),
       "raft laptop": () => course(browser, served, "", LAPTOP, readRaftChapters),
+      "drafts http": () => course(browser, served, "en/", LAPTOP, keepTypedText),
       "firefox http": () => courseInFirefox(served),
       "dashboard http": () => journey(browser, served),
       "dashboard file": () => journey(browser, local),

@@ -170,6 +170,8 @@ declare namespace Workbench {
     changed: boolean;
     /** A command runs or reads input. The input "\x03" stops it. */
     running: boolean;
+    /** A command waits for the text of `edit_object`. */
+    editing: boolean;
   }
 
   interface Picture {

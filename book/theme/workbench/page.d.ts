@@ -31,6 +31,10 @@ declare namespace Page {
   type Topics = Parts & Events & { started: null; asked: null; opening: boolean; layout: null; file: string; draft: null; submit: null; finishEdit: (() => void) | null; failure: string };
 
   interface Storage { files: Map<string, string>; write(writes: Record<string, string | null>): void; isAtRisk(): boolean }
+  /** A typed text that no file holds. `base` is the text that a command had opened. */
+  interface Unsaved { name: string; label: string; text: string; base?: string }
+  /** The text for which a command waits, its changed copy, and the key under which that is stored. */
+  interface Edit extends Workbench.File { unsaved: Unsaved; key: string }
   interface Doc { lines: number; line(number: number): { from: number; text: string }; toString(): string }
   interface EditorView { state: { doc: Doc }; setState(state: EditorView["state"]): void; focus(): void; scrollDOM: HTMLElement }
   /** An input for the answer to a question. `value` is empty while there is no answer. */

@@ -5,16 +5,20 @@ import { emit, on, send, state } from "../engine.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";
+import { beginEdit, discard, interruptEdit, isUnsaved, keepEdit, setAside, setLapsedDraftAside, unsavedTexts } from "./unsaved.js";
 
 /** @type {Page.EditorView | undefined} */
 let view;
-/** The text for which a command waits. @type {Workbench.File | null} */
+/** The text for which a command waits. @type {Page.Edit | null} */
 let awaited = null;
 let shownKey = "";
+/** The text of the shown file, as this tab last drew or stored it. */
+let shownText = "";
 /** The manifest of a scenario that is shown in its place, with the text around it. @type {{ key: string, index: number, before: string, after: string } | null} */
 let inner = null;
 
-const files = () => (awaited ? [awaited] : state.files ?? []);
+/** @returns {Workbench.File[]} */
+const files = () => (awaited ? [awaited] : [...state.files ?? [], ...unsavedTexts().map((own) => ({ ...own, readonly: true }))]);
 const current = () => files().find((file) => file.name === state.file) ?? files().find((file) => !file.readonly) ?? files().at(0);
 const typed = () => (inner?.before ?? "") + (view?.state.doc.toString() ?? "") + (inner?.after ?? "");
 /** @param {Workbench.File | undefined} file */
@@ -45,6 +49,7 @@ async function lint(file, doc) {
 
 /** Lets the waiting command go on. @param {string} text */
 function release(text) {
+  if (awaited) discard(awaited.unsaved.name, awaited.key);
   awaited = null;
   shownKey = "";
   emit("finishEdit", null);
@@ -99,22 +104,32 @@ function drawSettings(file) {
 function toolbar(file) {
   if (awaited) return [make("b", {}, awaited.label), button("{{Vazgeç|Cancel}}", () => release(awaited?.text ?? "")), button("{{Kaydet ve kapat|Save and close}}", () => release(typed()), "due")];
   const names = files().flatMap((own) => {
-    const labels = [own.readonly ? `${own.label} ({{salt okunur|read-only}})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
+    const labels = [own.readonly ? `${own.label} (${isUnsaved(own) ? "{{kaydedilmemiş|unsaved}}" : "{{salt okunur|read-only}}"})` : own.label, ...inlineManifests(scenarioText(own)).map(({ label }) => label)];
     return labels.map((label, index) => {
       const name = button(label, () => (index > 0 || inner ? showPart(own, index - 1) : emit("file", own.name)), "plain");
       name.ariaPressed = String(own === file && index - 1 === (inner?.index ?? -1));
       return name;
     });
   });
-  return [make("span", "files", ...names, !isGraded() && button("+ {{Yeni dosya|New file}}", addFile, "plain")), !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
+  const list = make("span", "files", ...names, !isGraded() && button("+ {{Yeni dosya|New file}}", addFile, "plain"));
+  if (!file || !isUnsaved(file)) return [list, !isGraded() && file && button("▶ {{Uygula|Apply}}", () => apply(file))];
+  return [list, button("{{Metni sil|Discard}}", () => {
+    discard(file.name);
+    refresh();
+  }, "danger")];
 }
 
 function onChange() {
+  if (awaited && shownKey === "awaited") awaited.unsaved.text = typed();
+  if (awaited) return void keepEdit(awaited);
   // Just after a click on another file, the editor still holds the previous one.
   const file = files().find((own) => draftKey(own) === shownKey);
-  if (!file || awaited) return;
-  keepDraft(file, typed());
-  drawSettings(file);
+  if (!file) return;
+  // Another tab has typed, and its event has not arrived yet.
+  if (textOf(file) !== shownText) setAside(file.label, textOf(file));
+  shownText = typed();
+  keepDraft(file, shownText);
+  refresh();
   emit("draft", null);
 }
 
@@ -127,6 +142,7 @@ function onSave() {
 async function draw() {
   if (bench.dataset.tab !== "editor" || !isVisible()) return;
   await Prova.load("editor.js");
+  state.files?.forEach(setLapsedDraftAside);
   const file = current();
   // The whole file is shown again if the text around the manifest has changed in another way.
   if (inner && !(file && inner.key === draftKey(file) && textOf(file).startsWith(inner.before) && textOf(file).endsWith(inner.after))) [inner, shownKey] = [null, ""];
@@ -136,9 +152,9 @@ async function draw() {
   if (!file) return;
   const key = awaited ? "awaited" : draftKey(file);
   if (key === shownKey && (awaited || typed() === textOf(file))) return;
-  shownKey = key;
+  [shownKey, shownText] = [key, awaited?.unsaved.text ?? textOf(file)];
   view ??= Prova.editorTools.view(find("#code"));
-  const text = textOf(file).slice(inner?.before.length, textOf(file).length - (inner?.after.length ?? 0));
+  const text = shownText.slice(inner?.before.length, shownText.length - (inner?.after.length ?? 0));
   view.setState(Prova.editorTools.state({ ...file, name: inner ? `${file.name}.yaml` : file.name, text, lint: (doc) => lint(file, doc), onSave, onChange }));
   fill(find("#problem"));
   view.scrollDOM.scrollTo(0, 0);
@@ -156,14 +172,23 @@ on("layout", () => {
   if (bench.dataset.tab !== "editor") saveDrafts();
   refresh();
 });
+addEventListener("storage", ({ key }) => {
+  if (!/^prova:page:(draft|unsaved):/.test(key ?? "")) return;
+  refresh();
+  emit("draft", null);
+});
+// Another tab may have discarded the stored copy.
+addEventListener("pagehide", () => keepEdit(awaited));
 on("edit_object", ({ name, text }) => {
-  awaited = { name, label: name, text, readonly: false };
+  interruptEdit(awaited);
+  awaited = beginEdit(name, text);
   shownKey = "";
   // The terminal draws the command first: hidden, it would measure its letters as empty and space them out.
   setTimeout(() => requestAnimationFrame(() => awaited && present("editor")));
 });
 on("player", (player) => {
-  if (!awaited || player?.running) return;
+  if (!awaited || player?.editing) return;
+  interruptEdit(awaited);
   awaited = null;
   emit("finishEdit", null);
   refresh();

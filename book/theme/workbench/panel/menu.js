@@ -1,8 +1,9 @@
 // The workbench's menu: share a link, open the dashboard, fill the screen, start over.
 import { button, find, make, say } from "../dom.js";
-import { dropDrafts } from "./drafts.js";
+import { dropDrafts, textOf } from "./drafts.js";
 import { emit, send, state, warn } from "../engine.js";
 import { dismiss, notify } from "./notices.js";
+import { setAside } from "./unsaved.js";
 
 const share = async () => (await send({ do: "share" }))?.events.find((event) => event.do === "share");
 
@@ -36,8 +37,11 @@ if (document.fullscreenEnabled) {
 
 async function reset() {
   dismiss();
+  // A scene starts over without asking, and that restores the manifests of the whole chapter.
+  const before = state.exercise ? [] : (state.files ?? []).map((file) => ({ ...file, text: textOf(file) }));
   dropDrafts();
   await send({ do: "reset" });
+  for (const { label, text } of before) if (!state.files?.some((file) => file.text === text)) setAside(label, text);
   emit("layout", null);
 }
 

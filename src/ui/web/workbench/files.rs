@@ -50,6 +50,13 @@ impl Workbench {
         self.open.files = shell.keep_files();
     }
 
+    /// Takes over the files that another tab has saved, so that the next edit here builds on them.
+    pub(super) fn follow_stored_files(&mut self, changed: &str) {
+        if self.edits().is_some_and(|(name, ..)| name == changed) {
+            self.load_files();
+        }
+    }
+
     pub(super) fn store_files(&mut self) {
         let files = self.host.app.shell_mut().map(|shell| shell.keep_files());
         let Some(files) = files.filter(|files| *files != self.open.files) else { return };

@@ -221,7 +221,8 @@ impl Workbench {
                 self.host.show_share_links();
             }
             Request::Stored { name, text, conflict } => {
-                self.host.on_storage_changed(&name, text, conflict)
+                self.host.on_storage_changed(&name, text, conflict);
+                self.follow_stored_files(&name);
             }
             Request::Import { files } => self.host.import_uploads(files),
         }

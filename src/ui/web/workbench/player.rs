@@ -317,6 +317,7 @@ impl Workbench {
                 "clock": format_clock(self.host.lang(), self.now().since(SimTime::ZERO), spec),
                 "playing": self.open.is_playing || app.is_playing(), "seeking": app.is_chasing(),
                 "result": self.open.result_at.map(millis_of), "changed": self.is_changed(), "running": app.shell_status() != Status::Ready,
+                "editing": app.shell_status() == Status::NeedsHost,
             })
         })
     }

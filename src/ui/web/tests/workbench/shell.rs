@@ -79,6 +79,16 @@ fn edited_files_follow_the_student_through_the_chapter() {
 }
 
 #[test]
+fn a_file_that_another_tab_saved_replaces_the_one_in_the_shell() {
+    let [mut first, mut second] = ["1/a", "1/b"].map(|id| Bench::open(first_pod(id)));
+    first.send(json!({"do": "save", "files": {"mine.yaml": "# from the first tab"}}));
+    for (name, text) in &first.files {
+        second.send(json!({"do": "stored", "name": name, "text": text, "conflict": false}));
+    }
+    assert_has(&second.run("cat mine.yaml"), "from the first tab");
+}
+
+#[test]
 fn kubectl_edit_waits_for_the_editor() {
     let mut bench = Bench::open(first_pod("1/a"));
     bench.input("kubectl edit pod ilk-pod\r");

@@ -1,0 +1,113 @@
+// Called by web-check.cjs: typed text survives a page's button, a reload and a second tab.
+"use strict";
+const assert = require("node:assert/strict");
+
+/** @typedef {import("playwright-core").Page} Tab */
+
+/** @param {Tab} page @param {string} hasText */
+const editorShows = (page, hasText) => page.locator(".cm-content:visible", { hasText }).waitFor();
+/** @param {Tab} page @param {string | RegExp} hasText */
+const prints = (page, hasText) => page.locator("#terminal [role=log]", { hasText }).waitFor({ state: "attached" });
+
+/** Types a comment at the top of the editor. @param {Tab} page @param {string} comment */
+async function type(page, comment) {
+  await page.locator(".cm-content:visible").press("ControlOrMeta+Home");
+  await page.keyboard.insertText(`# ${comment}\n`);
+  await editorShows(page, comment);
+}
+
+/** Runs a command that opens the editor. @param {Tab} page @param {string} line */
+async function edit(page, line) {
+  await page.click("#tab-shell");
+  await page.locator("#terminal textarea").pressSequentially(`${line}\n`);
+  await page.locator("#editor .bar .due:visible").waitFor();
+}
+
+/** @param {Tab} page @param {string} label @param {string} comment */
+async function findUnsaved(page, label, comment) {
+  await page.click("#tab-editor");
+  await page.locator("#editor .files button", { hasText: `${label} (unsaved)` }).last().click();
+  await editorShows(page, comment);
+}
+
+/** @param {Tab} page @param {string} address */
+async function openLastCommands(page, address) {
+  await page.goto(address);
+  const block = page.locator(".komutlar").last();
+  await block.locator(".bar button").click();
+  await prints(page, "unchanged");
+  return block;
+}
+
+/** @param {Tab} page @param {string} chapter */
+async function interruptEditors(page, chapter) {
+  const block = await openLastCommands(page, chapter);
+  await edit(page, "nano fiyat.yaml");
+  await type(page, "before-the-button");
+  await block.locator(".run").last().click();
+  await page.locator("#notice button", { hasText: "Show the text" }).click();
+  await editorShows(page, "before-the-button");
+  await edit(page, "nano fiyat.yaml");
+  await editorShows(page, "before-the-button");
+  await page.click("#editor .bar .due");
+  await page.locator("#terminal textarea").pressSequentially("grep -c before-the fiyat.yaml | sed s/^/saved-/\n");
+  await prints(page, "saved-1");
+
+  await edit(page, "kubectl edit configmap fiyat");
+  await type(page, "before-the-reload");
+  await page.reload();
+  await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor();
+  await findUnsaved(page, "kubectl-edit.yaml", "before-the-reload");
+  await page.locator("#editor .bar button", { hasText: "Discard" }).click();
+  await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor({ state: "detached" });
+}
+
+/** Two scenes of a chapter share its files. @param {Tab} page @param {Tab} other @param {string} chapter */
+async function shareChapterFile(page, other, chapter) {
+  await other.goto(chapter);
+  await other.locator(".dosya button", { hasText: "Edit" }).click();
+  await editorShows(other, "before-the-button");
+  await type(other, "not-saved");
+  await type(page, "saved-first");
+  await page.click("#tab-shell");
+  await editorShows(other, "saved-first");
+  await findUnsaved(other, "fiyat.yaml", "not-saved");
+  await page.click("#tab-cluster");
+  await page.click("#rewind");
+  await page.locator("#notice", { hasText: "unsaved text" }).waitFor();
+  await findUnsaved(page, "fiyat.yaml", "saved-first");
+}
+
+/** @param {Tab} page @param {Tab} other @param {string} exercise */
+async function shareDraft(page, other, exercise) {
+  for (const tab of [page, other]) {
+    await tab.goto(exercise);
+    await editorShows(tab, "replicas");
+  }
+  await type(page, "first-tab");
+  await editorShows(other, "first-tab");
+  await type(other, "second-tab");
+  for (const comment of ["second-tab", "first-tab"]) await editorShows(page, comment);
+  // A tab gets no event for its own write, so this stands for one whose event is still on its way.
+  await page.evaluate(() => {
+    const key = Object.keys(localStorage).find((name) => name.startsWith("prova:page:draft:01-a")) ?? "";
+    localStorage.setItem(key, localStorage[key].replace("second-tab", "not-yet-seen"));
+  });
+  await page.locator(".cm-content").press("#");
+  await findUnsaved(page, "bilet.yaml", "not-yet-seen");
+  assert.equal(await page.locator("#editor .files button", { hasText: "(unsaved)" }).count(), 1);
+}
+
+/** @param {() => Promise<Tab>} visitor @param {string} base */
+async function keepTypedText(visitor, base) {
+  const [page, chapter] = [await visitor(), `${base}13-uzlasma-gunluk.html`];
+  await interruptEditors(page, chapter);
+  console.log("  found the text of nano after a page's button, and that of kubectl edit after a reload");
+  const other = await page.context().newPage();
+  await shareChapterFile(page, other, chapter);
+  await shareDraft(page, other, `${base}workbench.html#exercise=01-a`);
+  console.log("  typed in two tabs and started a scene over, and lost no text");
+  await page.context().close();
+}
+
+module.exports = { keepTypedText };

@@ -1,0 +1,86 @@
+// Typed text that no file holds, such as that of an interrupted `nano`. The editor lists it until the student discards it.
+import { button, make } from "../dom.js";
+import { draftKey, keepDraft } from "./drafts.js";
+import { emit, state } from "../engine.js";
+import { recall, remember, stored } from "../memory.js";
+import { dismiss, notify } from "./notices.js";
+import { present } from "./panel.js";
+
+/** The scenes of a chapter share their files, and so also these texts. */
+const unsavedKey = () => `unsaved:${state.exercise?.id ?? state.player?.scene?.split("/")[0]}`;
+
+/** @returns {Page.Unsaved[]} */
+export const unsavedTexts = (key = unsavedKey()) => recall(key) ?? [];
+
+/** @param {Workbench.File} file */
+export const isUnsaved = (file) => unsavedTexts().some((own) => own.name === file.name);
+
+/** The name keeps the file's ending, by which the editor chooses its syntax. @param {string} label @param {string} text @returns {Page.Unsaved} */
+const newUnsaved = (label, text) => ({ name: `${Math.random()}/${label}`, label, text });
+
+/** @param {string} name */
+export function discard(name, key = unsavedKey()) {
+  const rest = unsavedTexts(key).filter((own) => own.name !== name);
+  remember(key, rest.length ? rest : null);
+}
+
+/** @param {Page.Unsaved} unsaved */
+function keep(unsaved, key = unsavedKey()) {
+  remember(key, [...unsavedTexts(key).filter((own) => own.name !== unsaved.name), unsaved]);
+}
+
+/** @param {Page.Unsaved} unsaved */
+function announce({ name, label }, key = unsavedKey()) {
+  const show = button("{{Metni göster|Show the text}}", () => {
+    dismiss();
+    present("editor");
+    emit("file", name);
+  });
+  notify(false, make("p", {}, `${label}: {{kaydedilmemiş metniniz düzenleyicide saklanıyor.|your unsaved text is kept in the editor.}}`), key === unsavedKey() && show);
+}
+
+/** Keeps a text that is about to be replaced, and says so. @param {string} label @param {string} text */
+export function setAside(label, text) {
+  if (unsavedTexts().some((own) => own.text === text)) return;
+  const unsaved = newUnsaved(label, text);
+  keep(unsaved);
+  announce(unsaved);
+}
+
+/** Keeps the draft of a file that has changed since, because the draft no longer applies to it. @param {Workbench.File} file */
+export function setLapsedDraftAside(file) {
+  const draft = recall(draftKey(file));
+  if (!draft || draft.base === file.text) return;
+  if (draft.text !== file.text) setAside(file.label, draft.text);
+  keepDraft(file, file.text);
+}
+
+/** Stores what was typed for a waiting command, which a button or a reload may end. Returns whether there is any. @param {Page.Edit | null} edit */
+export function keepEdit(edit) {
+  if (!edit) return false;
+  const isChanged = edit.unsaved.text !== edit.text;
+  if (isChanged) keep(edit.unsaved, edit.key);
+  else discard(edit.unsaved.name, edit.key);
+  return isChanged;
+}
+
+/** An interrupted edit goes on, unless its file or object has changed since. @param {string} name @param {string} text @returns {Page.Edit} */
+export function beginEdit(name, text) {
+  const label = name.replace("./", "");
+  const earlier = unsavedTexts().findLast((own) => own.label === label && own.base === text);
+  const edit = { name, label: name, text, readonly: false, key: unsavedKey(), unsaved: { ...newUnsaved(label, earlier?.text ?? text), base: text } };
+  keepEdit(edit);
+  if (earlier) discard(earlier.name);
+  return edit;
+}
+
+/** @param {Page.Edit | null} edit */
+export function interruptEdit(edit) {
+  if (edit && keepEdit(edit)) announce(edit.unsaved, edit.key);
+}
+
+addEventListener("beforeunload", (event) => {
+  const keys = [unsavedKey(), ...(state.files ?? []).map(draftKey)];
+  // The browser's storage is full or off.
+  if (keys.some((key) => JSON.stringify(recall(key)) !== (stored(`prova:page:${key}`) ?? "null"))) event.preventDefault();
+});
