@@ -84,7 +84,10 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
         }
         VerdictStatus::Failed if !report.outcomes.is_empty() => (VerdictText::Failed, 0),
         VerdictStatus::Failed => {
-            (if by_hand { VerdictText::DownByHand } else { VerdictText::Down }, 0)
+            // A client is not an object.
+            let has_client =
+                verdict.reasons.iter().any(|reason| matches!(reason.cause, VerdictCause::Host(_)));
+            (if by_hand || has_client { VerdictText::DownByHand } else { VerdictText::Down }, 0)
         }
         _ => (VerdictText::Untold, 0),
     };

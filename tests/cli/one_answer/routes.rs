@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::verdicts::{Answers, agreeing_answers};
 use crate::{folder, prova, stdout_text};
 
-const APPLICATION: &str = r#"
+const APPLICATION: &str = r##"
 {kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {COLOR: blue, start.sh: "#!/bin/sh\ntrue"}}
 ---
 {kind: Secret, apiVersion: v1, metadata: {name: login}, stringData: {POSTGRES_PASSWORD: open-sesame}}
@@ -45,7 +45,7 @@ const APPLICATION: &str = r#"
 {kind: CronJob, apiVersion: batch/v1, metadata: {name: tidy}, spec: {schedule: "* * * * *", jobTemplate: {spec: {backoffLimit: 0,
  template: {spec: {restartPolicy: Never, serviceAccountName: tidy,
   containers: [{name: tidy, image: "alpine/k8s:1.31.1", command: [sh, -c, "kubectl get pods"]}]}}}}}}
-"#;
+"##;
 
 /// The kinds of the usual dump, which has no ConfigMaps, Secrets or roles.
 const KINDS: &str = "ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,sa";
@@ -214,6 +214,18 @@ fn lost_data_and_a_blocked_deletion_are_no_pass() {
         );
         std::fs::write(dir.join("app.ron"), scenario).unwrap();
         assert_eq!(report(&dir, "app.ron")["untested"][0]["code"], code);
+    }
+}
+
+#[test]
+fn applying_a_dumped_cron_job_again_with_another_schedule_passes() {
+    let dir = application_with_dump("one-answer-schedule");
+    let cron_job = APPLICATION.rsplit("---").next().unwrap().replace("* * * * *", "*/2 * * * *");
+    let caller = cron_job.replace("kubectl get pods", "wget -qO- site");
+    for text in [cron_job, caller] {
+        std::fs::write(dir.join("new.yaml"), text).unwrap();
+        let output = prova(&["run", "dump.yaml", "new.yaml", "--until", "170s"], &dir);
+        assert!(output.status.success(), "{}", stdout_text(&output));
     }
 }
 

@@ -5,7 +5,7 @@ use prova_shell::{Guess, GuessKind};
 
 use crate::HostFailure;
 use crate::api::ingress::IngressRules;
-use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::api::{Container, Kind, Object, ObjectKey};
 use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
@@ -99,15 +99,19 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
     })
 }
 
-/// The image repository, command, arguments and ServiceAccount of each container of a workload.
-fn programs_of(workload: &Object) -> Vec<(&str, [&[Str]; 2], &Str)> {
-    let programs = workload.pod_spec().into_iter().flat_map(|spec| {
-        spec.init_containers.iter().chain(&*spec.containers).map(|container| {
-            let words = [&container.command[..], &container.args[..]];
-            (repository(&container.image), words, &spec.service_account_name)
-        })
+/// Whether a workload still runs the programs that it runs in the cluster dump, with the same mounts and
+/// ServiceAccount. In a run without expectations they are assumed to work, whatever they need.
+pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
+    let old = dumped(run, workload).filter(|_| run.plan().is_bare);
+    let [old, new] = [old, last_state(run, workload)].map(|object| {
+        let spec = object?.pod_spec()?;
+        let programs = spec.init_containers.iter().chain(&*spec.containers).map(|container| {
+            let Container { image, command, args, volume_mounts, .. } = container;
+            (repository(image), command, args, volume_mounts)
+        });
+        Some((programs.collect::<Vec<_>>(), &spec.service_account_name))
     });
-    programs.collect()
+    old.is_some() && old == new
 }
 
 /// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.
@@ -132,16 +136,12 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         });
         let (expects_failures, script) = script_caveats(run, &workload, &findings);
         let (skipped, guessed) = (skipped.or(expects_failures), guessed.or(script));
-        // The program of a dumped workload is assumed to work, whatever it needs, until it is changed.
-        let old = run.plan().is_bare.then(|| dumped(run, &workload)).flatten();
-        let is_skipped = skipped.is_some()
-            && (old.is_none()
-                || old.map(programs_of) != last_state(run, &workload).map(programs_of));
+        let is_skipped = skipped.is_some() && !has_dumped_programs(run, &workload);
         let Some(caveat) = skipped.or(guessed) else { continue };
         let is_expected =
             run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));
         let is_relevant = is_expected
-            || old.is_some()
+            || run.plan().is_bare && dumped(run, &workload).is_some()
             || declared.contains(&workload)
             || run.plan().is_bare && has_timed_out(run, &workload);
         if is_relevant && (verdict.doubt_failures(run, &workload, &caveat) || is_skipped) {

@@ -1,10 +1,11 @@
 //! Checks whether a caveat, which warns about unsimulated behavior, applies to what happened in the run.
 
 use crate::api::well_known_constants::POD_SCHEDULED;
-use crate::api::{Kind, ObjectKey, Pod, Resource as _};
+use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _};
 use crate::images::reference::public_pull_error;
 use crate::run::Run;
-use crate::scenario::caveats::Caveat;
+use crate::scenario::caveats::{Caveat, CaveatKind};
+use crate::verdict::program_findings::has_dumped_programs;
 
 /// Whether the caveat applies to this run. A caveat about new nodes requires an unschedulable pod, and a
 /// caveat about an unavailable image requires a node that must pull the image.
@@ -31,12 +32,21 @@ pub(super) fn is_met(caveat: &Caveat, run: &Run) -> bool {
     pods.is_empty() && subject.kind == Kind::Job || pods.into_iter().any(is_affected)
 }
 
-/// Whether the caveat is a prediction about a workload that has pods, so the observed result supersedes it.
+/// Whether the caveat is a prediction about a workload that has pods, so the observed result supersedes it,
+/// or is about a program or a Service that the cluster dump already has.
 pub(super) fn is_superseded(caveat: &Caveat, run: &Run) -> bool {
     let subject = caveat.subject();
     let key = ObjectKey::new(subject.namespace.as_str(), subject.name.as_str());
+    let mut dumped = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+    let is_awaited = |object: &Object| {
+        object.kind() == Kind::Service
+            && object.meta().namespace == key.namespace
+            && caveat.field.ends_with(&format!(".command ({})", object.meta().name))
+    };
     caveat.is_prediction()
         && run.seen().is_some_and(|seen| !seen.model.pods_of(subject.kind, &key).is_empty())
+        || [CaveatKind::Fails, CaveatKind::Ends, CaveatKind::Forbidden].contains(&caveat.turn)
+            && (dumped.any(is_awaited) || has_dumped_programs(run, &(subject.kind, key.clone())))
 }
 
 fn needs_node(pod: &Pod) -> bool {
