@@ -54,6 +54,12 @@ async function interruptEditors(page, chapter) {
   await prints(page, "saved-1");
 
   await edit(page, "kubectl edit configmap fiyat");
+  await type(page, "rejected");
+  await page.keyboard.insertText("\"");
+  await page.click("#editor .bar .due");
+  await page.locator("#notice", { hasText: "kubectl-edit.yaml" }).waitFor();
+  await edit(page, "kubectl edit configmap fiyat");
+  await editorShows(page, "rejected");
   await type(page, "before-the-reload");
   await page.reload();
   await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor();

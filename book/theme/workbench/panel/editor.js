@@ -5,7 +5,7 @@ import { emit, on, send, state } from "../engine.js";
 import { bench, isVisible, present, selectTab } from "./panel.js";
 import { inlineManifests, settingValues, withPart } from "./scenario-parts.js";
 import { focusShell } from "./shell.js";
-import { beginEdit, discard, interruptEdit, isUnsaved, keepEdit, setAside, setLapsedDraftAside, unsavedTexts } from "./unsaved.js";
+import { beginEdit, discard, finishEdit, interruptEdit, isUnsaved, keepEdit, setAside, setLapsedDraftAside, unsavedTexts } from "./unsaved.js";
 
 /** @type {Page.EditorView | undefined} */
 let view;
@@ -49,11 +49,10 @@ async function lint(file, doc) {
 
 /** Lets the waiting command go on. @param {string} text */
 function release(text) {
-  if (awaited) discard(awaited.unsaved.name, awaited.key);
+  if (awaited) finishEdit(awaited, text);
   awaited = null;
   shownKey = "";
   emit("finishEdit", null);
-  send({ do: "edited", text });
   selectTab("shell");
   focusShell();
 }

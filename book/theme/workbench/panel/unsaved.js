@@ -1,7 +1,7 @@
 // Typed text that no file holds, such as that of an interrupted `nano`. The editor lists it until the student discards it.
 import { button, make } from "../dom.js";
 import { draftKey, keepDraft } from "./drafts.js";
-import { emit, state } from "../engine.js";
+import { emit, send, state } from "../engine.js";
 import { recall, remember, stored } from "../memory.js";
 import { dismiss, notify } from "./notices.js";
 import { present } from "./panel.js";
@@ -77,6 +77,14 @@ export function beginEdit(name, text) {
 /** @param {Page.Edit | null} edit */
 export function interruptEdit(edit) {
   if (edit && keepEdit(edit)) announce(edit.unsaved, edit.key);
+}
+
+/** Hands the text to its command. kubectl does not open a rejected text again, so that one is kept. @param {Page.Edit} edit @param {string} text */
+export async function finishEdit(edit, text) {
+  const response = await send({ do: "edited", text });
+  const isRejected = !response || !edit.name.startsWith("./") && /error|is invalid/i.test(response.terminal ?? "");
+  if (isRejected && text !== edit.text) interruptEdit(edit);
+  else discard(edit.unsaved.name, edit.key);
 }
 
 addEventListener("beforeunload", (event) => {
