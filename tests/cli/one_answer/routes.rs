@@ -218,6 +218,24 @@ fn lost_data_and_a_blocked_deletion_are_no_pass() {
 }
 
 #[test]
+fn an_ingress_that_the_installed_controller_ignores_is_no_pass() {
+    let dir = folder("one-answer-ignored");
+    let text = r#"
+{kind: Pod, apiVersion: v1, metadata: {name: edge, labels: {app: edge}}, spec: {containers: [{name: c, image: "traefik:v3.1"}]}}
+---
+{kind: Service, apiVersion: v1, metadata: {name: edge}, spec: {selector: {app: edge}, ports: [{port: 80}]}}
+---
+{kind: IngressClass, apiVersion: networking.k8s.io/v1, metadata: {name: other}, spec: {controller: example.com/other}}
+---
+{kind: Ingress, apiVersion: networking.k8s.io/v1, metadata: {name: site},
+ spec: {ingressClassName: other, defaultBackend: {service: {name: edge, port: {number: 80}}}}}
+"#;
+    std::fs::write(dir.join("app.yaml"), text).unwrap();
+    let answers = agreeing_answers(&dir, "app.yaml", "40s");
+    assert!(answers.report.contains("ingress-ignored"), "{}", answers.report);
+}
+
+#[test]
 fn applying_a_dumped_cron_job_again_with_another_schedule_passes() {
     let dir = application_with_dump("one-answer-schedule");
     let cron_job = APPLICATION.rsplit("---").next().unwrap().replace("* * * * *", "*/2 * * * *");

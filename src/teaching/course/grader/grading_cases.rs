@@ -4,6 +4,7 @@ use serde::Deserialize;
 
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::runner::Variation;
+use crate::scenario::caveats::CaveatKind;
 use crate::scenario::expect::Expectation;
 use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::{Plan, PlannedStep};
@@ -180,6 +181,9 @@ impl GradingRun<'_> {
                 opening.map_or(origin.since(SimTime::ZERO), |incident| incident.opens.0),
             )
         };
+        // Without expectations, these caveats only qualify a client's losses. They must not affect a mark.
+        let is_bare = plan.is_bare;
+        plan.doubts.retain(|caveat| !is_bare || caveat.turn != CaveatKind::Blocks);
         Ok(plan.with_expectations(self.checks(exercise).into_iter().map(timed)))
     }
 
