@@ -80,7 +80,7 @@ fn an_ended_fork_is_compared_with_the_original_and_names_what_no_longer_holds() 
         &fork["picture"]["says"],
         "With this change, 846 requests are lost instead of 1,161",
     );
-    assert_has(&fork["results"][1], "no longer holds: While the only database is dead");
+    assert_has(&fork["results"][1], "no longer holds: At least 480 orders are lost");
 }
 
 #[test]
