@@ -156,11 +156,11 @@ impl<'a> Router<'a, '_> {
     fn selects_controller(&self, service: &Service) -> bool {
         let selector = &service.spec.selector;
         let is_controller = |object: &Object| {
-            let meta = object.template().map_or(object.meta(), |template| &template.metadata);
+            let labels = object.template().map_or(&object.meta().labels, |one| &one.metadata.labels);
             let mut containers =
                 object.pod_spec().into_iter().flat_map(|spec| spec.containers.iter());
             object.meta().namespace == service.metadata.namespace
-                && meta.labels.contains_all(selector)
+                && labels.contains_all(selector)
                 && containers.any(|container| controller_for_image(&container.image).is_some())
         };
         let kinds = [Kind::Deployment, Kind::DaemonSet, Kind::StatefulSet, Kind::Pod];
