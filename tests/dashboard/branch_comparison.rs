@@ -294,7 +294,7 @@ fn small_screen_keeps_the_command_the_figures_and_the_unmet_expectation() {
     app.paste("kubectl scale deployment database --replicas=2");
     keys(&mut app, "enter esc end f enter");
     let text = screen_text(&mut app);
-    for part in ["--replicas=2` at 120 s", "lost requests", "database: ready pods", "orders fail"] {
+    for part in ["--replicas=2` at 120 s", "lost requests", "database: ready pods", "longer holds: "] {
         assert!(text.contains(part), "{part}: {text}");
     }
 }
