@@ -79,15 +79,19 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         "type: NodePort, ports: [{port: 8080, targetPort: 80, nodePort: 30001}]",
     );
     let (direct, through) = ("service: \"api\"", "service: \"web\", through: [\"api\"]");
+    let with_udp =
+        "ports: [{name: a, port: 8125, protocol: UDP}, {name: b, port: 8080, targetPort: 80}]";
     let url = "{name: API, value: 'api:8080'}";
     let pair = "{name: API_HOST, value: api}, {name: API_PORT, value: '8080'}";
-    let rows: [(&str, &str, &str, &[&str], i32); 11] = [
+    let rows: [(&str, &str, &str, &[&str], i32); 13] = [
         (inside, "", direct, &[&port], 1),
         (inside, "", direct, &[&udp], 1),
         (on_nodes, "", direct, &[&port], 0),
         (on_nodes, "", direct, &[&node], 1),
         (inside, "{name: API, value: api}", through, &[], 0),
         (inside, "{name: API, value: 'http://api/v1'}", through, &[], 1),
+        (inside, "{name: IMAGE, value: 'api:2'}, {name: API, value: api}", through, &[], 0),
+        (with_udp, "{name: STATSD, value: 'api:8125'}", through, &[], 0),
         (inside, url, through, &[&port], 1),
         (inside, url, through, &[&port, "set env deployment/web API=api.default.svc:81"], 0),
         (inside, url, through, &["set env deployment/web API=api"], 1),
@@ -163,7 +167,10 @@ fn a_teachers_repair_may_remove_a_variable_or_move_a_port() {
 fn a_misspelled_image_is_missing_from_a_registry_that_answers() {
     let line = "practice --cause image-typo --seed 2 -- get events -A";
     let printed = run_prova(line, &[], &test_dir("repairs-image")).1;
-    assert!(printed.contains("does not serve this image") && !printed.contains("Unavailable"), "{printed}");
+    assert!(
+        printed.contains("does not serve this image") && !printed.contains("Unavailable"),
+        "{printed}"
+    );
 }
 
 #[test]

@@ -75,7 +75,7 @@ impl Runtime {
             address.node_port = first.filter(|_| uses_node_port).map_or(0, |port| port.node_port);
         }
         let number = match address.node_port {
-            0 => self.configured_port(dial, address).unwrap_or(address.port),
+            0 => self.configured_port((dial, service), address).unwrap_or(address.port),
             node_port => node_port,
         };
         if number == 0 || address.node_port == 0 && service.spec.is_headless() {
@@ -89,19 +89,29 @@ impl Runtime {
     }
 
     /// The port in the calling pod's environment. A variable that has lost its port means port 80.
-    fn configured_port(&self, dial: &DialRequest, address: &mut ClientAddress) -> Option<i32> {
+    fn configured_port(
+        &self,
+        (dial, service): (&DialRequest, &Service),
+        address: &mut ClientAddress,
+    ) -> Option<i32> {
         let key = dial.pod.as_ref()?;
         let mut pods = self.sandboxes.values().map(|sandbox| &sandbox.pod);
         let pod = pods
             .find(|pod| pod.metadata.name == key.name && pod.metadata.namespace == key.namespace)?;
         let containers = pod.spec.containers.iter();
-        let (name, port) = containers
+        let is_tcp = |number: i32| tcp_ports(service).any(|port| port.port == number);
+        let is_udp =
+            |number| !is_tcp(number) && service.spec.ports.iter().any(|port| port.port == number);
+        // Of several variables, prefer the one used before, then one with an open port, then one without a port.
+        let (is_known, name, port) = containers
             .flat_map(|container| addresses_of(container, (&key.namespace, &dial.service)))
             .map(|(name, port)| (address.variable.as_ref() == Some(name), name, port))
-            .filter(|(is_known, _, port)| *is_known || port.is_some())
-            .min_by_key(|(is_known, _, port)| (!is_known, *port != Some(address.port)))
-            .map(|(_, name, port)| (name.clone(), port))?;
-        address.variable = Some(name);
-        Some(port.unwrap_or(HTTP_PORT))
+            .filter(|(is_known, _, port)| *is_known || !port.is_some_and(is_udp))
+            .min_by_key(|(is_known, _, port)| {
+                (!is_known, *port != Some(address.port), !port.is_some_and(is_tcp), port.is_some())
+            })?;
+        let port = port.or(is_known.then_some(HTTP_PORT))?;
+        address.variable = Some(name.clone());
+        Some(port)
     }
 }
