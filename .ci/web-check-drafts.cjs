@@ -78,10 +78,22 @@ async function shareChapterFile(page, other, chapter) {
   await page.click("#tab-shell");
   await editorShows(other, "saved-first");
   await findUnsaved(other, "fiyat.yaml", "not-saved");
+  await edit(page, "nano fiyat.yaml");
+  await type(page, "from-nano");
+  await other.locator("#editor .files button", { hasText: /^fiyat.yaml$/ }).click();
+  await editorShows(other, "saved-first");
+  await type(other, "saved-meanwhile");
+  await other.click("#tab-shell");
+  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.includes("workbench-files") && localStorage[key].includes("saved-meanwhile")));
+  // The page hears of the file through its engine, and shows no sign of that while nano is open.
+  await page.waitForTimeout(2000);
+  await page.click("#editor .bar .due");
+  await findUnsaved(page, "fiyat.yaml", "saved-meanwhile");
+  await page.click("#notice button:last-child");
   await page.click("#tab-cluster");
   await page.click("#rewind");
   await page.locator("#notice", { hasText: "unsaved text" }).waitFor();
-  await findUnsaved(page, "fiyat.yaml", "saved-first");
+  await findUnsaved(page, "fiyat.yaml", "from-nano");
 }
 
 /** @param {Tab} page @param {Tab} other @param {string} exercise */

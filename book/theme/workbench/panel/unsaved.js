@@ -81,6 +81,9 @@ export function interruptEdit(edit) {
 
 /** Hands the text to its command. kubectl does not open a rejected text again, so that one is kept. @param {Page.Edit} edit @param {string} text */
 export async function finishEdit(edit, text) {
+  // Another tab may have saved the file since the command opened it.
+  const file = state.files?.find((own) => own.label === edit.unsaved.label);
+  if (file && file.text !== edit.text && file.text !== text) setAside(file.label, file.text);
   const response = await send({ do: "edited", text });
   const isRejected = !response || !edit.name.startsWith("./") && /error|is invalid/i.test(response.terminal ?? "");
   if (isRejected && text !== edit.text) interruptEdit(edit);
