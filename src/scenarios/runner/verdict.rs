@@ -273,7 +273,7 @@ impl Verdict {
         let mut health = final_health(run);
         counterfactuals::add_uncaused_restarts(run, &mut health);
         self.add_uncertain_ports(&health);
-        let has_exempt_service = health.exempt.iter().any(|(kind, _)| *kind == Kind::Service);
+        let exempt = health.exempt.clone();
         if !health.exempt.is_empty() {
             self.remarks.push(VerdictCause::DownInDump(health.exempt));
         }
@@ -304,7 +304,7 @@ impl Verdict {
             .into_iter()
             .for_each(|host| self.add_reason(VerdictStatus::Failed, VerdictCause::Host(host)));
         if run.plan().by_hand.is_none() {
-            self.check_clients(run, caveats, has_exempt_service);
+            self.check_clients(run, caveats, &exempt);
             self.add_unproven_problems(run);
         }
         self.add_unfinished_workloads(run);

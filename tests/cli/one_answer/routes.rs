@@ -51,7 +51,8 @@ const APPLICATION: &str = r##"
 const KINDS: &str = "ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,sa";
 
 /// Changes after which everything still works, as kubectl commands.
-const HARMLESS: [&str; 8] = [
+const HARMLESS: [&str; 9] = [
+    "set env statefulset/store TZ=UTC",
     "rollout restart deployment/site",
     "rollout restart statefulset/store",
     "set image deployment/site site=nginx:1.28",
@@ -114,11 +115,15 @@ fn answers(dir: &PathBuf, is_dump: bool, commands: &[&str]) -> Answers {
     agreeing_answers(dir, "app.ron", &format!("{}s", start + 200))
 }
 
+fn write_dump(dir: &PathBuf, application: &str) {
+    std::fs::write(dir.join("app.yaml"), application).unwrap();
+    let command = ["kubectl", "app.yaml", "--at", "90s", "--", "get", KINDS, "-A", "-o", "yaml"];
+    std::fs::write(dir.join("dump.yaml"), stdout_text(&prova(&command, dir))).unwrap();
+}
+
 fn application_with_dump(name: &str) -> PathBuf {
     let dir = folder(name);
-    std::fs::write(dir.join("app.yaml"), APPLICATION).unwrap();
-    let command = ["kubectl", "app.yaml", "--at", "90s", "--", "get", KINDS, "-A", "-o", "yaml"];
-    std::fs::write(dir.join("dump.yaml"), stdout_text(&prova(&command, &dir))).unwrap();
+    write_dump(&dir, APPLICATION);
     dir
 }
 
@@ -236,15 +241,48 @@ fn an_ingress_that_the_installed_controller_ignores_is_no_pass() {
 }
 
 #[test]
-fn applying_a_dumped_cron_job_again_with_another_schedule_passes() {
+fn a_dumped_cron_job_is_assumed_to_work_until_a_manifest_binds_its_role() {
     let dir = application_with_dump("one-answer-schedule");
     let cron_job = APPLICATION.rsplit("---").next().unwrap().replace("* * * * *", "*/2 * * * *");
     let caller = cron_job.replace("kubectl get pods", "wget -qO- site");
-    for text in [cron_job, caller] {
+    let binding = APPLICATION.split("---").nth(3).unwrap().replace("view", "system:basic-user");
+    for (text, code) in [(cron_job, 0), (caller, 0), (binding, 7)] {
         std::fs::write(dir.join("new.yaml"), text).unwrap();
         let output = prova(&["run", "dump.yaml", "new.yaml", "--until", "170s"], &dir);
-        assert!(output.status.success(), "{}", stdout_text(&output));
+        assert_eq!(output.status.code(), Some(code), "{}", stdout_text(&output));
     }
+}
+
+#[test]
+fn a_dump_excuses_neither_an_idle_service_nor_further_pending_pods() {
+    let dir = folder("one-answer-excuses");
+    let service = "{kind: Service, apiVersion: v1, metadata: {name: spare}, spec: {selector: {app: spare}, ports: [{port: 80}]}}";
+    let pending = APPLICATION.replace("replicas: 0", "replicas: 1");
+    for (text, command) in [
+        (format!("{APPLICATION}---\n{service}"), "delete deployment spare"),
+        (pending, "scale deployment/spare --replicas=3"),
+    ] {
+        write_dump(&dir, &text);
+        for (steps, status) in [
+            (String::new(), "passed"),
+            (format!(r#"(at: "5s", do: kubectl("{command}"))"#), "failed"),
+        ] {
+            let scenario = format!(
+                r#"(title: "t", until: "30s", cluster: (from: "dump.yaml"), steps: [{steps}])"#
+            );
+            std::fs::write(dir.join("app.ron"), scenario).unwrap();
+            assert_eq!(report(&dir, "app.ron")["status"], status, "{command}");
+        }
+    }
+}
+
+#[test]
+fn a_server_script_that_needs_an_omitted_file_survives_a_restart() {
+    let dir = folder("one-answer-script");
+    let script = r#"command: [sh, -c, "grep -q blue /files/COLOR && test $COLOR = blue && exec nginx -g 'daemon off;'"],
+   volumeMounts: [{name: files, mountPath: /files}], ports:"#;
+    write_dump(&dir, &APPLICATION.replacen("ports:", script, 1));
+    assert_routes_agree(&dir, &["rollout restart deployment/site"], None);
 }
 
 #[test]

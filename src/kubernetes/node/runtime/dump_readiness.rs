@@ -54,6 +54,15 @@ fn mounts<'p>(pod: &'p Pod, container: &'p Container) -> Vec<(&'p Str, Vec<(Kind
         .collect()
 }
 
+/// Whether a container has the program, ports and probes of its predecessor `old`.
+fn is_same_program(new: &Container, old: &Container) -> bool {
+    (repository(&old.image), &old.command, &old.args, &old.ports)
+        == (repository(&new.image), &new.command, &new.args, &new.ports)
+        && old.startup_probe == new.startup_probe
+        && old.readiness_probe == new.readiness_probe
+        && old.liveness_probe == new.liveness_probe
+}
+
 impl KnownHealthyContainers {
     /// Collects the evidence from the objects of a dump.
     pub fn from_objects(objects: &[Object], injected: OrderedSet<(Str, Str)>) -> Self {
@@ -92,17 +101,10 @@ impl KnownHealthyContainers {
         })
     }
 
-    /// Whether a container has the program, variables, ports and probes of its predecessor `old`.
-    fn is_same_program(&self, (pod, new): (&Pod, &Container), old: &Container) -> bool {
+    /// Whether a container has the same variables as its predecessor `old`.
+    fn has_same_env(&self, (pod, new): (&Pod, &Container), old: &Container) -> bool {
         let env = new.with_values(&|kind, name| self.config(pod, kind, name)).env;
-        (repository(&old.image), &old.command, &old.args)
-            == (repository(&new.image), &new.command, &new.args)
-            && old.ports == new.ports
-            && old.env.iter().all(|var| env.contains(var))
-            && env.iter().all(|var| old.env.contains(var))
-            && old.startup_probe == new.startup_probe
-            && old.readiness_probe == new.readiness_probe
-            && old.liveness_probe == new.liveness_probe
+        old.env.iter().all(|var| env.contains(var)) && env.iter().all(|var| old.env.contains(var))
     }
 
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
@@ -119,7 +121,8 @@ impl KnownHealthyContainers {
         let matches = self.predecessors(pod, new).filter_map(|(old_pod, _, old)| {
             let is_replica = revision(old_pod) == revision(pod) && old.image == new.image;
             (old_pod.is_ready()
-                && self.is_same_program((pod, new), &old)
+                && is_same_program(new, &old)
+                && self.has_same_env((pod, new), &old)
                 && old.resources.limits == new.resources.limits
                 && (is_replica || mounts(old_pod, &old) == mounts(pod, new)))
             .then_some(is_replica)
@@ -135,12 +138,14 @@ impl KnownHealthyContainers {
     }
 
     /// Keeps the `envFrom` sources of the dump whose values are unknown, so that their variables may exist. A
-    /// container whose program has changed loses them, or else no wrong port or variable could be detected.
+    /// container with another program or fewer variables loses them, or else that mistake could not be detected.
     pub(super) fn keep_unknown_sources(&self, pod: &Pod, old: &Container, new: &mut Container) {
         let mut all = self.predecessors(pod, old).peekable();
-        if old.env_from.is_empty()
-            || all.peek().is_some() && !all.any(|(.., ran)| self.is_same_program((pod, new), &ran))
-        {
+        let is_kept = |(.., ran): (_, _, Container)| {
+            let is_set = |name: &Str| new.env.iter().any(|var| var.name == *name);
+            is_same_program(new, &ran) && ran.env.iter().all(|var| is_set(&var.name))
+        };
+        if old.env_from.is_empty() || all.peek().is_some() && !all.any(is_kept) {
             return;
         }
         let unknown = old.env_from.iter().filter(|from| {

@@ -4,7 +4,9 @@
 use crate::Run;
 use crate::api::gateway::GATEWAY;
 use crate::api::service::ServicePort;
-use crate::api::{Job, Kind, Object, ObjectKey, Pod, Resource as _, Service, Uid};
+use crate::api::{
+    HorizontalPodAutoscaler, Job, Kind, Object, ObjectKey, Pod, Resource as _, Service, Uid,
+};
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
@@ -71,7 +73,18 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
         (UnhealthyReason::NotServed(_), _) => {
             dump.objects.iter().filter(|object| object.kind() == GATEWAY).all(is_same)
         }
-        (UnhealthyReason::Nobody, Object::Service(service)) => !had_endpoints(service, dump),
+        (UnhealthyReason::Nobody, Object::Service(service)) => {
+            // A Service of a workload that is scaled to zero is idle, and not broken.
+            let is_idle = |workload: &Object| {
+                let (owner, template) = (workload.meta().controller(), workload.template());
+                workload.replicas() == Some(0)
+                    && workload.meta().namespace == meta.namespace
+                    && owner.is_none_or(|owner| owner.kind != Kind::Deployment)
+                    && template
+                        .is_some_and(|it| it.metadata.labels.contains_all(&service.spec.selector))
+            };
+            !had_endpoints(service, dump) && !dump.objects.iter().any(is_idle)
+        }
         // A port that was closed in the dump is excused where it is found.
         (_, Object::Service(_)) => false,
         (_, Object::PersistentVolumeClaim(claim)) => !claim.is_bound(),
@@ -102,14 +115,25 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
     is_wrong || meta.is_terminating() || namespace().is_some_and(|it| it.meta().is_terminating())
 }
 
-/// Whether an object still has the spec that it has in the dump. Scaling or restarting a workload repairs
-/// nothing, and the control plane itself completes the spec of a pod or a claim.
+/// Whether an object still has the spec that it has in the dump. Restarting a workload or scaling it down
+/// adds no fault, and the control plane itself completes the spec of a pod or a claim.
 fn is_unchanged(run: &Run, old: &Object) -> bool {
     let new = run.seen().and_then(|seen| seen.model.get(old.kind(), &old.key()));
+    let is_autoscaled = || {
+        let mut scalers =
+            run.seen().into_iter().flat_map(|seen| seen.model.of::<HorizontalPodAutoscaler>());
+        scalers.any(|scaler| {
+            scaler.metadata.namespace == old.meta().namespace
+                && scaler.spec.scale_target_ref.name == old.meta().name
+        })
+    };
     new.is_some_and(|new| match old.replicas() {
         _ if matches!(old.kind(), Kind::Pod | Kind::PersistentVolumeClaim) => true,
         None if old.kind() != Kind::DaemonSet => old.to_json()["spec"] == new.to_json()["spec"],
-        Some(_) | None => old.pod_spec() == new.pod_spec(),
+        Some(_) | None => {
+            old.pod_spec() == new.pod_spec()
+                && (new.replicas() <= old.replicas() || is_autoscaled())
+        }
     })
 }
 

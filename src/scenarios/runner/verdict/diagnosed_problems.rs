@@ -48,18 +48,22 @@ impl Verdict {
         &mut self,
         run: &Run,
         caveats: &mut CaveatSelector<'_>,
-        has_exempt_service: bool,
+        exempt: &[(Kind, ObjectKey)],
     ) {
-        let is_uncertain = has_exempt_service
-            || self.reasons.iter().any(|reason| {
-                matches!(
-                    reason.cause,
-                    VerdictCause::Object(Kind::Service, ..) | VerdictCause::Caveat(_)
-                ) && reason.status == VerdictStatus::Inconclusive
-            });
+        let is_uncertain = self.reasons.iter().any(|reason| {
+            matches!(
+                reason.cause,
+                VerdictCause::Object(Kind::Service, ..) | VerdictCause::Caveat(_)
+            ) && reason.status == VerdictStatus::Inconclusive
+        });
         for failure in failing_clients(run) {
             let HostFailure::Client { name, .. } = &failure else { continue };
             let counts = run.seen().and_then(|seen| seen.metrics.clients.get(name));
+            let clients = run.sim().world().clients().iter().map(|traffic| traffic.client());
+            let is_uncertain = is_uncertain
+                || (clients.filter(|client| client.name == *name))
+                    .flat_map(|client| client.through.iter().chain([&client.service]))
+                    .any(|service| exempt.contains(&(Kind::Service, service.clone())));
             let loses_all = client_losses(run, name) == Some(ClientLosses::All);
             if !loses_all && counts.is_some_and(|counts| counts.served > 0) {
                 self.remarks.push(VerdictCause::Host(failure));

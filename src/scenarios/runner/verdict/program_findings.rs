@@ -5,7 +5,7 @@ use prova_shell::{Guess, GuessKind};
 
 use crate::HostFailure;
 use crate::api::ingress::IngressRules;
-use crate::api::{Container, Kind, Object, ObjectKey};
+use crate::api::{Container, Kind, Object, ObjectKey, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
@@ -100,7 +100,7 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
 }
 
 /// Whether a workload still runs the programs that it runs in the cluster dump, with the same mounts and
-/// ServiceAccount. In a run without expectations they are assumed to work, whatever they need.
+/// ServiceAccount, and no manifest binds a role to that. In a run without expectations they are assumed to work.
 pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
     let old = dumped(run, workload).filter(|_| run.plan().is_bare);
     let [old, new] = [old, last_state(run, workload)].map(|object| {
@@ -111,7 +111,12 @@ pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
         });
         Some((programs.collect::<Vec<_>>(), &spec.service_account_name))
     });
-    old.is_some() && old == new
+    let is_rebound = |account: &Str| {
+        let subjects =
+            declared(run).filter_map(|object| object.meta().rest.get("subjects")?.as_array());
+        subjects.flatten().any(|subject| subject["name"] == account.as_str())
+    };
+    old == new && old.is_some_and(|(_, account)| !is_rebound(account))
 }
 
 /// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.

@@ -187,6 +187,12 @@ impl Runtime {
                 });
                 self.abandon_script(cx, container);
             }
+            Event::Exited { session: MAIN, .. }
+                if self.dump_disproves_exit(container, cx.now()) =>
+            {
+                self.shell_mut(container).into_iter().for_each(ContainerShell::make_opaque);
+                self.abandon_script(cx, container);
+            }
             Event::Exited { session: MAIN, code } if self.shell_decides(container) => {
                 self.exit_no_later_than(
                     cx,

@@ -132,6 +132,19 @@ impl Runtime {
             && indexes.any(|index| self.known_healthy.find_ready(pod, index) == Some(true))
     }
 
+    /// Whether the script of a server that was ready in a cluster dump ends at once, although it missed no host.
+    /// It must then lack a file or a value that the dump omits.
+    pub(super) fn dump_disproves_exit(&self, id: ContainerId, now: SimTime) -> bool {
+        let Some(process) = self.containers.get(&id) else { return false };
+        process.known_healthy
+            && !process.terminating
+            && process.mode == CommandMode::Evaluated
+            && process.running_since().is_some_and(|since| now.since(since) < Span::secs(10))
+            && self.shell(id).is_some_and(|shell| {
+                shell.failed_hosts.is_empty() && shell.setup.role.runs_for.is_none()
+            })
+    }
+
     /// Treats a container as running an unknown program, after its script has reached something that is not
     /// simulated.
     pub(super) fn abandon_script(&mut self, cx: &mut Cx<'_>, id: ContainerId) -> Option<()> {
