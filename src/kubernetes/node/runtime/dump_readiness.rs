@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::pod_env::{EnvFromSource, REDACTED_VALUE};
 use crate::api::{
     Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Str, Uid,
 };
@@ -54,13 +54,16 @@ fn mounts<'p>(pod: &'p Pod, container: &'p Container) -> Vec<(&'p Str, Vec<(Kind
         .collect()
 }
 
-/// Whether a container has the program, ports and probes of its predecessor `old`.
+/// Whether a container has the program, ports and probes of its predecessor `old`, and has lost no variable.
 fn is_same_program(new: &Container, old: &Container) -> bool {
     (repository(&old.image), &old.command, &old.args, &old.ports)
         == (repository(&new.image), &new.command, &new.args, &new.ports)
         && old.startup_probe == new.startup_probe
         && old.readiness_probe == new.readiness_probe
         && old.liveness_probe == new.liveness_probe
+        && old.env.iter().all(|var| {
+            !new.env_from.is_empty() || new.env.iter().any(|other| other.name == var.name)
+        })
 }
 
 impl KnownHealthyContainers {
@@ -87,7 +90,7 @@ impl KnownHealthyContainers {
         self.configs.get(&(kind, ObjectKey::new(pod.metadata.namespace.clone(), name.clone())))
     }
 
-    /// The containers with the same name in the working pods of the same workload, with their variables resolved.
+    /// The containers with the same name in the working pods of the same workload, resolved as `new` is.
     fn predecessors<'a>(
         &'a self,
         pod: &Pod,
@@ -97,14 +100,20 @@ impl KnownHealthyContainers {
         pods.into_iter().flat_map(OrderedMap::values).filter_map(|old| {
             let mut all = old.spec.init_containers.iter().chain(&*old.spec.containers).zip(0..);
             let (container, index) = all.find(|(container, _)| container.name == new.name)?;
-            Some((&**old, index, container.with_values(&|kind, name| self.config(old, kind, name))))
+            let mut resolved = container.with_values(&|kind, name| self.config(old, kind, name));
+            if is_same_program(new, &resolved) {
+                resolved.env_from.extend(self.unknown_sources(old, container));
+            }
+            Some((&**old, index, resolved))
         })
     }
 
     /// Whether a container has the same variables as its predecessor `old`.
     fn has_same_env(&self, (pod, new): (&Pod, &Container), old: &Container) -> bool {
         let env = new.with_values(&|kind, name| self.config(pod, kind, name)).env;
-        old.env.iter().all(|var| env.contains(var)) && env.iter().all(|var| old.env.contains(var))
+        old.env_from.iter().all(|source| new.env_from.contains(source))
+            && old.env.iter().all(|var| env.contains(var))
+            && env.iter().all(|var| old.env.contains(var))
     }
 
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
@@ -137,24 +146,30 @@ impl KnownHealthyContainers {
         })
     }
 
-    /// Keeps the `envFrom` sources of the dump whose values are unknown, so that their variables may exist. A
-    /// container with another program or fewer variables loses them, or else that mistake could not be detected.
-    pub(super) fn keep_unknown_sources(&self, pod: &Pod, old: &Container, new: &mut Container) {
-        let mut all = self.predecessors(pod, old).peekable();
-        let is_kept = |(.., ran): (_, _, Container)| {
-            let is_set = |name: &Str| new.env.iter().any(|var| var.name == *name);
-            is_same_program(new, &ran) && ran.env.iter().all(|var| is_set(&var.name))
-        };
-        if old.env_from.is_empty() || all.peek().is_some() && !all.any(is_kept) {
-            return;
-        }
-        let unknown = old.env_from.iter().filter(|from| {
+    /// The `envFrom` sources of a container whose values the dump omits.
+    fn unknown_sources(&self, pod: &Pod, container: &Container) -> Vec<EnvFromSource> {
+        let unknown = container.env_from.iter().filter(|from| {
             let map = from.config_map_ref.iter().map(|source| (Kind::ConfigMap, source));
             (map.chain(from.secret_ref.iter().map(|source| (Kind::Secret, source))))
                 .filter_map(|(kind, source)| self.config(pod, kind, &source.name))
                 .any(|object| object.texts().iter().all(|text| text == REDACTED_VALUE))
         });
-        new.env_from.extend(unknown.cloned());
+        unknown.cloned().collect()
+    }
+
+    /// Keeps the unknown sources of `original` in the resolved container, so that their variables may exist. A
+    /// changed program loses them, or else no wrong port or missing variable could be detected.
+    pub(super) fn keep_unknown_sources(
+        &self,
+        pod: &Pod,
+        original: &Container,
+        new: &mut Container,
+    ) {
+        let unknown = self.unknown_sources(pod, original);
+        let is_same = self.predecessors(pod, new).map(|(.., old)| is_same_program(new, &old)).max();
+        if is_same != Some(false) {
+            new.env_from.extend(unknown);
+        }
     }
 
     /// Returns `None` unless a container of a dumped workload is predicted to fail even if all Services are
