@@ -64,7 +64,11 @@ const HARMLESS: [&str; 9] = [
 ];
 
 /// Mistakes, each with what the verdict names if the dump cannot decide.
-const MISTAKES: [(&str, &str); 10] = [
+const MISTAKES: [(&str, &str); 11] = [
+    (
+        r#"patch deployment site --type=json -p '[{"op": "add", "path": "/spec/template/spec/initContainers/0/command", "value": ["sh", "/start.sh/none"]}]'"#,
+        "/start.sh/none",
+    ),
     (r#"patch service site -p '{"spec": {"selector": {"app": "stie"}}}'"#, ""),
     (
         r#"patch deployment site -p '{"spec": {"template": {"metadata": {"labels": {"track": "new"}}}}}'"#,

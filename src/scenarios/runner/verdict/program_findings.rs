@@ -5,7 +5,8 @@ use prova_shell::{Guess, GuessKind};
 
 use crate::HostFailure;
 use crate::api::ingress::IngressRules;
-use crate::api::{Container, Kind, Object, ObjectKey, Str};
+use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
@@ -17,6 +18,7 @@ use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::scenario::target::FaultTarget;
 use crate::wire::ingress_annotations::{refused_path, unsimulated_annotations, unsimulated_path};
+use crate::wire::process_messages::referenced_objects;
 
 use super::expectation_subject::{build_ready_expectation, build_requests_expectation, subject_of};
 use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
@@ -100,7 +102,7 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
 }
 
 /// Whether a workload still runs the programs that it runs in the cluster dump, with the same mounts and
-/// ServiceAccount, and no manifest binds a role to that. In a run without expectations they are assumed to work.
+/// ServiceAccount, whose bindings nobody has changed. In a run without expectations they are assumed to work.
 pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
     let old = dumped(run, workload).filter(|_| run.plan().is_bare);
     let [old, new] = [old, last_state(run, workload)].map(|object| {
@@ -112,11 +114,40 @@ pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
         Some((programs.collect::<Vec<_>>(), &spec.service_account_name))
     });
     let is_rebound = |account: &Str| {
-        let subjects =
-            declared(run).filter_map(|object| object.meta().rest.get("subjects")?.as_array());
-        subjects.flatten().any(|subject| subject["name"] == account.as_str())
+        let binds = |object: &&Object| {
+            let subjects = object.meta().rest.get("subjects").and_then(|all| all.as_array());
+            subjects.into_iter().flatten().any(|subject| subject["name"] == account.as_str())
+        };
+        let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+        declared(run).any(|object| binds(&object))
+            || dump
+                .filter(binds)
+                .any(|old| last_state(run, &(old.kind(), old.key())).filter(binds).is_none())
     };
     old == new && old.is_some_and(|(_, account)| !is_rebound(account))
+}
+
+/// For a workload of the cluster dump, a container and a new word of its command that names a file which the dump
+/// omits.
+fn omitted_file<'r>(run: &'r Run, workload: &WorkloadId) -> Option<(&'r Str, &'r Str)> {
+    let (old, new) = (dumped(run, workload)?.pod_spec()?, last_state(run, workload)?.pod_spec()?);
+    let containers = |spec: &'r PodSpec| spec.init_containers.iter().chain(&*spec.containers);
+    let words = |container: &'r Container| container.command.iter().chain(&container.args);
+    let is_omitted = |(kind, name): (Kind, &Str)| {
+        last_state(run, &(kind, ObjectKey::new(workload.1.namespace.clone(), name)))
+            .is_some_and(|object| object.texts().iter().all(|text| text == REDACTED_VALUE))
+    };
+    containers(new).find_map(|container| {
+        let mounts = container.volume_mounts.iter().filter(|mount| {
+            let volume = new.volumes.iter().filter(|volume| volume.name == mount.name);
+            volume.flat_map(referenced_objects).any(is_omitted)
+        });
+        let word = words(container).find(|word| {
+            mounts.clone().any(|mount| word.contains(mount.mount_path.as_str()))
+                && containers(old).flat_map(words).all(|other| other != *word)
+        })?;
+        Some((&container.name, word))
+    })
 }
 
 /// Makes the verdict inconclusive if its result depends on program behavior that is not simulated.
@@ -135,6 +166,8 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
             let ProgramFinding::NotSimulated(name, what) = finding else { return None };
             Some(caveat(name, what))
         });
+        let file = run.plan().is_bare.then(|| omitted_file(run, &workload)).flatten();
+        let skipped = skipped.or(file.map(|(name, word)| caveat(name, word)));
         let guessed = findings.iter().find_map(|finding| {
             let ProgramFinding::ReliedOn(name, guess) = finding else { return None };
             Some(caveat(name, &guess.subject))
