@@ -80,7 +80,13 @@ fn released(topic: &str, level: u8, seed: u64) -> Request {
 fn a_variable_must_keep_leading_to_the_component_that_it_named() {
     let request = released("services", 2, 901);
     let repair = practice::repair_script(&request).unwrap();
-    let rows = [("", false), ("intake:80", false), ("aggregator.monitoring.svc:80", true)];
+    let rows = [
+        ("", false),
+        ("intake:80", false),
+        ("$(UNDEFINED)", false),
+        ("$(LOG_LEVEL):80", false),
+        ("aggregator.monitoring.svc:80", true),
+    ];
     parallel_map(&rows, |(address, passes)| {
         let set = format!("kubectl -n monitoring set env deployment/intake UPSTREAM={address}\n");
         let failed = failed_checks(&request, &format!("{repair}{set}"));

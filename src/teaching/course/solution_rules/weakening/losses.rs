@@ -18,6 +18,25 @@ fn ingress_rules(object: &ObjectFields) -> Option<IngressRules> {
     (object.kind == Kind::Ingress).then(|| IngressRules::of(stored))?
 }
 
+/// Expands the `$(NAME)` references in a variable. Returns `None` if one has a value that only a pod knows:
+/// that of a field of the pod, or of a Service link.
+fn expand<'o>(variable: &Variable<'o>, all: &[Variable<'o>]) -> Option<Variable<'o>> {
+    let mut text = variable.text.clone();
+    for other in all.iter().filter(|other| other.name != variable.name) {
+        let reference = format!("$({})", other.name);
+        if text.contains(&reference) {
+            // Replacing only the first reference keeps nested ones from growing exponentially.
+            let value = Some(&other.text).filter(|value| !value.is_empty())?;
+            text = text.replacen(&reference, value, 1);
+        }
+    }
+    (!text.contains("_SERVICE_")).then(|| Variable {
+        name: variable.name.clone(),
+        text,
+        source: variable.source,
+    })
+}
+
 impl Comparison<'_> {
     /// Reports an environment variable that is gone, that had its value from a Secret and has another now, or
     /// that held the address of a Service and no longer points to a Service for the same pods.
@@ -41,12 +60,13 @@ impl Comparison<'_> {
                     || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
             };
             let namesakes = || current.iter().filter(|later| later.name == earlier.name);
-            // `$(VAR)` references are not expanded, so a value that contains such a reference is accepted.
             let is_kept = namesakes().any(|later| {
                 later.text == earlier.text
-                    || later.text.contains("$(")
                     || weakening == Weakening::Setting && !later.text.is_empty()
-                    || service.zip(later.service(self.after)).is_some_and(is_same)
+                    || expand(later, &current).is_none_or(|later| {
+                        later.text == earlier.text
+                            || service.zip(later.service(self.after)).is_some_and(is_same)
+                    })
             });
             if is_kept || self.allowances.allows_variables(earlier.source) {
                 return None;
