@@ -258,6 +258,18 @@ fn passing_state_outlasts_an_own_command() {
             "Pending",
         ),
         ("13-uzlasma-gunluk", "get configmap fiyat", "kubectl get pods\nenter", "timed out"),
+        (
+            "12-uzlasma-lider-secimi",
+            "create configmap",
+            "kubectl create ns mine\nenter",
+            "election has ended",
+        ),
+        (
+            "12-uzlasma-lider-secimi",
+            "get lease",
+            "kubectl scale deploy frontend --replicas=6\nkubectl get deploy frontend",
+            "frontend 6/6",
+        ),
         ("17-kampanya-gunu", "sleep 30", &format!("{own_pod}\nenter"), "frontend 3/5"),
     ] {
         let input = format!("{}\n{input}", keys_to_command(chapter, command));

@@ -106,6 +106,10 @@ crate::texts! {
             en: "The clock stopped, so that the remaining suggested commands keep their output.",
         },
         Returned { tr: "(saat, önerilen komut için geri alındı: {at})", en: "(the clock was turned back to {at} for the suggested command)" },
+        ElectionOver {
+            tr: "Lider seçimi bu arada bitti; çıktı metindekinden farklı olabilir. Aynı çıktıyı görmek için bu adıma baştan başlayın.",
+            en: "The leader election has ended meanwhile, so the output may differ from the text. To see that output, start this step over.",
+        },
         EditsEndWithStep { tr: "Dosyalardaki değişiklikleriniz bu adımdan çıkınca silinir.", en: "Your edits to files are discarded when you leave this step." },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },

@@ -193,9 +193,8 @@ impl App {
             }
             let Some(line) = kubectl.next_line(ui) else { return has_changed };
             if !exercises.is_open() {
-                lessons.begin_command(ui, kubectl, &line);
-            }
-            if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
+                lessons.enter_line(ui, kubectl, &line);
+            } else if !exercises.run_incident_builtin(ui, kubectl, line.trim()) {
                 kubectl.enter_line(&line);
             }
             has_changed = true;

@@ -53,6 +53,8 @@ pub(super) struct KubectlPrompt {
     /// The input lines that have not been run yet.
     queued: VecDeque<String>,
     command_line: String,
+    /// The time of that command's first write.
+    first_write: Option<SimTime>,
     /// The count of opened scenarios and the timeline position at the last poll.
     position: Option<(usize, ClientPosition)>,
     /// The virtual time that the running command has skipped by sleeping.
@@ -181,7 +183,7 @@ impl KubectlPrompt {
         let label = shell.prompt().unwrap_or_default().to_owned();
         let line = shell.enter_line(line);
         if label != "> " {
-            self.command_line.clone_from(&line);
+            (self.command_line, self.first_write) = (line.clone(), None);
             self.output.begin_command();
         }
         self.print(Role::Strong, &format!("{label}{line}"));
@@ -231,17 +233,15 @@ impl KubectlPrompt {
         has_changed || before != std::mem::discriminant(&self.status())
     }
 
-    /// Turns the clock back, but not the files. Does nothing while a background job runs.
-    pub(super) fn return_to(&mut self, ui: &mut UiState, at: SimTime) {
+    /// Turns the clock back, but not the files. Returns false if a background job prevents it.
+    pub(super) fn return_to(&mut self, ui: &mut UiState, at: SimTime) -> bool {
         let shell = self.shell.as_mut().filter(|shell| shell.is_idle());
         let session = ui.session.as_mut().filter(|session| at < session.now());
-        let (Some(shell), Some(session)) = (shell, session) else { return };
+        let (Some(shell), Some(session)) = (shell, session) else { return false };
         session.timeline_mut().seek(at);
         shell.keep_files();
         self.position = None;
-        let text =
-            GuidedPathText::Returned.fill(ui.display.lang, &[("at", ui.format_current_time())]);
-        self.print_wrapped(Role::Faint, &text, ui.display.size.0);
+        true
     }
 
     fn follow_rewind(&mut self, ui: &UiState) {
@@ -267,9 +267,10 @@ impl KubectlPrompt {
         });
         if changes.has_written {
             let writes = session.branches[session.current].timeline.actions().iter().skip(earlier);
-            let line = |(at, words)| ((at, words), self.command_line.clone());
-            let writes = writes.map(|(at, action)| (at, action.words.clone()));
-            session.typed_commands.extend(writes.map(line));
+            for (at, action) in writes {
+                let command = (*self.first_write.get_or_insert(at), self.command_line.clone());
+                session.typed_commands.insert((at, action.words.clone()), command);
+            }
         }
         // A scene of the web workbench has no list of branches. It offers Undo instead.
         if changes.has_branched && !(session.is_scratch && session.is_reading) {

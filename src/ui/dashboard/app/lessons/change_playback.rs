@@ -79,17 +79,24 @@ impl ChangePlayback {
         is_next
     }
 
-    fn begin_command(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt, line: &str) {
+    fn enter_line(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt, line: &str) {
         self.report_steps(ui, kubectl);
         self.skip_playback(ui, kubectl);
         let is_suggested = self.take_suggestion(line);
-        // A command that only reads can outlast the election for which the suggestion was written.
-        if let Some((at, count)) = self.election_moment.take_if(|_| is_suggested)
-            && ui.session.as_ref().is_some_and(|open| open.timeline().actions().len() == count)
-        {
-            kubectl.return_to(ui, at);
-        }
+        // An own command can outlast the election for which the suggestion was written. If it has only read,
+        // turning the clock back discards nothing.
+        let moment = self.election_moment.take_if(|_| is_suggested);
+        let actions = ui.session.as_ref().map(|session| session.timeline().actions().len());
+        let has_returned =
+            moment.is_some_and(|(at, count)| actions == Some(count) && kubectl.return_to(ui, at));
+        kubectl.enter_line(line);
         let Some(run) = ui.session.as_ref().map(|session| session.timeline().run()) else { return };
+        if has_returned || moment.is_some() && !is_electing(run) {
+            let text =
+                if has_returned { GuidedPathText::Returned } else { GuidedPathText::ElectionOver };
+            let text = text.fill(ui.display.lang, &[("at", ui.format_current_time())]);
+            kubectl.print_wrapped(Role::Warning, &text, ui.display.size.0);
+        }
         if line.contains("sleep") {
             self.election_moment = None;
         } else if !is_suggested && is_electing(run) {
@@ -188,10 +195,11 @@ impl ChangePlayback {
             session.stop_before_scripted_step(now, lang),
             with_reason(pod_change, GuidedPathText::StoppedForSuggestions),
         ];
-        // The remaining suggestions must also end before the stop.
-        let reserve = sleep_duration(&self.suggestions);
-        let stops = stops.into_iter().flatten();
-        let stops = stops.map(|(at, reason)| (at.saturating_sub(reserve).max(now), reason));
+        // A suggestion that would have run before a stop must still do so.
+        let stops = stops.into_iter().flatten().map(|(at, reason)| {
+            let reserve = sleep_offsets(&self.suggestions).filter(|offset| now + *offset <= at);
+            (at.saturating_sub(reserve.last().unwrap_or(Span::ZERO)).max(now), reason)
+        });
         let (stop, reason) =
             stops.filter(|(at, _)| *at <= settled).min_by_key(|stop| stop.0).unzip();
         Some(Playback { from: now, until: stop.unwrap_or(settled), reason })
@@ -206,12 +214,15 @@ fn is_electing(run: &Run) -> bool {
     elections.any(|election| election.is_takeover() && election.can_be_won(run))
 }
 
-/// The total duration of the `sleep` commands in `lines`.
-fn sleep_duration(lines: &[String]) -> Span {
+/// The time that has passed after each `sleep` command in `lines`.
+fn sleep_offsets(lines: &[String]) -> impl Iterator<Item = Span> {
     let commands = lines.iter().flat_map(|line| line.split([';', '&']));
     let secs =
         commands.filter_map(|command| command.trim().strip_prefix("sleep ")?.parse::<u16>().ok());
-    Span::secs(secs.map(u64::from).sum())
+    secs.scan(Span::ZERO, |total, secs| {
+        *total += Span::secs(secs.into());
+        Some(*total)
+    })
 }
 
 /// The last moment before a pod changes that would also change without the student's actions.
@@ -281,15 +292,16 @@ fn write_times(mut run: Run, from: SimTime, until: SimTime) -> WriteTimes {
 }
 
 impl LessonNavigator {
-    /// Called before the prompt runs a line, unless an exercise is open.
-    pub(in crate::app) fn begin_command(
+    /// Runs a line at the prompt outside an exercise.
+    pub(in crate::app) fn enter_line(
         &mut self,
         ui: &mut UiState,
         kubectl: &mut KubectlPrompt,
         line: &str,
     ) {
-        if let Some(clock) = self.change_playback.as_mut().filter(|_| !kubectl.is_reading()) {
-            clock.begin_command(ui, kubectl, line);
+        match self.change_playback.as_mut().filter(|_| !kubectl.is_reading()) {
+            Some(clock) => clock.enter_line(ui, kubectl, line),
+            None => kubectl.enter_line(line),
         }
     }
 
