@@ -214,7 +214,7 @@ fn changed_run_is_diagnosed_unless_it_only_lacks_an_outage() {
         "{better}"
     );
     assert!(!better.contains("Diagnosis") && !better.contains("cause: at"), "{better}");
-    let parts = ["=600", "instead of 1,161", "cause: default-", "Diagnosis", "n2"];
+    let parts = ["=600", "instead of 1,161", "cause: default-", "cause: at 60", "Diagnosis"];
     let positions = parts.map(|part| verdict(&worse).find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{worse}");
 }
@@ -283,14 +283,14 @@ fn dashboard_names_the_unmet_expectation_of_an_outage() {
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
     let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
     assert!(
-        screen.contains("Not met — While") && screen.contains("orders fail (seen: "),
+        screen.contains("Verdict: failed.") && screen.contains("Not met — At least 480 orders"),
         "{screen}"
     );
     assert!(!screen.contains("harm"), "{screen}");
 }
 
 #[test]
-fn copy_without_its_fault_names_a_step_only_if_the_expectation_holds_without_it() {
+fn copy_without_its_fault_names_a_step_only_with_the_expectation_that_it_breaks() {
     let user = User::new("no-fault");
     for name in ["quorum-loss", "scheduler-stopped", "stale-read"] {
         user.enter(&format!("prova new {name}-2.ron --from {name}"));
@@ -300,9 +300,10 @@ fn copy_without_its_fault_names_a_step_only_if_the_expectation_holds_without_it(
         let kept = text.lines().filter(|line| !faults.iter().any(|fault| line.contains(fault)));
         std::fs::write(file, kept.collect::<Vec<_>>().join("\n")).unwrap();
         let (report, passes) = user.enter(&format!("prova run {name}-2.ron"));
-        let [causes, measured] = ["cause:", "without this step, the expectation"]
+        let [causes, held, unmet] = ["cause:", "this step, the expectation", "(unmet expectation"]
             .map(|part| flat(&report).matches(part).count());
-        assert!(!passes && causes == measured, "{report}");
+        assert!(!passes && causes == held + unmet, "{report}");
+        assert!(!report.contains("none of the steps"), "{report}");
     }
 }
 

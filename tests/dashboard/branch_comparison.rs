@@ -294,7 +294,25 @@ fn small_screen_keeps_the_command_the_figures_and_the_unmet_expectation() {
     app.paste("kubectl scale deployment database --replicas=2");
     keys(&mut app, "enter esc end f enter");
     let text = screen_text(&mut app);
-    for part in ["--replicas=2` at 120 s", "lost requests", "database: ready pods", "longer holds: "] {
+    for part in
+        ["--replicas=2` at 120 s", "lost requests", "database: ready pods", "longer holds: "]
+    {
         assert!(text.contains(part), "{part}: {text}");
     }
+}
+
+#[test]
+fn each_command_is_stated_once_and_a_removed_step_loses_its_bookmark() {
+    let mut intervened = Intervened::open("node-failure");
+    for second in [20, 40] {
+        intervened.go_to(SimTime::from_secs(second));
+        intervened.enter("kubectl delete pod -l tier=frontend --wait=false");
+    }
+    keys(&mut intervened.app, "c down down enter end f enter");
+    let screen = intervened.app.screen();
+    let (change, text) = (&screen.headline.more, sentences(&screen).join("\n"));
+    assert!(change.starts_with("Removed `crash"), "{change}");
+    assert!(text.contains("20.000 s kubectl delete"), "{text}");
+    assert_eq!(change.matches("Added `kubectl delete pod").count(), 2, "{change}");
+    assert!(text.contains("original: 60.000 s crash") && !text.contains("both: 60"), "{text}");
 }

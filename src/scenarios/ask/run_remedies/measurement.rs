@@ -5,7 +5,8 @@ use crate::ask::survey::WorkloadId;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::narration::explanation::Problem;
 use crate::narration::verdict::{failures_to_diagnose, lacks_outage};
-use crate::runner::{Run, VerdictStatus, unfinished_drains, unhealthy_objects};
+use crate::runner::{ExpectationOutcome, Run, VerdictCause, VerdictStatus};
+use crate::runner::{unfinished_drains, unhealthy_objects};
 
 use super::divergence::History;
 use super::scope::Scope;
@@ -54,7 +55,15 @@ impl Measurement {
         let Some(observation) = run.seen() else { return Measurement::default() };
         let report = run.report();
         let problems = Problem::of_verdict(run, &report);
-        let failures = problems.iter().map(|problem| problem.at);
+        // Only the first few failures are problems, and the cluster may be healthy again when they are noticed.
+        let earliest = failures_to_diagnose(run, &report).filter_map(|reason| {
+            let VerdictCause::Expectation(number) = reason.cause else { return None };
+            let ExpectationOutcome::Broken(failure) = report.outcomes.get(number)? else {
+                return None;
+            };
+            Some(failure.at)
+        });
+        let failures = problems.iter().map(|problem| problem.at).chain(earliest.min());
         let loss_times: Vec<SimTime> = scope.lost_requests(observation).map(|(at, _)| at).collect();
         let period = loss_times.first().copied().zip(loss_times.last().copied());
         let losses = period

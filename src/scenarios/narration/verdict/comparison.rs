@@ -14,7 +14,7 @@ crate::simulation_texts::texts! {
         Named { tr: "{change} ile {effect}.", en: "With {change}, {effect}." },
         Unnamed { tr: "Bu değişiklikle {effect}.", en: "With this change, {effect}." },
         Lost { tr: "{before} yerine {after} istek kayboluyor", en: "{after} request(s) (is|are) lost instead of {before}" },
-        EquallyLost { tr: "{after} istek kayboluyor (öncesinde de {before})", en: "{after} request(s) (is|are) lost ({before} without it)" },
+        EquallyLost { tr: "{after} istek kayboluyor (değişiklik olmadan da {before})", en: "{after} request(s) (is|are) lost ({before} without it)" },
         HeldInBoth { tr: "iki koşuda da {count}/{all} beklenti tutuyor", en: "{count}/{all} expectation(s) (holds|hold) in both runs" },
         NoLongerHeld { tr: "{count} beklenti artık tutmuyor", en: "{count} expectation(s) no longer (holds|hold)" },
         NowUnmet { tr: "belirsiz kalan {count} beklenti artık tutmuyor", en: "{count} inconclusive expectation(s) (is|are) now unmet" },

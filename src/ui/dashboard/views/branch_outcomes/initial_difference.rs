@@ -9,8 +9,11 @@ use crate::scenario::steps::{Action, action_label};
 use crate::ui_texts::dashboard::views::compare::BranchChangeText;
 use crate::ui_texts::{Key as _, Lang};
 
-/// The command line behind each API request from the prompt, by the request's time and text.
-pub(crate) type TypedCommands = OrderedMap<(SimTime, String), String>;
+/// The command behind each API request from the prompt, by the request's time and text.
+pub(crate) type TypedCommands = OrderedMap<(SimTime, String), DatedLabel>;
+
+/// When a step or command began, and the words that the user knows it by.
+type DatedLabel = (SimTime, String);
 
 /// Sentences about what differs, and a short note for each branch.
 type BranchDifference = (String, [String; 2]);
@@ -40,9 +43,9 @@ pub(crate) fn describe_differences(
             if let Some(index) = others.iter().position(|one| (one.0, one.1) == (*at, *action)) {
                 others.remove(index);
             // One command can send several requests.
-            } else if last.replace(label) != Some(label) || !matches!(action, Action::Request(_)) {
-                let at = number_format::compact_timestamp(lang, *at);
-                sentences.push(key.fill(lang, &[("at", &at), ("what", label)]));
+            } else if last.replace(label) != Some(label) {
+                let at = number_format::compact_timestamp(lang, label.0);
+                sentences.push(key.fill(lang, &[("at", &at), ("what", &label.1)]));
             }
         }
     }
@@ -79,12 +82,12 @@ fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
     span.map_or_else(|| value.to_owned(), |span| number_format::compact_duration(lang, span.0))
 }
 
-/// The steps of the plan and the user's actions, each with the words that the user knows it by.
+/// The steps of the plan and the user's actions.
 fn labeled_steps<'r>(
     run: &'r Run,
     commands: &TypedCommands,
     lang: Lang,
-) -> Vec<(SimTime, &'r Action, String)> {
+) -> Vec<(SimTime, &'r Action, DatedLabel)> {
     let name = |action: &Action| {
         format!("{} {}", action_label(action.word(), lang), action.whom()).trim_end().to_owned()
     };
@@ -92,7 +95,7 @@ fn labeled_steps<'r>(
     let performed = run.actions().iter().map(|(at, step)| {
         let is_request = matches!(step.action, Action::Request(_));
         let words = if is_request { name(&step.action) } else { step.words.clone() };
-        (at, &step.action, commands.get(&(at, step.words.clone())).cloned().unwrap_or(words))
+        (at, &step.action, commands.get(&(at, step.words.clone())).cloned().unwrap_or((at, words)))
     });
-    planned.map(|(at, action)| (at, action, name(action))).chain(performed).collect()
+    planned.map(|(at, action)| (at, action, (at, name(action)))).chain(performed).collect()
 }

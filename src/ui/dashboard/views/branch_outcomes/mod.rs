@@ -77,7 +77,8 @@ pub(crate) fn comparison_with_commands(
     let ends = timelines.map(Timeline::end);
     let rows = compare_rows([old, new], known.min(ends[0]).min(ends[1]), lang);
     let (more, notes) = describe_differences(runs, commands, lang);
-    let marks = timelines.map(|timeline| timeline_mark_labels(timeline, lang));
+    let steps = runs.iter().flat_map(|run| &run.plan().steps).map(|step| step.at).collect();
+    let marks = timelines.map(|timeline| timeline_mark_labels(timeline, &steps, commands, lang));
     let common: Vec<(SimTime, String)> =
         marks[0].iter().filter(|mark| marks[1].contains(mark)).cloned().collect();
     let drawn = || rows.iter().filter(|row| row.sides.iter().any(|side| !side.gaps.is_empty()));
@@ -207,15 +208,32 @@ fn result_table(
 }
 
 /// Returns the time and name of each bookmark in the timeline, and of each scenario step that does not
-/// coincide with a bookmark.
-fn timeline_mark_labels(timeline: &Timeline, lang: Lang) -> Vec<(SimTime, String)> {
+/// coincide with a bookmark. A mark at the time of one of the `steps` names it, and so needs it to take effect.
+fn timeline_mark_labels(
+    timeline: &Timeline,
+    steps: &OrderedSet<SimTime>,
+    commands: &TypedCommands,
+    lang: Lang,
+) -> Vec<(SimTime, String)> {
     let mut marks: OrderedMap<SimTime, (MarkKind, String)> = OrderedMap::new();
     for mark in timeline.marks() {
-        let name = match mark.kind {
-            MarkKind::Step | MarkKind::Action => {
+        let is_scripted = matches!(mark.kind, MarkKind::Step | MarkKind::Bookmark);
+        let is_missed =
+            steps.contains(&mark.at) && !timeline.known().has_effective_step_at(mark.at);
+        if is_scripted && is_missed {
+            continue;
+        }
+        let mut actions = timeline.actions().iter().filter(|(at, _)| *at == mark.at);
+        let typed = actions.find_map(|(at, action)| commands.get(&(at, action.words.clone())));
+        let name = match (mark.kind, typed) {
+            (MarkKind::Action, Some((began, _))) if *began != mark.at => continue,
+            (MarkKind::Action, Some((_, line))) => {
+                line.split(' ').take(2).collect::<Vec<_>>().join(" ")
+            }
+            (MarkKind::Step | MarkKind::Action, _) => {
                 crate::scenario::steps::action_label(&mark.name, lang).to_owned()
             }
-            MarkKind::Bookmark | MarkKind::Own => mark.name,
+            (MarkKind::Bookmark | MarkKind::Own, _) => mark.name,
         };
         let is_taken = marks.get(&mark.at).is_some_and(|(kind, _)| *kind != MarkKind::Step);
         if !is_taken {
