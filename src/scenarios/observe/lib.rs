@@ -375,7 +375,6 @@ impl Observation {
         self.elections.record_note(record);
         self.ways.record_note(record);
         self.history.record_note(&record.note);
-        self.outcomes.record_note(record, &self.history);
         self.changes += u64::from(may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
             self.flow.record_request(record.at, request, (&self.model, &self.directory));
@@ -461,6 +460,7 @@ impl Observer<Cluster> for Observation {
             } else {
                 self.process_note(world, record);
             }
+            self.outcomes.record_note(record, &self.history);
         }
         notes.clear();
         self.outcomes.record_external_results(world, &self.model);

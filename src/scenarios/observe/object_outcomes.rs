@@ -379,7 +379,9 @@ impl ObjectOutcomes {
                     history.cleaned_up = Some(removal.clone());
                 }
             } else if !job.is_finished() && !is_by_step && !removal.is_restore {
-                history.replaced += 1;
+                // A dump's Job begins its work anew, so it may run later than it really would.
+                let is_dumped = meta.creation_timestamp.is_some_and(|time| time.is_past());
+                history.replaced += usize::from(!is_dumped);
                 if job.status.failed == 0 {
                     self.timed_out.insert(owner_or_self(Kind::Job, meta), meta.uid);
                 }

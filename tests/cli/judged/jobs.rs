@@ -64,7 +64,12 @@ fn job_that_makes_progress_is_no_failure_in_the_verdict_or_the_diagnosis() {
         json!({"requests": {"cpu": "3"}});
     let mut retrying = job("sleep 100; exit 1", json!({}));
     retrying["spec"]["backoffLimit"] = 3.into();
+    let probe = json!({"tcpSocket": {"port": 81}, "failureThreshold": 99});
+    let sidecar =
+        json!([{"name": "s", "image": "nginx", "restartPolicy": "Always", "startupProbe": probe}]);
+    let held = job_with("true", json!({}), "initContainers", sidecar);
     for (objects, code, part) in [
+        (vec![held], INCONCLUSIVE, "cannot start"),
         (vec![in_init("sleep 900")], PASSED, ""),
         (vec![in_init("sleep infinity")], FAILED, "container i never exits"),
         (vec![in_init("until test -f /go; do sleep 5; done")], INCONCLUSIVE, "still in a loop"),

@@ -130,6 +130,14 @@ fn pod_state(
     {
         return JobState::Undecided(JobQuestion::InLoop(container));
     }
+    // A sidecar whose startup probe does not pass holds back the containers after it.
+    let awaits_sidecar = pod.status.init_container_statuses.iter().any(|status| {
+        let running = status.state.running.as_ref().filter(|_| status.started == Some(false));
+        running.is_some_and(|running| is_overdue(run, running.started_at.0))
+    });
+    if awaits_sidecar {
+        return JobState::Undecided(JobQuestion::CannotStart);
+    }
     let is_node_ready =
         node_of(pod, model).is_some_and(|node| node.status.conditions.is_true(&READY));
     if pod.is_ready() || is_node_ready && is_making_progress(run, pod) {

@@ -75,40 +75,8 @@ impl Explainer<'_> {
                     let obstacle = active.iter().find_map(|pod| self.job_obstacle_finding(pod));
                     worst(self.worst_pod(active).into_iter().chain(obstacle).chain(failure()))
                 };
-                // Running pods are normal for a Job, so do not report them as a problem.
-                let state = job_state(self.run, job);
-                let level = match &state {
-                    JobState::Failed(_) => FindingLevel::Problem,
-                    JobState::Fine if reason.is_none() => FindingLevel::Remark,
-                    JobState::Undecided(_) if reason.is_none() && !self.run.plan().is_bare => {
-                        FindingLevel::Remark
-                    }
-                    JobState::Fine | JobState::Undecided(_) => FindingLevel::InProgress,
-                };
-                let is_progress = state == JobState::Fine && is_starting
-                    || matches!(
-                        state,
-                        JobState::Undecided(JobQuestion::Queued(_) | JobQuestion::Retrying(_))
-                    );
-                let reason = reason.map(|reason| {
-                    if is_progress && self.run.plan().is_bare {
-                        as_progress(reason)
-                    } else {
-                        reason
-                    }
-                });
-                let failures = pods
-                    .iter()
-                    .filter(|pod| pod.status.phase == PodPhase::Failed)
-                    .map(|pod| pod_finish_time(pod));
-                let successes = pods
-                    .iter()
-                    .filter(|pod| pod.status.phase == PodPhase::Succeeded)
-                    .map(|pod| pod_finish_time(pod));
-                let record = BackoffRecord::default()
-                    .after_times(&successes.collect::<Vec<_>>(), &failures.collect::<Vec<_>>());
-                let due =
-                    self.now + record.remaining((INITIAL_BACKOFF, MAX_BACKOFF), Time(self.now));
+                let (level, reason) = self.job_level(job, reason, is_starting);
+                let due = self.retry_time(&pods);
                 let wait = ended
                     .filter(|_| due > self.now)
                     .map(|id| self.job_back_off_wait(self.time_of(id)).due(due));
@@ -118,6 +86,40 @@ impl Explainer<'_> {
                     .because(reason)
             }
         })
+    }
+
+    /// Takes the level of an unfinished Job from its state in the verdict, and adjusts `reason` to it.
+    fn job_level(
+        &self,
+        job: &Job,
+        reason: Option<Finding>,
+        is_starting: bool,
+    ) -> (FindingLevel, Option<Finding>) {
+        let (state, is_bare) = (job_state(self.run, job), self.run.plan().is_bare);
+        let is_progress = match state {
+            JobState::Failed(_) => return (FindingLevel::Problem, reason),
+            JobState::Fine if reason.is_none() => return (FindingLevel::Remark, None),
+            JobState::Undecided(_) if reason.is_none() && !is_bare => {
+                return (FindingLevel::Remark, None);
+            }
+            JobState::Fine => is_starting,
+            JobState::Undecided(question) => {
+                matches!(question, JobQuestion::Queued(_) | JobQuestion::Retrying(_))
+            }
+        };
+        let reason = if is_progress && is_bare { reason.map(as_progress) } else { reason };
+        (FindingLevel::InProgress, reason)
+    }
+
+    /// When the backoff after the failures of a Job's pods ends.
+    fn retry_time(&self, pods: &[&Pod]) -> SimTime {
+        let finish_times = |phase: PodPhase| -> Vec<_> {
+            let ended = pods.iter().filter(|pod| pod.status.phase == phase);
+            ended.map(|pod| pod_finish_time(pod)).collect()
+        };
+        let record = BackoffRecord::default()
+            .after_times(&finish_times(PodPhase::Succeeded), &finish_times(PodPhase::Failed));
+        self.now + record.remaining((INITIAL_BACKOFF, MAX_BACKOFF), Time(self.now))
     }
 
     /// Why a running pod does not complete, although its status is healthy.
