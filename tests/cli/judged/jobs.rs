@@ -81,7 +81,8 @@ fn job_that_makes_progress_is_no_failure_in_the_verdict_or_the_diagnosis() {
         assert!(actual == code && output.contains(part), "{part}: {output}");
         let (_, diagnosis) =
             run_manifests("explain", &objects, &["job/a", "--until", "170s", "--at", "170s"]);
-        assert_eq!(diagnosis.contains("✖ job/a"), code == FAILED, "{diagnosis}");
+        let is_held_up = code == FAILED || part == "cannot start";
+        assert_eq!(diagnosis.contains("problem: job/a"), is_held_up, "{diagnosis}");
     }
 }
 
@@ -100,7 +101,7 @@ fn earlier_success_does_not_cover_for_a_cron_job() {
     let objects = [quota(&json!({"count/jobs.batch": "1"})), cron_job("true", json!({}))];
     assert_run("jobs-cover", &objects, &steps(150, &[]), INCONCLUSIVE, "has refused");
     let forbid = || json!({"concurrencyPolicy": "Forbid"});
-    let stuck = "case $HOSTNAME in a-*1-*) exit 0;; esac; until test -f /go; do sleep 5; done";
+    let stuck = "case $HOSTNAME in a-*1-*) exit 0;; esac; until false; do sleep 5; done";
     assert_run(
         "jobs-cover",
         &[cron_job(stuck, forbid())],
@@ -142,7 +143,7 @@ fn trial_job_waits_for_the_other_workloads_until_half_time() {
     );
     let (code, output) =
         run_manifests("run", &slow_server_and_nightly_client(900), &["--until", "200s"]);
-    assert!(code == FAILED && output.contains("100.00 s ❯ kubectl create job"), "{output}");
+    assert!(code == FAILED && output.contains("100.0 s command: kubectl create job"), "{output}");
 }
 
 #[test]

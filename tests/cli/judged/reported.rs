@@ -20,12 +20,13 @@ fn volume_of_an_image_hides_a_claim_above_it() {
     ] {
         let pod = json!({
             "volumes": [{"name": "v", "persistentVolumeClaim": {"claimName": "a"}}],
-            "containers": [{"name": "c", "image": image, "env": [{"name": "POSTGRES_PASSWORD", "value": "p"}],
+            "containers": [{"name": "c", "image": image, "command": ["sleep", "999"],
                 "volumeMounts": [{"name": "v", "mountPath": mount}]}],
         });
+        let folder = file.trim_end_matches("/f");
         let objects = [claim.clone(), workload("Deployment", pod)];
         let (write, read) = (
-            format!(r#"kubectl("exec deploy/a -- touch {file}")"#),
+            format!(r#"kubectl("exec deploy/a -- sh -c 'mkdir -p {folder}; touch {file}'")"#),
             format!(r#"kubectl("exec deploy/a -- cat {file}")"#),
         );
         let by_step = steps(
@@ -49,7 +50,7 @@ fn volume_of_an_image_hides_a_claim_above_it() {
 fn kubelet_admits_pods_as_soon_as_it_reports_no_pressure() {
     let fields = r#"until: "11m", cluster: (nodes: [(name: "n1", storage: "20Gi")]),
         steps: [(at: "1m", do: fill_disk("deployment/a", "19Gi", over: "1m"))],
-        expect: [settles(that: pods(of: "deployment/a", phase: Failed, exactly: 1))],"#;
+        expect: [count(of: event(reason: "Evicted"), from: "3m", exactly: 0)],"#;
     assert_run("reported-pressure", &[workload("Deployment", server())], fields, PASSED, "");
 }
 
