@@ -150,6 +150,8 @@ fn trial_job_waits_for_the_other_workloads_until_half_time() {
 fn saved_session_records_when_the_trial_began() {
     let text = slow_server_and_nightly_client(70).map(|object| object.to_string()).join("\n---\n");
     let dir = dir_with_file("jobs-saved", "m.yaml", &text);
+    // The folder outlives a test run, and a session is never overwritten.
+    let _ = std::fs::remove_file(dir.join("s.ron"));
     let (_, output, errors) =
         crate::shell::run("shell m.yaml --save s.ron", "kubectl create configmap note\n", &dir);
     let message = output + &errors;
