@@ -375,7 +375,7 @@ fn no_phase_spans_the_time_in_which_a_pod_serves_between_two_crashes() {
     let fields = format!("{} steps: [{leak}],", BUYERS.replace("30s", "70s"));
     let dir = scenario("recovery", &shop(container, ""), &fields);
     let get = ["kubectl", "a.ron", "--at", "220s", "--", "get", "deployment", "shop"];
-    assert_contains_all(&run_ok(&get, &dir), &["1/1"]);
+    assert_contains_all(&stdout_text(&prova(&get, &dir)), &["1/1"]);
     let history = explain(&dir, &["buyers", "--until", "6m", "--json"]);
     let history: Value = serde_json::from_str(&history).unwrap();
     let phases = history["ongoing"][0]["phases"].as_array().unwrap();
