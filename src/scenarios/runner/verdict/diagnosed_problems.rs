@@ -31,7 +31,7 @@ const INGRESS_IGNORED: LocalizedText = LocalizedText {
     en: "{object}: no ingress controller of the cluster serves it (spec.ingressClassName)",
 };
 const NOT_IN_DUMP: LocalizedText = LocalizedText {
-    tr: "{object} dökümde yok; kümenizde bulunup bulunmadığı ve hangi anahtarları içerdiği bilinmiyor. Onu döküme ya da manifestlere ekleyin",
+    tr: "{object} dökümde yok; kümenizde bulunup bulunmadığı ve hangi anahtarları içerdiği bilinmiyor. Onu döküme ya da bildirim dosyalarına ekleyin",
     en: "the dump leaves out {object}, so it is unknown whether it exists and which keys it has. Add it to the dump or to the manifests",
 };
 
