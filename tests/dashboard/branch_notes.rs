@@ -88,3 +88,17 @@ fn an_ingress_host_resolves_while_its_controller_has_no_pod() {
         transcript("front-door", "g 110 enter K curl space -m space 2 space shop.example enter");
     assert!(text.contains("curl: (") && !text.contains("resolve"), "{text}");
 }
+
+#[test]
+fn a_step_without_effect_is_not_on_the_timeline_of_a_branch() {
+    let crashes = ": do space crash(etcd(1)) enter : do space crash(etcd(2)) enter";
+    let marks = milestones("leader-election", &format!("g 50 enter {crashes} g 80 enter"));
+    assert!(marks.iter().all(|mark| !mark.contains("leader") && !mark.contains("scaled")), "{marks:?}");
+}
+
+#[test]
+fn the_chart_draws_no_usage_for_a_workload_without_pods() {
+    let usage = |line: &str| transcript("scale-up", line).contains("% of resources.requests");
+    assert!(usage("g 290 enter 9"));
+    assert!(!usage("g 200 enter : do space scale(\"deployment/frontend\",0) enter g 290 enter 9"));
+}

@@ -29,7 +29,7 @@ type Script = (&'static str, &'static [(u64, &'static str)], &'static [u64]);
 
 /// Situations that a small sample of seeds would miss. Together they show every claim.
 #[rustfmt::skip]
-const SCRIPTS: [Script; 18] = [
+const SCRIPTS: [Script; 21] = [
     ("node-failure", &[], &[55, 65, 200, 410, 450]),
     ("node-failure", &[(120, "kubectl rollout restart deployment database")], &[450]),
     ("node-failure", &[(120, "do pause(node(\"n1\"))")], &[127, 200]),
@@ -42,6 +42,9 @@ const SCRIPTS: [Script; 18] = [
     ("leader-election", &[(30, "kubectl rollout restart deployment frontend")], &[32, 35, 38]),
     ("leader-election", &[(30, "kubectl exec deploy/backend -- kill 1")], &[30, 31]),
     ("leader-election", &[(30, "kubectl scale deployment frontend --replicas=2")], &[30]),
+    ("leader-election", &[(30, "kubectl set resources deployment backend --requests=memory=64Gi --limits=memory=64Gi")], &[40]),
+    ("leader-election", &[(46, "do hang(of: \"deployment/database\", for: \"4s\")")], &[55]),
+    ("scale-up", &[(20, "do drain(\"n4\")"), (60, "kubectl run solo --image=nginx:1.27 --overrides='{\"spec\":{\"nodeName\":\"n4\"}}'"), (80, "do crash(node(\"n4\"))")], &[140]),
     ("scale-up", &[(60, "kubectl cordon n1 n2"), (61, "kubectl scale deployment database --replicas=20")], &[80]),
     ("scale-up", &[(59, "kubectl delete hpa frontend"), (60, "do crash(node(\"n1\"))"), (130, "do recover(node(\"n1\"))")], &[70, 150]),
     ("scale-up", &[(60, "do partition(a: [node(\"n2\")], b: [control_plane(1), outside])"), (61, "kubectl delete pod --field-selector spec.nodeName=n2 --wait=false")], &[63]),

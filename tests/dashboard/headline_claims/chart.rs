@@ -33,6 +33,9 @@ pub(super) const CLAIMS: &[Claim] = &[
         is_unchanged_at(world, found)
             && scaler(world)["status"].to_string().contains("TooManyReplicas")
     }),
+    (r"maxReplicas allowed no more", |world, _| {
+        scaler(world)["status"].to_string().contains("TooManyReplicas")
+    }),
     (r"stayed at its minimum, (\d+) pod", |world, found| {
         is_unchanged_at(world, found) && scaler(world)["spec"]["minReplicas"] == number(found, 1)
     }),

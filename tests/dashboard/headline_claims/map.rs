@@ -65,7 +65,11 @@ pub(super) const CLAIMS: &[Claim] = &[
     }),
     (r"(\S+) is being updated", |world, found| {
         let sets = world.stored(Kind::ReplicaSet);
-        sets.iter().filter(|set| set.meta().name.starts_with(&found[1])).count() > 1
+        let has_pods = |set: &&prova::api::Object| !world.pods_of(&set.meta().name).is_empty();
+        let own = sets.iter().filter(|set| set.meta().name.starts_with(&found[1]));
+        // A `Recreate` rollout has no new ReplicaSet while the old pods terminate.
+        let is_recreated = world.pods_of(&found[1]).iter().any(|pod| !pod.is_ready() || pod.metadata.is_terminating());
+        own.filter(has_pods).count() > 1 || is_recreated
     }),
     (r"No (eligible )?node has room", |world, found| {
         let is_eligible = |name: &String| world.json(Kind::Node, name)["spec"]["taints"].is_null();
@@ -75,6 +79,25 @@ pub(super) const CLAIMS: &[Claim] = &[
         !world
             .pods(|pod| pod.spec.node_name.is_empty() && RequestTotals::of(pod).cpu > most_free)
             .is_empty()
+    }),
+    (r"A (\S+) pod requests ([\d.]+) core", |world, found| {
+        let cores = |pod: &Pod| (RequestTotals::of(pod).cpu as f64 / 1_000.0).to_string();
+        let pods = world.pods_of(&found[1]);
+        pods.iter().any(|pod| pod.spec.node_name.is_empty() && cores(pod) == found[2])
+    }),
+    (r"No eligible node has enough memory", |world, _| {
+        let most_free = world.workers().iter().map(|name| free_memory(world, name)).max();
+        let waiting = world.pods(|pod| pod.spec.node_name.is_empty());
+        waiting.iter().any(|pod| Some(RequestTotals::of(pod).memory) > most_free)
+    }),
+    (r"Nothing replaces the pods there", |world, _| {
+        let stopped = world.stopped_workers();
+        let pods = world.pods(|pod| stopped.iter().any(|name| pod.spec.node_name == name.as_str()));
+        pods.iter().all(|pod| pod.metadata.controller().is_none())
+    }),
+    (r"The last lost request was (\d+) second", |world, found| {
+        let age = Span::secs(number(found, 1));
+        !world.lost_within(age) && world.lost_within(age + Span::secs(1))
     }),
     (r"Members of etcd are down \((\d+)\); a majority is up", |world, found| {
         let (running, all) = etcd_members(world);
@@ -100,7 +123,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         running > 0 && running + number(found, 1) == u64::from(all)
     }),
     // A stale proxy rule loses a request now and then.
-    (r"Pages load", |world, _| will_be(world, PAGES, |served, lost| served >= 9 * lost)),
+    (r"Pages load", |world, _| will_be(world, PAGES, |served, lost| served > 9 * lost)),
     (r"Some pages fail", |world, _| {
         let lost = world.seen().metrics.clients[PAGES.expect("a client")].lost_between;
         lost.is_some_and(|(_, last)| world.run.now().since(last) <= REQUEST_WINDOW)
@@ -178,6 +201,14 @@ fn free_cpu(world: &World<'_>, node: &str) -> i64 {
     let requested =
         world.seen().model.pods_on(&node.into()).map(|pod| RequestTotals::of(pod).cpu).sum::<i64>();
     allocatable.expect("a quantity").milli_value() - requested
+}
+
+fn free_memory(world: &World<'_>, node: &str) -> i64 {
+    let allocatable = world.json(Kind::Node, node)["status"]["allocatable"]["memory"].clone();
+    let allocatable: prova::api::Quantity = serde_json::from_value(allocatable).expect("a quantity");
+    let node = node.into();
+    let requests = world.seen().model.pods_on(&node).map(|pod| RequestTotals::of(pod).memory);
+    allocatable.milli_value() / 1_000 - requests.sum::<i64>()
 }
 
 /// The running members of etcd, and all of them.

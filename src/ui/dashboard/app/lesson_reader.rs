@@ -61,19 +61,20 @@ impl OpenScenario {
         self.current > 0 && self.branches[self.current].origin.is_none()
     }
 
-    /// The timeline markers of the current branch. In a fork, a bookmark loses its note, which was written for
-    /// the original run. One that names a step of that run is left out unless the step took effect.
+    /// The timeline markers of the current branch. In a fork, the scenario's markers lose their notes, which
+    /// were written for the original run. One that names a past step is left out unless the step took effect.
     pub(super) fn marks(&self) -> Vec<TimeMarker> {
-        let mut marks = self.timeline().marks();
+        let (mut marks, run) = (self.timeline().marks(), self.timeline().known());
         if self.is_fork() {
             let original_steps = &self.branches[0].timeline.run().plan().steps;
             marks.retain_mut(|mark| {
-                if mark.kind != MarkKind::Bookmark {
+                if matches!(mark.kind, MarkKind::Own | MarkKind::Action) {
                     return true;
                 }
                 mark.note.clear();
-                original_steps.iter().all(|step| step.at != mark.at)
-                    || self.timeline().known().has_effective_step_at(mark.at)
+                mark.kind == MarkKind::Step && mark.at >= run.now()
+                    || original_steps.iter().all(|step| step.at != mark.at)
+                    || run.has_effective_step_at(mark.at)
             });
         }
         marks

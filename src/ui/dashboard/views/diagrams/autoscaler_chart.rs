@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::autoscaling::{
-    ClientLoad, MetricReading, ScalingDecision, decision_history, scale_target,
+    ClientLoad, MetricReading, ScalingDecision, ScalingLimit, decision_history, scale_target,
 };
 use crate::observe::election_log::ElectionEventKind;
 use crate::ui_texts::Key as _;
@@ -120,7 +120,10 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
     let (lang, unit) = (cx.lang, reading.unit);
     let point = |decision: &ScalingDecision| {
         let same = decision.readings.iter().find(|other| other.is_same_metric(reading));
-        (decision.at, same.and_then(|same| same.value))
+        // An autoscaler that measures nothing keeps the last value in its status.
+        let is_stale =
+            matches!(decision.limit, Some(ScalingLimit::Disabled | ScalingLimit::Failed(_)));
+        (decision.at, same.and_then(|same| same.value).filter(|_| !is_stale))
     };
     let points = without_controller_outages(cx, history.iter().map(point).collect());
     let label = match points
