@@ -3,7 +3,7 @@
 use std::sync::{Arc, LazyLock};
 
 use crate::api::rbac::RbacPolicy;
-use crate::api::{Kind, KindSupport, Str};
+use crate::api::{Kind, KindSupport, Str, Uid};
 use crate::kernel::{FixedMap, OrderedMap, OrderedSet, Purpose, SimTime, Slot, Span, StartReason};
 use crate::wire::api::StatusReason;
 use crate::wire::apiserver_balancer_messages::BalancerIn;
@@ -103,6 +103,8 @@ pub struct ApiServer {
     /// Whether the request reports sent to observers include processing stages and changes made by admission.
     /// This setting survives a crash.
     pub describes_calls: bool,
+    /// The UIDs of the objects that the cluster started with.
+    pub(super) dumped_uids: Arc<OrderedSet<Uid>>,
 }
 
 impl ApiServer {
@@ -140,6 +142,7 @@ impl ApiServer {
             external_results: OrderedMap::new(),
             uncalled_webhooks: OrderedMap::new(),
             describes_calls: true,
+            dumped_uids: Arc::default(),
         }
         .with_caches()
     }
@@ -184,6 +187,7 @@ impl ApiServer {
             initial_policy: self.initial_policy.take(),
             network: self.network.clone(),
             describes_calls: self.describes_calls,
+            dumped_uids: self.dumped_uids.clone(),
             uncalled_webhooks: std::mem::take(&mut self.uncalled_webhooks),
             ..ApiServer::new(self.config.clone(), self.etcd.members())
         };
@@ -193,6 +197,11 @@ impl ApiServer {
     pub fn with_external_etcd(mut self) -> Self {
         self.etcd.enable_round_robin();
         self
+    }
+
+    /// Keeps new objects from getting the UID of an object of the cluster's dump.
+    pub fn with_dumped_uids(self, uids: OrderedSet<Uid>) -> Self {
+        ApiServer { dumped_uids: Arc::new(uids), ..self }
     }
 
     /// Replaces the `EncryptionConfiguration`; the real server reads the file when it starts.

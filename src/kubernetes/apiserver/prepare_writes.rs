@@ -139,7 +139,7 @@ impl ApiServer {
         let now = cx.now();
         let stream = if additions::is_marked(requested.meta()) { ADDITION_UID } else { UID };
         let mut env = RegistryEnv { now, rng: cx.chance(stream) };
-        let mut object = registry::create(&mut env, requested)?;
+        let mut object = registry::create(&mut env, requested, &self.dumped_uids)?;
         if !self.config.gates.serve(object.kind()) {
             return Err(status_errors::no_such_resource().into());
         }

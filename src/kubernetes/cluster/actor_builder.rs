@@ -382,7 +382,9 @@ impl ActorBuilder<'_> {
         let mut order = members.to_vec();
         let first = n as usize % order.len();
         order.rotate_left(first);
-        let server = ApiServer::new(self.configs.apiserver.clone(), order);
+        let dumped = self.spec.snapshot.iter().flat_map(|snapshot| &snapshot.objects);
+        let server = ApiServer::new(self.configs.apiserver.clone(), order)
+            .with_dumped_uids(dumped.map(|object| object.meta().uid).collect());
         if self.spec.external_etcd { server.with_external_etcd() } else { server }
     }
 

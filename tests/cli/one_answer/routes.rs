@@ -151,6 +151,12 @@ fn a_harmless_change_passes_by_both_routes() {
 }
 
 #[test]
+fn a_new_pod_does_not_get_the_uid_of_a_pod_that_prova_dumped() {
+    let dir = application_with_dump("one-answer-uids");
+    assert_eq!(answers(&dir, true, &[HARMLESS[1], HARMLESS[3]]).status, "passed");
+}
+
+#[test]
 fn a_mistake_fails_by_both_routes_unless_the_dump_names_what_it_lacks() {
     let dir = application_with_dump("one-answer-mistakes");
     for (command, lacks) in MISTAKES {

@@ -4,7 +4,7 @@
 
 use crate::api::validation::FieldError;
 use crate::api::{Object, Str, Uid};
-use crate::kernel::Stream;
+use crate::kernel::{OrderedSet, Stream};
 use crate::wire::api::Status;
 
 use super::super::status_errors::{bad_request, invalid};
@@ -21,7 +21,11 @@ const BASE_LENGTH_MAX: usize = 63 - SUFFIX_LENGTH;
 /// Fills in the server-assigned fields of a new object, before admission and validation.
 ///
 /// Errors: `BadRequest`, `Invalid`.
-pub(crate) fn create(env: &mut RegistryEnv<'_>, requested: &Object) -> Result<Object, Status> {
+pub(crate) fn create(
+    env: &mut RegistryEnv<'_>,
+    requested: &Object,
+    dumped_uids: &OrderedSet<Uid>,
+) -> Result<Object, Status> {
     let kind = requested.kind();
     let mut object = requested.clone();
     let now = env.timestamp();
@@ -39,6 +43,10 @@ pub(crate) fn create(env: &mut RegistryEnv<'_>, requested: &Object) -> Result<Ob
         meta.name = generated_name(env.rng, &meta.generate_name);
     }
     meta.uid = Uid::new(env.rng.bits().max(1));
+    // A dump that Prova wrote has UIDs from the same stream. Another draw would change the names of later pods.
+    while dumped_uids.contains(&meta.uid) {
+        meta.uid = Uid::new(meta.uid.bits().wrapping_add(1).max(1));
+    }
     meta.creation_timestamp = Some(now);
     meta.deletion_timestamp = None;
     meta.deletion_grace_period_seconds = None;
@@ -66,7 +74,7 @@ mod tests {
     fn create_object(object: impl Into<Object>) -> Result<Object, Status> {
         let mut rng = Stream::new(1, Slot(1), Purpose::named("uid"));
         let now = SimTime::from_nanos(2_500_000_000);
-        create(&mut RegistryEnv { now, rng: &mut rng }, &object.into())
+        create(&mut RegistryEnv { now, rng: &mut rng }, &object.into(), &OrderedSet::new())
     }
 
     #[test]
