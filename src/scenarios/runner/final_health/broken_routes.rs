@@ -48,7 +48,7 @@ pub fn ingress_matcher(model: &CommittedState) -> impl Fn(&IngressRules) -> Opti
     let containers = owners.filter_map(Object::pod_spec).flat_map(|spec| spec.containers.iter());
     let controllers: Vec<_> =
         containers.filter_map(|container| controller_for_image(&container.image)).collect();
-    move |rules| controllers.iter().map(|controller| table.belongs(rules, *controller)).max()
+    move |rules| controllers.iter().map(|controller| table.belongs(rules, controller)).max()
 }
 
 /// The Ingresses whose `ingressClassName` matches no IngressClass. This is not a failure, because the class

@@ -80,8 +80,9 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
                 workload.replicas() == Some(0)
                     && workload.meta().namespace == meta.namespace
                     && owner.is_none_or(|owner| owner.kind != Kind::Deployment)
-                    && template
-                        .is_some_and(|it| it.metadata.labels.contains_all(&service.spec.selector))
+                    && template.is_some_and(|template| {
+                        template.metadata.labels.contains_all(&service.spec.selector)
+                    })
             };
             !had_endpoints(service, dump) && !dump.objects.iter().any(is_idle)
         }
@@ -90,7 +91,7 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
         (_, Object::PersistentVolumeClaim(claim)) => !claim.is_bound(),
         (_, Object::CronJob(_)) => was_failing_in_dump(run, old),
         (_, Object::Job(job)) => {
-            let mut own = pods()
+            let mut job_pods = pods()
                 .filter(|pod| pod.metadata.controller().is_some_and(|owner| owner.uid == meta.uid));
             let works = |pod: &Pod| {
                 !pod.is_terminal()
@@ -105,14 +106,14 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
                     .is_none_or(|new| new.status.failed <= job.status.failed + job.status.active);
             let is_same_pod = matches!(reason, UnhealthyReason::Pod(key) | UnhealthyReason::Again(key)
                 if find(Kind::Pod, key).and_then(Pod::of).is_some_and(|pod| !pod.is_ready() || !works(pod)));
-            failure_condition(job).is_some() || is_late || is_same_pod || !own.any(|pod| works(pod))
+            failure_condition(job).is_some() || is_late || is_same_pod || !job_pods.any(|pod| works(pod))
         }
         (UnhealthyReason::NoNode, _) => !is_healthy(old),
         (_, _) => {
             !is_healthy(old) && old.replicas().or(old.progress().map(|all| all.wanted)) != Some(0)
         }
     };
-    is_wrong || meta.is_terminating() || namespace().is_some_and(|it| it.meta().is_terminating())
+    is_wrong || [Some(old), namespace()].iter().flatten().any(|one| one.meta().is_terminating())
 }
 
 /// Whether an object still has the spec that it has in the dump. Restarting a workload or scaling it down

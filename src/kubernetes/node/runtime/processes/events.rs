@@ -163,6 +163,20 @@ impl Runtime {
         }
     }
 
+    /// Keeps the container running, because its script may have failed only because of the simulator's file
+    /// size limit.
+    fn abandon_script_at_file_limit(&mut self, cx: &mut Cx<'_>, container: ContainerId) {
+        if let Some(shell) = self.shell_mut(container) {
+            let notice = "larger files are not simulated; the script cannot go on without them";
+            shell.log.notice(cx.now(), notice);
+            shell.make_opaque();
+        }
+        self.record_finding(container, |name| {
+            super::ProgramFinding::NotSimulated(name, "> 4 MiB".to_owned())
+        });
+        self.abandon_script(cx, container);
+    }
+
     fn apply_event(&mut self, cx: &mut Cx<'_>, container: ContainerId, event: Event) {
         let Some(process) = self.containers.get(&container).filter(|process| process.is_running())
         else {
@@ -173,19 +187,7 @@ impl Runtime {
             Event::Exited { session: MAIN, code: 1.. }
                 if self.shell_decides(container) && self.has_reached_file_limit(container) =>
             {
-                // Do not let this exit end the container, because the script may have failed only because of
-                // the simulator's file size limit.
-                if let Some(shell) = self.shell_mut(container) {
-                    shell.log.notice(
-                        cx.now(),
-                        "larger files are not simulated; the script cannot go on without them",
-                    );
-                    shell.make_opaque();
-                }
-                self.record_finding(container, |name| {
-                    super::ProgramFinding::NotSimulated(name, "> 4 MiB".to_owned())
-                });
-                self.abandon_script(cx, container);
+                self.abandon_script_at_file_limit(cx, container);
             }
             Event::Exited { session: MAIN, .. }
                 if self.dump_disproves_exit(container, cx.now()) =>

@@ -206,28 +206,7 @@ impl<'r> Explainer<'r> {
         };
         let finding = match status {
             Some(ConditionStatus::Unknown) => {
-                let rejection = self.kubelet_rejection(node_name, self.end());
-                let rejection = rejection.map(|id| {
-                    self.problem(NodeDiagnosis::CertificateExpired, &[("node", node_name)])
-                        .caused_by(Some(id))
-                        .classified(Condition::KubeletRejected)
-                });
-                let is_healthy = fault.is_none() && rejection.is_none();
-                let had_fault = self.process_fault(&self.node_agents(node_name), self.end());
-                let had_fault = had_fault.or_else(|| self.observation.facts.fault_on(node_name));
-                let grace = self.duration_setting(NODE_GRACE_PERIOD);
-                let reason = machine().or(rejection).or_else(|| self.write_outage());
-                let text =
-                    if reason.is_some() { NodeDiagnosis::Unknown } else { NodeDiagnosis::Late };
-                let has_returned = is_healthy && had_fault.is_some();
-                self.problem(text, &[("node", node_name), ("value", &self.span(grace))])
-                    .classified(if has_returned {
-                        Condition::NodeReturned
-                    } else {
-                        Condition::Other
-                    })
-                    .caused_by(changed())
-                    .because(reason)
+                self.unknown_node(node_name, machine()).caused_by(changed())
             }
             Some(ConditionStatus::False) | None => {
                 let message = ready.map(|condition| condition.message.as_str()).unwrap_or_default();
@@ -255,6 +234,24 @@ impl<'r> Explainer<'r> {
             Some(ConditionStatus::True) => machine().or_else(|| self.pressure(node))?,
         };
         Some(finding.about(Kind::Node, &key))
+    }
+
+    /// Says why a node's Ready condition is Unknown. `fault` is the finding about its machine, if any.
+    fn unknown_node(&self, node: &Str, fault: Option<Finding>) -> Finding {
+        let rejection = self.kubelet_rejection(node, self.end()).map(|id| {
+            self.problem(NodeDiagnosis::CertificateExpired, &[("node", node)])
+                .caused_by(Some(id))
+                .classified(Condition::KubeletRejected)
+        });
+        let past_fault = self.process_fault(&self.node_agents(node), self.end());
+        let past_fault = past_fault.or_else(|| self.observation.facts.fault_on(node));
+        let has_returned = fault.is_none() && rejection.is_none() && past_fault.is_some();
+        let reason = fault.or(rejection).or_else(|| self.write_outage());
+        let text = if reason.is_some() { NodeDiagnosis::Unknown } else { NodeDiagnosis::Late };
+        let grace = self.span(self.duration_setting(NODE_GRACE_PERIOD));
+        self.problem(text, &[("node", node), ("value", &grace)])
+            .classified(if has_returned { Condition::NodeReturned } else { Condition::Other })
+            .because(reason)
     }
 
     /// The rejection of a kubelet's credentials, after which it cannot renew its Lease.
