@@ -79,7 +79,7 @@ fn the_pods_of_the_database_and_of_other_workloads_are_replaced_too() {
     let repair = journal("bank", "set resources deployment payments --requests=cpu=100m");
     let settings = r#"patch configmap balances-settings -p '{"data":{"LOG_LEVEL":null}}'"#;
     let failed = failed_checks(&request, &(repair.clone() + &journal("data", settings)));
-    assert_eq!(failed, ["restart", "restart-traffic"]);
+    assert_eq!(failed, ["restart", "restart-traffic", "changes"]);
     let quota = journal("default", "create quota pods --hard=pods=1");
     assert_eq!(failed_checks(&request, &(repair + &quota)), ["restart-others"]);
 }
