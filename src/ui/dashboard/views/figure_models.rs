@@ -39,7 +39,8 @@ pub fn election_model(cx: &ViewContext<'_>) -> ElectionPicture {
 #[doc(hidden)]
 pub fn figure_election_model(cx: &ViewContext<'_>) -> ElectionPicture {
     let scripted = cx.run.plan().steps.iter().map(|step| step.action.value.whom());
-    let mut targets = scripted.chain(cx.run.actions().iter().map(|(_, own)| own.action.whom()));
+    let typed = cx.run.actions().iter().map(|(_, entry)| entry.action.whom());
+    let mut targets = scripted.chain(typed);
     if targets.any(|target| target.contains("scheduler") || target.contains("controller")) {
         return election_model(cx);
     }
