@@ -192,8 +192,8 @@ impl Workbench {
             Request::Undo => self.undo()?,
             Request::Reset => self.reset()?,
             Request::Input { data } => self.handle_terminal_input(&data),
-            Request::Run { text, files, own } => {
-                if own == Some(true) {
+            Request::Run { text, files, own: is_own } => {
+                if is_own == Some(true) {
                     self.host.app.skip_suggestion(&text);
                 }
                 self.save_files(&files.unwrap_or_default())?;

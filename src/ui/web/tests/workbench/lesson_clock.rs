@@ -17,8 +17,8 @@ fn open_block(chapter: &str, command: &str) -> (Bench, Vec<String>, Value) {
         blocks.find(|(_, block)| block.lines.concat().contains(command)).expect(command);
     let files: serde_json::Map<_, _> =
         lesson.manifests.iter().map(|(name, text)| (name.clone(), json!(text))).collect();
-    let scene = json!({"do": "scene", "id": "a", "scenario": scenario, "at": at, "files": files, "commands": block.lines});
-    (Bench::open(scene.clone()), block.lines.clone(), scene)
+    let request = json!({"do": "scene", "id": "a", "scenario": scenario, "at": at, "files": files, "commands": block.lines});
+    (Bench::open(request.clone()), block.lines.clone(), request)
 }
 
 /// Runs each line after the clock has come to rest, and returns the output of all.

@@ -6,8 +6,8 @@ use super::{Bench, assert_has};
 use crate::compatibility::{fixture_of, stored_files_of};
 
 fn stored_scene() -> Bench {
-    let scene = json!({"do": "scene", "id": "14/a", "scenario": "node-failure", "at": "40s"});
-    Bench::with_files(stored_files_of("0.7.0"), scene)
+    let request = json!({"do": "scene", "id": "14/a", "scenario": "node-failure", "at": "40s"});
+    Bench::with_files(stored_files_of("0.7.0"), request)
 }
 
 #[test]
