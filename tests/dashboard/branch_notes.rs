@@ -93,7 +93,10 @@ fn an_ingress_host_resolves_while_its_controller_has_no_pod() {
 fn a_step_without_effect_is_not_on_the_timeline_of_a_branch() {
     let crashes = ": do space crash(etcd(1)) enter : do space crash(etcd(2)) enter";
     let marks = milestones("leader-election", &format!("g 50 enter {crashes} g 80 enter"));
-    assert!(marks.iter().all(|mark| !mark.contains("leader") && !mark.contains("scaled")), "{marks:?}");
+    assert!(
+        marks.iter().all(|mark| !mark.contains("leader") && !mark.contains("scaled")),
+        "{marks:?}"
+    );
 }
 
 #[test]
@@ -101,4 +104,24 @@ fn the_chart_draws_no_usage_for_a_workload_without_pods() {
     let usage = |line: &str| transcript("scale-up", line).contains("% of resources.requests");
     assert!(usage("g 290 enter 9"));
     assert!(!usage("g 200 enter : do space scale(\"deployment/frontend\",0) enter g 290 enter 9"));
+}
+
+#[test]
+fn the_duration_after_adjoining_bars_covers_them_all() {
+    let line = "g 80 enter : do space recover(etcd(3)) enter g 140 enter f enter";
+    let text = screen_text(&mut open_after("leader-election", (150, 42), line));
+    let bars = text.lines().filter(|row| row.contains("backend") && row.contains('▄'));
+    let seconds = |row: &str| row.split(" s ").next()?.rsplit(' ').next()?.parse::<u32>().ok();
+    let seconds: Vec<_> = bars.map(seconds).collect();
+    // The new pods wait at least 15 s for the scheduler's Lease.
+    assert!(seconds.len() == 2 && seconds.iter().all(|length| *length > Some(15)), "{text}");
+}
+
+#[test]
+fn a_member_that_lost_its_disk_shows_no_log() {
+    let line = "g 85 enter : do space lose_disk(etcd(2)) enter g 90 enter 5";
+    let text = screen_text(&mut open_after("leader-election", (150, 42), line));
+    let row =
+        text.lines().find(|row| row.contains("disk lost")).unwrap_or_else(|| panic!("{text}"));
+    assert!(row.contains("etcd-2") && !row.contains("committed"), "{text}");
 }

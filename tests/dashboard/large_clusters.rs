@@ -105,7 +105,7 @@ const MANY: &str = r#"(
 fn large_cluster_summary_reports_unready_pods() {
     let mut app = open_text(MANY, DisplayOptions::default());
     keys(&mut app, "g 25s enter");
-    assert!(screen_text(&mut app).contains("yolunda"));
+    assert!(screen_text(&mut app).contains("Görünen bir sorun yok"));
     keys(&mut app, "g 55s enter");
     let text = screen_text(&mut app);
     assert!(

@@ -6,8 +6,8 @@
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod answers;
-mod branch_notes;
 mod branch_comparison;
+mod branch_notes;
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;

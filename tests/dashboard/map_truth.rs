@@ -206,7 +206,7 @@ fn screens_state_only_what_holds_in_the_run() {
         // The outage is ongoing, although the last ten requests happened to succeed.
         ("node-failure", "g 105s enter", "some pages fail", &["✔ pages load"]),
         ("node-failure", fork, "With this change, 557", &["failed", "300 seconds"]),
-        ("cluster-autoscaler", "g 1790s enter 1", "yedek1 was shut down", &["dead"]),
+        ("cluster-autoscaler", "g 1790s enter 1", "yedek1 is off", &["dead"]),
         ("leader-election", "g 110s enter", "No scheduler leads", &["There is no"]),
         ("leader-election", "g 70s enter down m", "start again", &["heal all"]),
         ("isolated-leader", "g 65s enter down m end", "heal all", &[]),
@@ -253,7 +253,7 @@ fn countdown_to_unknown_ends_when_the_node_is_marked() {
 fn drained_machine_that_goes_off_is_not_drawn_as_a_failure() {
     let text = screen_after(&mut open("maintenance", wide()), "g 140s enter");
     assert!(
-        text.contains("n2 was shut down") && !text.contains("→ Unknown") && !text.contains("▀▄ ▄▀"),
+        text.contains("n2 is off") && !text.contains("→ Unknown") && !text.contains("▀▄ ▄▀"),
         "{text}"
     );
     let cordoned_later = r#"(title: "t", until: "3m", cluster: (nodes: [(name: "n", count: 2)]),

@@ -138,7 +138,7 @@ fn remedy_is_measured_against_the_original() {
 
 #[test]
 fn fork_made_by_hand_is_measured_against_the_original_and_diagnosed_unless_it_lacks_an_outage() {
-    for (seconds, opening) in [(150, "With this change, 846"), (600, "With this change, 1,4")] {
+    for (seconds, opening) in [(150, "With this change, 846"), (600, "With this change, 1,394")] {
         let mut app = open("node-failure", English::options());
         keys(&mut app, &format!("g 109s enter c enter enter ctrl-u {seconds} enter esc end"));
         wait_for_seek(&mut app);
@@ -256,7 +256,7 @@ fn failed_verdict_names_its_cause_and_a_click_opens_a_run_that_passes() {
     assert!(text.contains("cause: at 40") && text.contains("the run passes"), "{text}");
     app.point(Focus::Main, &LineSelection::On(Target::Named("remedy/0".to_owned())));
     wait_for_seek(&mut app);
-    assert_eq!(app.screen().headline.says, "Verdict: passed (first branch: failed).");
+    assert_eq!(app.screen().headline.says, "With this change, the run passes.");
     assert!((41..60).contains(&app.timeline().expect("a run").1.cursor().at.as_secs()));
     assert_saved_fork_is_the_same_run(&mut app);
     let run = app.current_branch().expect("a branch").timeline.run();

@@ -66,10 +66,13 @@ pub(super) const CLAIMS: &[Claim] = &[
     (r"(\S+) is being updated", |world, found| {
         let sets = world.stored(Kind::ReplicaSet);
         let has_pods = |set: &&prova::api::Object| !world.pods_of(&set.meta().name).is_empty();
-        let own = sets.iter().filter(|set| set.meta().name.starts_with(&found[1]));
+        let revisions = sets.iter().filter(|set| set.meta().name.starts_with(&found[1]));
         // A `Recreate` rollout has no new ReplicaSet while the old pods terminate.
-        let is_recreated = world.pods_of(&found[1]).iter().any(|pod| !pod.is_ready() || pod.metadata.is_terminating());
-        own.filter(has_pods).count() > 1 || is_recreated
+        let is_recreated = world
+            .pods_of(&found[1])
+            .iter()
+            .any(|pod| !pod.is_ready() || pod.metadata.is_terminating());
+        revisions.filter(has_pods).count() > 1 || is_recreated
     }),
     (r"No (eligible )?node has room", |world, found| {
         let is_eligible = |name: &String| world.json(Kind::Node, name)["spec"]["taints"].is_null();
@@ -79,11 +82,6 @@ pub(super) const CLAIMS: &[Claim] = &[
         !world
             .pods(|pod| pod.spec.node_name.is_empty() && RequestTotals::of(pod).cpu > most_free)
             .is_empty()
-    }),
-    (r"A (\S+) pod requests ([\d.]+) core", |world, found| {
-        let cores = |pod: &Pod| (RequestTotals::of(pod).cpu as f64 / 1_000.0).to_string();
-        let pods = world.pods_of(&found[1]);
-        pods.iter().any(|pod| pod.spec.node_name.is_empty() && cores(pod) == found[2])
     }),
     (r"No eligible node has enough memory", |world, _| {
         let most_free = world.workers().iter().map(|name| free_memory(world, name)).max();
@@ -205,7 +203,8 @@ fn free_cpu(world: &World<'_>, node: &str) -> i64 {
 
 fn free_memory(world: &World<'_>, node: &str) -> i64 {
     let allocatable = world.json(Kind::Node, node)["status"]["allocatable"]["memory"].clone();
-    let allocatable: prova::api::Quantity = serde_json::from_value(allocatable).expect("a quantity");
+    let allocatable: prova::api::Quantity =
+        serde_json::from_value(allocatable).expect("a quantity");
     let node = node.into();
     let requests = world.seen().model.pods_on(&node).map(|pod| RequestTotals::of(pod).memory);
     allocatable.milli_value() / 1_000 - requests.sum::<i64>()

@@ -106,7 +106,10 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
                     .is_none_or(|new| new.status.failed <= job.status.failed + job.status.active);
             let is_same_pod = matches!(reason, UnhealthyReason::Pod(key) | UnhealthyReason::Again(key)
                 if find(Kind::Pod, key).and_then(Pod::of).is_some_and(|pod| !pod.is_ready() || !works(pod)));
-            failure_condition(job).is_some() || is_late || is_same_pod || !job_pods.any(|pod| works(pod))
+            failure_condition(job).is_some()
+                || is_late
+                || is_same_pod
+                || !job_pods.any(|pod| works(pod))
         }
         (UnhealthyReason::NoNode, _) => !is_healthy(old),
         (_, _) => {

@@ -128,6 +128,12 @@ fn build_raft_picture<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Elec
         if seat.standing.is_down() && election.phase.old_leader == Some(index) {
             (seat.led, seat.note) = (true, ElectionText::WasLeader.text(cx.lang).to_owned());
         }
+        // The simulation keeps the last state of a member whose disk is lost, but that log exists nowhere.
+        if seat.standing.is_down() && world.has_lost_its_disk(*slot) {
+            seat.log.iter_mut().chain(&mut seat.column_terms).for_each(|term| *term = None);
+            (seat.last, seat.commit) = (0, 0);
+            seat.log_note = ElectionText::DiskLost.text(cx.lang).to_owned();
+        }
         if seat.standing == EtcdMemberState::Candidate {
             seat.ballots = voters.iter().map(|voter| candidate_mark(member, *voter)).collect();
         } else if is_recent && election.phase.winner == Some(index) && !seat.standing.is_down() {

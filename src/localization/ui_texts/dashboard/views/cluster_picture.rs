@@ -179,7 +179,7 @@ crate::texts! {
         },
         Heard { tr: "{node} öldü; Kubernetes artık biliyor.", en: "{node} is dead, and Kubernetes knows." },
         DeadNotReady { tr: "{node} öldü; zaten hazır sayılmıyordu.", en: "{node} is dead; it was already not ready." },
-        Off { tr: "{node} kapatıldı.", en: "{node} was shut down." },
+        Off { tr: "{node} kapalı.", en: "{node} is off." },
         HeardMore { tr: "Oradaki {count} pod tahliye edilmiş değil.", en: "{count} pod(s) there (has|have) not been evicted." },
         HeardTerminating { tr: "Oradaki {count} pod Terminating durumunda.", en: "{count} pod(s) there (is|are) Terminating." },
         ReadyInCluster { tr: "Kümede istenen pod: {wanted}; hazır olan: {ready}.", en: "In the cluster, {ready} of {wanted} wanted pod(s) (is|are) ready." },

@@ -127,6 +127,7 @@ crate::texts! {
         MoreSteps { tr: "+{count} adım: İleti görünümü", en: "+{count} step(s) in Messages" },
         PreCandidate { tr: "ön oylama", en: "pre-vote" },
         Standby { tr: "yedek", en: "standby" },
+        DiskLost { tr: "diski kayıp", en: "disk lost" },
         WasLeader { tr: "liderdi", en: "was leader" },
         Renewing { tr: "kirayı yeniliyor", en: "renews Lease" },
         CommittedTo { tr: "kesin: {index}", en: "committed: {index}" },

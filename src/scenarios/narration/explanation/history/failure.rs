@@ -30,7 +30,8 @@ impl Explainer<'_> {
         let remarks = report.verdict.remarks.iter().filter(|cause| {
             matches!(cause, VerdictCause::Past(kind, key, _) if failed.contains(&Subject::Object(*kind, key.clone())))
         });
-        let causes = failures_to_diagnose(self.run, report).map(|reason| &reason.cause).chain(remarks);
+        let causes =
+            failures_to_diagnose(self.run, report).map(|reason| &reason.cause).chain(remarks);
         let findings = causes.filter_map(|cause| {
             let VerdictCause::Past(kind, key, failure) = cause else { return None };
             let text = describe_past_failure(*kind, key, failure, self.lang);

@@ -130,13 +130,14 @@ fn draw_branch(
         canvas.draw_text(4, row, &truncate(&workload.name, layout.track.from - 6), Tint::Text);
         canvas.draw_text(layout.track.from, row, &"─".repeat(layout.track.width), Tint::Rest);
         let mut next = workload.gaps.iter().skip(1).map(|gap| layout.column_for_time(gap.from));
+        // Adjoining bars are one shortage with different counts, so the duration after them covers them all.
+        let (mut since, mut previous_end) = (SimTime::ZERO, None);
         for gap in &workload.gaps {
-            draw_outage_bar(
-                canvas,
-                row,
-                layout,
-                (*gap, next.next().unwrap_or(layout.end_column())),
-            );
+            if std::mem::replace(&mut previous_end, gap.until) != Some(gap.from) {
+                since = gap.from;
+            }
+            let next = next.next().unwrap_or(layout.end_column());
+            draw_outage_bar(canvas, row, layout, (*gap, since, next));
         }
         row += layout.step;
     }
@@ -164,7 +165,7 @@ fn draw_outage_bar(
     canvas: &mut PictureCanvas<'_>,
     y: usize,
     layout: &BranchLayout,
-    (gap, next): (AvailabilityGap, usize),
+    (gap, since, next): (AvailabilityGap, SimTime, usize),
 ) {
     let is_down = gap.works == 0;
     let from = layout.column_for_time(gap.from);
@@ -187,7 +188,7 @@ fn draw_outage_bar(
         }
     }
     let duration =
-        gap.until.map(|until| format!(" {} ", format_seconds(canvas, until.since(gap.from))));
+        gap.until.map(|until| format!(" {} ", format_seconds(canvas, until.since(since))));
     if let Some(duration) = duration.filter(|duration| to + display_width(duration) <= next) {
         canvas.draw_text(to, y, &duration, if is_down { Tint::Wait } else { Tint::Quiet });
     }
