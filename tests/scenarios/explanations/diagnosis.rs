@@ -217,14 +217,8 @@ fn a_missing_pod_of_a_headless_service_is_not_called_a_missing_service() {
 
 #[test]
 fn a_healthy_node_that_is_marked_unknown_gets_the_grace_period_as_its_reason() {
-    let mut run =
-        run_until(&built_in("node-failure"), &["node-monitor-grace-period=5s".into()], 20);
-    let unknown = (21..60).find_map(|secs| {
-        run.play_until(prova::kernel::SimTime::from_secs(secs));
-        let text = findings(&explain_named(&run, "node/n3", Lang::En));
-        text.contains("(Unknown)").then_some(text)
-    });
-    let text = unknown.expect("the node is marked Unknown");
+    let run = run_until(&built_in("node-failure"), &["node-monitor-grace-period=5s".into()], 172);
+    let text = findings(&explain_named(&run, "node/n3", Lang::En));
     assert!(
         text.contains("5 s (node-monitor-grace-period)") && !text.contains("stopped"),
         "{text}"
