@@ -156,7 +156,8 @@ impl<'a> Router<'a, '_> {
     fn selects_controller(&self, service: &Service) -> bool {
         let selector = &service.spec.selector;
         let is_controller = |object: &Object| {
-            let labels = object.template().map_or(&object.meta().labels, |one| &one.metadata.labels);
+            let labels =
+                object.template().map_or(&object.meta().labels, |one| &one.metadata.labels);
             let mut containers =
                 object.pod_spec().into_iter().flat_map(|spec| spec.containers.iter());
             object.meta().namespace == service.metadata.namespace
