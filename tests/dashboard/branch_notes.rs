@@ -125,3 +125,13 @@ fn a_member_that_lost_its_disk_shows_no_log() {
         text.lines().find(|row| row.contains("disk lost")).unwrap_or_else(|| panic!("{text}"));
     assert!(row.contains("etcd-2") && !row.contains("committed"), "{text}");
 }
+
+#[test]
+fn orders_fail_at_the_first_inner_service_that_loses_them() {
+    let patch =
+        r#"kubectl patch service backend --type=merge -p '{"spec":{"ports":[{"port":81}]}}'"#;
+    let commands = [patch, "kubectl scale deployment database --replicas=0"];
+    let typed = commands.map(|command| command.replace(' ', " space ")).join(" enter ");
+    let text = transcript("leader-election", &format!("g 48 enter K {typed} enter esc g 57 enter"));
+    assert!(text.contains("breaks at backend") && !text.contains("fail at database"), "{text}");
+}

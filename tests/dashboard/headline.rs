@@ -21,7 +21,7 @@ fn map_reports_degraded_states() {
         ("fault-tour", "185s", "backend podları geç yanıt veriyor"),
         ("closing-namespace", "75s", "1 pod kapanıyor"),
         ("missing-config", "130s", "kasa podu hazır değil: FailedMount"),
-        ("node-shutdown", "75s", "n2 kapatıldı"),
+        ("node-shutdown", "75s", "n2 kapalı."),
         ("component-accounts", "50s", "generic-garbage-collector işini yapamıyor"),
     ];
     for (scenario, at, expected) in rows {

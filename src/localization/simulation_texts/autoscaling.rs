@@ -16,11 +16,11 @@ crate::texts! {
         Shrinks { tr: "{at} anında {metric} hedefin altındaydı: pod sayısı azaldı ({from} → {to}).", en: "At {at}, {metric} was below target: scaled down from {from} to {to} pod(s)." },
         Rescaled { tr: "Ölçekleyici {at} anında pod sayısını değiştirdi ({from} → {to}).", en: "At {at}, the autoscaler scaled from {from} to {to} pod(s)." },
         Kept { tr: "Ölçekleyici {at} anında {to} podda karar kıldı.", en: "At {at}, the autoscaler kept {to} pod(s)." },
-        HeldDown { tr: "Ölçekleyici {at} anında küçültmeyi bekletti: {to} pod.", en: "At {at}, the autoscaler held back a scale-down: {to} pod(s)." },
-        HeldUp { tr: "Ölçekleyici {at} anında büyütmeyi bekletti: {to} pod.", en: "At {at}, the autoscaler held back a scale-up: {to} pod(s)." },
+        HeldDown { tr: "Ölçekleyici {at} anında pod sayısını azaltmadı: {to} pod.", en: "At {at}, the autoscaler held back a scale-down: {to} pod(s)." },
+        HeldUp { tr: "Ölçekleyici {at} anında pod sayısını artırmadı: {to} pod.", en: "At {at}, the autoscaler held back a scale-up: {to} pod(s)." },
         AtMax { tr: "Ölçekleyici {at} anında üst sınırda ({to} pod) kaldı.", en: "At {at}, the autoscaler stayed at its maximum, {to} pod(s)." },
         AtMin { tr: "Ölçekleyici {at} anında alt sınırda ({to} pod) kaldı.", en: "At {at}, the autoscaler stayed at its minimum, {to} pod(s)." },
-        NoResult { tr: "Ölçekleyici {at} anında pod sayısını belirleyemedi.", en: "At {at}, the autoscaler could not set the number of pods." },
+        NoResult { tr: "Ölçekleyici {at} anında pod sayısını belirlemedi.", en: "At {at}, the autoscaler did not set the number of pods." },
     }
 }
 

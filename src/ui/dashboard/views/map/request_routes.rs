@@ -100,9 +100,10 @@ fn client_route(
     // A Service whose pods are all down or hang fails every request, while other losses are intermittent.
     let blocked = services.iter().position(|key| is_unresponsive(cx, key, down));
     let last = cx.seen.ways.of(&client.name).and_then(|paths| paths.lost.as_ref());
-    let last =
-        || services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
-    let breaks_at = blocked.or_else(last).unwrap_or(0);
+    let last = services.iter().position(|key| last.is_some_and(|path| path.end.told_of() == *key));
+    // A request that fails at an inner Service does not reach a blocked one behind it.
+    let inner = last.filter(|hop| *hop > 0);
+    let breaks_at = blocked.into_iter().chain(inner).min().unwrap_or(0);
     let orders_here = |other: &TrafficGenerator| {
         other.client().service == client.service && !other.client().through.is_empty()
     };
