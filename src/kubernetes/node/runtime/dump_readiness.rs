@@ -67,7 +67,7 @@ fn is_same_program(new: &Container, old: &Container) -> bool {
 }
 
 impl KnownHealthyContainers {
-    /// Collects the evidence from the objects of a dump.
+    /// Indexes the ready or succeeded pods of a dump, and its ConfigMaps and Secrets.
     pub fn from_objects(objects: &[Object], injected: OrderedSet<(Str, Str)>) -> Self {
         let mut pods: OrderedMap<_, OrderedMap<_, _>> = OrderedMap::new();
         for pod in objects.iter().filter_map(Pod::of) {

@@ -55,7 +55,7 @@ pub enum JobQuestion {
     Replaced,
 }
 
-/// The first failure, or else the first question.
+/// The first `Failed` state, or else the first `Undecided` one, or else `Fine`.
 fn worst(states: impl IntoIterator<Item = JobState>) -> JobState {
     let worst = states.into_iter().min_by_key(|state| match state {
         JobState::Failed(_) => 0,
