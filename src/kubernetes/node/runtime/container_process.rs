@@ -12,6 +12,7 @@ use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
 use crate::wire::node_machine_messages::AppModel;
 
+use super::dump_readiness::ReplicaInputs;
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
@@ -67,6 +68,7 @@ pub(crate) struct ContainerProcess {
     /// Whether the container was already ready when the simulation started. If so, its probes succeed
     /// regardless of its manifest.
     pub(super) known_healthy: bool,
+    pub(super) replica_inputs: Option<ReplicaInputs>,
     /// For each kind of probe, the time at which the kubelet receives its most recent failure.
     failures_due: [SimTime; 3],
     pub(super) memory: u64,
@@ -172,6 +174,7 @@ impl ContainerProcess {
             terminating: false,
             hangs: false,
             known_healthy: false,
+            replica_inputs: None,
             failures_due: [SimTime::ZERO; 3],
             memory,
             disk: 0,

@@ -18,6 +18,7 @@ use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
 use super::container_process::{CommandMode, ContainerLocation, ContainerProcess, PlannedExit};
+use super::dump_readiness::DumpEvidence;
 use super::processes::HandlerKind;
 use crate::images::commands;
 use crate::images::crash::CrashKind;
@@ -56,13 +57,14 @@ impl Runtime {
                     self.set_up_volumes_once(cx, sandbox, &sources);
                 }
                 self.wake_probes(cx, sandbox);
-                if let Some((sandbox, spec)) = self.sandboxes.get_mut(&sandbox).zip(spec) {
-                    sandbox.update_container(index, &spec);
+                if let Some((sandbox, spec)) = self.sandboxes.get_mut(&sandbox).zip(spec.as_ref()) {
+                    sandbox.update_container(index, spec);
                 }
                 if let Some(resolved) = resolved {
                     self.set_resolved_container(sandbox, index, &resolved);
                 }
-                self.create_container(cx, sandbox, index, attempt);
+                let original = spec.as_ref().and_then(|spec| index.of(spec));
+                self.create_container(cx, sandbox, (index, original), attempt);
             }
             CriCall::StartContainer(container) => self.start_container(cx, container),
             CriCall::StopContainer { container, timeout } => {
@@ -143,29 +145,22 @@ impl Runtime {
         sandbox.pod = Arc::new(Pod { spec, ..(*sandbox.pod).clone() });
     }
 
+    /// `original` is the container before its variables were resolved.
     fn create_container(
         &mut self,
         cx: &mut Cx<'_>,
         id: SandboxId,
-        index: ContainerIndex,
+        (index, original): (ContainerIndex, Option<&Container>),
         attempt: u32,
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let is_disproved =
-            self.known_healthy.disproves_failure(&self.config.catalog, (&pod, index));
-        let is_healthy = self.known_healthy.find_ready(&pod, index).is_some()
-            && (is_disproved != Some(false) || self.known_healthy.is_injected(&pod, index))
-            && self.known_healthy.has_same_files(self.mounted_objects(id));
-        // A script that runs decides its own end, for example by a Service that has been deleted since.
-        let runs_script = || {
-            commands::is_script(&self.config.catalog, &pod.spec, index)
-                && !self.is_from_dump(&pod, index)
-        };
-        let (model, behavior) = if is_disproved == Some(true) && !runs_script() {
+        let DumpEvidence { is_healthy, inputs, overrides_command } =
+            self.dump_evidence(id, (&pod, index), original.unwrap_or(spec));
+        let (model, behavior) = if overrides_command {
             (self.model_without_command(&pod, index), None)
         } else {
-            self.derive_model(&pod, index, &spec.image)
+            self.derive_model(&pod, index, &spec.image, inputs)
         };
         let container = ContainerId(self.allocate_id());
         let location = ContainerLocation { pod: pod.metadata.uid, sandbox: id, index };
@@ -200,7 +195,7 @@ impl Runtime {
         process.memory = process.memory.saturating_add(left);
         process.has_error_statuses = !is_healthy && self.has_error_statuses(&pod, spec);
         process.crash = behavior.as_ref().and_then(|behavior| behavior.crash.clone()).map(Arc::new);
-        process.behavior = behavior;
+        (process.behavior, process.replica_inputs) = (behavior, inputs);
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {
             sandbox.containers.push(container);

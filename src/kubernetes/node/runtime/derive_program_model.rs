@@ -18,6 +18,7 @@ use crate::wire::{Cx, Note};
 use super::Runtime;
 use super::config::lookup_by_image;
 use super::container_process::{CommandMode, PlannedExit};
+use super::dump_readiness::ReplicaInputs;
 use super::network::dns_resolver::{LAME_DUCK, is_cluster_dns};
 use super::network::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
@@ -64,8 +65,12 @@ fn apply_behavior(behavior: &CommandBehavior, base: &AppModel) -> AppModel {
     model
 }
 
+fn overrides_exit(model: &AppModelOverrides) -> bool {
+    model.runs_for.is_some() || model.exit_code.is_some()
+}
+
 /// The Service that `need` refers to, relative to the pod's namespace.
-fn dependency_key(need: &ServiceDependency, namespace: &Str) -> ObjectKey {
+pub(super) fn dependency_key(need: &ServiceDependency, namespace: &Str) -> ObjectKey {
     ObjectKey::new(need.namespace.as_deref().unwrap_or(namespace), need.service.as_str())
 }
 
@@ -107,6 +112,7 @@ impl Runtime {
         pod: &Pod,
         index: ContainerIndex,
         image: &Str,
+        inputs: Option<ReplicaInputs>,
     ) -> DerivedProgram {
         if let Some(model) = self.models.get(image) {
             return (model.clone(), None);
@@ -120,7 +126,7 @@ impl Runtime {
             return program.clone();
         }
         let lookups = ServiceLookupLog::default();
-        let behavior = self.analyze_command(pod, index, (&self.rules, &lookups));
+        let behavior = self.analyze_command(pod, index, (&self.rules, &lookups), inputs);
         let program = (self.build_model(pod, index, behavior.as_ref()), behavior.map(Box::new));
         if is_cacheable {
             self.program_cache.insert(start, lookups, &program);
@@ -194,8 +200,24 @@ impl Runtime {
 
     /// Whether the scenario overrides when or how a container exits.
     pub(super) fn is_exit_overridden(&self, pod: &Pod, container: &Container) -> bool {
-        self.overrides(pod, container)
-            .any(|model| model.runs_for.is_some() || model.exit_code.is_some())
+        self.overrides(pod, container).any(overrides_exit)
+    }
+
+    /// Whether a container's script is run, and decides when and how the container exits.
+    pub(super) fn script_decides_exit(
+        &self,
+        pod: &Pod,
+        container: &Container,
+        inputs: Option<ReplicaInputs>,
+    ) -> bool {
+        match inputs {
+            Some(ReplicaInputs::Unchanged) => false,
+            Some(ReplicaInputs::Changed) => {
+                !lookup_by_image(&self.config.apps.by_image, &container.image)
+                    .is_some_and(overrides_exit)
+            }
+            None => !self.is_exit_overridden(pod, container),
+        }
     }
 
     pub(super) fn model_without_command(&self, pod: &Pod, index: ContainerIndex) -> Arc<AppModel> {
@@ -242,6 +264,7 @@ impl Runtime {
         pod: &Pod,
         index: ContainerIndex,
         (rules, lookups): (&ProxyRules, &ServiceLookupLog),
+        inputs: Option<ReplicaInputs>,
     ) -> Option<CommandBehavior> {
         // Do not analyze the command of an injected sidecar. It is copied from a cluster dump without its
         // volumes and environment variables, so the analysis could wrongly predict a failure.
@@ -249,10 +272,7 @@ impl Runtime {
             return None;
         }
         let is_script = commands::is_script(&self.config.catalog, &pod.spec, index);
-        if is_script
-            && !self.is_exit_overridden(pod, index.of(&pod.spec)?)
-            && !self.is_from_dump(pod, index)
-        {
+        if is_script && self.script_decides_exit(pod, index.of(&pod.spec)?, inputs) {
             return Some(CommandBehavior::of_script());
         }
         let links = |name: &str| {

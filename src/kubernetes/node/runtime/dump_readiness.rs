@@ -2,6 +2,7 @@
 //! command, because that inference lacks the configuration that the dump omits. It also applies to later pods
 //! of the same workload, as long as only the image tag or the resource requests change.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use crate::api::pod_env::{EnvFromSource, REDACTED_VALUE};
@@ -9,9 +10,11 @@ use crate::api::{
     Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Str, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::wire::cri::ContainerIndex;
+use crate::wire::cri::{ContainerIndex, SandboxId};
 use crate::wire::process_messages::referenced_objects;
 
+use super::Runtime;
+use super::derive_program_model::dependency_key;
 use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
@@ -21,9 +24,29 @@ pub struct KnownHealthyContainers {
     pods: Arc<OrderedMap<ObjectKey, OrderedMap<Uid, Arc<Pod>>>>,
     /// The dump's ConfigMaps and Secrets, including the placeholders.
     configs: Arc<OrderedMap<(Kind, ObjectKey), Object>>,
+    services: Arc<OrderedSet<ObjectKey>>,
     /// The name and image of each container that admission injects. Such a container is assumed to be healthy
     /// in every pod.
     injected: Arc<OrderedSet<(Str, Str)>>,
+}
+
+/// What a cluster dump shows about a container that is being created.
+pub(super) struct DumpEvidence {
+    /// A container with the same program, variables and files was ready.
+    pub(super) is_healthy: bool,
+    /// `None` unless its pod is a healthy pod of the dump, or a replica of one.
+    pub(super) inputs: Option<ReplicaInputs>,
+    /// The failure that its command predicts did not happen.
+    pub(super) overrides_command: bool,
+}
+
+/// Whether the variables, files and Services of a replica's container are still those of the dump.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ReplicaInputs {
+    /// Its script is not run, because the dump lacks the files and variables that it needs.
+    Unchanged,
+    /// Its script runs, and the exit that the dump shows for it no longer applies.
+    Changed,
 }
 
 fn owner_uid(pod: &Pod) -> Uid {
@@ -67,7 +90,7 @@ fn is_same_program(new: &Container, old: &Container) -> bool {
 }
 
 impl KnownHealthyContainers {
-    /// Indexes the ready or succeeded pods of a dump, and its ConfigMaps and Secrets.
+    /// Indexes the ready or succeeded pods of a dump, and its ConfigMaps, Secrets and Services.
     pub fn from_objects(objects: &[Object], injected: OrderedSet<(Str, Str)>) -> Self {
         let mut pods: OrderedMap<_, OrderedMap<_, _>> = OrderedMap::new();
         for pod in objects.iter().filter_map(Pod::of) {
@@ -78,7 +101,13 @@ impl KnownHealthyContainers {
         let configs = (objects.iter())
             .filter(|object| matches!(object.kind(), Kind::ConfigMap | Kind::Secret))
             .map(|object| ((object.kind(), object.key()), object.clone()));
-        Self { pods: pods.into(), configs: Arc::new(configs.collect()), injected: injected.into() }
+        let services = objects.iter().filter(|object| object.kind() == Kind::Service);
+        Self {
+            pods: pods.into(),
+            configs: Arc::new(configs.collect()),
+            services: Arc::new(services.map(Object::key).collect()),
+            injected: injected.into(),
+        }
     }
 
     pub(super) fn is_injected(&self, pod: &Pod, index: ContainerIndex) -> bool {
@@ -118,7 +147,7 @@ impl KnownHealthyContainers {
 
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
     /// pod also has the same template.
-    pub(super) fn find_ready(&self, pod: &Pod, index: ContainerIndex) -> Option<bool> {
+    fn find_ready(&self, pod: &Pod, index: ContainerIndex) -> Option<bool> {
         let new = index.of(&pod.spec).filter(|_| !self.pods.is_empty())?;
         (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
         if self.is_injected(pod, index) {
@@ -139,8 +168,25 @@ impl KnownHealthyContainers {
         matches.max()
     }
 
+    /// Whether a container belongs to a healthy pod of the dump, or to a replica of one.
+    fn is_replica(&self, pod: &Pod, index: ContainerIndex) -> bool {
+        let mut indexes =
+            (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
+        let is_ephemeral = usize::from(index.0)
+            >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
+        !is_ephemeral && indexes.any(|index| self.find_ready(pod, index) == Some(true))
+    }
+
+    /// Whether a container's variables have the values that `original` would get from the dump.
+    fn has_dumped_env(&self, (pod, index): (&Pod, ContainerIndex), original: &Container) -> bool {
+        let env = |container: &Container| {
+            container.with_values(&|kind, name| self.config(pod, kind, name)).env
+        };
+        index.of(&pod.spec).is_some_and(|new| env(new) == env(original))
+    }
+
     /// Whether these mounted objects still hold what the dump has.
-    pub(super) fn has_same_files(&self, objects: &[Object]) -> bool {
+    fn has_same_files(&self, objects: &[Object]) -> bool {
         objects.iter().all(|new| {
             self.configs.get(&(new.kind(), new.key())).is_none_or(|old| old.texts() == new.texts())
         })
@@ -174,11 +220,12 @@ impl KnownHealthyContainers {
 
     /// Returns `None` unless a container of a dumped workload is predicted to fail even if all Services are
     /// reachable. Otherwise returns whether the dump disproves that, because the same failure is predicted for
-    /// a predecessor that worked.
-    pub(super) fn disproves_failure(
+    /// a predecessor that worked. `original` is the container before its variables were resolved.
+    fn disproves_failure(
         &self,
         catalog: &Catalog,
         (pod, index): (&Pod, ContainerIndex),
+        original: &Container,
     ) -> Option<bool> {
         let new = index.of(&pod.spec)?;
         let mut predecessors = self.predecessors(pod, new).peekable();
@@ -190,10 +237,61 @@ impl KnownHealthyContainers {
             Some((code, behavior.crash.map(|crash| crash.reason)))
         };
         let failure = Some(predict(&pod.spec, index)?);
-        Some(predecessors.any(|(old_pod, at, old)| {
+        Some(predecessors.any(|(old_pod, at, mut old)| {
+            // A source that has been removed since may be why the predecessor worked.
+            let unresolved = ContainerIndex(at).of(&old_pod.spec).into_iter();
+            let sources = unresolved.flat_map(|old| self.unknown_sources(old_pod, old));
+            old.env_from.extend(sources.filter(|source| !original.env_from.contains(source)));
             (&old.command, &old.args) == (&new.command, &new.args)
                 && predict(&old_pod.spec.with_container(at.into(), old), ContainerIndex(at))
                     == failure
         }))
+    }
+}
+
+impl Runtime {
+    pub(super) fn dump_evidence(
+        &self,
+        sandbox: SandboxId,
+        (pod, index): (&Pod, ContainerIndex),
+        original: &Container,
+    ) -> DumpEvidence {
+        let (known, catalog) = (&self.known_healthy, &self.config.catalog);
+        let is_disproved = known.disproves_failure(catalog, (pod, index), original);
+        let has_same_files = || known.has_same_files(self.mounted_objects(sandbox));
+        let is_healthy = known.find_ready(pod, index).is_some()
+            && (is_disproved != Some(false) || known.is_injected(pod, index))
+            && has_same_files();
+        let inputs = known.is_replica(pod, index).then(|| {
+            let is_unchanged = known.has_dumped_env((pod, index), original)
+                && has_same_files()
+                && !self.needs_unreachable_service(pod, index);
+            if is_unchanged { ReplicaInputs::Unchanged } else { ReplicaInputs::Changed }
+        });
+        // A script that runs decides its own end, for example by a Service that has been deleted since.
+        let overrides_command = is_disproved == Some(true)
+            && (inputs == Some(ReplicaInputs::Unchanged)
+                || !commands::is_script(catalog, &pod.spec, index));
+        DumpEvidence { is_healthy, inputs, overrides_command }
+    }
+
+    /// Whether a command needs a Service of the dump that is unreachable now. This does not count if it also needs
+    /// one that the dump omits, because its script would wait for that one forever.
+    fn needs_unreachable_service(&self, pod: &Pod, index: ContainerIndex) -> bool {
+        let (is_unreachable, is_omitted) = (Cell::new(false), Cell::new(false));
+        commands::predict_behavior(
+            &self.config.catalog,
+            (&pod.spec, index),
+            &pod.metadata,
+            &|need| {
+                if self.can_reach(need, pod) == Some(false) {
+                    let key = dependency_key(need, &pod.metadata.namespace);
+                    let is_dumped = self.known_healthy.services.contains(&key);
+                    if is_dumped { is_unreachable.set(true) } else { is_omitted.set(true) }
+                }
+                Some(true)
+            },
+        );
+        is_unreachable.get() && !is_omitted.get()
     }
 }

@@ -4,15 +4,16 @@ use std::sync::Arc;
 
 use prova_shell::{ProcessTable, signals};
 
-use crate::api::{ObjectKey, Pod, Str};
+use crate::api::{ObjectKey, Str};
 use crate::images::commands::{self, ContainerImage, MainProgram, SigtermResponse};
 use crate::images::crash::Crash;
 use crate::kernel::{SimTime, Span};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use crate::runtime::cri_calls::SIGKILLED;
+use crate::runtime::dump_readiness::ReplicaInputs;
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, ContainerIndex, RuntimeReply, SandboxId};
+use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::process_messages::ProcessMessage;
 
 use super::pod_processes::{ContainerShell, MAIN, PodProcesses};
@@ -100,7 +101,7 @@ impl Runtime {
         let Some(image) = self.image_of(id) else { return };
         let is_script = process.behavior.is_some()
             && image.main_program() == MainProgram::Script
-            && !self.is_from_dump(pod, process.index);
+            && process.replica_inputs != Some(ReplicaInputs::Unchanged);
         if !is_script {
             let serves_files = image.serves_mounted_files() && !process.known_healthy;
             let reads_files = self.reads_configuration(id);
@@ -113,23 +114,13 @@ impl Runtime {
             }
             return;
         }
-        let is_overridden = self.is_exit_overridden(pod, image.container());
+        let is_overridden =
+            !self.script_decides_exit(pod, image.container(), process.replica_inputs);
         if let Some(process) = self.containers.get_mut(&id) {
             process.mode =
                 if is_overridden { CommandMode::Overridden } else { CommandMode::Evaluated };
         }
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
-    }
-
-    /// Whether a container belongs to a healthy pod from a cluster dump, or to a replica of one. Its script
-    /// is not run, because the dump lacks the files and variables that it needs.
-    pub(in crate::runtime) fn is_from_dump(&self, pod: &Pod, index: ContainerIndex) -> bool {
-        let mut indexes =
-            (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
-        let is_ephemeral = usize::from(index.0)
-            >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
-        !is_ephemeral
-            && indexes.any(|index| self.known_healthy.find_ready(pod, index) == Some(true))
     }
 
     /// Whether the script of a server that was ready in a cluster dump ends at once, although it missed no host.
