@@ -116,6 +116,17 @@ async function shareDraft(page, other, exercise) {
   assert.equal(await page.locator("#editor .files button", { hasText: "(unsaved)" }).count(), 1);
 }
 
+/** @param {Tab} page @param {string} chapter */
+async function leaveCommandLine(page, chapter) {
+  await openLastCommands(page, chapter);
+  await page.locator("#terminal textarea").pressSequentially("echo half");
+  const asked = page.waitForEvent("dialog");
+  await page.close({ runBeforeUnload: true });
+  await (await asked).dismiss();
+  await page.locator("#terminal textarea").pressSequentially("-and-half | tr h H\n");
+  await prints(page, "Half-and-Half");
+}
+
 /** @param {() => Promise<Tab>} visitor @param {string} base */
 async function keepTypedText(visitor, base) {
   const [page, chapter] = [await visitor(), `${base}13-uzlasma-gunluk.html`];
@@ -126,6 +137,10 @@ async function keepTypedText(visitor, base) {
   await shareDraft(page, other, `${base}workbench.html#exercise=01-a`);
   console.log("  typed in two tabs and started a scene over, and lost no text");
   await page.context().close();
+  const typist = await visitor();
+  await leaveCommandLine(typist, chapter);
+  console.log("  was asked before leaving a command that was not yet entered");
+  await typist.context().close();
 }
 
 module.exports = { keepTypedText };

@@ -11,10 +11,16 @@ let terminal;
 let opening;
 let typedAhead = "";
 let focusedIncident = "";
+/** The number of characters that were typed at the prompt and not yet entered. */
+let unentered = 0;
 
 /** A task shows before its cluster is ready, and until then the engine has no prompt to type into. @param {string} data */
 function type(data) {
   typedAhead += data;
+  if (!state.player?.running && !data.startsWith("\x1b")) {
+    // Enter, Ctrl+C and Ctrl+U end the line.
+    for (const key of data) unentered = "\r\n\x03\x15".includes(key) ? 0 : Math.max(0, unentered + (key === "\x7f" ? -1 : 1));
+  }
   if (!typedAhead || !state.player) return;
   send({ do: "input", data: typedAhead });
   typedAhead = "";
@@ -58,6 +64,7 @@ on("terminal", (data) => {
 });
 on("player", () => type(""));
 on("player", (player) => find("#shell").classList.toggle("running", Boolean(player?.running)));
+addEventListener("beforeunload", (event) => unentered && event.preventDefault());
 // The arrow keys also click a tab, and must stay among the tabs.
 find("#tab-shell").addEventListener("click", (event) => event.isTrusted && focusShell());
 
