@@ -53,7 +53,8 @@ fn run_with_changes(api: &str, env: &str, client: &str, changes: &[&str]) -> (i3
     ];
     let steps = changes.iter().map(|change| format!("(at: \"30s\", do: kubectl({change:?})),"));
     let scenario = format!(
-        "(title: \"ports\", until: \"70s\", cluster: (nodes: [(name: \"n1\")]), apply: [\"app.yaml\"], \
+        "(title: \"ports\", until: \"70s\", apply: [\"app.yaml\"], \
+         cluster: (nodes: [(name: \"n1\")], settings: {{\"cloud-provider\": true, \"cloud-balancer-takes\": \"2s\"}}), \
          traffic: [(name: \"users\", {client}, rate: constant(1), even: true, start: \"20s\")], steps: [{}], \
          expect: [requests(lost_at_most: 0, from: \"60s\")])",
         steps.collect::<String>()
@@ -83,7 +84,7 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         "ports: [{name: a, port: 8125, protocol: UDP}, {name: b, port: 8080, targetPort: 80}]";
     let url = "{name: API, value: 'api:8080'}";
     let pair = "{name: API_HOST, value: api}, {name: API_PORT, value: '8080'}";
-    let rows: [(&str, &str, &str, &[&str], i32); 13] = [
+    let rows: [(&str, &str, &str, &[&str], i32); 14] = [
         (inside, "", direct, &[&port], 1),
         (inside, "", direct, &[&udp], 1),
         (on_nodes, "", direct, &[&port], 0),
@@ -91,6 +92,7 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         (inside, "{name: API, value: api}", through, &[], 0),
         (inside, "{name: API, value: 'http://api/v1'}", through, &[], 1),
         (inside, "{name: IMAGE, value: 'api:2'}, {name: API, value: api}", through, &[], 0),
+        (inside, "{name: IMAGE, value: 'api:2'}", through, &[], 0),
         (with_udp, "{name: STATSD, value: 'api:8125'}", through, &[], 0),
         (inside, url, through, &[&port], 1),
         (inside, url, through, &[&port, "set env deployment/web API=api.default.svc:81"], 0),
@@ -103,6 +105,36 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         assert_eq!(code, *expected, "{api} {env} {changes:?}: {printed}");
         assert_eq!(printed.contains("the client calls TCP port"), code == 1, "{printed}");
     });
+}
+
+#[test]
+fn an_outside_client_keeps_the_address_of_its_load_balancer() {
+    let api = "type: LoadBalancer, ports: [{port: 8080, targetPort: 80}]";
+    for (kind, expected) in [("LoadBalancer", 0), ("NodePort", 1), ("ClusterIP", 1)] {
+        let change = format!(
+            r#"patch service api -p '{{"metadata": {{"labels": {{"a": "b"}}}}, "spec": {{"type": "{kind}"}}}}'"#
+        );
+        let (code, printed) = run_with_changes(api, "", "service: \"api\"", &[&change]);
+        assert_eq!(code, expected, "{printed}");
+        assert_eq!(printed.contains("address of the load balancer"), code == 1, "{printed}");
+    }
+}
+
+#[test]
+fn an_ingress_calls_a_udp_port_only_if_its_service_never_had_a_tcp_port() {
+    let path = format!("{}/scenarios/ingress.ron", env!("CARGO_MANIFEST_DIR"));
+    let original = std::fs::read_to_string(path).unwrap();
+    let change = r#"patch service vitrin --type=json -p '[{"op":"replace","path":"/spec/ports/0/protocol","value":"UDP"}]'"#;
+    let step = format!("steps: [(at: \"2m\", do: kubectl({change:?})),");
+    let always = original.replacen("targetPort: 8080", "targetPort: 8080\n      protocol: UDP", 1);
+    let dir = test_dir("repairs-udp-ingress");
+    for (text, is_lost) in [(always, false), (original.replacen("steps: [", &step, 1), true)] {
+        assert_ne!(text, original);
+        write_file(&dir, "run.ron", &text);
+        let (_, printed) = run_prova("explain run.ron --at 170s --lang en", &[], &dir);
+        assert!(printed.contains("the cluster at 170"), "{printed}");
+        assert_eq!(printed.contains("503"), is_lost, "{printed}");
+    }
 }
 
 #[test]

@@ -20,14 +20,16 @@ const NEGLIGIBLE_LATENCY: Span = Span::millis(5);
 
 impl Cluster {
     pub(super) fn dial(&mut self, cx: &mut Cx<'_>, node: u32, mut dial: DialRequest) {
+        let lookups = self.decide_dns_lookup_mode(cx, node, &dial);
+        let runtime = &mut self.nodes[node as usize].runtime;
+        let mut address = (self.client_addresses.as_mut())
+            .map(|addresses| addresses.entry((dial.client, dial.service.clone())).or_default());
         // An ingress controller takes the Service and the port from its rules.
         let is_routed = dial.pod.is_some() && dial.url.is_some();
-        if let Some(addresses) = self.client_addresses.as_mut().filter(|_| !is_routed) {
-            let address = addresses.entry((dial.client, dial.service.clone())).or_default();
-            dial.port = self.nodes[node as usize].runtime.port_to_dial(&dial, address);
+        if let Some(address) = address.as_mut().filter(|_| !is_routed) {
+            dial.port = runtime.port_to_dial(&dial, address);
         }
-        let lookups = self.decide_dns_lookup_mode(cx, node, &dial);
-        self.nodes[node as usize].runtime.dial(cx, &dial, lookups);
+        runtime.dial_as(cx, &dial, lookups, address);
     }
 
     /// Decides whether the current node must send DNS queries for a connection.

@@ -13,7 +13,7 @@ use crate::hosts::ManualDeploymentActors;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
-use crate::runtime::{PodActivity, Runtime};
+use crate::runtime::{MissingAddress, PodActivity, Runtime};
 use crate::traffic::TrafficGenerator;
 use crate::wire::etcd::KeyRange;
 use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
@@ -164,12 +164,12 @@ impl Cluster {
         &self.clients
     }
 
-    /// The port of a client's latest call to a Service, if the Service did not offer it over TCP.
+    /// The address of a client's latest call to a Service, if the Service did not offer it.
     #[doc(hidden)]
-    pub fn closed_port(&self, client: &str, service: &ObjectKey) -> Option<i32> {
+    pub fn missing_address(&self, client: &str, service: &ObjectKey) -> Option<MissingAddress> {
         let number = self.clients.iter().position(|traffic| traffic.client().name == client)?;
         let slot = self.directory.slot(ActorRole::Traffic(u32::try_from(number).ok()?));
-        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.closed_port
+        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.missing
     }
 
     /// The node monitor grace period, after which a node without heartbeats is marked `Unknown`.

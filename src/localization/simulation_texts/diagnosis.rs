@@ -404,6 +404,7 @@ crate::texts! {
         EntryNode { tr: "istekler kümeye {node} üzerinden giriyor", en: "its requests enter at {node}" },
         NotExposed { tr: "istemci kümenin dışında, {service} ise ClusterIP türünde (spec.type)", en: "the client is outside the cluster, and {service} is of type ClusterIP (spec.type)" },
         PortNotOffered { tr: "istemci TCP ile {port} portunu çağırıyor; {service} ise bu portu sunmuyor (spec.ports)", en: "the client calls TCP port {port}, which {service} does not offer (spec.ports)" },
+        NoLoadBalancer { tr: "istemci yük dengeleyicinin adresini çağırıyor; {service} ise artık LoadBalancer türünde değil (spec.type)", en: "the client calls the address of the load balancer, and {service} is no longer of type LoadBalancer (spec.type)" },
         LocalOnly { tr: "{service} için {field}: Local seçilmiş; isteğin geldiği düğümde hazır pod yok", en: "{service} has {field}: Local, and the node that got the request has no ready pod" },
         NoRule { tr: "{url} adresine uyan kural yok; {ingress} nesnesinin kuralları (spec.rules): {rules}", en: "no rule matches {url}; the spec.rules of {ingress} are: {rules}" },
         DeniesAll { tr: "{policy}, {service} servisine giden bağlantıları engelliyor: {field} hiçbir şeye izin vermiyor, izin veren başka politika da yok", en: "{policy} drops the connections to {service}: its {field} allows nothing, and no other policy allows them" },

@@ -203,6 +203,10 @@ crate::texts! {
             tr: "Dökümde de sağlıklı olmadığı için sonuca katılmadı: {names}",
             en: "Not counted, as it was already unhealthy in the dump: {names}",
         },
+        RunningInDump {
+            tr: "Döküm daha ne kadar süreceğini göstermediği için süre sınırı (activeDeadlineSeconds) sınanmadı: {names}",
+            en: "The deadline (activeDeadlineSeconds) is not tested, as the dump does not say how much work is left: {names}",
+        },
         RequestsWaiting {
             tr: "{client}: {count} istek koşu bittiğinde hâlâ yanıt bekliyor; koşuyu uzatın ya da `timeout` değerini kısaltın",
             en: "{client}: {count} request(s) (is|are) still waiting at the end; run longer, or shorten `timeout`",

@@ -16,7 +16,7 @@ use crate::api::{Kind, ObjectKey};
 use crate::observe::PropertyViolation;
 use crate::runner::{
     Assumption, CommandFailure, ControlPlaneOutage, ExpectationOutcome, Run, RunReport, Untested,
-    Verdict, VerdictCause, VerdictReason, VerdictStatus,
+    Verdict, VerdictCause, VerdictReason, VerdictStatus, is_deadline_untested,
 };
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
@@ -207,10 +207,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
             processes.or_else(status).unwrap_or_default()
         }
         VerdictCause::Past(kind, key, failure) => describe_past_failure(*kind, key, failure, lang),
-        VerdictCause::DownInDump(objects) => {
-            let names = list_objects(objects.iter().map(|(kind, key)| (*kind, key)), lang);
-            VerdictStatusText::DownInDump.fill(lang, &[("names", names)])
-        }
+        VerdictCause::DownInDump(objects) => describe_exempt_objects(objects, run, lang),
         VerdictCause::DownWithNode(sets) => {
             let names = list_objects(sets.iter().map(|key| (Kind::DaemonSet, key)), lang);
             OutcomeText::DownWithNode.fill(lang, &[("names", names)])
@@ -384,4 +381,17 @@ fn describe_caveat_for(objects: &str, caveat: &Caveat, lang: Lang) -> String {
         CaveatKind::Asks => VerdictText::Asks,
     };
     key.fill(lang, &[("object", objects), ("field", caveat.field.as_str())])
+}
+
+/// Says why the objects of a dump are not counted.
+fn describe_exempt_objects(objects: &[(Kind, ObjectKey)], run: &Run, lang: Lang) -> String {
+    let (running, unhealthy): (Vec<_>, Vec<_>) = (objects.iter().map(|(kind, key)| (*kind, key)))
+        .partition(|(kind, key)| *kind == Kind::Job && is_deadline_untested(run, key));
+    let groups =
+        [(VerdictStatusText::DownInDump, unhealthy), (VerdictStatusText::RunningInDump, running)];
+    let sentences =
+        groups.into_iter().filter(|(_, objects)| !objects.is_empty()).map(|(text, objects)| {
+            text.fill(lang, &[("names", list_objects(objects.into_iter(), lang))])
+        });
+    sentences.collect::<Vec<_>>().join(". ")
 }

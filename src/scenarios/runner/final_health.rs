@@ -18,7 +18,7 @@ pub(crate) mod pod_faults;
 pub(crate) mod ports;
 pub(crate) mod services;
 mod stale_status;
-mod unbound_claims;
+pub(crate) mod unbound_claims;
 
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::pod_status::{ContainerState, ContainerStatus};
@@ -339,7 +339,7 @@ fn check_object<'m>(
     object: &'m Object,
     index: &FinalStateIndex<'m>,
 ) -> Option<UnhealthyReason> {
-    let (model, now) = (index.model, run.now());
+    let model = index.model;
     if !is_top_level(object.meta()) {
         return None;
     }
@@ -347,7 +347,7 @@ fn check_object<'m>(
         return check_job(run, job, model);
     }
     if let Object::PersistentVolumeClaim(claim) = object {
-        return unbound_claims::check_claim(claim, index, now);
+        return unbound_claims::check_claim(run, claim, index);
     }
     if object.kind() == Kind::CronJob {
         return check_cron_job(run, object, index);

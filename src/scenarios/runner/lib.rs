@@ -95,9 +95,10 @@ pub use final_health::{
 };
 #[doc(hidden)]
 pub use final_health::{
-    broken_routes::ingress_matcher,
+    broken_routes::{ingress_matcher, route_backends},
     check_http_route,
     clients::{ClientLosses, RECENT_LOSS, client_losses},
+    dump_baseline::is_deadline_untested,
     has_failed_recently, is_built_in_finalizer,
     jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs},
     past_failures::{PastFailure, cron_job_failure},
@@ -107,6 +108,7 @@ pub use final_health::{
     },
     ports::{BrokenTargetPort, ClosedPort, PortEvidence, broken_target_port, closed_port},
     services::absent_backend,
+    unbound_claims::can_get_volume,
 };
 pub use final_health_without_kubernetes::{
     HostContainers, HostFailure, failing_clients, host_containers, host_failures,

@@ -64,7 +64,11 @@ const HARMLESS: [&str; 9] = [
 ];
 
 /// Mistakes, each with what the verdict names if the dump cannot decide.
-const MISTAKES: [(&str, &str); 11] = [
+const MISTAKES: [(&str, &str); 12] = [
+    (
+        r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom"}, {"op": "add", "path": "/spec/template/spec/containers/0/readinessProbe", "value": {"tcpSocket": {"port": 5432}}}]'"#,
+        "",
+    ),
     (
         r#"patch deployment site --type=json -p '[{"op": "add", "path": "/spec/template/spec/initContainers/0/command", "value": ["sh", "/start.sh/none"]}]'"#,
         "/start.sh/none",
@@ -177,6 +181,74 @@ fn an_earlier_harmless_change_does_not_alter_the_verdict_of_either_route() {
         Ok(())
     });
     result.unwrap();
+}
+
+#[test]
+fn the_replica_of_a_dumped_pod_runs_its_script_once_what_it_reads_has_changed() {
+    let dir = folder("one-answer-replicas");
+    let others = r#"---
+{kind: ConfigMap, apiVersion: v1, metadata: {name: mode}, data: {MODE: normal}}
+---
+{kind: Service, apiVersion: v1, metadata: {name: store}, spec: {selector: {app: store}, ports: [{port: 5432}]}}"#;
+    let (check, wait) = (r#"test "$MODE" != off"#, "until nc -z store 5432; do sleep 1; done");
+    for (script, change, lacks) in [
+        (check, "get pods", None),
+        (check, r#"patch configmap mode -p '{"data": {"MODE": "off"}}'"#, Some("")),
+        (wait, "get pods", None),
+        (wait, "delete service store", Some("")),
+        (
+            wait,
+            r##"patch configmap site -p '{"data": {"start.sh": "#!/bin/sh\nexit 3"}}'"##,
+            Some(""),
+        ),
+    ] {
+        let first = format!(
+            r#"initContainers: [{{name: first, image: "busybox:1.37", command: [sh, -c, '{script}'],
+   envFrom: [{{configMapRef: {{name: mode}}}}]}}, "#
+        );
+        write_dump(&dir, &(APPLICATION.replace("initContainers: [", &first) + others));
+        assert_routes_agree(&dir, &[change, "delete pod -l app=site"], lacks);
+    }
+}
+
+#[test]
+fn a_dumped_job_fails_only_by_a_deadline_that_its_command_cannot_meet() {
+    let dir = folder("one-answer-deadline");
+    let job = APPLICATION.replacen("backoffLimit: 0", "activeDeadlineSeconds: 150", 1);
+    for (seconds, code, text) in [("900", 1, "✖ job/export"), ("120", 0, "is not tested")] {
+        write_dump(&dir, &job.replace("900", seconds));
+        let output = prova(&["run", "dump.yaml", "--until", "250s", "--lang", "en"], &dir);
+        let printed = stdout_text(&output);
+        assert!(printed.contains(text) && !printed.contains("already unhealthy"), "{printed}");
+        assert_eq!(output.status.code(), Some(code), "{printed}");
+        assert_eq!(prova(&["run", "app.yaml", "--until", "250s"], &dir).status.code(), Some(code));
+    }
+}
+
+#[test]
+fn a_new_claim_that_can_get_no_volume_is_not_overlooked() {
+    let dir = folder("one-answer-claims");
+    let claim = r#"{kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: data},
+ spec: {storageClassName: local, accessModes: [ReadWriteOnce], resources: {requests: {storage: 2Gi}}}}"#;
+    let class = r#"{kind: StorageClass, apiVersion: storage.k8s.io/v1, metadata: {name: local},
+ provisioner: kubernetes.io/no-provisioner, volumeBindingMode: WaitForFirstConsumer}"#;
+    let volume = r#"{kind: PersistentVolume, apiVersion: v1, metadata: {name: disk},
+ spec: {storageClassName: local, accessModes: [ReadWriteOnce], capacity: {storage: 2Gi}, hostPath: {path: /data}}}"#;
+    let (small, misspelled) = (volume.replace("2Gi", "1Gi"), class.replace("local", "lokal"));
+    let rows: [(&[&str], i32, bool); 5] = [
+        (&[claim], 0, true),
+        (&[claim, class], 0, true),
+        (&[claim, class, volume], 0, false),
+        (&[claim, class, &small], 1, true),
+        (&[claim, &misspelled], 1, true),
+    ];
+    for (documents, code, is_reported) in rows {
+        std::fs::write(dir.join("app.yaml"), documents.join("\n---\n")).unwrap();
+        let output = prova(&["run", "app.yaml", "--until", "40s", "--lang", "en"], &dir);
+        let printed = stdout_text(&output);
+        assert_eq!(output.status.code(), Some(code), "{printed}");
+        assert_eq!(printed.contains("it gets no volume"), is_reported, "{printed}");
+    }
 }
 
 fn report(dir: &Path, file: &str) -> Value {

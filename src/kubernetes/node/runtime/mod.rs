@@ -76,7 +76,7 @@ use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
 #[doc(hidden)]
-pub use network::client_addresses::ClientAddress;
+pub use network::client_addresses::{ClientAddress, MissingAddress};
 #[doc(hidden)]
 pub use network::command_routing::{ClusterNetwork, RoutedRequest, route_request};
 pub use network::dns_resolver::DnsLookupMode;

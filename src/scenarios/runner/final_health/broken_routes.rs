@@ -4,7 +4,7 @@
 //! with only routes gets a warning, since the backends may be in another file.
 
 use crate::Run;
-use crate::api::gateway::{GATEWAY, HttpRouteRule, RouteRules};
+use crate::api::gateway::{GATEWAY, HTTP_ROUTE, HttpRouteRule, RouteRules};
 use crate::api::ingress::IngressRules;
 use crate::api::service::ServiceType;
 use crate::api::{IntOrString, Kind, Object, ObjectKey, Resource as _, Service, Str, Unstructured};
@@ -33,6 +33,24 @@ pub(super) fn check_ingress(ingress: &Object, model: &CommittedState) -> Option<
             backend.port_of(service).is_some()
         })
     })
+}
+
+/// The Services to which the Ingresses and HTTPRoutes lead.
+#[doc(hidden)]
+pub fn route_backends(model: &CommittedState) -> Vec<ObjectKey> {
+    let mut services = Vec::new();
+    for route in model.all(Kind::Ingress).chain(model.all(HTTP_ROUTE)) {
+        let Object::Stored(stored) = route else { continue };
+        if route.kind() == Kind::Ingress {
+            let rules = IngressRules::of(stored);
+            let backends = rules.iter().flat_map(IngressRules::backends);
+            services.extend(backends.map(|backend| backend.service.clone()));
+        } else if let Some(rules) = RouteRules::of(stored) {
+            let backends = rules.rules.iter().flat_map(HttpRouteRule::leads_to);
+            services.extend(backends.map(|backend| backend.service(&route.meta().namespace)));
+        }
+    }
+    services
 }
 
 /// Returns a function that tells whether an ingress controller of the cluster serves an Ingress. It returns

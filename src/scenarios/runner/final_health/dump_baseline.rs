@@ -10,12 +10,14 @@ use crate::api::{
 use crate::cluster::InitialSnapshot;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::CommittedState;
-use crate::scenario::default_scenario::is_healthy;
+use crate::scenario::default_scenario::{is_healthy, predicted_duration};
 
 use super::jobs::failure_condition;
 use super::past_failures::PastFailure;
 use super::ports::target_of;
 use super::{FinalHealth, ObjectId, UnhealthyReason, is_blocked};
+
+const DEADLINE_EXCEEDED: &str = "DeadlineExceeded";
 
 fn object_id(object: &Object) -> ObjectId {
     (object.kind(), object.key())
@@ -98,12 +100,8 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
                     && !is_blocked(pod)
                     && !dump.stuck_pods.contains(&pod.metadata.uid)
             };
-            // The dump does not say how long a running Job still needs, so its deadline is not tested.
-            let is_late = matches!(reason, UnhealthyReason::GaveUp(why) if why == "DeadlineExceeded")
-                && run
-                    .seen()
-                    .and_then(|seen| Job::of(seen.model.get(Kind::Job, &old.key())?))
-                    .is_none_or(|new| new.status.failed <= job.status.failed + job.status.active);
+            let is_late = matches!(reason, UnhealthyReason::GaveUp(why) if why == DEADLINE_EXCEEDED)
+                && is_deadline_untested(run, &old.key());
             let is_same_pod = matches!(reason, UnhealthyReason::Pod(key) | UnhealthyReason::Again(key)
                 if find(Kind::Pod, key).and_then(Pod::of).is_some_and(|pod| !pod.is_ready() || !works(pod)));
             failure_condition(job).is_some()
@@ -117,6 +115,22 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
         }
     };
     is_wrong || [Some(old), namespace()].iter().flatten().any(|one| one.meta().is_terminating())
+}
+
+/// Whether a Job that was running in the dump has since missed a deadline that its commands may meet. The dump
+/// does not say how long the Job still needs, so it keeps running in the simulation.
+#[doc(hidden)]
+pub fn is_deadline_untested(run: &Run, key: &ObjectKey) -> bool {
+    let Some(old) = dumped(run, &(Kind::Job, key.clone())).and_then(Job::of) else { return false };
+    let needed = predicted_duration(&run.plan().cluster, &old.spec.template.spec).as_secs();
+    let is_feasible = |seconds: i64| u64::try_from(seconds).is_ok_and(|seconds| needed < seconds);
+    let new = run.seen().and_then(|seen| Job::of(seen.model.get(Kind::Job, key)?));
+    failure_condition(old).is_none()
+        && old.spec.active_deadline_seconds.is_some_and(is_feasible)
+        && new.is_none_or(|new| {
+            failure_condition(new).is_some_and(|failure| failure.reason == DEADLINE_EXCEEDED)
+                && new.status.failed <= old.status.failed + old.status.active
+        })
 }
 
 /// Whether an object still has the spec that it has in the dump. Restarting a workload or scaling it down

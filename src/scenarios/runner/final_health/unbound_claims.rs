@@ -1,8 +1,12 @@
 //! Finds unbound PersistentVolumeClaims that are not already reported through a pod.
 
+use crate::Run;
 use crate::api::storage_class::DEFAULT_STORAGE_CLASS;
-use crate::api::{Kind, ObjectKey, PersistentVolumeClaim, Resource as _, StorageClass, Str};
-use crate::kernel::{SimTime, Span};
+use crate::api::{
+    Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Resource as _, StorageClass, Str,
+};
+use crate::kernel::Span;
+use crate::observe::CommittedState;
 
 use super::UnhealthyReason;
 use super::object_index::FinalStateIndex;
@@ -13,24 +17,37 @@ const BINDING_TIMEOUT: Span = Span::secs(60);
 /// Event reasons that report progress rather than a problem.
 const PROGRESS_REASONS: [&str; 2] = ["Provisioning", "ProvisioningSucceeded"];
 
-/// Finds why a claim is unbound. Skips claims that a pod uses, which are reported through the pod, and
-/// `WaitForFirstConsumer` claims.
+/// Whether a claim's class provisions volumes, or an existing volume suits the claim.
+#[doc(hidden)]
+pub fn can_get_volume(claim: &PersistentVolumeClaim, model: &CommittedState) -> bool {
+    let (class, named) = (ObjectKey::new("", claim.class()), &claim.spec.volume_name);
+    let class = model.get(Kind::StorageClass, &class).and_then(StorageClass::of);
+    named.is_empty() && class.is_some_and(|class| class.provisions())
+        || model.of::<PersistentVolume>().any(|volume| {
+            (named.is_empty() || volume.metadata.name == *named)
+                && (volume.claim().is_none() || volume.is_kept_for(claim))
+                && volume.mismatch(claim).is_none()
+                && claim.spec.selector.iter().all(|wanted| wanted.matches(&volume.metadata.labels))
+        })
+}
+
+/// Finds why a claim is unbound. Skips claims that a pod uses, which are reported through the pod, and those that
+/// are new or wait for their first consumer. In a run without expectations, these must be able to get a volume.
 pub(super) fn check_claim(
+    run: &Run,
     claim: &PersistentVolumeClaim,
     index: &FinalStateIndex<'_>,
-    now: SimTime,
 ) -> Option<UnhealthyReason> {
     let (model, meta) = (index.model, &claim.metadata);
-    let is_young = meta.creation_timestamp.is_none_or(|at| now.since(at.0) <= BINDING_TIMEOUT);
-    if claim.is_bound() || is_young {
-        return None;
-    }
-    if index.used_claims.contains(&(&meta.namespace, meta.name.clone())) {
+    if claim.is_bound() || index.used_claims.contains(&(&meta.namespace, meta.name.clone())) {
         return None;
     }
     let key = ObjectKey::new("", claim.class());
     let class = model.get(Kind::StorageClass, &key).and_then(StorageClass::of);
-    if class.is_some_and(|class| class.waits()) {
+    let awaits_consumer = class.is_some_and(|class| class.waits());
+    let is_young =
+        meta.creation_timestamp.is_none_or(|at| run.now().since(at.0) <= BINDING_TIMEOUT);
+    if (is_young || awaits_consumer) && (!run.plan().is_bare || can_get_volume(claim, model)) {
         return None;
     }
     // Ignore the built-in default class.
@@ -39,7 +56,7 @@ pub(super) fn check_claim(
     let is_provisioned = class.is_some_and(|class| class.provisions());
     // An available volume was probably intended for this claim but does not match it.
     let has_candidate = index.has_free_volume || index.volume_classes.contains(&claim.class());
-    let alone = !is_provisioned && !has_others && !has_candidate;
+    let alone = !is_provisioned && (awaits_consumer || !has_others) && !has_candidate;
     Some(UnhealthyReason::Unbound { why: last_failure_message(claim, index), alone })
 }
 
@@ -54,7 +71,7 @@ fn last_failure_message(claim: &PersistentVolumeClaim, index: &FinalStateIndex<'
 mod tests {
     use super::*;
     use crate::api::Object;
-    use crate::observe::CommittedState;
+    use crate::kernel::SimTime;
     use crate::wire::etcd::Value;
     use crate::wire::observer_notes::AppliedRevision;
     use serde_json::json;

@@ -2,7 +2,7 @@
 
 use crate::api::{Kind, Object, Service};
 use crate::narration::verdict::{describe_cause, describe_caveat};
-use crate::runner::{Run, RunReport, VerdictCause, unhealthy_objects};
+use crate::runner::{Run, RunReport, VerdictCause, route_backends, unhealthy_objects};
 use crate::scenario::caveats::failing_probes::find_failing_probes;
 use crate::scenario::caveats::{Caveat, CaveatKind, find_object_caveats};
 use crate::simulation_texts::{Key as _, Lang};
@@ -94,12 +94,13 @@ pub(crate) fn find_in_objects(
     failing_probe.or_else(new_caveat).or_else(unhealthy_addition).or_else(lacks_tcp)
 }
 
-/// Reports a Service that clients call although it has no TCP port. A run lets them in if it never had one.
+/// Reports a Service that clients or routes call although it has no TCP port. A run lets them in if it never had one.
 fn find_service_without_tcp(run: &Run, lang: Lang) -> Option<String> {
     let clients = run.sim().world().clients().iter().map(|traffic| traffic.client());
-    let mut called = clients.flat_map(|client| client.through.iter().chain([&client.service]));
-    called.find_map(|key| {
-        let spec = &run.seen()?.model.get(Kind::Service, key)?.as_kind::<Service>()?.spec;
+    let called = clients.flat_map(|client| client.through.iter().chain([&client.service]));
+    let model = &run.seen()?.model;
+    called.chain(&route_backends(model)).find_map(|key| {
+        let spec = &model.get(Kind::Service, key)?.as_kind::<Service>()?.spec;
         let has_tcp = spec.ports.iter().any(|port| matches!(port.protocol.as_str(), "" | "TCP"));
         (!has_tcp && !spec.ports.is_empty() && !spec.is_headless())
             .then(|| GradingMessage::NoTcpPort.fill(lang, &[("name", key.name.as_str())]))

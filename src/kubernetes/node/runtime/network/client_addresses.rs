@@ -14,6 +14,8 @@ use super::service_routing::uses_dns;
 /// The port of a [`DialRequest`] whose address the Service does not offer over TCP.
 pub(super) const CLOSED_PORT: i32 = -1;
 const HTTP_PORT: i32 = 80;
+/// In a variable whose name ends with one of these words, `api:2` is an image with its tag, and not an address.
+const IMAGE_WORDS: [&str; 3] = ["IMAGE", "TAG", "VERSION"];
 
 /// The address at which one client calls one Service.
 #[derive(Clone, Debug, Default)]
@@ -25,8 +27,20 @@ pub struct ClientAddress {
     node_port: i32,
     /// The variable that last gave the calling pod a port.
     variable: Option<Str>,
-    /// The port of the latest call, if the Service did not offer it.
-    pub closed_port: Option<i32>,
+    /// Whether the client has called the external IP of a load balancer.
+    uses_load_balancer: bool,
+    /// Whether a Service to which an ingress controller routed this client has ever had a TCP port.
+    backend_had_tcp: bool,
+    /// What the latest call did not find.
+    pub missing: Option<MissingAddress>,
+}
+
+/// An address that a client calls, but its Service does not offer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum MissingAddress {
+    TcpPort(i32),
+    LoadBalancer,
 }
 
 pub(super) fn tcp_ports(service: &Service) -> impl Iterator<Item = &ServicePort> {
@@ -40,7 +54,10 @@ fn addresses_of<'c>(
     (namespace, service): (&'c str, &'c ObjectKey),
 ) -> impl Iterator<Item = (&'c Str, Option<i32>)> {
     let value = |name: &str| Some(&container.env.iter().rfind(|entry| entry.name == name)?.value);
-    let mentions = container.env.iter().filter(|entry| entry.value.contains(service.name.as_str()));
+    let mentions = container.env.iter().filter(|entry| {
+        entry.value.contains(service.name.as_str())
+            && !IMAGE_WORDS.iter().any(|word| entry.name.trim_end_matches("_NAME").ends_with(word))
+    });
     mentions.filter_map(move |entry| {
         let mut url = value(&entry.name)?.to_string();
         if let Some((name, _)) = url.split_once("$(").and_then(|(_, rest)| rest.split_once(')')) {
@@ -54,14 +71,27 @@ fn addresses_of<'c>(
     })
 }
 
+impl ClientAddress {
+    /// Whether an ingress controller may call `backend` only over TCP. As for a client's own calls, a Service that
+    /// has always had only UDP ports is exempt.
+    pub(super) fn requires_tcp(&mut self, backend: &Service) -> bool {
+        self.backend_had_tcp |= tcp_ports(backend).next().is_some();
+        self.backend_had_tcp
+    }
+}
+
 impl Runtime {
     /// The Service port that a connection reaches: the one in the calling pod's variable, or else the one
     /// behind the address of the client's first call.
     #[doc(hidden)]
     pub fn port_to_dial(&self, dial: &DialRequest, address: &mut ClientAddress) -> i32 {
-        address.closed_port = None;
+        address.missing = None;
         let Some(rules) = resolve_service(&self.rules, &dial.service) else { return dial.port };
         let service = &rules.service;
+        if address.uses_load_balancer && service.spec.kind != ServiceType::LoadBalancer {
+            address.missing = Some(MissingAddress::LoadBalancer);
+            return CLOSED_PORT;
+        }
         if address.port == 0 {
             let is_external = !uses_dns(&self.rules, dial);
             let lacks_tcp = !service.spec.ports.is_empty() && tcp_ports(service).next().is_none();
@@ -74,6 +104,9 @@ impl Runtime {
             address.port = first.map_or(dial.port, |port| port.port);
             address.node_port = first.filter(|_| uses_node_port).map_or(0, |port| port.node_port);
         }
+        address.uses_load_balancer |= address.node_port == 0
+            && service.ingress().next().is_some()
+            && !uses_dns(&self.rules, dial);
         let number = match address.node_port {
             0 => self.configured_port((dial, service), address).unwrap_or(address.port),
             node_port => node_port,
@@ -84,7 +117,7 @@ impl Runtime {
         let offered =
             |port: &ServicePort| if address.node_port == 0 { port.port } else { port.node_port };
         let open = tcp_ports(service).find(|port| offered(port) == number);
-        address.closed_port = open.is_none().then_some(number);
+        address.missing = open.is_none().then_some(MissingAddress::TcpPort(number));
         open.map_or(CLOSED_PORT, |port| port.port)
     }
 

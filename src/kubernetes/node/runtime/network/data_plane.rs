@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::ObjectKey;
+use crate::api::{ObjectKey, Service};
 use crate::images::servers::HttpRequest;
 use crate::kernel::{Slot, TimerToken};
 use crate::wire::cri::ContainerId;
@@ -17,6 +17,7 @@ use crate::wire::request_hop::{ConnectionHop, EndpointChoice};
 use crate::wire::traffic_client_messages::TrafficIn;
 use crate::wire::{Cx, Note};
 
+use super::client_addresses::ClientAddress;
 use super::http_responses::{ProxyClient, Served, TRAFFIC_TIMEOUT};
 use super::ingress_forwarding::IngressRouting;
 use super::service_routing::{self, ConnectionRoute};
@@ -31,10 +32,24 @@ impl Runtime {
     /// Simplified: a connection and its single request are one message each way, and lost packets are not
     /// retransmitted.
     pub fn dial(&mut self, cx: &mut Cx<'_>, dial: &DialRequest, lookups: DnsLookupMode) {
+        self.dial_as(cx, dial, lookups, None);
+    }
+
+    /// Like [`Self::dial`], for a client that keeps its `address`.
+    #[doc(hidden)]
+    pub fn dial_as(
+        &mut self,
+        cx: &mut Cx<'_>,
+        dial: &DialRequest,
+        lookups: DnsLookupMode,
+        address: Option<&mut ClientAddress>,
+    ) {
         let DialRequest { client, request, .. } = *dial;
         let rules = self.rules.clone();
         if let (Some(pod), Some(url)) = (&dial.pod, &dial.url) {
-            return match self.route_http_request(cx, &rules, pod, url, None) {
+            let requires_tcp =
+                |backend: &Service| address.is_some_and(|address| address.requires_tcp(backend));
+            return match self.route_http_request(cx, &rules, pod, (url, None), requires_tcp) {
                 IngressRouting::Respond | IngressRouting::Intercept(_) => {
                     cx.send(client, TrafficIn::Routed { request, pod: Box::new(pod.clone()) });
                     cx.send(client, TrafficIn::Served { request });

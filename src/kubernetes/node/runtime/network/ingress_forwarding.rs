@@ -34,7 +34,8 @@ pub(crate) enum IngressRouting {
 }
 
 impl Runtime {
-    /// Decides where a pod on this node forwards a request for `url`.
+    /// Decides where a pod on this node forwards a request for `url`. `requires_tcp` tells whether a backend
+    /// must offer its port over TCP.
     ///
     /// Simplified: Ingresses are matched first, then Gateway API routes.
     pub(crate) fn route_http_request(
@@ -42,8 +43,8 @@ impl Runtime {
         cx: &mut Cx<'_>,
         rules: &ProxyRules,
         pod: &ObjectKey,
-        url: &Url,
-        command: Option<CommandRequest<'_>>,
+        (url, command): (&Url, Option<CommandRequest<'_>>),
+        requires_tcp: impl FnOnce(&Service) -> bool,
     ) -> IngressRouting {
         let found = self.sandboxes.values().find(|sandbox| sandbox.pod.metadata.key() == *pod);
         let Some(spec) = found.map(|sandbox| &sandbox.pod.spec) else {
@@ -74,11 +75,12 @@ impl Runtime {
             } else if let Some((route, backend, path)) =
                 table.and_then(|table| table.route((program, &watches), url))
             {
-                return pick_upstream(cx, rules, (route, path), |service| backend.port_of(service));
+                let port = |service: &Service| backend.port_of(service);
+                return pick_upstream(cx, rules, (route, path), port, requires_tcp);
             }
         }
         let routed = informers(InformerGroup::Gateways).and_then(|(informer, rules)| {
-            route_by_gateway(cx, rules, (spec, url)).filter(|routing| match routing {
+            route_by_gateway(cx, rules, (spec, url), requires_tcp).filter(|routing| match routing {
                 IngressRouting::Forward(route, ..) | IngressRouting::Error(Some(route), _) => {
                     informer.is_watching_namespace(&route.by.namespace)
                 }
@@ -96,6 +98,7 @@ fn route_by_gateway(
     cx: &mut Cx<'_>,
     rules: &ProxyRules,
     (spec, url): (&PodSpec, &Url),
+    requires_tcp: impl FnOnce(&Service) -> bool,
 ) -> Option<IngressRouting> {
     let table = rules.gateways()?;
     let program = GatewayProgram::of(spec)?;
@@ -109,7 +112,7 @@ fn route_by_gateway(
             if table.fault(&route.by.namespace, backend, service).is_some() {
                 return Some(IngressRouting::Error(Some(route), RequestLossReason::BadBackend));
             }
-            pick_upstream(cx, rules, (route, None), |_| Some(backend.port()))
+            pick_upstream(cx, rules, (route, None), |_| Some(backend.port()), requires_tcp)
         }
     })
 }
@@ -124,12 +127,13 @@ fn pick_upstream(
     rules: &ProxyRules,
     (route, path): (MatchedRoute, Option<Str>),
     port: impl FnOnce(&Service) -> Option<i32>,
+    requires_tcp: impl FnOnce(&Service) -> bool,
 ) -> IngressRouting {
     let service = rules.get(&route.service);
     let endpoints = service.and_then(|rules| {
-        let number = port(&rules.service)?;
-        let is_tcp = tcp_ports(&rules.service).any(|port| port.port == number);
-        is_tcp.then(|| EndpointSelection::for_port(rules, number))
+        let (requires_tcp, number) = (requires_tcp(&rules.service), port(&rules.service)?);
+        let is_open = !requires_tcp || tcp_ports(&rules.service).any(|port| port.port == number);
+        is_open.then(|| EndpointSelection::for_port(rules, number))
     });
     let Some(endpoints) =
         endpoints.filter(|endpoints| endpoints.count > 0 && !endpoints.is_terminating_only())

@@ -259,7 +259,8 @@ impl Runtime {
             if exchange.is_forwarded || exchange.source == LOOPBACK && exchange.pod.is_some() {
                 IngressRouting::Respond
             } else {
-                self.route_http_request(cx, &self.rules, &target.pod, &url_of(&request), command)
+                let url = url_of(&request);
+                self.route_http_request(cx, &self.rules, &target.pod, (&url, command), |_| true)
             };
         match routing {
             IngressRouting::Respond => {

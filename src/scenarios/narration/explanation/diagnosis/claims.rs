@@ -3,6 +3,7 @@
 use crate::api::persistent_volume_claim::SELECTED_NODE;
 use crate::api::{Kind, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, ResourceList};
 use crate::api::{Node, StorageClass, Str, VolumeAttachment};
+use crate::runner::can_get_volume;
 use crate::simulation_texts::diagnosis::ClaimDiagnosis;
 
 use super::explainer::{format_requirement, grouped};
@@ -43,9 +44,7 @@ impl<'r> Explainer<'r> {
                     .field("spec.volumeName")
                     .because(reason),
             )
-        } else if class.is_some_and(StorageClass::provisions)
-            || volumes().any(|volume| self.unsuitable_volume(claim, volume).is_none())
-        {
+        } else if can_get_volume(claim, self.model) {
             if awaits_consumer {
                 return Some(self.remark(ClaimDiagnosis::AwaitsConsumer, args));
             }

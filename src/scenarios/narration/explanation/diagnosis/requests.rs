@@ -13,6 +13,7 @@ use crate::number_format::format_count;
 use crate::observe::{FactId, loss_reason_name};
 pub(super) use crate::runner::RECENT_LOSS;
 use crate::runner::client_losses;
+use crate::runtime::MissingAddress;
 use crate::simulation_texts::diagnosis::RequestDiagnosis;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::traffic::TrafficClient;
@@ -142,6 +143,16 @@ impl<'r> Explainer<'r> {
         if recorded.is_empty() { Vec::from_iter(current) } else { recorded }
     }
 
+    fn missing_address(&self, service: &ObjectKey, missing: MissingAddress) -> Finding {
+        let (text, field, port) = match missing {
+            MissingAddress::TcpPort(port) => (RequestDiagnosis::PortNotOffered, "spec.ports", port),
+            MissingAddress::LoadBalancer => (RequestDiagnosis::NoLoadBalancer, "spec.type", 0),
+        };
+        let args: Args<'_> = &[("service", &name(Kind::Service, service)), ("port", &port)];
+        let cause = self.observation.facts.newest(Kind::Service, service);
+        self.problem(text, args).about(Kind::Service, service).field(field).caused_by(cause)
+    }
+
     fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
         let mut clients = self.run.sim().world().clients().iter().map(|traffic| traffic.client());
         let client = clients
@@ -155,16 +166,11 @@ impl<'r> Explainer<'r> {
                 .and_then(|caller| self.model.pods_of(Kind::Service, caller).into_iter().next());
             return Some(self.policy_denial(denial, caller, service));
         }
-        let closed_port = self.run.sim().world().closed_port(&client.name, service);
+        let missing = self.run.sim().world().missing_address(&client.name, service);
         let is_unrouted = request.pod.is_none()
             && matches!(request.lost?, RequestLossReason::Refused | RequestLossReason::TimedOut);
-        if let Some(port) = closed_port.filter(|_| is_unrouted) {
-            let args: Args<'_> = &[("service", &name(Kind::Service, service)), ("port", &port)];
-            let finding = self.problem(RequestDiagnosis::PortNotOffered, args);
-            let cause = self.observation.facts.newest(Kind::Service, service);
-            return Some(
-                finding.about(Kind::Service, service).field("spec.ports").caused_by(cause),
-            );
+        if let Some(missing) = missing.filter(|_| is_unrouted) {
+            return Some(self.missing_address(service, missing));
         }
         let entry_node = || {
             let machine = self.observation.directory.machine_of(request.asked?)?;
