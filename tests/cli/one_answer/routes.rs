@@ -211,6 +211,56 @@ fn the_replica_of_a_dumped_pod_runs_its_script_once_what_it_reads_has_changed() 
     }
 }
 
+/// The application with a further Deployment, `api`, whose pod has these fields.
+fn application_with_api(fields: &str) -> String {
+    format!(
+        r#"{APPLICATION}---
+{{kind: Service, apiVersion: v1, metadata: {{name: store}}, spec: {{selector: {{app: store}}, ports: [{{port: 5432}}]}}}}
+---
+{{kind: Deployment, apiVersion: apps/v1, metadata: {{name: api}}, spec: {{selector: {{matchLabels: {{app: api}}}},
+ template: {{metadata: {{labels: {{app: api}}}}, spec: {{volumes: [{{name: files, configMap: {{name: site}}}}], {fields}}}}}}}}}"#
+    )
+}
+
+#[test]
+fn a_script_is_assumed_to_find_the_variables_and_files_that_a_dump_omits() {
+    let dir = folder("one-answer-omitted");
+    let fields = r#"
+  initContainers: [{name: copy, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
+   command: [sh, -c, 'if [ -z "$POSTGRES_PASSWORD" ]; then exit 1; fi; cp /files/start.sh /tmp/'],
+   volumeMounts: [{name: files, mountPath: /files}]}],
+  containers: [{name: api, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
+   command: [sh, -c, '[ -n "$POSTGRES_PASSWORD" ] || exit 1; while true; do sleep 10; done']}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    for first in ["get pods", r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#] {
+        for second in ["delete pod -l app=api", "rollout restart deployment/api"] {
+            assert_routes_agree(&dir, &[first, second], None);
+        }
+    }
+}
+
+#[test]
+fn a_server_that_waits_for_a_deleted_service_is_not_ready() {
+    let dir = folder("one-answer-waiting");
+    let fields = r#"containers: [{name: api, image: "shop/api:1", readinessProbe: {httpGet: {path: /, port: 8080}},
+   command: [sh, -c, "until nc -z store 5432; do sleep 2; done; exec /app/server"]}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    for second in ["delete pod -l app=api", "rollout restart deployment/api"] {
+        assert_routes_agree(&dir, &["delete pod store-0", second], None);
+        assert_routes_agree(&dir, &["delete service store", second], Some(""));
+    }
+}
+
+#[test]
+fn the_system_pods_of_a_dumped_node_that_a_step_took_down_are_a_remark() {
+    let dir = application_with_dump("one-answer-crash");
+    let scenario = r#"(title: "t", until: "420s", cluster: (from: "dump.yaml"), steps: [(at: "5s", do: crash(node("n3")))])"#;
+    std::fs::write(dir.join("app.ron"), scenario).unwrap();
+    let printed = stdout_text(&prova(&["run", "app.ron", "--lang", "en"], &dir));
+    let (_, verdict) = printed.split_once("Verdict").unwrap();
+    assert!(verdict.contains("kube-proxy") && !verdict.contains("✖ daemonset"), "{printed}");
+}
+
 #[test]
 fn a_dumped_job_fails_only_by_a_deadline_that_its_command_cannot_meet() {
     let dir = folder("one-answer-deadline");

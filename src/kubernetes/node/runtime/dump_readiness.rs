@@ -15,6 +15,7 @@ use crate::wire::process_messages::referenced_objects;
 
 use super::Runtime;
 use super::derive_program_model::dependency_key;
+use crate::images::commands::ServiceDependency;
 use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
@@ -113,6 +114,16 @@ impl KnownHealthyContainers {
     pub(super) fn is_injected(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let container = index.of(&pod.spec).filter(|_| !self.injected.is_empty());
         container.is_some_and(|new| self.injected.contains(&(new.name.clone(), new.image.clone())))
+    }
+
+    /// Whether the dump has the Service that a pod needs, or the headless Service of the pod that it needs.
+    pub(super) fn has_service(&self, need: &ServiceDependency, pod: &Pod) -> bool {
+        let namespace = &pod.metadata.namespace;
+        let headless = need.namespace.as_deref().map(|name| ObjectKey::new(namespace, name));
+        headless
+            .into_iter()
+            .chain([dependency_key(need, namespace)])
+            .any(|key| self.services.contains(&key))
     }
 
     fn config(&self, pod: &Pod, kind: Kind, name: &Str) -> Option<&Object> {
@@ -285,8 +296,7 @@ impl Runtime {
             &pod.metadata,
             &|need| {
                 if self.can_reach(need, pod) == Some(false) {
-                    let key = dependency_key(need, &pod.metadata.namespace);
-                    let is_dumped = self.known_healthy.services.contains(&key);
+                    let is_dumped = self.known_healthy.has_service(need, pod);
                     if is_dumped { is_unreachable.set(true) } else { is_omitted.set(true) }
                 }
                 Some(true)

@@ -87,6 +87,7 @@ pub use pod_inspection::ContainerRun;
 pub use processes::{
     CommandProgress, ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS,
     MAX_LOG_BYTES, ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
+    placeholder_uid,
 };
 pub use resource_usage::node_usage::NodeResourceLimits;
 use sandbox::Sandbox;

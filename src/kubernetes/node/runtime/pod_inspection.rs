@@ -60,7 +60,7 @@ impl Runtime {
                     state: process.state,
                     model: &process.model,
                     loopback: &process.loopback,
-                    known_healthy: process.known_healthy,
+                    known_healthy: self.is_known_healthy(*id),
                     server: process.server.as_deref(),
                     crash: process
                         .crash

@@ -88,7 +88,8 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
     (unresponsive, degraded)
 }
 
-/// Removes and returns the built-in DaemonSets whose only unhealthy pods are on nodes that a step took down.
+/// Removes and returns the built-in DaemonSets, and those of a dump in `kube-system`, whose only unhealthy pods
+/// are on nodes that a step took down.
 pub(super) fn remove_daemon_sets_of_down_nodes(
     run: &Run,
     unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,
@@ -106,11 +107,13 @@ pub(super) fn remove_daemon_sets_of_down_nodes(
             && !dumped
                 .chain(&plan.objects)
                 .any(|object| object.kind() == id.0 && object.key() == id.1);
+        let is_from_dump = id.1.namespace == NS_KUBE_SYSTEM
+            && model.get(id.0, &id.1).is_some_and(|set| super::is_unchanged_since_dump(run, set));
         let (down, up): (Vec<&Pod>, Vec<&Pod>) =
             model.pods_of(id.0, &id.1).into_iter().partition(|pod| is_node_down(pod));
         let progress = model.get(id.0, &id.1).and_then(Object::progress);
         let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
-        is_built_in
+        (is_built_in || is_from_dump)
             && !down.is_empty()
             && desired <= Some(down.len() + up.len())
             && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))

@@ -60,8 +60,7 @@ impl Runtime {
         (probe, hook): (Option<ProbeKind>, Option<HookKind>),
     ) -> bool {
         let kind = probe.map(HandlerKind::Probe).or(hook.map(HandlerKind::Hook));
-        let command =
-            self.process_and_sandbox(id).filter(|(process, _)| !process.known_healthy).zip(kind);
+        let command = self.process_and_sandbox(id).filter(|_| !self.is_known_healthy(id)).zip(kind);
         command
             .and_then(|((process, sandbox), kind)| {
                 command_of(process.index.of(&sandbox.pod.spec)?, kind)
@@ -82,7 +81,7 @@ impl Runtime {
         let command = command_of(process.index.of(&sandbox.pod.spec)?, kind)?;
         let is_forced = sandbox.not_ready && kind == HandlerKind::Probe(ProbeKind::Readiness);
         if is_forced
-            || process.known_healthy
+            || self.is_known_healthy(id)
             || process.hangs
             || !process.is_running()
             || is_plain_sleep(command) && matches!(kind, HandlerKind::Hook(_))

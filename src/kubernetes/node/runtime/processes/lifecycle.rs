@@ -123,6 +123,23 @@ impl Runtime {
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
     }
 
+    /// Whether a container is like one that was ready in a cluster dump. It is not while its script has started
+    /// no server and cannot reach a Service of that dump.
+    pub(in crate::runtime) fn is_known_healthy(&self, id: ContainerId) -> bool {
+        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return false };
+        let is_unreachable = |(host, port): &(String, u16)| {
+            commands::classify_host(host, Some((*port).into()), true).is_some_and(|need| {
+                self.known_healthy.has_service(&need, &sandbox.pod)
+                    && self.can_reach(&need, &sandbox.pod) == Some(false)
+            })
+        };
+        process.known_healthy
+            && !(process.model.ports.as_ref().is_some_and(|ports| ports.is_empty())
+                && self
+                    .shell(id)
+                    .is_some_and(|shell| shell.failed_hosts.iter().any(is_unreachable)))
+    }
+
     /// Whether the script of a server that was ready in a cluster dump ends at once, although it missed no host.
     /// It must then lack a file or a value that the dump omits.
     pub(super) fn dump_disproves_exit(&self, id: ContainerId, now: SimTime) -> bool {

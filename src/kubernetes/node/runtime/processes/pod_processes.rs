@@ -66,7 +66,7 @@ pub(super) struct ContainerShell {
     /// The ID, host and port of the script's latest request.
     pub(super) last_request: Option<(u64, String, u16)>,
     /// The hosts that the script has failed to reach.
-    pub(super) failed_hosts: Vec<String>,
+    pub(super) failed_hosts: Vec<(String, u16)>,
     /// The latest crash of a program that the script started, with the time of the exit.
     pub(super) crash: Option<(SimTime, Arc<Crash>)>,
 }
@@ -135,8 +135,8 @@ impl ContainerShell {
         let (_, host, port) = self.last_request.take_if(|(number, ..)| *number == id)?;
         let is_new = has_failed
             && self.failed_hosts.len() < MAX_FAILED_HOSTS
-            && !self.failed_hosts.contains(&host);
-        self.failed_hosts.extend(is_new.then(|| host.clone()));
+            && self.failed_hosts.iter().all(|(known, _)| *known != host);
+        self.failed_hosts.extend(is_new.then(|| (host.clone(), port)));
         is_new.then_some((host, port))
     }
 

@@ -8,7 +8,8 @@ use prova_shell::files::{Content, Inode};
 use serde_json::Value;
 
 use crate::api::pod_env::{REDACTED_VALUE, ResourceFieldSelector};
-use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, base64};
+use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, Uid, base64};
+use crate::kernel::fnv;
 use crate::runtime::{MachineSpec, Runtime};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};
@@ -64,6 +65,20 @@ pub(super) struct Projection<'a> {
 /// Simplified: a pod's token is not a JSON Web Token. It authenticates only the requests of that pod.
 pub fn placeholder_token(pod: &Pod) -> String {
     format!("prova-placeholder-token.{}.{}", pod.metadata.namespace, pod.spec.service_account_name)
+}
+
+/// The UID of the placeholder for an object that a cluster dump omits.
+#[doc(hidden)]
+pub fn placeholder_uid(kind: Kind, key: &ObjectKey) -> Uid {
+    Uid::new(fnv::hash_64(&format!("{kind}/{key}")))
+}
+
+/// Whether an object stands for one that a cluster dump omits. A patch leaves its other keys unknown, but an
+/// applied manifest has them all.
+fn is_placeholder(object: &Object) -> bool {
+    let meta = object.meta();
+    meta.uid == placeholder_uid(object.kind(), &object.key())
+        && meta.annotations.get("kubectl.kubernetes.io/last-applied-configuration").is_none()
 }
 
 impl Projection<'_> {
@@ -154,7 +169,11 @@ impl Projection<'_> {
         // An object from a cluster dump without values may be a placeholder, which has only the keys in use.
         let is_known =
             |bytes: &Option<Vec<u8>>| bytes.as_deref() != Some(REDACTED_VALUE.as_bytes());
-        (data.is_empty() || data.iter().any(|(_, bytes)| is_known(bytes))).then_some(())
+        let is_complete = data.is_empty() || data.iter().any(|(_, bytes)| is_known(bytes));
+        let name = source["name"].as_str().or(source["secretName"].as_str());
+        let mut objects =
+            self.objects.iter().filter(|object| Some(object.meta().name.as_str()) == name);
+        (is_complete && !objects.any(is_placeholder)).then_some(())
     }
 
     /// The keys and values of a ConfigMap or Secret.
