@@ -11,6 +11,9 @@ use crate::wire::Note;
 
 use super::fold_repeats::fold_errors;
 
+/// What kubectl prints after the name of an object for which it succeeded.
+const SUCCESS_WORDS: [&str; 5] = ["configured", "created", "deleted", "replaced", "unchanged"];
+
 fn facts(run: &Run) -> impl Iterator<Item = &FactKind> {
     run.seen().into_iter().flat_map(|seen| seen.facts.iter()).map(|(_, fact)| &fact.what)
 }
@@ -27,8 +30,17 @@ pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
         (!has_files && output.lines().collect::<Vec<_>>().join("; ") == joined)
             .then_some(error.unwrap_or(joined))
     });
+    let is_success = |line: &&str| {
+        let result = line.rsplit_once("\" ").or(line.split_once(' '));
+        result.is_some_and(|(object, result)| {
+            object.split(' ').count() <= 2
+                && SUCCESS_WORDS.iter().any(|word| result.split(" from ").next() == Some(word))
+        })
+    };
+    let failures: Vec<&str> = joined.split("; ").filter(|line| !is_success(line)).collect();
+    let joined = if failures.is_empty() { joined.to_owned() } else { failures.join("; ") };
     let errors =
-        single.map_or_else(|| fold_errors(joined, lang), |error| vec![truncate_lines(error)]);
+        single.map_or_else(|| fold_errors(&joined, lang), |error| vec![truncate_lines(error)]);
     errors.iter().map(|error| with_order_hint(error, run, lang)).collect()
 }
 
