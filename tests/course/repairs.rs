@@ -84,7 +84,7 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         "ports: [{name: a, port: 8125, protocol: UDP}, {name: b, port: 8080, targetPort: 80}]";
     let url = "{name: API, value: 'api:8080'}";
     let pair = "{name: API_HOST, value: api}, {name: API_PORT, value: '8080'}";
-    let rows: [(&str, &str, &str, &[&str], i32); 14] = [
+    let rows: [(&str, &str, &str, &[&str], i32); 15] = [
         (inside, "", direct, &[&port], 1),
         (inside, "", direct, &[&udp], 1),
         (on_nodes, "", direct, &[&port], 0),
@@ -93,6 +93,7 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         (inside, "{name: API, value: 'http://api/v1'}", through, &[], 1),
         (inside, "{name: IMAGE, value: 'api:2'}, {name: API, value: api}", through, &[], 0),
         (inside, "{name: IMAGE, value: 'api:2'}", through, &[], 0),
+        (inside, &pair.replace("value: api", "value: 'http://api'"), through, &[], 0),
         (with_udp, "{name: STATSD, value: 'api:8125'}", through, &[], 0),
         (inside, url, through, &[&port], 1),
         (inside, url, through, &[&port, "set env deployment/web API=api.default.svc:81"], 0),
@@ -105,6 +106,24 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         assert_eq!(code, *expected, "{api} {env} {changes:?}: {printed}");
         assert_eq!(printed.contains("the client calls TCP port"), code == 1, "{printed}");
     });
+}
+
+#[test]
+fn a_caller_follows_its_variable_to_another_service_or_an_invalid_port() {
+    let (api, env) = ("ports: [{port: 8080, targetPort: 80}]", "{name: API, value: 'api:8080'}");
+    for (value, expected, text) in [
+        ("second:81", 0, "Verdict"),
+        ("second:8080", 1, "which service/second does not offer"),
+        ("api:http", 1, "the port in the variable API"),
+    ] {
+        let changes = [
+            "expose deployment api --name=second --port=81 --target-port=80",
+            &format!("set env deployment/web API={value}"),
+        ];
+        let client = "service: \"web\", through: [\"api\"]";
+        let (code, printed) = run_with_changes(api, env, client, &changes);
+        assert!(code == expected && printed.contains(text), "{value}: {printed}");
+    }
 }
 
 #[test]
@@ -142,6 +161,14 @@ fn a_repair_passes_whatever_back_off_has_grown() {
     let request = of_cause("peak-quota", 1);
     let repair = practice::repair_script(&request).unwrap();
     assert_eq!(failed_checks(&request, &format!("sleep 10m\n{repair}")), [""; 0]);
+}
+
+#[test]
+fn the_backup_is_repaired_after_the_events_of_its_cron_job_are_rate_limited() {
+    let repair =
+        "sleep 25m\nkubectl set env cronjob/backup DB_HOST=db\nkubectl delete jobs --all\n";
+    let (code, printed) = run_prova("learn --once", &["19-x"], &workspace("19-x-backup", repair));
+    assert_eq!(code, 0, "{printed}");
 }
 
 #[test]

@@ -164,12 +164,27 @@ impl Cluster {
         &self.clients
     }
 
-    /// The address of a client's latest call to a Service, if the Service did not offer it.
+    /// The address of a client's latest call on its way to `service`, if that address was not offered.
     #[doc(hidden)]
-    pub fn missing_address(&self, client: &str, service: &ObjectKey) -> Option<MissingAddress> {
+    pub fn missing_address(
+        &self,
+        client: &str,
+        service: &ObjectKey,
+    ) -> Option<&(ObjectKey, MissingAddress)> {
         let number = self.clients.iter().position(|traffic| traffic.client().name == client)?;
         let slot = self.directory.slot(ActorRole::Traffic(u32::try_from(number).ok()?));
-        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.missing
+        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.missing.as_ref()
+    }
+
+    /// A Service and a TCP port that a client called last, although the Service does not offer that port.
+    #[doc(hidden)]
+    pub fn missing_port(&self) -> Option<(&ObjectKey, i32)> {
+        self.client_addresses.as_ref()?.values().find_map(|address| {
+            let (service, MissingAddress::TcpPort(port)) = address.missing.as_ref()? else {
+                return None;
+            };
+            Some((service, *port))
+        })
     }
 
     /// The node monitor grace period, after which a node without heartbeats is marked `Unknown`.

@@ -417,13 +417,26 @@ pub(super) fn to_check_result(
             let cause = origin.and_then(|(observation, fact)| {
                 failure_cause::describe_cause(fact, observation, lang)
             });
-            let observed = describe_command_result(expectation, run, lang)
-                .unwrap_or_else(|| observed_values::describe_observed(observed, lang));
+            let observed = describe_command_result(expectation, run, lang).unwrap_or_else(|| {
+                let observed = observed_values::describe_observed(observed, lang);
+                with_called_port(observed, expectation, run, lang)
+            });
             let object = object_name
                 .or_else(|| expectations::object_of(expectation).map(ToString::to_string));
             CheckResult { held: false, at: Some(*at), seen: observed, object, cause, fact, ..empty }
         }
     }
+}
+
+/// Adds to lost requests the port that the clients call. A learner who has replaced a Service cannot look it up.
+fn with_called_port(observed: String, expectation: &Expectation, run: &Run, lang: Lang) -> String {
+    let missing = run.sim().world().missing_port();
+    let Some((service, port)) = missing.filter(|_| matches!(expectation, Expectation::Requests(_)))
+    else {
+        return observed;
+    };
+    let args = [("name", service.name.to_string()), ("port", port.to_string())];
+    format!("{observed}; {}", GradingMessage::CalledPort.fill(lang, &args))
 }
 
 /// Explains a failed check on a command's result. The grader ran the command, so the learner has not seen it.

@@ -43,6 +43,7 @@ crate::texts! {
             tr: "{object}: {path} hiçbir zaman başarılı olamaz; program bu adreste, portta ya da yolda yanıt vermiyor",
             en: "{object}: {path} can never succeed; the program does not answer this host, port or path",
         },
+        CalledPort { tr: "istemciler {name} servisini TCP ile {port} portundan çağırıyor", en: "the clients call the Service {name} at TCP port {port}" },
         NoTcpPort { tr: "istemciler TCP kullanıyor, ama {name} servisinin TCP portu yok", en: "the clients use TCP, but the Service {name} has no TCP port" },
         MissingPermission { tr: "{user} şunu yapamıyor: {what}", en: "{user} may not: {what}" },
         ExtraPermission { tr: "{user} şunları da yapabiliyor: {what}", en: "{user} may also: {what}" },

@@ -143,10 +143,15 @@ impl<'r> Explainer<'r> {
         if recorded.is_empty() { Vec::from_iter(current) } else { recorded }
     }
 
-    fn missing_address(&self, service: &ObjectKey, missing: MissingAddress) -> Finding {
+    fn missing_address(&self, service: &ObjectKey, missing: &MissingAddress) -> Finding {
         let (text, field, port) = match missing {
-            MissingAddress::TcpPort(port) => (RequestDiagnosis::PortNotOffered, "spec.ports", port),
+            MissingAddress::TcpPort(port) => {
+                (RequestDiagnosis::PortNotOffered, "spec.ports", *port)
+            }
             MissingAddress::LoadBalancer => (RequestDiagnosis::NoLoadBalancer, "spec.type", 0),
+            MissingAddress::InvalidPort(variable) => {
+                return self.problem(RequestDiagnosis::InvalidPort, &[("variable", variable)]);
+            }
         };
         let args: Args<'_> = &[("service", &name(Kind::Service, service)), ("port", &port)];
         let cause = self.observation.facts.newest(Kind::Service, service);
@@ -169,7 +174,7 @@ impl<'r> Explainer<'r> {
         let missing = self.run.sim().world().missing_address(&client.name, service);
         let is_unrouted = request.pod.is_none()
             && matches!(request.lost?, RequestLossReason::Refused | RequestLossReason::TimedOut);
-        if let Some(missing) = missing.filter(|_| is_unrouted) {
+        if let Some((service, missing)) = missing.filter(|_| is_unrouted) {
             return Some(self.missing_address(service, missing));
         }
         let entry_node = || {

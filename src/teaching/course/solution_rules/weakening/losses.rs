@@ -86,34 +86,43 @@ impl Comparison<'_> {
         })
     }
 
-    /// Reports a new Ingress that matches a path exactly which was a prefix before, unless an Ingress of the
-    /// same class sends the paths below it to the same Service.
+    /// Whether an Ingress of the same class sends the paths below an exact path to the same Service.
+    fn serves_paths_below(&self, owner: &IngressRules, exact: &PathRule) -> bool {
+        let (below, key) =
+            (format!("{}/*", exact.path.trim_end_matches('/')), &exact.backend.service);
+        let service = find_named(self.after, Kind::Service, &key.namespace, &key.name);
+        let service = service.and_then(|service| service.source.as_kind::<Service>());
+        self.after.iter().filter_map(ingress_rules).any(|ingress| {
+            let rules =
+                ingress.paths.iter().filter(|rule| rule.fits(&exact.host, &below).is_some());
+            let mut backends = rules.map(|rule| &rule.backend).chain(&ingress.default);
+            ingress.class == owner.class
+                && backends.any(|backend| {
+                    backend.service == *key
+                        && service.is_some_and(|service| backend.port_of(service).is_some())
+                })
+        })
+    }
+
+    /// Whether the paths below every exact path of a changed Ingress are served too.
+    pub(super) fn keeps_paths(&self, new: &ObjectFields) -> bool {
+        ingress_rules(new).is_some_and(|ingress| {
+            let mut exact = ingress.paths.iter().filter(|rule| rule.kind == PathType::Exact);
+            exact.all(|rule| self.serves_paths_below(&ingress, rule))
+        })
+    }
+
+    /// Reports a new Ingress that matches a path exactly which was a prefix before, unless the paths below it
+    /// are still served.
     pub(super) fn lost_paths(&self, new: &ObjectFields) -> Option<Finding> {
         let added = ingress_rules(new).filter(|_| !self.is_lenient)?;
-        let rules_in = |objects: &[ObjectFields]| -> Vec<IngressRules> {
-            let neighbors = objects.iter().filter(|old| old.key.namespace == new.key.namespace);
-            neighbors.filter_map(ingress_rules).collect()
-        };
-        let (before, after) = (rules_in(self.before), rules_in(self.after));
+        let neighbors = self.before.iter().filter(|old| old.key.namespace == new.key.namespace);
+        let before: Vec<IngressRules> = neighbors.filter_map(ingress_rules).collect();
         let is_narrowed = |exact: &&PathRule| {
-            let (below, key) =
-                (format!("{}/*", exact.path.trim_end_matches('/')), &exact.backend.service);
-            let service = find_named(self.after, Kind::Service, &key.namespace, &key.name);
-            let service = service.and_then(|service| service.source.as_kind::<Service>());
-            let serves_rest = |ingress: &IngressRules| {
-                let rules =
-                    ingress.paths.iter().filter(|rule| rule.fits(&exact.host, &below).is_some());
-                let mut backends = rules.map(|rule| &rule.backend).chain(&ingress.default);
-                ingress.class == added.class
-                    && backends.any(|backend| {
-                        backend.service == *key
-                            && service.is_some_and(|service| backend.port_of(service).is_some())
-                    })
-            };
             let mut earlier = before.iter().flat_map(|ingress| &ingress.paths);
             exact.kind == PathType::Exact
                 && earlier.any(|rule| rule.kind != PathType::Exact && rule.path == exact.path)
-                && !after.iter().any(serves_rest)
+                && !self.serves_paths_below(&added, exact)
         };
         let path = &added.paths.iter().find(is_narrowed)?.path;
         let text = GradingMessage::Added.fill(self.lang, &[("object", new.name())]);

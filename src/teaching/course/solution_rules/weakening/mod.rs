@@ -185,6 +185,7 @@ impl Comparison<'_> {
             || field.is("VolumeMount.mountPath VolumeMount.name")
                 && !mounts_claim(old, sibling(&["name"]))
                 && mounts_file_below(new, sibling(&["mountPath"]))
+            || weakening == Weakening::Paths && self.keeps_paths(new)
             || self.keeps_volume(old, new, path);
         // Compare the effective quantity, because a removed value may still apply as a default or via a
         // LimitRange.
