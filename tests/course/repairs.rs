@@ -84,7 +84,7 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         "ports: [{name: a, port: 8125, protocol: UDP}, {name: b, port: 8080, targetPort: 80}]";
     let url = "{name: API, value: 'api:8080'}";
     let pair = "{name: API_HOST, value: api}, {name: API_PORT, value: '8080'}";
-    let rows: [(&str, &str, &str, &[&str], i32); 15] = [
+    let rows: [(&str, &str, &str, &[&str], i32); 18] = [
         (inside, "", direct, &[&port], 1),
         (inside, "", direct, &[&udp], 1),
         (on_nodes, "", direct, &[&port], 0),
@@ -94,6 +94,15 @@ fn a_client_keeps_its_port_unless_its_variable_moves_too() {
         (inside, "{name: IMAGE, value: 'api:2'}, {name: API, value: api}", through, &[], 0),
         (inside, "{name: IMAGE, value: 'api:2'}", through, &[], 0),
         (inside, &pair.replace("value: api", "value: 'http://api'"), through, &[], 0),
+        (
+            "ports: [{port: 80}]",
+            &pair.replace("value: api", "value: 'http://api'"),
+            through,
+            &[],
+            0,
+        ),
+        (inside, url, through, &["set env deployment/web API=postgres://api/shop"], 0),
+        (inside, pair, through, &["set env deployment/web API_PORT-"], 0),
         (with_udp, "{name: STATSD, value: 'api:8125'}", through, &[], 0),
         (inside, url, through, &[&port], 1),
         (inside, url, through, &[&port, "set env deployment/web API=api.default.svc:81"], 0),
@@ -114,6 +123,8 @@ fn a_caller_follows_its_variable_to_another_service_or_an_invalid_port() {
     for (value, expected, text) in [
         ("second:81", 0, "Verdict"),
         ("second:8080", 1, "which service/second does not offer"),
+        ("third:81", 1, "NXDOMAIN"),
+        ("api.example.com:81", 0, "Verdict"),
         ("api:http", 1, "the port in the variable API"),
     ] {
         let changes = [

@@ -11,7 +11,7 @@ use crate::wire::node_machine_messages::{DialRequest, EntryPoint};
 use super::dns_resolver::resolve_service;
 use super::service_routing::uses_dns;
 
-/// The port of a [`DialRequest`] whose address the Service does not offer over TCP.
+/// The port of a [`DialRequest`] whose address the Service does not offer over TCP, or is invalid.
 pub(super) const CLOSED_PORT: i32 = -1;
 const HTTP_PORT: i32 = 80;
 /// A variable whose name ends with one of these words, such as `API_HOST`, may have its port in `API_PORT`.
@@ -27,10 +27,14 @@ pub struct ClientAddress {
     port: i32,
     /// The node port of the first call, or 0 if the client does not call one.
     node_port: i32,
-    /// The variable that last gave the calling pod a port.
+    /// The variable that last gave the calling pod its address.
     variable: Option<Str>,
-    /// Whether the client has called a load balancer, and if so, whether that has had an external IP.
-    load_balancer: Option<bool>,
+    /// Whether that variable has had a port that replaced the default of HTTP.
+    had_http_port: bool,
+    /// Whether the client has called the Service from outside while its type was `LoadBalancer`.
+    uses_load_balancer: bool,
+    /// Whether that load balancer has had an external IP.
+    uses_external_ip: bool,
     /// Whether a Service to which an ingress controller routed this client has ever had a TCP port.
     backend_had_tcp: bool,
     /// The Service of the latest call, and what the call did not find there.
@@ -51,29 +55,47 @@ pub(super) fn tcp_ports(service: &Service) -> impl Iterator<Item = &ServicePort>
     service.spec.ports.iter().filter(|port| matches!(port.protocol.as_str(), "" | "TCP"))
 }
 
-/// The Service that a variable names, and the port that it states. The port is [`CLOSED_PORT`] if it is not a
-/// number.
-fn read_address(
-    container: &Container,
-    namespace: &str,
-    name: &str,
-) -> Option<(ObjectKey, Option<i32>)> {
+/// What a variable of a calling pod says about a Service.
+struct VariableAddress {
+    service: ObjectKey,
+    /// The port in the value, or [`CLOSED_PORT`] if that is not a number.
+    written_port: Option<i32>,
+    /// The port in `X_PORT` for `X_HOST`.
+    separate_port: Option<i32>,
+    /// The default port of `http://` or `https://`.
+    scheme_port: Option<i32>,
+    /// Whether the value has a scheme of another protocol, whose default port is unknown.
+    has_other_scheme: bool,
+    /// Whether the value is only a word, which may equal a Service's name by chance.
+    is_bare_word: bool,
+}
+
+fn read_address(container: &Container, namespace: &str, name: &str) -> Option<VariableAddress> {
     let value = |name: &str| Some(&container.env.iter().rfind(|entry| entry.name == name)?.value);
-    let mut url = value(name)?.to_string();
-    if let Some((name, _)) = url.split_once("$(").and_then(|(_, rest)| rest.split_once(')')) {
-        url = url.replace(&format!("$({name})"), value(name)?);
+    let mut text = value(name)?.to_string();
+    if let Some((name, _)) = text.split_once("$(").and_then(|(_, rest)| rest.split_once(')')) {
+        text = text.replace(&format!("$({name})"), value(name)?);
     }
-    let url = if url.contains("://") { url } else { format!("tcp://{url}") };
-    let named = classify_url(&url)?;
-    let authority = url.split_once("://")?.1.split(['/', '?', '#']).next()?.rsplit('@').next()?;
-    let written = authority.split([',', ';']).next()?.split_once(':');
-    let separate = || {
-        let prefix = HOST_WORDS.iter().find_map(|word| name.strip_suffix(word))?;
-        value(&format!("{prefix}PORT"))?.parse().ok()
-    };
-    let port = written.map(|(_, port)| port.parse().unwrap_or(CLOSED_PORT));
-    let key = ObjectKey::new(named.namespace.as_deref().unwrap_or(namespace), named.service);
-    Some((key, port.or_else(separate).or(named.port)))
+    let (scheme, rest) = text.split_once("://").unwrap_or(("", &text));
+    let authority = rest.split(['/', '?', '#']).next()?.rsplit('@').next()?;
+    // Of a list of addresses, the first is called.
+    let first = authority.split([',', ';']).next()?;
+    let first = first
+        .split_once(' ')
+        .filter(|(_, next)| !next.is_empty())
+        .map_or(first, |(first, _)| first);
+    let (host, port) =
+        first.split_once(':').map_or((first, None), |(host, port)| (host, Some(port)));
+    let named = classify_url(&format!("{scheme}://{host}"))?;
+    let prefix = HOST_WORDS.iter().find_map(|word| name.strip_suffix(word));
+    Some(VariableAddress {
+        service: ObjectKey::new(named.namespace.as_deref().unwrap_or(namespace), named.service),
+        written_port: port.map(|port| port.parse().unwrap_or(CLOSED_PORT)),
+        separate_port: prefix.and_then(|prefix| value(&format!("{prefix}PORT"))?.parse().ok()),
+        scheme_port: named.port,
+        has_other_scheme: !scheme.is_empty() && named.port.is_none(),
+        is_bare_word: prefix.is_none() && !text.contains([':', '.']),
+    })
 }
 
 impl ClientAddress {
@@ -104,13 +126,22 @@ impl Runtime {
         pods.find(|pod| pod.metadata.name == key.name && pod.metadata.namespace == key.namespace)
     }
 
-    /// The Service that the caller's variable names now, if it exists.
+    /// The Service that the caller's variable names now. Calls to hosts outside the cluster are not simulated, so
+    /// such a name is ignored.
     fn configured_service(&self, dial: &DialRequest, address: &ClientAddress) -> Option<ObjectKey> {
         let (name, pod) = (address.variable.as_ref()?, self.calling_pod(dial)?);
         let mut containers = pod.spec.containers.iter();
-        let (service, _) = containers
+        let VariableAddress { service, .. } = containers
             .find_map(|container| read_address(container, &pod.metadata.namespace, name))?;
-        self.rules.get(&service).map(|_| service)
+        let is_outside = self
+            .rules
+            .get(&service)
+            .is_some_and(|rules| rules.service.spec.kind == ServiceType::ExternalName);
+        // A name such as `db-0.db` means a pod of a headless Service, and not a Service in another namespace.
+        let parent = self.rules.get(&ObjectKey::new(&pod.metadata.namespace, &service.namespace));
+        let is_pod = self.rules.get(&service).is_none()
+            && parent.is_some_and(|rules| rules.service.spec.is_headless());
+        (!is_outside && !is_pod).then_some(service)
     }
 
     /// The Service port that a connection reaches.
@@ -123,12 +154,12 @@ impl Runtime {
         let (service, is_external) = (&rules.service, !uses_dns(&self.rules, dial));
         if service.spec.kind != ServiceType::LoadBalancer {
             // Node ports are a usual replacement for a load balancer that never got an address.
-            if address.load_balancer.is_some_and(|had_ip| had_ip || !service.is_on_nodes()) {
+            if address.uses_external_ip || address.uses_load_balancer && !service.is_on_nodes() {
                 return Err(MissingAddress::LoadBalancer);
             }
         } else if is_external && address.node_port == 0 && dial.door != EntryPoint::NodePort {
-            address.load_balancer =
-                address.load_balancer.max(Some(service.ingress().next().is_some()));
+            address.uses_load_balancer = true;
+            address.uses_external_ip |= service.ingress().next().is_some();
         }
         if address.port == 0 {
             let lacks_tcp = !service.spec.ports.is_empty() && tcp_ports(service).next().is_none();
@@ -171,8 +202,8 @@ impl Runtime {
                         .any(|word| entry.name.trim_end_matches("_NAME").ends_with(word))
             });
             mentions.filter_map(move |entry| {
-                let (named, port) = read_address(container, &pod.metadata.namespace, &entry.name)?;
-                (named == dial.service).then_some((&entry.name, port))
+                let found = read_address(container, &pod.metadata.namespace, &entry.name)?;
+                (found.service == dial.service).then_some((&entry.name, found))
             })
         });
         let is_tcp = |number: i32| tcp_ports(service).any(|port| port.port == number);
@@ -180,15 +211,33 @@ impl Runtime {
             number == CLOSED_PORT
                 || !is_tcp(number) && service.spec.ports.iter().any(|port| port.port == number)
         };
+        // Beside a URL, `X_PORT` may be the port of something else, so it counts only if the Service has had it.
+        let port_of = |found: &VariableAddress| {
+            let separate = found.separate_port.filter(|port| {
+                found.scheme_port.is_none() || *port == address.port || is_tcp(*port)
+            });
+            found.written_port.or(separate).or(found.scheme_port)
+        };
         // Of several variables, prefer the one used before, then one with an open port, then one without a port.
-        let (is_known, name, port) = variables
-            .map(|(name, port)| (address.variable.as_ref() == Some(name), name, port))
-            .filter(|(is_known, _, port)| *is_known || !port.is_some_and(is_unusable))
-            .min_by_key(|(is_known, _, port)| {
-                (!is_known, *port != Some(address.port), !port.is_some_and(is_tcp), port.is_some())
+        let (is_known, name, port, found) = variables
+            .map(|(name, found)| {
+                (address.variable.as_ref() == Some(name), name, port_of(&found), found)
+            })
+            .filter(|(is_known, _, port, _)| *is_known || !port.is_some_and(is_unusable))
+            .min_by_key(|(is_known, _, port, found)| {
+                let is_closed = !port.is_some_and(is_tcp);
+                (
+                    !is_known,
+                    *port != Some(address.port),
+                    is_closed,
+                    port.is_some(),
+                    found.is_bare_word,
+                )
             })?;
-        let port = port.or(is_known.then_some(HTTP_PORT))?;
+        (is_known || !found.is_bare_word).then_some(())?;
         address.variable = Some(name.clone());
-        Some(port)
+        address.had_http_port = !found.has_other_scheme
+            && (found.written_port.is_some() || is_known && address.had_http_port);
+        port.or(address.had_http_port.then_some(HTTP_PORT))
     }
 }
