@@ -223,20 +223,32 @@ fn application_with_api(fields: &str) -> String {
 }
 
 #[test]
-fn a_script_is_assumed_to_find_the_variables_and_files_that_a_dump_omits() {
-    let dir = folder("one-answer-omitted");
+fn a_script_is_assumed_to_find_the_variables_that_a_dump_omits() {
+    let dir = folder("one-answer-variables");
     let fields = r#"
-  initContainers: [{name: copy, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
-   command: [sh, -c, 'if [ -z "$POSTGRES_PASSWORD" ]; then exit 1; fi; cp /files/start.sh /tmp/'],
-   volumeMounts: [{name: files, mountPath: /files}]}],
+  initContainers: [{name: check, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
+   command: [sh, -c, 'if [ -n "$CACHE" ]; then until nc -z cache 6379; do sleep 1; done; fi;
+    if [ -z "$POSTGRES_PASSWORD" ]; then exit 1; fi']}],
   containers: [{name: api, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
    command: [sh, -c, '[ -n "$POSTGRES_PASSWORD" ] || exit 1; while true; do sleep 10; done']}]"#;
     write_dump(&dir, &application_with_api(fields));
-    for first in ["get pods", r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#] {
-        for second in ["delete pod -l app=api", "rollout restart deployment/api"] {
-            assert_routes_agree(&dir, &[first, second], None);
-        }
+    for command in ["delete pod -l app=api", "rollout restart deployment/api"] {
+        assert_routes_agree(&dir, &[command], None);
     }
+}
+
+#[test]
+fn a_patch_keeps_the_files_that_a_dump_omits_and_a_replacement_does_not() {
+    let dir = folder("one-answer-files");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27"}],
+  initContainers: [{name: copy, image: "busybox:1.37", command: [sh, -c, "cp /files/start.sh /tmp/"],
+   volumeMounts: [{name: files, mountPath: /files}]}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    let replacement = "{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {a.sh: a}}";
+    std::fs::write(dir.join("site.yaml"), replacement).unwrap();
+    let patch = r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#;
+    assert_routes_agree(&dir, &[patch, "delete pod -l app=api"], None);
+    assert_routes_agree(&dir, &["replace -f site.yaml", "delete pod -l app=api"], Some(""));
 }
 
 #[test]

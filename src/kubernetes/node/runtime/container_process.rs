@@ -69,6 +69,8 @@ pub(crate) struct ContainerProcess {
     /// regardless of its manifest.
     pub(super) known_healthy: bool,
     pub(super) replica_inputs: Option<ReplicaInputs>,
+    /// Whether the same program worked in a cluster dump, with variables that the dump omits.
+    pub(super) lacks_variables: bool,
     /// For each kind of probe, the time at which the kubelet receives its most recent failure.
     failures_due: [SimTime; 3],
     pub(super) memory: u64,
@@ -175,6 +177,7 @@ impl ContainerProcess {
             hangs: false,
             known_healthy: false,
             replica_inputs: None,
+            lacks_variables: false,
             failures_due: [SimTime::ZERO; 3],
             memory,
             disk: 0,

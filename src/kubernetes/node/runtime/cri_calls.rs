@@ -18,8 +18,9 @@ use crate::wire::traffic_client_messages::TrafficIn;
 
 use super::Runtime;
 use super::container_process::{CommandMode, ContainerLocation, ContainerProcess, PlannedExit};
-use super::dump_readiness::DumpEvidence;
+use super::dump_readiness::{DumpEvidence, ReplicaInputs};
 use super::processes::HandlerKind;
+use super::program_model_cache::DerivedProgram;
 use crate::images::commands;
 use crate::images::crash::CrashKind;
 
@@ -155,13 +156,16 @@ impl Runtime {
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let DumpEvidence { is_healthy, inputs, overrides_command } =
+        let DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command } =
             self.dump_evidence(id, (&pod, index), original.unwrap_or(spec));
-        let (model, behavior) = if overrides_command {
-            (self.model_without_command(&pod, index), None)
-        } else {
-            self.derive_model(&pod, index, &spec.image, inputs)
+        let derived =
+            (!overrides_command).then(|| self.derive_model(&pod, index, &spec.image, inputs));
+        // A replica's script is not run, and its predicted failure may be due to a variable that the dump omits.
+        let is_disproved = |(model, _): &DerivedProgram| {
+            lacks_variables && inputs == Some(ReplicaInputs::Unchanged) && model.exit_code != 0
         };
+        let (model, behavior) = (derived.filter(|program| !is_disproved(program)))
+            .unwrap_or_else(|| (self.model_without_command(&pod, index), None));
         let container = ContainerId(self.allocate_id());
         let location = ContainerLocation { pod: pod.metadata.uid, sandbox: id, index };
         let bounded = spec.bounded_by(&pod.spec);
@@ -195,7 +199,8 @@ impl Runtime {
         process.memory = process.memory.saturating_add(left);
         process.has_error_statuses = !is_healthy && self.has_error_statuses(&pod, spec);
         process.crash = behavior.as_ref().and_then(|behavior| behavior.crash.clone()).map(Arc::new);
-        (process.behavior, process.replica_inputs) = (behavior, inputs);
+        process.behavior = behavior;
+        (process.replica_inputs, process.lacks_variables) = (inputs, lacks_variables);
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {
             sandbox.containers.push(container);

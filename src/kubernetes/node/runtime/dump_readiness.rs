@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::api::pod_env::{EnvFromSource, REDACTED_VALUE};
 use crate::api::{
-    Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Str, Uid,
+    Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Service, Str, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::{ContainerIndex, SandboxId};
@@ -25,7 +25,8 @@ pub struct KnownHealthyContainers {
     pods: Arc<OrderedMap<ObjectKey, OrderedMap<Uid, Arc<Pod>>>>,
     /// The dump's ConfigMaps and Secrets, including the placeholders.
     configs: Arc<OrderedMap<(Kind, ObjectKey), Object>>,
-    services: Arc<OrderedSet<ObjectKey>>,
+    /// Whether each Service of the dump is headless.
+    services: Arc<OrderedMap<ObjectKey, bool>>,
     /// The name and image of each container that admission injects. Such a container is assumed to be healthy
     /// in every pod.
     injected: Arc<OrderedSet<(Str, Str)>>,
@@ -35,6 +36,8 @@ pub struct KnownHealthyContainers {
 pub(super) struct DumpEvidence {
     /// A container with the same program, variables and files was ready.
     pub(super) is_healthy: bool,
+    /// The same program worked with the same files, and with variables that the dump does not even name.
+    pub(super) lacks_variables: bool,
     /// `None` unless its pod is a healthy pod of the dump, or a replica of one.
     pub(super) inputs: Option<ReplicaInputs>,
     /// The failure that its command predicts did not happen.
@@ -102,11 +105,12 @@ impl KnownHealthyContainers {
         let configs = (objects.iter())
             .filter(|object| matches!(object.kind(), Kind::ConfigMap | Kind::Secret))
             .map(|object| ((object.kind(), object.key()), object.clone()));
-        let services = objects.iter().filter(|object| object.kind() == Kind::Service);
+        let services = (objects.iter().filter_map(Service::of))
+            .map(|service| (service.metadata.key(), service.spec.is_headless()));
         Self {
             pods: pods.into(),
             configs: Arc::new(configs.collect()),
-            services: Arc::new(services.map(Object::key).collect()),
+            services: Arc::new(services.collect()),
             injected: injected.into(),
         }
     }
@@ -119,11 +123,9 @@ impl KnownHealthyContainers {
     /// Whether the dump has the Service that a pod needs, or the headless Service of the pod that it needs.
     pub(super) fn has_service(&self, need: &ServiceDependency, pod: &Pod) -> bool {
         let namespace = &pod.metadata.namespace;
-        let headless = need.namespace.as_deref().map(|name| ObjectKey::new(namespace, name));
-        headless
-            .into_iter()
-            .chain([dependency_key(need, namespace)])
-            .any(|key| self.services.contains(&key))
+        let parent = need.namespace.as_deref().map(|name| ObjectKey::new(namespace, name));
+        self.services.contains_key(&dependency_key(need, namespace))
+            || parent.is_some_and(|parent| self.services.get(&parent) == Some(&true))
     }
 
     fn config(&self, pod: &Pod, kind: Kind, name: &Str) -> Option<&Object> {
@@ -283,12 +285,17 @@ impl Runtime {
         let overrides_command = is_disproved == Some(true)
             && (inputs == Some(ReplicaInputs::Unchanged)
                 || !commands::is_script(catalog, &pod.spec, index));
-        DumpEvidence { is_healthy, inputs, overrides_command }
+        let lacks_variables = index.of(&pod.spec).is_some_and(|new| {
+            !new.env_from.is_empty()
+                && known.predecessors(pod, new).any(|(.., old)| is_same_program(new, &old))
+                && has_same_files()
+        });
+        DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command }
     }
 
     /// Whether a command needs a Service of the dump that is unreachable now. This does not count if it also needs
     /// one that the dump omits, because its script would wait for that one forever.
-    fn needs_unreachable_service(&self, pod: &Pod, index: ContainerIndex) -> bool {
+    pub(super) fn needs_unreachable_service(&self, pod: &Pod, index: ContainerIndex) -> bool {
         let (is_unreachable, is_omitted) = (Cell::new(false), Cell::new(false));
         commands::predict_behavior(
             &self.config.catalog,

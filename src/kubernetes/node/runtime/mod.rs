@@ -86,8 +86,8 @@ pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
 pub use processes::{
     CommandProgress, ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS,
-    MAX_LOG_BYTES, ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
-    placeholder_uid,
+    MAX_LOG_BYTES, PLACEHOLDER_ANNOTATION, ProgramFinding, Session, SessionOutput, WorkloadId,
+    placeholder_token,
 };
 pub use resource_usage::node_usage::NodeResourceLimits;
 use sandbox::Sandbox;

@@ -8,9 +8,9 @@ use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_volumes::KeyToPath;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_SYSTEM};
-use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str};
-use crate::kernel::{OrderedMap, OrderedSet};
-use crate::runtime::placeholder_uid;
+use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str, Uid};
+use crate::kernel::{OrderedMap, OrderedSet, fnv};
+use crate::runtime::PLACEHOLDER_ANNOTATION;
 
 /// The ConfigMap that exists in every namespace.
 const ROOT_CA: &str = "kube-root-ca.crt";
@@ -82,13 +82,14 @@ fn placeholder_json(
     key: &ObjectKey,
     (keys, user): (&OrderedSet<Str>, Option<&PodSpec>),
 ) -> Json {
-    let uid = placeholder_uid(kind, key);
+    let uid = Uid::new(fnv::hash_64(&format!("{kind}/{key}")));
     let mut json = json!({"metadata": {
         "name": key.name.as_str(), "namespace": key.namespace.as_str(), "uid": uid.to_string(),
     }});
     let data: serde_json::Map<String, Json> =
         keys.iter().map(|key| (key.to_string(), Json::from(REDACTED_VALUE))).collect();
     let rest = if matches!(kind, Kind::ConfigMap | Kind::Secret) {
+        json["metadata"]["annotations"] = json!({ PLACEHOLDER_ANNOTATION: "true" });
         json!({ "data": data })
     } else if kind == Kind::PriorityClass {
         let policy = user.and_then(|spec| spec.rest.get("preemptionPolicy")?.as_str());

@@ -340,23 +340,23 @@ impl<'p> ContainerImage<'p> {
             (false, false) => Stdin::Closed,
         };
         let cwd = self.fs.working_dir().unwrap_or_default();
-        // The variables of an unread `envFrom` source are unavailable, and without a cluster so are those of
-        // Services. Mark those that the command refers to as unknown.
-        let mentioned = words
-            .iter()
-            .flat_map(|word| word.split(|ch: char| ch != '_' && !ch.is_ascii_alphanumeric()));
-        let imported = mentioned.filter(|name| {
-            environment.has_more
-                && name.starts_with(char::is_uppercase)
-                && env.iter().all(|(set, _)| set != name)
-        });
-        let linked = links
-            .is_none()
-            .then(|| crate::commands::service_env_vars::referenced_variables(resolved));
-        let names = linked.into_iter().flatten().chain(imported);
-        unknown_variables.extend(
-            names.filter(|name| !environment.variables.contains_key(*name)).map(str::to_owned),
-        );
+        if links.is_none() {
+            // Without a cluster, the variables that Services and `envFrom` provide are unavailable. Mark
+            // those that the command refers to as unknown.
+            let mentioned = words
+                .iter()
+                .flat_map(|word| word.split(|ch: char| ch != '_' && !ch.is_ascii_alphanumeric()));
+            let imported = mentioned.filter(|name| {
+                environment.has_more
+                    && name.starts_with(char::is_uppercase)
+                    && env.iter().all(|(set, _)| set != name)
+            });
+            let names =
+                crate::commands::service_env_vars::referenced_variables(resolved).chain(imported);
+            unknown_variables.extend(
+                names.filter(|name| !environment.variables.contains_key(*name)).map(str::to_owned),
+            );
+        }
         let has_image_variables = environment.has_more || !self.fs.has_no_variables();
         Launch { spawn: Spawn { argv, env, cwd, stdin }, unknown_variables, has_image_variables }
     }

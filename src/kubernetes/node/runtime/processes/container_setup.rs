@@ -181,6 +181,7 @@ impl Runtime {
             is_signalled: false,
             last_request: None,
             failed_hosts: Vec::new(),
+            has_guessed_variable: false,
             crash: None,
         };
         pod.containers.insert(id, shell);

@@ -189,8 +189,8 @@ impl Runtime {
             {
                 self.abandon_script_at_file_limit(cx, container);
             }
-            Event::Exited { session: MAIN, .. }
-                if self.dump_disproves_exit(container, cx.now()) =>
+            Event::Exited { session: MAIN, code }
+                if self.dump_disproves_exit(container, (cx.now(), code)) =>
             {
                 self.shell_mut(container).into_iter().for_each(ContainerShell::make_opaque);
                 self.abandon_script(cx, container);

@@ -103,6 +103,11 @@ impl Runtime {
         };
         if let Event::Assumed { guess, is_decisive, .. } = event {
             let guess = guess.clone();
+            if guess.kind == GuessKind::Variable
+                && let Some(shell) = self.shell_mut(id)
+            {
+                shell.has_guessed_variable = true;
+            }
             self.record_finding(id, |name| {
                 if *is_decisive {
                     ProgramFinding::ReliedOn(name, guess)

@@ -123,34 +123,50 @@ impl Runtime {
         cx.after(since.since(cx.now()), ProcessMessage::RunCommand(id));
     }
 
-    /// Whether a container is like one that was ready in a cluster dump. It is not while its script has started
-    /// no server and cannot reach a Service of that dump.
-    pub(in crate::runtime) fn is_known_healthy(&self, id: ContainerId) -> bool {
-        let Some((process, sandbox)) = self.process_and_sandbox(id) else { return false };
-        let is_unreachable = |(host, port): &(String, u16)| {
-            commands::classify_host(host, Some((*port).into()), true).is_some_and(|need| {
-                self.known_healthy.has_service(&need, &sandbox.pod)
-                    && self.can_reach(&need, &sandbox.pod) == Some(false)
-            })
+    /// Whether a container's script has failed to reach a Service of the cluster dump that is still unreachable.
+    fn misses_dumped_service(&self, id: ContainerId) -> bool {
+        let Some(((_, sandbox), shell)) = self.process_and_sandbox(id).zip(self.shell(id)) else {
+            return false;
         };
-        process.known_healthy
-            && !(process.model.ports.as_ref().is_some_and(|ports| ports.is_empty())
-                && self
-                    .shell(id)
-                    .is_some_and(|shell| shell.failed_hosts.iter().any(is_unreachable)))
+        let mut needs = (shell.failed_hosts.iter())
+            .filter_map(|(host, port)| commands::classify_host(host, Some((*port).into()), true));
+        needs.any(|need| {
+            self.known_healthy.has_service(&need, &sandbox.pod)
+                && self.can_reach(&need, &sandbox.pod) == Some(false)
+        })
     }
 
-    /// Whether the script of a server that was ready in a cluster dump ends at once, although it missed no host.
-    /// It must then lack a file or a value that the dump omits.
-    pub(super) fn dump_disproves_exit(&self, id: ContainerId, now: SimTime) -> bool {
-        let Some(process) = self.containers.get(&id) else { return false };
-        process.known_healthy
-            && !process.terminating
-            && process.mode == CommandMode::Evaluated
+    /// Whether a container is like one that was ready in a cluster dump. It is not while its script has started
+    /// no server and waits for a Service of that dump.
+    pub(in crate::runtime) fn is_known_healthy(&self, id: ContainerId) -> bool {
+        self.containers.get(&id).is_some_and(|process| {
+            let has_no_server = process.model.ports.as_ref().is_some_and(|ports| ports.is_empty());
+            process.known_healthy && !(has_no_server && self.misses_dumped_service(id))
+        })
+    }
+
+    /// Whether a script that worked in a cluster dump exits for lack of a file or a value that the dump omits.
+    /// That is assumed if a server ends at once although it missed no host, and if any script fails after it took
+    /// a variable for unset although its Services are reachable.
+    pub(super) fn dump_disproves_exit(&self, id: ContainerId, (now, code): (SimTime, i32)) -> bool {
+        let Some(((process, sandbox), shell)) = self.process_and_sandbox(id).zip(self.shell(id))
+        else {
+            return false;
+        };
+        let ends_at_once = process.known_healthy
             && process.running_since().is_some_and(|since| now.since(since) < Span::secs(10))
-            && self.shell(id).is_some_and(|shell| {
-                shell.failed_hosts.is_empty() && shell.setup.role.runs_for.is_none()
-            })
+            && shell.failed_hosts.is_empty()
+            && shell.setup.role.runs_for.is_none();
+        let lacks_variable = || {
+            process.lacks_variables
+                && shell.has_guessed_variable
+                && code != 0
+                && !self.misses_dumped_service(id)
+                && !self.needs_unreachable_service(&sandbox.pod, process.index)
+        };
+        !process.terminating
+            && process.mode == CommandMode::Evaluated
+            && (ends_at_once || lacks_variable())
     }
 
     /// Treats a container as running an unknown program, after its script has reached something that is not

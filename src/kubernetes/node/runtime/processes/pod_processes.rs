@@ -67,6 +67,8 @@ pub(super) struct ContainerShell {
     pub(super) last_request: Option<(u64, String, u16)>,
     /// The hosts that the script has failed to reach.
     pub(super) failed_hosts: Vec<(String, u16)>,
+    /// Whether a variable that the manifest does not set was assumed to be unset.
+    pub(super) has_guessed_variable: bool,
     /// The latest crash of a program that the script started, with the time of the exit.
     pub(super) crash: Option<(SimTime, Arc<Crash>)>,
 }

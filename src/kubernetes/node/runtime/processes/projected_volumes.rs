@@ -8,8 +8,7 @@ use prova_shell::files::{Content, Inode};
 use serde_json::Value;
 
 use crate::api::pod_env::{REDACTED_VALUE, ResourceFieldSelector};
-use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, Uid, base64};
-use crate::kernel::fnv;
+use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, base64};
 use crate::runtime::{MachineSpec, Runtime};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};
@@ -67,18 +66,15 @@ pub fn placeholder_token(pod: &Pod) -> String {
     format!("prova-placeholder-token.{}.{}", pod.metadata.namespace, pod.spec.service_account_name)
 }
 
-/// The UID of the placeholder for an object that a cluster dump omits.
-#[doc(hidden)]
-pub fn placeholder_uid(kind: Kind, key: &ObjectKey) -> Uid {
-    Uid::new(fnv::hash_64(&format!("{kind}/{key}")))
-}
+/// Marks a ConfigMap or Secret that stands for one which a cluster dump omits.
+pub const PLACEHOLDER_ANNOTATION: &str = "prova/placeholder";
 
-/// Whether an object stands for one that a cluster dump omits. A patch leaves its other keys unknown, but an
-/// applied manifest has them all.
+/// Whether an object may have further keys in the real cluster. That is still so after a patch, but not once a
+/// manifest has been applied or has replaced the object.
 fn is_placeholder(object: &Object) -> bool {
-    let meta = object.meta();
-    meta.uid == placeholder_uid(object.kind(), &object.key())
-        && meta.annotations.get("kubectl.kubernetes.io/last-applied-configuration").is_none()
+    let annotations = &object.meta().annotations;
+    annotations.get(PLACEHOLDER_ANNOTATION).is_some()
+        && annotations.get("kubectl.kubernetes.io/last-applied-configuration").is_none()
 }
 
 impl Projection<'_> {
@@ -170,18 +166,19 @@ impl Projection<'_> {
         let is_known =
             |bytes: &Option<Vec<u8>>| bytes.as_deref() != Some(REDACTED_VALUE.as_bytes());
         let is_complete = data.is_empty() || data.iter().any(|(_, bytes)| is_known(bytes));
-        let name = source["name"].as_str().or(source["secretName"].as_str());
-        let mut objects =
-            self.objects.iter().filter(|object| Some(object.meta().name.as_str()) == name);
-        (is_complete && !objects.any(is_placeholder)).then_some(())
+        let kind = if kind == "secret" { Kind::Secret } else { Kind::ConfigMap };
+        (is_complete && !self.object(kind, source).is_some_and(is_placeholder)).then_some(())
+    }
+
+    /// The ConfigMap or Secret that a volume source names.
+    fn object(&self, kind: Kind, source: &Value) -> Option<&Object> {
+        let name = source["name"].as_str().or(source["secretName"].as_str())?;
+        self.objects.iter().find(|object| object.kind() == kind && object.meta().name == name)
     }
 
     /// The keys and values of a ConfigMap or Secret.
     fn data(&self, kind: Kind, source: &Value) -> Option<Vec<(String, Option<Vec<u8>>)>> {
-        let name = source["name"].as_str().or(source["secretName"].as_str())?;
-        let Some(object) =
-            self.objects.iter().find(|object| object.kind() == kind && object.meta().name == name)
-        else {
+        let Some(object) = self.object(kind, source) else {
             return (source["optional"] == true).then(Vec::new);
         };
         let json = object.to_json();
