@@ -81,16 +81,16 @@ fn a_variable_must_keep_leading_to_the_component_that_it_named() {
     let request = released("services", 2, 901);
     let repair = practice::repair_script(&request).unwrap();
     let rows = [
-        ("", false),
-        ("intake:80", false),
-        ("$(UNDEFINED)", false),
-        ("$(LOG_LEVEL):80", false),
-        ("aggregator.monitoring.svc:80", true),
+        ("", "changes"),
+        ("intake:80", "changes"),
+        ("$(UNDEFINED)", "changes"),
+        ("$(LOG_LEVEL):80", "traffic restart-traffic changes"),
+        ("aggregator.monitoring.svc:80", ""),
     ];
-    parallel_map(&rows, |(address, passes)| {
+    parallel_map(&rows, |(address, expected)| {
         let set = format!("kubectl -n monitoring set env deployment/intake UPSTREAM={address}\n");
         let failed = failed_checks(&request, &format!("{repair}{set}"));
-        assert_eq!(failed.join(" "), if *passes { "" } else { "changes" }, "{address}");
+        assert_eq!(failed.join(" "), *expected, "{address}");
     });
 }
 
