@@ -238,6 +238,16 @@ fn a_script_is_assumed_to_find_the_variables_that_a_dump_omits() {
 }
 
 #[test]
+fn a_dump_cannot_tell_which_of_two_omitted_sources_had_the_password() {
+    let dir = folder("one-answer-sources");
+    let both = "{name: login}}, {configMapRef: {name: site}}]";
+    write_dump(&dir, &APPLICATION.replace("{name: login}}]", both));
+    let remove = r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom/0"}]'"#;
+    assert_routes_agree(&dir, &[remove], Some("secret/login"));
+    assert_routes_agree(&dir, &["rollout restart statefulset/store"], None);
+}
+
+#[test]
 fn a_patch_keeps_the_files_that_a_dump_omits_and_a_replacement_does_not() {
     let dir = folder("one-answer-files");
     let fields = r#"containers: [{name: api, image: "nginx:1.27"}],

@@ -3,10 +3,11 @@
 
 use crate::api::ingress::IngressRules;
 use crate::api::pod_env::REDACTED_VALUE;
-use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::api::{Container, Kind, Object, ObjectKey, Pod};
 use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump};
 use crate::kernel::OrderedMap;
+use crate::observe::CommittedState;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::dump::collect_config_refs;
 use crate::simulation_texts::LocalizedText;
@@ -34,6 +35,39 @@ const NOT_IN_DUMP: LocalizedText = LocalizedText {
     tr: "{object} dökümde yok; kümenizde bulunup bulunmadığı ve hangi anahtarları içerdiği bilinmiyor. Onu döküme ya da bildirim dosyalarına ekleyin",
     en: "the dump leaves out {object}, so it is unknown whether it exists and which keys it has. Add it to the dump or to the manifests",
 };
+
+/// The omitted `envFrom` sources that a container of the cluster dump has lost, while it keeps another omitted one.
+/// Either of them may have held the variables that its program needs.
+fn removed_env_sources(run: &Run, model: &CommittedState) -> Vec<(Kind, ObjectKey)> {
+    let mut removed = Vec::new();
+    let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+    for old in dump.filter(|old| old.meta().controller().is_none()) {
+        let new = || model.get(old.kind(), &old.key())?.pod_spec();
+        let Some((before, after)) = old.pod_spec().and_then(|before| Some((before, new()?))) else {
+            continue;
+        };
+        let omitted = |container: &Container| -> Vec<(Kind, ObjectKey)> {
+            let sources = container.env_from.iter().filter_map(|from| {
+                let map = from.config_map_ref.as_ref().map(|source| (Kind::ConfigMap, source));
+                let (kind, source) =
+                    map.or(from.secret_ref.as_ref().map(|source| (Kind::Secret, source)))?;
+                Some((kind, ObjectKey::new(&old.meta().namespace, &source.name)))
+            });
+            let is_omitted =
+                |object: &Object| object.texts().iter().all(|text| text == REDACTED_VALUE);
+            sources.filter(|(kind, key)| model.get(*kind, key).is_some_and(is_omitted)).collect()
+        };
+        for container in before.init_containers.iter().chain(&*before.containers) {
+            let mut later = after.init_containers.iter().chain(&*after.containers);
+            let kept =
+                later.find(|new| new.name == container.name).map(omitted).unwrap_or_default();
+            removed.extend(
+                omitted(container).into_iter().filter(|id| !kept.is_empty() && !kept.contains(id)),
+            );
+        }
+    }
+    removed
+}
 
 impl Verdict {
     fn add_question(&mut self, code: &'static str, text: LocalizedText, id: (Kind, &ObjectKey)) {
@@ -104,6 +138,9 @@ impl Verdict {
             {
                 self.add_question("deletion-blocked", DELETION_BLOCKED, (id.0, &id.1));
             }
+        }
+        for (kind, key) in removed_env_sources(run, model) {
+            self.add_question("not-in-dump", NOT_IN_DUMP, (kind, &key));
         }
         let is_served = std::cell::LazyCell::new(|| ingress_matcher(model));
         for ingress in model.all(Kind::Ingress) {
