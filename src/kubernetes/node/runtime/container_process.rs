@@ -69,7 +69,7 @@ pub(crate) struct ContainerProcess {
     /// regardless of its manifest.
     pub(super) known_healthy: bool,
     pub(super) replica_inputs: Option<ReplicaInputs>,
-    /// Whether the same program worked in a cluster dump, with variables that the dump omits.
+    /// Whether the same program worked in a cluster dump, and reads an `envFrom` source that the dump omits.
     pub(super) lacks_variables: bool,
     /// For each kind of probe, the time at which the kubelet receives its most recent failure.
     failures_due: [SimTime; 3],

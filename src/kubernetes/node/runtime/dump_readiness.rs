@@ -36,20 +36,20 @@ pub struct KnownHealthyContainers {
 pub(super) struct DumpEvidence {
     /// A container with the same program, variables and files was ready.
     pub(super) is_healthy: bool,
-    /// The same program worked with the same files, and with variables that the dump does not even name.
+    /// Whether the same program worked in the dump, and reads an `envFrom` source whose values the dump omits.
     pub(super) lacks_variables: bool,
-    /// `None` unless its pod is a healthy pod of the dump, or a replica of one.
+    /// `None` unless the container's pod is a healthy pod of the dump, or a replica of one.
     pub(super) inputs: Option<ReplicaInputs>,
-    /// The failure that its command predicts did not happen.
+    /// Whether to ignore the failure predicted from the command, because that command worked in the dump.
     pub(super) overrides_command: bool,
 }
 
 /// Whether the variables, files and Services of a replica's container are still those of the dump.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ReplicaInputs {
-    /// Its script is not run, because the dump lacks the files and variables that it needs.
+    /// The script is not run, because the dump lacks the files and variables that it needs.
     Unchanged,
-    /// Its script runs, and the exit that the dump shows for it no longer applies.
+    /// The script runs, and the exit code and run time recorded in the dump no longer apply.
     Changed,
 }
 

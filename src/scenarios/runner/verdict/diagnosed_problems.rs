@@ -36,8 +36,8 @@ const NOT_IN_DUMP: LocalizedText = LocalizedText {
     en: "the dump leaves out {object}, so it is unknown whether it exists and which keys it has. Add it to the dump or to the manifests",
 };
 
-/// The omitted `envFrom` sources that a container of the cluster dump has lost, while it keeps another omitted one.
-/// Either of them may have held the variables that its program needs.
+/// The `envFrom` sources that a change removed from a dumped container that still has another source. The dump has
+/// the values of neither, so it is unknown which of them held the variables that the program needs.
 fn removed_env_sources(run: &Run, model: &CommittedState) -> Vec<(Kind, ObjectKey)> {
     let mut removed = Vec::new();
     let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);

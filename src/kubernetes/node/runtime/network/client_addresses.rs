@@ -29,7 +29,7 @@ pub struct ClientAddress {
     node_port: i32,
     /// The variable that last gave the calling pod its address.
     variable: Option<Str>,
-    /// Whether that variable has had a port that replaced the default of HTTP.
+    /// Whether that variable has stated an HTTP port. If so, removing the port means port 80.
     had_http_port: bool,
     /// Whether the client has called the Service from outside while its type was `LoadBalancer`.
     uses_load_balancer: bool,

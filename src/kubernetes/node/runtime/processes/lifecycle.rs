@@ -145,7 +145,7 @@ impl Runtime {
         })
     }
 
-    /// Whether a script that worked in a cluster dump exits for lack of a file or a value that the dump omits.
+    /// Whether to ignore a script's exit, because the script worked in a cluster dump that omits its inputs.
     /// That is assumed if a server ends at once although it missed no host, and if any script fails after it took
     /// a variable for unset although its Services are reachable.
     pub(super) fn dump_disproves_exit(&self, id: ContainerId, (now, code): (SimTime, i32)) -> bool {

@@ -104,7 +104,7 @@ impl Comparison<'_> {
         })
     }
 
-    /// Whether the paths below every exact path of a changed Ingress are served too.
+    /// Whether, for each `Exact` path of a changed Ingress, another rule still routes the URLs below that path.
     pub(super) fn keeps_paths(&self, new: &ObjectFields) -> bool {
         ingress_rules(new).is_some_and(|ingress| {
             let mut exact = ingress.paths.iter().filter(|rule| rule.kind == PathType::Exact);
