@@ -29,12 +29,14 @@ type Script = (&'static str, &'static [(u64, &'static str)], &'static [u64]);
 
 /// Situations that a small sample of seeds would miss. Together they show every claim.
 #[rustfmt::skip]
-const SCRIPTS: [Script; 21] = [
+const SCRIPTS: [Script; 23] = [
     ("node-failure", &[], &[55, 65, 200, 410, 450]),
     ("node-failure", &[(120, "kubectl rollout restart deployment database")], &[450]),
     ("node-failure", &[(120, "do pause(node(\"n1\"))")], &[127, 200]),
     ("node-failure", &[(120, "do hang(of: \"deployment/frontend\", for: \"60s\")")], &[123]),
     ("node-failure", &[(120, "do hang(of: \"deployment/backend\", for: \"60s\")")], &[122]),
+    ("node-failure", &[(124, "do recover(runtime(\"n2\"))")], &[125]),
+    ("scale-up", &[(60, "kubectl scale deployment frontend --replicas=20")], &[64, 68, 72, 76]),
     ("scale-up", &[(20, "do crash(kubelet(\"n2\"))"), (85, "do crash(node(\"n2\"))")], &[30, 95]),
     ("leader-election", &[(40, "do crash(apiserver(1))")], &[50, 61, 90]),
     ("leader-election", &[(80, "do partition([etcd(1)], [etcd(2)])")], &[90]),

@@ -11,7 +11,7 @@ use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::cluster::Directory;
 use crate::kernel::{
-    ChunkedList, Event, EventId, NoteRecord, OrderedMap, SharedMap, SimTime, Slot,
+    ChunkedList, Event, EventId, KernelNote, NoteRecord, OrderedMap, SharedMap, SimTime, Slot,
 };
 use crate::wire::api::{ApiReply, CallId, WatchChange};
 use crate::wire::etcd::Revision;
@@ -89,6 +89,8 @@ pub struct FactStore {
     machines: Vec<FactId>,
     /// The latest fault, by machine name.
     faults: OrderedMap<Str, FactId>,
+    /// The time of each process's latest crash, and the newest fault on its machine at that time.
+    crashes: OrderedMap<Slot, (SimTime, Option<FactId>)>,
     /// The latest change to each adapter metric, by metric name.
     metrics: OrderedMap<Str, FactId>,
     active_faults: UnresponsiveTracker,
@@ -159,6 +161,12 @@ impl FactStore {
     /// The newest fault on a machine.
     pub fn fault_on(&self, machine: &str) -> Option<FactId> {
         self.faults.get(machine).copied()
+    }
+
+    /// The time of a process's latest crash, and the newest fault on its machine at that time.
+    #[doc(hidden)]
+    pub fn last_crash(&self, slot: Slot) -> Option<(SimTime, Option<FactId>)> {
+        self.crashes.get(&slot).copied()
     }
 
     /// Returns the closest recorded fact in an event's chain of causes.
@@ -251,6 +259,10 @@ impl FactStore {
         }
         if has_causes && let Note::Because(event) = &record.note {
             self.set_event_cause(record.event, self.behind(*event));
+        }
+        if let Note::Kernel(KernelNote::Crashed(slot)) = record.note {
+            let fault = directory.machine_of(slot).and_then(|machine| self.fault_on(&machine.name));
+            self.crashes.insert(slot, (record.at, fault));
         }
         if !is_notable(&record.note) || self.brief && matches!(record.note, Note::Rules { .. }) {
             return;

@@ -34,7 +34,13 @@ pub(super) const CLAIMS: &[Claim] = &[
             && scaler(world)["status"].to_string().contains("TooManyReplicas")
     }),
     (r"maxReplicas allowed no more", |world, _| {
-        scaler(world)["status"].to_string().contains("TooManyReplicas")
+        // Above the maximum, the controller scales down without reading metrics or setting `ScalingLimited`.
+        // Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `reconcileAutoscaler`.
+        let scaler = scaler(world);
+        let (status, max) = (&scaler["status"], &scaler["spec"]["maxReplicas"]);
+        status.to_string().contains("TooManyReplicas")
+            || status["currentReplicas"].as_u64() > max.as_u64()
+                && status["desiredReplicas"] == *max
     }),
     (r"stayed at its minimum, (\d+) pod", |world, found| {
         is_unchanged_at(world, found) && scaler(world)["spec"]["minReplicas"] == number(found, 1)

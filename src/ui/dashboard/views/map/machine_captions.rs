@@ -14,6 +14,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::HeadlineText;
 use super::missing_pods::workloads_with_replica_counts;
+use super::node_states::last_crash;
 
 pub(super) fn machine_caption(
     cx: &ViewContext<'_>,
@@ -82,11 +83,11 @@ fn describe_pod_impact(cx: &ViewContext<'_>, node: &NodeView) -> String {
     [there].into_iter().chain(totals).collect::<Vec<_>>().join(" ")
 }
 
-/// Whether the node was not ready before its machine's latest fault, which Kubernetes then cannot detect.
+/// Whether the node was not ready before its machine went down, which Kubernetes then cannot detect.
 fn was_not_ready_before_fault(cx: &ViewContext<'_>, node: &NodeView) -> Option<bool> {
     let object = cx.seen.model.get(Kind::Node, &ObjectKey::new("", node.name.clone()))?;
     let changed = Node::of(object)?.status.conditions.get(&READY)?.last_transition_time?;
-    Some(changed.0 < cx.seen.facts.get(cx.seen.facts.fault_on(&node.name)?)?.at)
+    Some(changed.0 < last_crash(cx, &node.name)?.0)
 }
 
 /// Describes crashed or frozen nodes.

@@ -13,7 +13,7 @@ use crate::dashboard::views::details::process_detail::is_control_plane;
 use crate::dashboard::views::shared_helpers::{last_heartbeat, natural_sort_key};
 use crate::kernel::{ActorState, OrderedMap, OrderedSet, SimTime, Span, StableSort as _};
 use crate::narration::explanation::{self, machine_fault};
-use crate::observe::{FactKind, PodStateGroup, ResponseCounts};
+use crate::observe::{FactId, FactKind, PodStateGroup, ResponseCounts};
 use crate::scenario::plan::NodePlan;
 use crate::wire::Note;
 
@@ -251,16 +251,21 @@ fn detection_delay(cx: &ViewContext<'_>, heartbeat: SimTime, grace: Span) -> Opt
     Some(Span::nanos(until_seen) + period.saturating_mul(grace.as_nanos() / period.as_nanos() + 1))
 }
 
+/// When a machine last went down, and by which fault. A later step on the dead machine changes neither.
+pub(super) fn last_crash(cx: &ViewContext<'_>, name: &str) -> Option<(SimTime, Option<FactId>)> {
+    cx.seen.facts.last_crash(cx.run.sim().world().runtime_of(name)?)
+}
+
 fn was_cordoned_before_fault(cx: &ViewContext<'_>, node: &Node) -> bool {
-    let fault = cx.seen.facts.fault_on(&node.metadata.name).and_then(|id| cx.seen.facts.get(id));
+    let fault = last_crash(cx, &node.metadata.name).and_then(|(_, id)| cx.seen.facts.get(id?));
     let mut taints = node.spec.taints.iter();
     let cordon = taints.find(|taint| taint.key == well_known_constants::TAINT_UNSCHEDULABLE);
     cordon.and_then(|taint| taint.time_added).zip(fault).is_some_and(|(at, fault)| at.0 < fault.at)
 }
 
-/// Whether the machine's latest fault was a graceful shutdown.
+/// Whether the machine went down by a graceful shutdown.
 fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
-    let last = cx.seen.facts.fault_on(name).and_then(|id| cx.seen.facts.get(id));
+    let last = last_crash(cx, name).and_then(|(_, id)| cx.seen.facts.get(id?));
     let world = cx.run.sim().world();
     // The cluster autoscaler deprovisions a machine before its Node is deleted.
     world.runtime_of(name).is_some_and(|slot| world.has_no_machine(slot))
