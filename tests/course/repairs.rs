@@ -124,7 +124,9 @@ fn a_caller_follows_its_variable_to_another_service_or_an_invalid_port() {
         ("second:81", 0, "Verdict"),
         ("second:8080", 1, "which service/second does not offer"),
         ("third:81", 1, "NXDOMAIN"),
-        ("api.example.com:81", 0, "Verdict"),
+        ("api.example.com:81", 7, "its new address is not simulated"),
+        ("api.default.cluster.local:8080", 7, "its new address is not simulated"),
+        ("10.96.0.99:8080", 7, "its new address is not simulated"),
         ("api:http", 1, "the port in the variable API"),
     ] {
         let changes = [
@@ -134,6 +136,36 @@ fn a_caller_follows_its_variable_to_another_service_or_an_invalid_port() {
         let client = "service: \"web\", through: [\"api\"]";
         let (code, printed) = run_with_changes(api, env, client, &changes);
         assert!(code == expected && printed.contains(text), "{value}: {printed}");
+    }
+}
+
+#[test]
+fn an_unknown_address_leaves_open_only_the_requests_that_it_could_decide() {
+    let (api, env) = ("ports: [{port: 8080, targetPort: 80}]", "{name: API, value: 'api:8080'}");
+    let client = "service: \"web\", through: [\"api\"]";
+    let outside = "set env deployment/web API=api.example.com:81";
+    let rows: [(&[&str], i32); 5] = [
+        (&[outside, "delete service api"], 7),
+        (&[outside, "delete service api web"], 1),
+        (&["set env deployment/web API-"], 7),
+        (&["set env deployment/web API- BACKEND=api:8080"], 0),
+        (&["set env deployment/web API=nobody.api.default.svc:8080"], 7),
+    ];
+    for (changes, expected) in rows {
+        let (code, printed) = run_with_changes(api, env, client, changes);
+        assert_eq!(code, expected, "{changes:?}: {printed}");
+    }
+}
+
+#[test]
+fn an_address_may_refer_to_several_variables() {
+    let api = "ports: [{port: 8080, targetPort: 80}]";
+    let env = "{name: DOMAIN, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}, {name: NUMBER, value: '8080'}, {name: API, value: 'api.$(DOMAIN):$(NUMBER)'}";
+    let client = "service: \"web\", through: [\"api\"]";
+    for (change, expected) in [("TZ=UTC", 0), ("NUMBER=81", 1)] {
+        let change = format!("set env deployment/web {change}");
+        let (code, printed) = run_with_changes(api, env, client, &[&change]);
+        assert_eq!(code, expected, "{printed}");
     }
 }
 
@@ -231,6 +263,20 @@ fn a_teachers_repair_may_remove_a_variable_or_move_a_port() {
             run_prova("practice own --verify --seed 2 --course course", &[], &dir);
         assert_eq!(code, 0, "{before}: {printed}");
     });
+}
+
+#[test]
+fn a_repair_may_not_point_a_host_variable_outside_the_cluster() {
+    let cause = r#"(topic: "own", at: [front], needs: ["namespaces"],
+        before: "container {env: [{name: DEBUG, value: all}, {name: SITE_HOST, value: ${name}}]}",
+        repair: "kubectl set env ${workload} DEBUG=none",
+        rules: [(name: "fixed", tr: "a", that: has(of: "${ref}", path: "pod.containers[0].env", is: "none"))],
+        almost: [(fails: "changes", do: "kubectl set env ${workload} DEBUG=none SITE_HOST=shop.example.com")],
+        symptom: (tr: "a"), why: (tr: "a"), real: (tr: "a"), hints: [(tr: "a"), (tr: "b"), (tr: "c"), (tr: "d")])"#;
+    let dir = test_dir("repairs-host");
+    write_file(&dir, &format!("course/{CAUSES}/own.ron"), cause);
+    let (code, printed) = run_prova("practice own --verify --seed 2 --course course", &[], &dir);
+    assert_eq!(code, 0, "{printed}");
 }
 
 #[test]

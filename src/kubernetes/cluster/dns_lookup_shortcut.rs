@@ -27,7 +27,7 @@ impl Cluster {
         // An ingress controller takes the Service and the port from its rules.
         let is_routed = dial.pod.is_some() && dial.url.is_some();
         if let Some(address) = address.as_mut().filter(|_| !is_routed) {
-            runtime.apply_address(&mut dial, address);
+            runtime.apply_address(cx.now(), &mut dial, address);
         }
         runtime.dial_as(cx, &dial, lookups, address);
     }

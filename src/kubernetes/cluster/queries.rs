@@ -13,7 +13,7 @@ use crate::hosts::ManualDeploymentActors;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::kubelet::Kubelet;
 use crate::raft::Role as RaftRole;
-use crate::runtime::{MissingAddress, PodActivity, Runtime};
+use crate::runtime::{ClientAddress, MissingAddress, PodActivity, Runtime};
 use crate::traffic::TrafficGenerator;
 use crate::wire::etcd::KeyRange;
 use crate::wire::node_machine_messages::{ServiceRules, TargetEndpoint};
@@ -164,16 +164,12 @@ impl Cluster {
         &self.clients
     }
 
-    /// The address of a client's latest call on its way to `service`, if that address was not offered.
+    /// The address at which a client's requests call `service`, once one has got that far.
     #[doc(hidden)]
-    pub fn missing_address(
-        &self,
-        client: &str,
-        service: &ObjectKey,
-    ) -> Option<&(ObjectKey, MissingAddress)> {
+    pub fn client_address(&self, client: &str, service: &ObjectKey) -> Option<&ClientAddress> {
         let number = self.clients.iter().position(|traffic| traffic.client().name == client)?;
         let slot = self.directory.slot(ActorRole::Traffic(u32::try_from(number).ok()?));
-        self.client_addresses.as_ref()?.get(&(slot, service.clone()))?.missing.as_ref()
+        self.client_addresses.as_ref()?.get(&(slot, service.clone()))
     }
 
     /// A Service and a TCP port that a client called last, although the Service does not offer that port.

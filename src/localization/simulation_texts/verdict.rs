@@ -191,6 +191,10 @@ crate::texts! {
             tr: "Şunların istediği sidecar konteynerleri eklenmedi; gerçek podlar daha çok kaynak isteyebilir ya da reddedilebilir: {requests}",
             en: "The sidecars that these ask for were not injected; real pods may need more resources or be rejected: {requests}",
         },
+        LostServicesAssumed {
+            tr: "Dökümden okunmayan değerlerde ve dosyalarda şu servislerin eski adreslerinin geçmediği varsayıldı: {names}",
+            en: "Values and files that are not read from the dump are assumed not to hold the former addresses of these Services: {names}",
+        },
         CustomKindsAssumed {
             tr: "Şu özel kaynak türlerinin etkisi bilinmiyor; hiçbir şey oluşturmadıkları varsayıldı: {kinds}",
             en: "Custom kinds of unknown effect are assumed to create nothing: {kinds}",

@@ -278,6 +278,10 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
                 keys.iter().map(|key| object_state::name(Kind::CronJob, key)).collect();
             OutcomeText::Untried.fill(lang, &[("names", names.join(", "))])
         }
+        Assumption::LostServicesAreUnused(keys) => {
+            let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
+            VerdictStatusText::LostServicesAssumed.fill(lang, &[("names", names)])
+        }
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }

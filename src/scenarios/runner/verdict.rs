@@ -4,10 +4,12 @@
 //! command must succeed and every applied object must be healthy at the end, or have ended as intended.
 
 mod assumptions;
+mod caller_addresses;
 pub(crate) mod counterfactuals;
 mod diagnosed_problems;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
+mod lost_services;
 mod open_questions;
 mod pending_requests;
 mod program_findings;
@@ -223,6 +225,8 @@ impl Verdict {
         program_findings::add_caveats(&mut verdict, run);
         counterfactuals::doubt_pull_times(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
+        verdict.doubt_caller_addresses(run);
+        verdict.doubt_lost_services(run);
         verdict
     }
 

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::verdicts::{Answers, agreeing_answers};
 use crate::{folder, prova, stdout_text};
 
-const APPLICATION: &str = r##"
+pub(super) const APPLICATION: &str = r##"
 {kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {COLOR: blue, start.sh: "#!/bin/sh\ntrue"}}
 ---
 {kind: Secret, apiVersion: v1, metadata: {name: login}, stringData: {POSTGRES_PASSWORD: open-sesame}}
@@ -104,7 +104,7 @@ const MISTAKES: [(&str, &str); 12] = [
 ];
 
 /// Runs the commands on the application, which is either applied or taken from its dump.
-fn answers(dir: &PathBuf, is_dump: bool, commands: &[&str]) -> Answers {
+pub(super) fn answers(dir: &PathBuf, is_dump: bool, commands: &[&str]) -> Answers {
     let (start, source) = match is_dump {
         true => (0, r#"cluster: (from: "dump.yaml")"#),
         false => (90, r#"apply: ["app.yaml"]"#),
@@ -123,7 +123,7 @@ fn answers(dir: &PathBuf, is_dump: bool, commands: &[&str]) -> Answers {
     agreeing_answers(dir, "app.ron", &format!("{}s", start + 200))
 }
 
-fn write_dump(dir: &PathBuf, application: &str) {
+pub(super) fn write_dump(dir: &PathBuf, application: &str) {
     std::fs::write(dir.join("app.yaml"), application).unwrap();
     let command = ["kubectl", "app.yaml", "--at", "90s", "--", "get", KINDS, "-A", "-o", "yaml"];
     std::fs::write(dir.join("dump.yaml"), stdout_text(&prova(&command, dir))).unwrap();
@@ -136,7 +136,7 @@ fn application_with_dump(name: &str) -> PathBuf {
 }
 
 #[track_caller]
-fn assert_routes_agree(dir: &PathBuf, commands: &[&str], lacks: Option<&str>) {
+pub(super) fn assert_routes_agree(dir: &PathBuf, commands: &[&str], lacks: Option<&str>) {
     let [applied, dump] = [false, true].map(|is_dump| answers(dir, is_dump, commands));
     let status = if lacks.is_some() { "failed" } else { "passed" };
     assert_eq!(applied.status, status, "{commands:?}: {}", applied.report);
@@ -184,93 +184,27 @@ fn an_earlier_harmless_change_does_not_alter_the_verdict_of_either_route() {
 }
 
 #[test]
-fn the_replica_of_a_dumped_pod_runs_its_script_once_what_it_reads_has_changed() {
-    let dir = folder("one-answer-replicas");
-    let others = r#"---
-{kind: ConfigMap, apiVersion: v1, metadata: {name: mode}, data: {MODE: normal}}
----
-{kind: Service, apiVersion: v1, metadata: {name: store}, spec: {selector: {app: store}, ports: [{port: 5432}]}}"#;
-    let (check, wait) = (r#"test "$MODE" != off"#, "until nc -z store 5432; do sleep 1; done");
-    for (script, change, lacks) in [
-        (check, "get pods", None),
-        (check, r#"patch configmap mode -p '{"data": {"MODE": "off"}}'"#, Some("")),
-        (wait, "get pods", None),
-        (wait, "delete service store", Some("")),
-        (
-            wait,
-            r##"patch configmap site -p '{"data": {"start.sh": "#!/bin/sh\nexit 3"}}'"##,
-            Some(""),
-        ),
-    ] {
-        let first = format!(
-            r#"initContainers: [{{name: first, image: "busybox:1.37", command: [sh, -c, '{script}'],
-   envFrom: [{{configMapRef: {{name: mode}}}}]}}, "#
-        );
-        write_dump(&dir, &(APPLICATION.replace("initContainers: [", &first) + others));
-        assert_routes_agree(&dir, &[change, "delete pod -l app=site"], lacks);
-    }
-}
-
-/// The application with a further Deployment, `api`, whose pod has these fields.
-fn application_with_api(fields: &str) -> String {
-    format!(
-        r#"{APPLICATION}---
-{{kind: Service, apiVersion: v1, metadata: {{name: store}}, spec: {{selector: {{app: store}}, ports: [{{port: 5432}}]}}}}
----
-{{kind: Deployment, apiVersion: apps/v1, metadata: {{name: api}}, spec: {{selector: {{matchLabels: {{app: api}}}},
- template: {{metadata: {{labels: {{app: api}}}}, spec: {{volumes: [{{name: files, configMap: {{name: site}}}}], {fields}}}}}}}}}"#
-    )
-}
-
-#[test]
-fn a_script_is_assumed_to_find_the_variables_that_a_dump_omits() {
-    let dir = folder("one-answer-variables");
-    let fields = r#"
-  initContainers: [{name: check, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
-   command: [sh, -c, 'if [ -n "$CACHE" ]; then until nc -z cache 6379; do sleep 1; done; fi;
-    if [ -z "$POSTGRES_PASSWORD" ]; then exit 1; fi']}],
-  containers: [{name: api, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
-   command: [sh, -c, '[ -n "$POSTGRES_PASSWORD" ] || exit 1; while true; do sleep 10; done']}]"#;
-    write_dump(&dir, &application_with_api(fields));
-    for command in ["delete pod -l app=api", "rollout restart deployment/api"] {
-        assert_routes_agree(&dir, &[command], None);
-    }
-}
-
-#[test]
-fn a_dump_cannot_tell_which_of_two_omitted_sources_had_the_password() {
-    let dir = folder("one-answer-sources");
-    let both = "{name: login}}, {configMapRef: {name: site}}]";
-    write_dump(&dir, &APPLICATION.replace("{name: login}}]", both));
-    let remove = r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom/0"}]'"#;
-    assert_routes_agree(&dir, &[remove], Some("secret/login"));
-    assert_routes_agree(&dir, &["rollout restart statefulset/store"], None);
-}
-
-#[test]
-fn a_patch_keeps_the_files_that_a_dump_omits_and_a_replacement_does_not() {
-    let dir = folder("one-answer-files");
-    let fields = r#"containers: [{name: api, image: "nginx:1.27"}],
-  initContainers: [{name: copy, image: "busybox:1.37", command: [sh, -c, "cp /files/start.sh /tmp/"],
-   volumeMounts: [{name: files, mountPath: /files}]}]"#;
-    write_dump(&dir, &application_with_api(fields));
-    let replacement = "{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {a.sh: a}}";
-    std::fs::write(dir.join("site.yaml"), replacement).unwrap();
-    let patch = r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#;
-    assert_routes_agree(&dir, &[patch, "delete pod -l app=api"], None);
-    assert_routes_agree(&dir, &["replace -f site.yaml", "delete pod -l app=api"], Some(""));
-}
-
-#[test]
-fn a_server_that_waits_for_a_deleted_service_is_not_ready() {
-    let dir = folder("one-answer-waiting");
-    let fields = r#"containers: [{name: api, image: "shop/api:1", readinessProbe: {httpGet: {path: /, port: 8080}},
-   command: [sh, -c, "until nc -z store 5432; do sleep 2; done; exec /app/server"]}]"#;
-    write_dump(&dir, &application_with_api(fields));
-    for second in ["delete pod -l app=api", "rollout restart deployment/api"] {
-        assert_routes_agree(&dir, &["delete pod store-0", second], None);
-        assert_routes_agree(&dir, &["delete service store", second], Some(""));
-    }
+fn a_partly_failed_command_reports_only_its_failures() {
+    let dir = folder("one-answer-partial");
+    let map = |name: &str| {
+        format!("{{kind: ConfigMap, apiVersion: v1, metadata: {{name: {name}}}}}\n---\n")
+    };
+    std::fs::write(dir.join("app.yaml"), map("present")).unwrap();
+    std::fs::write(dir.join("both.yaml"), map("present") + &map("absent")).unwrap();
+    let scenario = r#"(title: "t", until: "20s", apply: ["app.yaml"], steps: [(at: "15s", do: kubectl("delete -f both.yaml"))])"#;
+    std::fs::write(dir.join("app.ron"), scenario).unwrap();
+    let printed = stdout_text(&prova(&["run", "app.ron", "--lang", "en"], &dir));
+    let failures: Vec<_> = printed
+        .split_once("Verdict")
+        .unwrap()
+        .1
+        .lines()
+        .filter(|line| line.contains('✖'))
+        .collect();
+    assert!(
+        matches!(failures[..], [only] if only.contains("absent") && !only.contains("present")),
+        "{printed}"
+    );
 }
 
 #[test]

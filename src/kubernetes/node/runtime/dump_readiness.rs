@@ -59,7 +59,7 @@ fn owner_uid(pod: &Pod) -> Uid {
 }
 
 /// A name that all pods of a workload share. A ReplicaSet or Job is named after its owner, plus a suffix.
-fn workload_key(pod: &Pod) -> ObjectKey {
+pub(super) fn workload_key(pod: &Pod) -> ObjectKey {
     let name = match pod.metadata.controller() {
         Some(owner) if matches!(owner.kind, Kind::ReplicaSet | Kind::Job) => {
             owner.name.rsplit_once('-').map_or(owner.name.as_str(), |(name, _)| name)

@@ -156,7 +156,7 @@ fn is_unchanged(run: &Run, old: &Object) -> bool {
 }
 
 /// Whether a Service had an endpoint in the dump.
-fn had_endpoints(service: &Service, snapshot: &InitialSnapshot) -> bool {
+pub(crate) fn had_endpoints(service: &Service, snapshot: &InitialSnapshot) -> bool {
     let (dead, ports): (OrderedSet<_>, _) = (snapshot.silent().collect(), &service.spec.ports);
     snapshot.objects.iter().filter_map(Pod::of).any(|pod| {
         let has_port =
@@ -224,7 +224,7 @@ fn check_replica_shortfall(
     (ready < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
 }
 
-fn is_serving(pod: &Pod) -> bool {
+pub(crate) fn is_serving(pod: &Pod) -> bool {
     pod.is_ready() && !pod.metadata.is_terminating()
 }
 

@@ -48,6 +48,9 @@ pub enum Assumption {
     /// These CronJobs ran no Job, and are assumed to work.
     #[doc(hidden)]
     CronJobsWork(Vec<crate::api::ObjectKey>),
+    /// These Services of a cluster dump may no longer answer. What the dump omits is assumed not to name them.
+    #[doc(hidden)]
+    LostServicesAreUnused(Vec<crate::api::ObjectKey>),
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {

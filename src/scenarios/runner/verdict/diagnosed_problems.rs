@@ -35,6 +35,10 @@ const NOT_IN_DUMP: LocalizedText = LocalizedText {
     tr: "{object} dökümde yok; kümenizde bulunup bulunmadığı ve hangi anahtarları içerdiği bilinmiyor. Onu döküme ya da bildirim dosyalarına ekleyin",
     en: "the dump leaves out {object}, so it is unknown whether it exists and which keys it has. Add it to the dump or to the manifests",
 };
+const SOURCE_REMOVED: LocalizedText = LocalizedText {
+    tr: "{object} bir konteynerin envFrom listesinden çıkarıldı; programın bu kaynaktaki değişkenlere gerek duyup duymadığı dökümden anlaşılmıyor. Listede kalan kaynakları bildirim dosyalarına ekleyin",
+    en: "{object} was removed from a container's envFrom, and the dump does not show whether the program needs its variables. Add the remaining sources to the manifests",
+};
 
 /// The `envFrom` sources that a change removed from a dumped container that still has another source. The dump has
 /// the values of neither, so it is unknown which of them held the variables that the program needs.
@@ -140,7 +144,7 @@ impl Verdict {
             }
         }
         for (kind, key) in removed_env_sources(run, model) {
-            self.add_question("not-in-dump", NOT_IN_DUMP, (kind, &key));
+            self.add_question("not-in-dump", SOURCE_REMOVED, (kind, &key));
         }
         let is_served = std::cell::LazyCell::new(|| ingress_matcher(model));
         for ingress in model.all(Kind::Ingress) {

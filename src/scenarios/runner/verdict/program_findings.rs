@@ -50,7 +50,7 @@ fn has_timed_out(run: &Run, workload: &WorkloadId) -> bool {
 
 /// Returns the top-level workload: the Deployment of a ReplicaSet, or the CronJob of a Job. If the ReplicaSet
 /// or Job has been deleted, the owner is inferred from its name.
-fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
+pub(super) fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
     let find = |kind: Kind, key: &ObjectKey| last_state(run, &(kind, key.clone()));
     let named = |name: &str| ObjectKey::new(key.namespace.clone(), name);
     let owner = match find(*kind, key) {

@@ -29,6 +29,7 @@ mod inferred_container_behavior;
 mod link_replica_sets;
 mod missing_volumes;
 mod nodes_to_machines;
+mod omitted_addresses;
 mod packed_tree;
 pub(super) mod placeholder_objects;
 mod pod_template_diff;
@@ -60,6 +61,7 @@ use inferred_container_behavior::BehaviorCollector;
 use shift_timestamps::TimestampShift;
 use syntax_tree_to_json::RawObject;
 
+pub use omitted_addresses::needed_service;
 #[doc(hidden)]
 pub use placeholder_objects::collect_config_refs;
 pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file as veiled};

@@ -20,14 +20,15 @@ pub(crate) const NAME: &str = "run";
 ///
 /// `is_authored` is true if the steps and image models come from the exercise. In that case, steps without
 /// effect and unused models are ignored, because a correct solution may make them redundant. For example, it
-/// may already have the replica count to which a step scales.
+/// may already have the replica count to which a step scales. An address that is not simulated is ignored too,
+/// because a learner may try one and undo it. `nothing_weakened` judges the address that remains.
 pub(crate) fn find_in_verdict(
     run: &Run,
     report: &RunReport,
     is_authored: bool,
     lang: Lang,
 ) -> Option<String> {
-    let is_redundant = |cause: &VerdictCause| matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model"].contains(&found.code));
+    let is_redundant = |cause: &VerdictCause| matches!(cause, VerdictCause::Untested(found) if ["no-effect", "unused-model", "address-not-simulated"].contains(&found.code));
     // Failed expectations are listed first, so checking the first remaining reason is enough.
     let mut causes = report.verdict.reasons.iter().map(|reason| &reason.cause);
     let cause = causes.find(|cause| !(is_authored && is_redundant(cause)))?;

@@ -2,10 +2,14 @@
 //!
 //! Simplified: a caller's configuration is read only from its environment variables.
 
+use std::sync::Arc;
+
 use crate::api::service::{ServicePort, ServiceType};
 use crate::api::{Container, ObjectKey, Pod, Service, Str};
 use crate::images::commands::classify_url;
+use crate::kernel::SimTime;
 use crate::runtime::Runtime;
+use crate::runtime::dump_readiness::workload_key;
 use crate::wire::node_machine_messages::{DialRequest, EntryPoint};
 
 use super::dns_resolver::resolve_service;
@@ -28,7 +32,9 @@ pub struct ClientAddress {
     /// The node port of the first call, or 0 if the client does not call one.
     node_port: i32,
     /// The variable that last gave the calling pod its address.
-    variable: Option<Str>,
+    pub variable: Option<Str>,
+    /// The first calling pod that had its address from that variable.
+    first_caller: Option<Arc<Pod>>,
     /// Whether that variable has stated an HTTP port. If so, removing the port means port 80.
     had_http_port: bool,
     /// Whether the client has called the Service from outside while its type was `LoadBalancer`.
@@ -39,6 +45,9 @@ pub struct ClientAddress {
     backend_had_tcp: bool,
     /// The Service of the latest call, and what the call did not find there.
     pub missing: Option<(ObjectKey, MissingAddress)>,
+    /// The variable and the time of the latest call whose address is not simulated, such as a host outside the
+    /// cluster. That call still went to the original Service.
+    pub unfollowed: Option<(Str, SimTime)>,
 }
 
 /// An address that a client calls, but its Service does not offer.
@@ -58,6 +67,8 @@ pub(super) fn tcp_ports(service: &Service) -> impl Iterator<Item = &ServicePort>
 /// What a variable of a calling pod says about a Service.
 struct VariableAddress {
     service: ObjectKey,
+    /// The pod in a name such as `db-0.db.shop.svc`.
+    pod_name: Option<String>,
     /// The port in the value, or [`CLOSED_PORT`] if that is not a number.
     written_port: Option<i32>,
     /// The port in `X_PORT` for `X_HOST`.
@@ -71,10 +82,14 @@ struct VariableAddress {
 }
 
 fn read_address(container: &Container, namespace: &str, name: &str) -> Option<VariableAddress> {
-    let value = |name: &str| Some(&container.env.iter().rfind(|entry| entry.name == name)?.value);
+    let value = |name: &str| {
+        let entry = container.env.iter().rfind(|entry| entry.name == name)?;
+        let Some(source) = &entry.value_from else { return Some(entry.value.as_str()) };
+        (source.field_ref.as_ref()?.field_path == "metadata.namespace").then_some(namespace)
+    };
     let mut text = value(name)?.to_string();
-    if let Some((name, _)) = text.split_once("$(").and_then(|(_, rest)| rest.split_once(')')) {
-        text = text.replace(&format!("$({name})"), value(name)?);
+    for (name, _) in value(name)?.split("$(").skip(1).filter_map(|rest| rest.split_once(')')) {
+        text = text.replacen(&format!("$({name})"), value(name)?, 1);
     }
     let (scheme, rest) = text.split_once("://").unwrap_or(("", &text));
     let authority = rest.split(['/', '?', '#']).next()?.rsplit('@').next()?;
@@ -90,6 +105,7 @@ fn read_address(container: &Container, namespace: &str, name: &str) -> Option<Va
     let prefix = HOST_WORDS.iter().find_map(|word| name.strip_suffix(word));
     Some(VariableAddress {
         service: ObjectKey::new(named.namespace.as_deref().unwrap_or(namespace), named.service),
+        pod_name: named.pod,
         written_port: port.map(|port| port.parse().unwrap_or(CLOSED_PORT)),
         separate_port: prefix.and_then(|prefix| value(&format!("{prefix}PORT"))?.parse().ok()),
         scheme_port: named.port,
@@ -111,13 +127,26 @@ impl Runtime {
     /// Directs a connection to the address in the calling pod's variable, or else to the address of the client's
     /// first call.
     #[doc(hidden)]
-    pub fn apply_address(&self, dial: &mut DialRequest, address: &mut ClientAddress) {
-        if let Some(service) = self.configured_service(dial, address) {
-            dial.service = service;
+    pub fn apply_address(&self, now: SimTime, dial: &mut DialRequest, address: &mut ClientAddress) {
+        let configured = self.configured_service(dial, address);
+        if let Some(Ok(service)) = &configured {
+            dial.service = service.clone();
         }
         let port = self.port_to_dial(dial, address);
+        // If the variable was renamed, `port_to_dial` has found the new one.
+        if let Some(Err(name)) = configured
+            && (address.variable.as_ref() == Some(&name) || self.has_variable(dial, &name))
+        {
+            address.unfollowed = Some((name, now));
+        }
         dial.port = port.as_ref().map_or(CLOSED_PORT, |port| *port);
         address.missing = port.err().map(|missing| (dial.service.clone(), missing));
+    }
+
+    fn has_variable(&self, dial: &DialRequest, name: &Str) -> bool {
+        let mut containers =
+            self.calling_pod(dial).into_iter().flat_map(|pod| &*pod.spec.containers);
+        containers.any(|container| container.env.iter().any(|entry| entry.name == *name))
     }
 
     fn calling_pod(&self, dial: &DialRequest) -> Option<&Pod> {
@@ -126,22 +155,34 @@ impl Runtime {
         pods.find(|pod| pod.metadata.name == key.name && pod.metadata.namespace == key.namespace)
     }
 
-    /// The Service that the caller's variable names now. Calls to hosts outside the cluster are not simulated, so
-    /// such a name is ignored.
-    fn configured_service(&self, dial: &DialRequest, address: &ClientAddress) -> Option<ObjectKey> {
+    /// The Service that the caller's variable names now. Returns the variable's name as an error if it was removed
+    /// or holds any other address, and `None` if the caller never had such a variable.
+    fn configured_service(
+        &self,
+        dial: &DialRequest,
+        address: &ClientAddress,
+    ) -> Option<Result<ObjectKey, Str>> {
         let (name, pod) = (address.variable.as_ref()?, self.calling_pod(dial)?);
-        let mut containers = pod.spec.containers.iter();
-        let VariableAddress { service, .. } = containers
-            .find_map(|container| read_address(container, &pod.metadata.namespace, name))?;
-        let is_outside = self
-            .rules
-            .get(&service)
-            .is_some_and(|rules| rules.service.spec.kind == ServiceType::ExternalName);
+        let read = |pod: &Pod| {
+            let mut containers = pod.spec.containers.iter();
+            containers.find_map(|container| read_address(container, &pod.metadata.namespace, name))
+        };
+        let first = address.first_caller.as_ref()?;
+        let Some(VariableAddress { service, pod_name, .. }) = read(pod) else {
+            // An older pod of a rollout, or a pod of another workload, may never have had the address.
+            let is_successor = workload_key(first) == workload_key(pod)
+                && first.metadata.creation_timestamp <= pod.metadata.creation_timestamp;
+            return is_successor.then(|| Err(name.clone()));
+        };
+        let spec = |key: &ObjectKey| self.rules.get(key).map(|rules| &rules.service.spec);
         // A name such as `db-0.db` means a pod of a headless Service, and not a Service in another namespace.
-        let parent = self.rules.get(&ObjectKey::new(&pod.metadata.namespace, &service.namespace));
-        let is_pod = self.rules.get(&service).is_none()
-            && parent.is_some_and(|rules| rules.service.spec.is_headless());
-        (!is_outside && !is_pod).then_some(service)
+        let parent = spec(&ObjectKey::new(&pod.metadata.namespace, &service.namespace));
+        let is_other_pod = spec(&service).is_none()
+            && parent.is_some_and(|spec| spec.is_headless())
+            || pod_name.is_some() && pod_name != read(first).and_then(|found| found.pod_name);
+        let is_alias = service != dial.service
+            && spec(&service).is_some_and(|spec| spec.kind == ServiceType::ExternalName);
+        Some(if is_other_pod || is_alias { Err(name.clone()) } else { Ok(service) })
     }
 
     /// The Service port that a connection reaches.
@@ -235,7 +276,10 @@ impl Runtime {
                 )
             })?;
         (is_known || !found.is_bare_word).then_some(())?;
-        address.variable = Some(name.clone());
+        if !is_known {
+            (address.variable, address.first_caller) =
+                (Some(name.clone()), Some(Arc::new(pod.clone())));
+        }
         address.had_http_port = !found.has_other_scheme
             && (found.written_port.is_some() || is_known && address.had_http_port);
         port.or(address.had_http_port.then_some(HTTP_PORT))

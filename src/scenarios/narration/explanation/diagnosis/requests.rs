@@ -171,7 +171,8 @@ impl<'r> Explainer<'r> {
                 .and_then(|caller| self.model.pods_of(Kind::Service, caller).into_iter().next());
             return Some(self.policy_denial(denial, caller, service));
         }
-        let missing = self.run.sim().world().missing_address(&client.name, service);
+        let address = self.run.sim().world().client_address(&client.name, service);
+        let missing = address.and_then(|address| address.missing.as_ref());
         let is_unrouted = request.pod.is_none()
             && matches!(request.lost?, RequestLossReason::Refused | RequestLossReason::TimedOut);
         if let Some((service, missing)) = missing.filter(|_| is_unrouted) {

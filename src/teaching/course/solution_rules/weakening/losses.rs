@@ -46,9 +46,10 @@ impl Comparison<'_> {
         let new = find_same_object(old, self.after).filter(|_| is_protected)?;
         let current = variables(new, self.after);
         variables(old, self.before).iter().find_map(|earlier| {
-            // Only treat a value with a port or a scheme as an address. A bare word may equal a Service name
-            // by chance.
-            let service = earlier.service(self.before).filter(|_| earlier.text.contains(':'));
+            // A bare word may equal a Service's name by chance, unless the variable's name says that it is a host.
+            let is_address =
+                earlier.text.contains(':') || !self.is_lenient && earlier.name.ends_with("HOST");
+            let service = earlier.service(self.before).filter(|_| is_address);
             let weakening = match service {
                 Some(_) => Weakening::Address,
                 None if self.is_lenient || earlier.text.is_empty() => return None,

@@ -1,0 +1,218 @@
+//! Tests the verdict of a dump whose programs read variables and files that the dump omits.
+
+use std::path::PathBuf;
+
+use super::routes::{APPLICATION, answers, assert_routes_agree, write_dump};
+use crate::{folder, prova, stdout_text};
+
+#[test]
+fn the_replica_of_a_dumped_pod_runs_its_script_once_what_it_reads_has_changed() {
+    let dir = folder("one-answer-replicas");
+    let others = r#"---
+{kind: ConfigMap, apiVersion: v1, metadata: {name: mode}, data: {MODE: normal}}
+---
+{kind: Service, apiVersion: v1, metadata: {name: store}, spec: {selector: {app: store}, ports: [{port: 5432}]}}"#;
+    let (check, wait) = (r#"test "$MODE" != off"#, "until nc -z store 5432; do sleep 1; done");
+    for (script, change, lacks) in [
+        (check, "get pods", None),
+        (check, r#"patch configmap mode -p '{"data": {"MODE": "off"}}'"#, Some("")),
+        (wait, "get pods", None),
+        (wait, "delete service store", Some("")),
+        (
+            wait,
+            r##"patch configmap site -p '{"data": {"start.sh": "#!/bin/sh\nexit 3"}}'"##,
+            Some(""),
+        ),
+    ] {
+        let first = format!(
+            r#"initContainers: [{{name: first, image: "busybox:1.37", command: [sh, -c, '{script}'],
+   envFrom: [{{configMapRef: {{name: mode}}}}]}}, "#
+        );
+        write_dump(&dir, &(APPLICATION.replace("initContainers: [", &first) + others));
+        assert_routes_agree(&dir, &[change, "delete pod -l app=site"], lacks);
+    }
+}
+
+/// The application with a further Deployment, `api`, whose pod has these fields.
+fn application_with_api(fields: &str) -> String {
+    format!(
+        r#"{APPLICATION}---
+{{kind: Service, apiVersion: v1, metadata: {{name: store}}, spec: {{selector: {{app: store}}, ports: [{{port: 5432}}]}}}}
+---
+{{kind: Deployment, apiVersion: apps/v1, metadata: {{name: api}}, spec: {{selector: {{matchLabels: {{app: api}}}},
+ template: {{metadata: {{labels: {{app: api}}}}, spec: {{volumes: [{{name: files, configMap: {{name: site}}}}], {fields}}}}}}}}}"#
+    )
+}
+
+#[test]
+fn a_script_is_assumed_to_find_the_variables_that_a_dump_omits() {
+    let dir = folder("one-answer-variables");
+    let fields = r#"
+  initContainers: [{name: check, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
+   command: [sh, -c, 'if [ -n "$CACHE" ]; then until nc -z cache 6379; do sleep 1; done; fi;
+    if [ -z "$POSTGRES_PASSWORD" ]; then exit 1; fi']}],
+  containers: [{name: api, image: "busybox:1.37", envFrom: [{secretRef: {name: login}}],
+   command: [sh, -c, '[ -n "$POSTGRES_PASSWORD" ] || exit 1; while true; do sleep 10; done']}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    for command in ["delete pod -l app=api", "rollout restart deployment/api"] {
+        assert_routes_agree(&dir, &[command], None);
+    }
+}
+
+#[test]
+fn a_dump_cannot_tell_which_of_two_omitted_sources_had_the_password() {
+    let dir = folder("one-answer-sources");
+    let both = "{name: login}}, {configMapRef: {name: site}}]";
+    write_dump(&dir, &APPLICATION.replace("{name: login}}]", both));
+    let remove = r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom/0"}]'"#;
+    assert_routes_agree(&dir, &[remove], Some("secret/login was removed"));
+    assert_routes_agree(&dir, &["rollout restart statefulset/store"], None);
+}
+
+#[test]
+fn a_patch_keeps_the_files_that_a_dump_omits_and_a_replacement_does_not() {
+    let dir = folder("one-answer-files");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27"}],
+  initContainers: [{name: copy, image: "busybox:1.37", command: [sh, -c, "cp /files/start.sh /tmp/"],
+   volumeMounts: [{name: files, mountPath: /files}]}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    let replacement = "{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {a.sh: a}}";
+    std::fs::write(dir.join("site.yaml"), replacement).unwrap();
+    let patch = r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#;
+    assert_routes_agree(&dir, &[patch, "delete pod -l app=api"], None);
+    assert_routes_agree(&dir, &["replace -f site.yaml", "delete pod -l app=api"], Some(""));
+}
+
+#[test]
+fn a_server_that_waits_for_a_deleted_service_is_not_ready() {
+    let dir = folder("one-answer-waiting");
+    let fields = r#"containers: [{name: api, image: "shop/api:1", readinessProbe: {httpGet: {path: /, port: 8080}},
+   command: [sh, -c, "until nc -z store 5432; do sleep 2; done; exec /app/server"]}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    for second in ["delete pod -l app=api", "rollout restart deployment/api"] {
+        assert_routes_agree(&dir, &["delete pod store-0", second], None);
+        assert_routes_agree(&dir, &["delete service store", second], Some(""));
+    }
+}
+
+#[test]
+fn a_dump_cannot_tell_whether_an_omitted_variable_names_a_lost_service() {
+    let dir = folder("one-answer-addresses");
+    let map =
+        "\n---\n{kind: ConfigMap, apiVersion: v1, metadata: {name: db}, data: {DB_HOST: store}}";
+    let port = r#"patch service store --type=json -p '[{"op": "add", "path": "/spec/ports/0/port", "value": 1}]'"#;
+    for (variable, change) in [
+        ("env: [{name: DB_HOST, value: store}]", "delete service store"),
+        ("envFrom: [{configMapRef: {name: db}}]", port),
+        (
+            "env: [{name: DB_HOST, valueFrom: {configMapKeyRef: {name: db, key: DB_HOST}}}]",
+            "scale statefulset/store --replicas=0",
+        ),
+    ] {
+        let fields = format!(
+            r#"containers: [{{name: api, image: "nginx:1.27"}}], initContainers: [{{name: wait, image: "busybox:1.37",
+   {variable}, command: [sh, -c, 'nc -z -w 2 "$DB_HOST" 5432']}}]"#
+        );
+        write_dump(&dir, &(application_with_api(&fields) + map));
+        assert_routes_agree(
+            &dir,
+            &[change, "delete pod -l app=api"],
+            Some("deployment/api needs service/store"),
+        );
+    }
+    assert_routes_agree(&dir, &["delete pod -l app=api"], None);
+    let unused = answers(&dir, true, &["delete service store", "delete pod -l app=site"]);
+    assert!(
+        unused.status == "passed" && unused.report.contains("former addresses"),
+        "{}",
+        unused.report
+    );
+}
+
+#[test]
+fn any_part_of_an_address_may_be_omitted_in_a_command_or_a_probe() {
+    let dir = folder("one-answer-address-parts");
+    let env = r#"env: [{name: DB_PORT, value: "5432"}, {name: NS, value: default}, {name: REPORT_HOST, value: store}]"#;
+    let restart = ["delete service store", "delete pod -l app=api"];
+    for (fields, changes) in [
+        ("command: [sh, -c, 'nc -z store $DB_PORT && sleep 9999']", &restart[..]),
+        ("command: [sh, -c, 'nc -z store.$NS.svc 5432 && sleep 9999']", &restart),
+        (
+            "command: [sleep, '9999'], startupProbe: {exec: {command: [sh, -c, 'nc -z $REPORT_HOST 5432']}}",
+            &restart,
+        ),
+        ("command: [sh, -c, 'while nc -z store 5432; do sleep 5; done; exit 1']", &restart[..1]),
+    ] {
+        let container =
+            format!(r#"containers: [{{name: api, image: "busybox:1.37", {env}, {fields}}}]"#);
+        write_dump(&dir, &application_with_api(&container));
+        assert_routes_agree(&dir, changes, Some("deployment/api needs service/store"));
+    }
+}
+
+#[test]
+fn a_job_that_is_running_in_a_dump_may_still_need_a_deleted_service() {
+    let dir = folder("one-answer-running-job");
+    let script = r#"[sh, -c, "sleep 120; until nc -z store 5432; do sleep 2; done"]"#;
+    let application = application_with_api(r#"containers: [{name: api, image: "nginx:1.27"}]"#);
+    write_dump(&dir, &application.replace(r#"[sleep, "900"]"#, script));
+    assert_routes_agree(&dir, &["delete service store"], Some("job/export needs service/store"));
+}
+
+/// Runs commands on the dump, 20 s apart, in a scenario with further `fields`, and asserts the exit code.
+#[track_caller]
+fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) {
+    let steps = commands.iter().zip([5, 25, 45]);
+    let steps: Vec<_> =
+        steps.map(|(command, at)| format!(r#"(at: "{at}s", do: kubectl({command:?}))"#)).collect();
+    let scenario = format!(
+        r#"(title: "t", until: "110s", cluster: (from: "dump.yaml"), {fields}, steps: [{}])"#,
+        steps.join(", ")
+    );
+    std::fs::write(dir.join("app.ron"), scenario).unwrap();
+    let output = prova(&["run", "app.ron", "--lang", "en"], dir);
+    let printed = stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    assert_eq!(output.status.code(), Some(code), "{printed}");
+    assert_eq!(printed.contains("the dump does not show"), code == 7, "{printed}");
+}
+
+#[test]
+fn a_lost_service_leaves_open_only_the_expectations_about_its_possible_callers() {
+    let dir = folder("one-answer-expected-callers");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27"}], initContainers: [{name: wait, image: "busybox:1.37",
+   env: [{name: DB, value: store}], command: [sh, -c, 'until nc -z $DB 5432; do sleep 2; done']}]"#;
+    write_dump(&dir, &application_with_api(fields));
+    for (name, code) in [("api", 7), ("site", 0)] {
+        let expect = format!(r#"expect: [always(that: ready("deployment/{name}"), from: "100s")]"#);
+        assert_exit_code(&dir, &expect, &["delete service store", "delete pod -l app=api"], code);
+    }
+}
+
+#[test]
+fn a_dump_does_not_show_which_variable_holds_a_callers_address() {
+    let dir = folder("one-answer-callers");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27", env: [{name: SITE_URL, value: "http://site"}]}]"#;
+    let service = "\n---\n{kind: Service, apiVersion: v1, metadata: {name: api}, spec: {selector: {app: api}, ports: [{port: 80}]}}";
+    write_dump(&dir, &(application_with_api(fields) + service));
+    let traffic = r#"traffic: [(name: "c", service: "api", through: ["site"], rate: constant(1), start: "1s")]"#;
+    let rows: [(&[&str], i32); 8] = [
+        (&["set env deploy/api LOG_LEVEL=debug"], 0),
+        (&["set env deploy/api SITE_URL=http://site.default"], 0),
+        (&["set env deploy/api SITE_URL=http://site:81"], 1),
+        (&["delete service site"], 1),
+        (&["set env deploy/api SITE_URL=http://stie"], 7),
+        (&["set env deploy/api SITE_URL-"], 7),
+        (&["set env deploy/api METRICS_URL=http://site:9090"], 7),
+        (
+            &[
+                "expose deploy site --name=new",
+                "set env deploy/api SITE_URL=http://new",
+                "delete service site",
+            ],
+            7,
+        ),
+    ];
+    for (commands, code) in rows {
+        assert_exit_code(&dir, traffic, commands, code);
+    }
+}
