@@ -194,17 +194,9 @@ fn a_partly_failed_command_reports_only_its_failures() {
     let scenario = r#"(title: "t", until: "20s", apply: ["app.yaml"], steps: [(at: "15s", do: kubectl("delete -f both.yaml"))])"#;
     std::fs::write(dir.join("app.ron"), scenario).unwrap();
     let printed = stdout_text(&prova(&["run", "app.ron", "--lang", "en"], &dir));
-    let failures: Vec<_> = printed
-        .split_once("Verdict")
-        .unwrap()
-        .1
-        .lines()
-        .filter(|line| line.contains('✖'))
-        .collect();
-    assert!(
-        matches!(failures[..], [only] if only.contains("absent") && !only.contains("present")),
-        "{printed}"
-    );
+    let (story, verdict) = printed.split_once("Verdict").unwrap();
+    assert!(story.contains("\"present\" deleted"), "{printed}");
+    assert!(verdict.contains("absent") && !verdict.contains("present"), "{printed}");
 }
 
 #[test]

@@ -17,6 +17,7 @@
 //! | `reconstruct_owners` | controllers that the dump omits |
 //! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
 //! | `placeholder_objects` | placeholders for referenced objects that the dump omits |
+//! | `omitted_addresses` | predicts which containers may need a Service |
 //! | `link_replica_sets` | links reconstructed ReplicaSets to their Deployments |
 //! | `syntax_tree_to_json` | converts syntax trees to JSON |
 //! | `share_pod_parts` | deduplicates equal pod fields |
