@@ -263,3 +263,13 @@ fn command_at_a_lesson_prompt_stops_a_long_jump() {
     assert!(!app.is_chasing());
     assert!(sentences(&app.screen()).iter().any(|line| line.contains("ClusterIP")));
 }
+
+#[test]
+fn a_fault_in_a_lesson_with_a_long_run_is_simulated_in_batches() {
+    let start = Start::Lesson("17-kampanya-gunu".into(), 9);
+    let mut app = open_start(&start, DisplayOptions::default());
+    // Another language reopens the step, whose frame is then still unknown when the fault comes.
+    send(&mut app, &Input::Keys("L g 20s enter :do space crash(node(\"n1\")) enter"));
+    assert!(app.is_chasing());
+    send(&mut app, &Input::Wait);
+}

@@ -237,14 +237,17 @@ impl GuidedPath {
         } else {
             (None, false)
         };
-        // The frame search runs within a single tick, so simulate up to the bookmark in earlier ticks.
-        let timeline = session.timeline();
-        let is_known = |at: &SimTime| marks.shows.is_empty() || timeline.frontier().at >= *at;
-        let Some(bookmark) = session.resolve_time(name).filter(is_known) else {
-            let steps = session.batch_size();
+        let steps = session.batch_size();
+        let Some(bookmark) = session.resolve_time(name) else {
             session.timeline_mut().explore(steps);
             return WatchPhase::Finding { plays };
         };
+        // The frame search runs within a single tick, and in the original run even after a fork. So simulate that
+        // run up to the bookmark in earlier ticks.
+        let original = &mut session.branches[0].timeline;
+        if !marks.shows.is_empty() && original.frontier().at < bookmark && original.explore(steps) {
+            return WatchPhase::Finding { plays };
+        }
         let to = session.find_frame(bookmark, marks, lang).unwrap_or_else(|message| {
             let source = chapter_source(&lesson.front_matter.id, lang);
             self.error = source.map(|(path, ..)| format!("{path}:{}: {message}", marks.line));
