@@ -273,3 +273,14 @@ fn a_fault_in_a_lesson_with_a_long_run_is_simulated_in_batches() {
     assert!(app.is_chasing());
     send(&mut app, &Input::Wait);
 }
+
+#[test]
+fn a_lesson_goes_on_in_batches_after_a_comparison_of_forks() {
+    let start = Start::Lesson("06-kim-nereye".into(), 0);
+    let mut app = open_start(&start, DisplayOptions::default());
+    let next = "enter enter enter enter";
+    for keys in [next, next, FORKS[0], "f enter", next] {
+        send(&mut app, &Input::Keys(keys));
+    }
+    send(&mut app, &Input::Wait);
+}

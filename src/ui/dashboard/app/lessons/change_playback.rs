@@ -11,7 +11,7 @@ use crate::cluster::ElectionGroup;
 use crate::dashboard::app::App;
 use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
-use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::page_model::Role;
@@ -343,7 +343,8 @@ impl App {
     /// Stops a jump that the student began before returning to a lesson's prompt. A command then runs at the
     /// time on the screen, and does not block the dashboard until the jump ends.
     pub(in crate::app) fn stop_seek_at_lesson_prompt(&mut self) {
-        let is_idle = self.lessons.is_in_kubectl_step(&self.ui, &self.kubectl)
+        let is_idle = self.is_at_prompt()
+            && !self.exercises.is_open()
             && !self.kubectl.has_running_command()
             && self.lessons.guide.as_ref().is_some_and(|guide| !guide.phase.is_seeking());
         let session = self.ui.session.as_ref().filter(|session| is_idle && !session.playing);
@@ -370,6 +371,10 @@ impl App {
         while self.is_chasing()
             || self.is_playing() && self.kubectl.needs_clock() && now(self) < limit
         {
+            // A comparison of branches would first simulate both to their end, and block the keys until then.
+            if let Some(session) = &mut self.ui.session {
+                session.comparison.take_if(|base| matches!(base, ComparisonBase::Branch(_)));
+            }
             self.tick(Span::millis(4));
         }
         if let Some(clock) = &mut self.lessons.change_playback {
