@@ -15,5 +15,6 @@ use prova_wire::setting;
 
 mod aliases;
 pub mod kubelet;
+mod omitted_values;
 pub mod proxy;
 pub mod runtime;

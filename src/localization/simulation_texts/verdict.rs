@@ -195,6 +195,10 @@ crate::texts! {
             tr: "Dökümden okunmayan değerlerde ve dosyalarda şu servislerin eski adreslerinin geçmediği varsayıldı: {names}",
             en: "Values and files that are not read from the dump are assumed not to hold the former addresses of these Services: {names}",
         },
+        CallsAssumed {
+            tr: "İsteklerin `through` alanındaki sırayı izlediği varsayıldı; şu servislerin adresini hangi değişkenin tuttuğu bilinmiyor: {names}",
+            en: "Requests are assumed to follow `through`. It is unknown which variables hold the addresses of these Services: {names}",
+        },
         CustomKindsAssumed {
             tr: "Şu özel kaynak türlerinin etkisi bilinmiyor; hiçbir şey oluşturmadıkları varsayıldı: {kinds}",
             en: "Custom kinds of unknown effect are assumed to create nothing: {kinds}",

@@ -282,6 +282,10 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
             let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
             VerdictStatusText::LostServicesAssumed.fill(lang, &[("names", names)])
         }
+        Assumption::ServicesAreCalled(keys) => {
+            let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
+            VerdictStatusText::CallsAssumed.fill(lang, &[("names", names)])
+        }
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }

@@ -137,6 +137,8 @@ pub use replays::{Interruption, MAX_REPLAYED_EVENTS, Replays};
 #[doc(hidden)]
 pub use run::shared_prefix::SharedPrefix;
 pub use run::{Run, RunOptions, RunReport};
+#[doc(hidden)]
+pub use runtime::is_bare_word;
 pub use shrink::shrink;
 pub use state_diff::{
     ObjectDiffKind as FieldDifference, ObjectDifference, compare, differing_fields,

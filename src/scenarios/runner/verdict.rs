@@ -226,6 +226,7 @@ impl Verdict {
         counterfactuals::doubt_pull_times(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict.doubt_caller_addresses(run);
+        verdict.doubt_removed_sources(run);
         verdict.doubt_lost_services(run);
         verdict
     }

@@ -67,6 +67,27 @@ fn a_dump_cannot_tell_which_of_two_omitted_sources_had_the_password() {
     let remove = r#"patch statefulset store --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom/0"}]'"#;
     assert_routes_agree(&dir, &[remove], Some("secret/login was removed"));
     assert_routes_agree(&dir, &["rollout restart statefulset/store"], None);
+    let patch = r#"patch configmap site -p '{"data": {"COLOR": "green"}}'"#;
+    assert_routes_agree(&dir, &[patch, remove], Some("secret/login was removed"));
+    let expect = r#"expect: [always(that: ready("statefulset/store"), from: "100s")]"#;
+    assert_exit_code(&dir, expect, &[remove], 7);
+    // This follows the verdict's advice.
+    std::fs::write(dir.join("site.yaml"), APPLICATION.split("---").next().unwrap()).unwrap();
+    assert_eq!(answers(&dir, true, &["apply -f site.yaml", remove]).status, "failed");
+}
+
+#[test]
+fn a_source_that_a_manifest_supplies_has_no_further_variables() {
+    let dir = folder("one-answer-supplied");
+    write_dump(&dir, APPLICATION);
+    for (key, status) in [("POSTGRES_PASSWORD", "passed"), ("POSTGRES_PASSWRD", "failed")] {
+        let secret = APPLICATION.split("---").nth(1).unwrap().replace("POSTGRES_PASSWORD", key);
+        std::fs::write(dir.join("login.yaml"), secret).unwrap();
+        for is_dump in [false, true] {
+            let found = answers(&dir, is_dump, &["replace -f login.yaml", "delete pod store-0"]);
+            assert_eq!(found.status, status, "{key}: {}", found.report);
+        }
+    }
 }
 
 #[test]
@@ -188,31 +209,71 @@ fn a_lost_service_leaves_open_only_the_expectations_about_its_possible_callers()
     }
 }
 
+const API_SERVICE: &str = "\n---\n{kind: Service, apiVersion: v1, metadata: {name: api}, spec: {selector: {app: api}, ports: [{port: 80}]}}";
+const TRAFFIC: &str =
+    r#"traffic: [(name: "c", service: "api", through: ["site"], rate: constant(1), start: "1s")]"#;
+
 #[test]
 fn a_dump_does_not_show_which_variable_holds_a_callers_address() {
     let dir = folder("one-answer-callers");
-    let fields = r#"containers: [{name: api, image: "nginx:1.27", env: [{name: SITE_URL, value: "http://site"}]}]"#;
-    let service = "\n---\n{kind: Service, apiVersion: v1, metadata: {name: api}, spec: {selector: {app: api}, ports: [{port: 80}]}}";
-    write_dump(&dir, &(application_with_api(fields) + service));
-    let traffic = r#"traffic: [(name: "c", service: "api", through: ["site"], rate: constant(1), start: "1s")]"#;
-    let rows: [(&[&str], i32); 8] = [
+    let fields = r#"containers: [{name: api, image: "nginx:1.27", env: [{name: TARGET, value: "http://site"}]}]"#;
+    write_dump(&dir, &(application_with_api(fields) + API_SERVICE));
+    let rows: [(&[&str], i32); 10] = [
+        (&["set env deploy/api TARGET=stie"], 7),
+        (&["set env deploy/api METRICS_URL=http://site TARGET=http://stie"], 7),
         (&["set env deploy/api LOG_LEVEL=debug"], 0),
-        (&["set env deploy/api SITE_URL=http://site.default"], 0),
-        (&["set env deploy/api SITE_URL=http://site:81"], 1),
+        (&["set env deploy/api TARGET=http://site.default"], 0),
+        (&["set env deploy/api TARGET=http://site:81"], 1),
         (&["delete service site"], 1),
-        (&["set env deploy/api SITE_URL=http://stie"], 7),
-        (&["set env deploy/api SITE_URL-"], 7),
+        (&["set env deploy/api TARGET=http://stie"], 7),
+        (&["set env deploy/api TARGET-"], 7),
         (&["set env deploy/api METRICS_URL=http://site:9090"], 7),
         (
             &[
                 "expose deploy site --name=new",
-                "set env deploy/api SITE_URL=http://new",
+                "set env deploy/api TARGET=http://new",
                 "delete service site",
             ],
             7,
         ),
     ];
     for (commands, code) in rows {
-        assert_exit_code(&dir, traffic, commands, code);
+        assert_exit_code(&dir, TRAFFIC, commands, code);
+    }
+    let corrected =
+        ["set env deploy/api TARGET=http://stie", "set env deploy/api TARGET=http://site"];
+    assert_exit_code(
+        &dir,
+        &format!("{TRAFFIC}, expect: [requests(lost_at_most: 5)]"),
+        &corrected,
+        7,
+    );
+}
+
+#[test]
+fn a_dump_does_not_show_what_a_caller_has_read_from_a_config_map() {
+    let dir = folder("one-answer-caller-sources");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27", envFrom: [{configMapRef: {name: links}}]}]"#;
+    let empty = "{kind: ConfigMap, apiVersion: v1, metadata: {name: links}, data: {}}";
+    std::fs::write(dir.join("empty.yaml"), empty).unwrap();
+    let map = format!("\n---\n{}", empty.replace("{}", "{TARGET: 'http://site'}"));
+    write_dump(&dir, &(application_with_api(fields) + API_SERVICE + &map));
+    let remove = r#"patch deploy api --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom"}]'"#;
+    let patch = r#"patch configmap links -p '{"data": {"METRICS": "http://site", "TARGET": "http://stie"}}'"#;
+    let restart = "rollout restart deploy/api";
+    let rows: [(&[&str], i32); 6] = [
+        (&[remove], 7),
+        (&["set env deploy/api TARGET=stie"], 7),
+        (&["replace -f empty.yaml", restart], 7),
+        (&[patch, restart], 7),
+        (&[patch], 0),
+        (&[restart], 0),
+    ];
+    let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
+    for included in [String::new(), map.replace("name: links", "name: links, namespace: default")] {
+        std::fs::write(dir.join("dump.yaml"), format!("{dump}{included}")).unwrap();
+        for (commands, code) in rows {
+            assert_exit_code(&dir, TRAFFIC, commands, code);
+        }
     }
 }

@@ -139,9 +139,7 @@ impl Runtime {
     ) {
         let Some(sandbox) = self.sandboxes.get_mut(&id) else { return };
         let mut resolved = resolved.clone();
-        if let Some(original) = index.of(&sandbox.pod.spec) {
-            self.known_healthy.keep_unknown_sources(&sandbox.pod, original, &mut resolved);
-        }
+        self.known_healthy.keep_unknown_sources(&sandbox.pod, &mut resolved);
         let spec = sandbox.pod.spec.with_container(usize::from(index.0), resolved).into();
         sandbox.pod = Arc::new(Pod { spec, ..(*sandbox.pod).clone() });
     }

@@ -5,11 +5,12 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
-use crate::api::pod_env::{EnvFromSource, REDACTED_VALUE};
+use crate::api::pod_env::EnvFromSource;
 use crate::api::{
     Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Service, Str, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::omitted_values::omitted_sources;
 use crate::wire::cri::{ContainerIndex, SandboxId};
 use crate::wire::process_messages::referenced_objects;
 
@@ -207,24 +208,15 @@ impl KnownHealthyContainers {
 
     /// The `envFrom` sources of a container whose values the dump omits.
     fn unknown_sources(&self, pod: &Pod, container: &Container) -> Vec<EnvFromSource> {
-        let unknown = container.env_from.iter().filter(|from| {
-            let map = from.config_map_ref.iter().map(|source| (Kind::ConfigMap, source));
-            (map.chain(from.secret_ref.iter().map(|source| (Kind::Secret, source))))
-                .filter_map(|(kind, source)| self.config(pod, kind, &source.name))
-                .any(|object| object.texts().iter().all(|text| text == REDACTED_VALUE))
-        });
-        unknown.cloned().collect()
+        omitted_sources(container, &|kind, name| self.config(pod, kind, name))
     }
 
-    /// Keeps the unknown sources of `original` in the resolved container, so that their variables may exist. A
+    /// Keeps the unknown sources in a resolved container, so that their variables may exist. A
     /// changed program loses them, or else no wrong port or missing variable could be detected.
-    pub(super) fn keep_unknown_sources(
-        &self,
-        pod: &Pod,
-        original: &Container,
-        new: &mut Container,
-    ) {
-        let unknown = self.unknown_sources(pod, original);
+    pub(super) fn keep_unknown_sources(&self, pod: &Pod, new: &mut Container) {
+        // The kubelet leaves only the sources that no manifest has supplied since the dump.
+        let unknown = self.unknown_sources(pod, new);
+        new.env_from.clear();
         let is_same = self.predecessors(pod, new).map(|(.., old)| is_same_program(new, &old)).max();
         if is_same != Some(false) {
             new.env_from.extend(unknown);

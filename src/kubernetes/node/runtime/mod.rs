@@ -66,6 +66,8 @@ use crate::wire::node_machine_messages::{
     AppModel, ProxyRules, RuntimeIn, RuntimeTimer, ServiceRules,
 };
 
+#[doc(hidden)]
+pub use crate::omitted_values::{PLACEHOLDER_ANNOTATION, omitted_sources};
 pub use crate::wire::pod_network_routes::PodNetworkRoutes;
 pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
@@ -76,7 +78,7 @@ use image_store::ImageStore;
 #[doc(hidden)]
 pub use image_store::matches_image;
 #[doc(hidden)]
-pub use network::client_addresses::{ClientAddress, MissingAddress};
+pub use network::client_addresses::{ClientAddress, MissingAddress, is_bare_word};
 #[doc(hidden)]
 pub use network::command_routing::{ClusterNetwork, RoutedRequest, route_request};
 pub use network::dns_resolver::DnsLookupMode;
@@ -86,8 +88,7 @@ pub use pod_inspection::ContainerRun;
 #[doc(hidden)]
 pub use processes::{
     CommandProgress, ExternalProgram, FileContent, LogCursor, LogLine, MAX_CATCH_UP_ROUNDS,
-    MAX_LOG_BYTES, PLACEHOLDER_ANNOTATION, ProgramFinding, Session, SessionOutput, WorkloadId,
-    placeholder_token,
+    MAX_LOG_BYTES, ProgramFinding, Session, SessionOutput, WorkloadId, placeholder_token,
 };
 pub use resource_usage::node_usage::NodeResourceLimits;
 use sandbox::Sandbox;

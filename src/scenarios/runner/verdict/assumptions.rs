@@ -51,6 +51,9 @@ pub enum Assumption {
     /// These Services of a cluster dump may no longer answer. What the dump omits is assumed not to name them.
     #[doc(hidden)]
     LostServicesAreUnused(Vec<crate::api::ObjectKey>),
+    /// These Services are called because `through` lists them. Which variable holds their address is unknown.
+    #[doc(hidden)]
+    ServicesAreCalled(Vec<crate::api::ObjectKey>),
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {

@@ -1,109 +1,161 @@
 //! Makes a verdict inconclusive if a client's requests may not have gone where a calling pod's variables point.
 
 use crate::HostFailure;
-use crate::api::pod_env::{EnvVar, REDACTED_VALUE};
-use crate::api::{Kind, Object, ObjectKey, Str};
+use crate::api::pod_env::{EnvFromSource, EnvVar, REDACTED_VALUE};
+use crate::api::{Container, Kind, Object, ObjectKey, Pod, Resource as _, Str};
 use crate::final_health::dump_baseline::dumped;
+use crate::images::commands::{LOCALHOST, classify_url};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::run::Run;
-use crate::runtime::{ClientAddress, PLACEHOLDER_ANNOTATION};
+use crate::runtime::{ClientAddress, is_bare_word, omitted_sources};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::LocalizedText;
 
+use super::lost_services::restart_count;
 use super::open_questions::object_name;
 use super::program_findings::top_owner;
-use super::{Untested, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
 
 /// A run without expectations is judged by the requests of this last period.
 const FINAL_PERIOD: Span = Span::secs(30);
-/// A variable whose name ends with one of these words may hold a part of an address.
-const ADDRESS_WORDS: [&str; 12] = [
-    "ADDR", "ADDRESS", "BACKEND", "DSN", "ENDPOINT", "HOST", "HOSTNAME", "PORT", "SERVICE",
-    "UPSTREAM", "URI", "URL",
-];
 
 const UNFOLLOWED_ADDRESS: LocalizedText = LocalizedText {
     tr: "{client}: {variable} değişkeni kaldırıldı ya da yeni adresi benzetilmiyor; istekler yine {service} servisine gönderildi. Değişkene, podu olan bir servisin adını ve portunu yazın",
     en: "{client}: the variable {variable} was removed or its new address is not simulated, so the requests still went to {service}. Set it to the name and port of a Service that has pods",
 };
 const OMITTED_ADDRESS: LocalizedText = LocalizedText {
-    tr: "{client}: {variable} değişkeni değişti; {service} servisinin adresini hangi değişkenin tuttuğu dökümden anlaşılmıyor. Bu değişikliği uygulamanın bildirim dosyalarıyla deneyin",
-    en: "{client}: the variable {variable} was changed, and the dump does not show which variable holds the address of {service}. Try this change on the application's manifests",
+    tr: "{client}: çağıran podun değişkenleri değişmiş olabilir; {service} servisinin adresini hangisinin tuttuğu dökümden anlaşılmıyor. Bu değişikliği `cluster.from` olmadan, uygulamanın bildirim dosyalarıyla deneyin",
+    en: "{client}: the caller's variables may have changed, and the dump does not show which one held the address of {service}. Try this change on the application's manifests, without `cluster.from`",
 };
 
-/// The variables of a workload's containers. `find` looks up ConfigMaps and Secrets.
-fn variables<'o>(
-    workload: &Object,
-    find: &dyn Fn(Kind, ObjectKey) -> Option<&'o Object>,
-) -> Vec<EnvVar> {
-    let find =
-        |kind: Kind, name: &Str| find(kind, ObjectKey::new(&workload.meta().namespace, name));
-    let containers = workload.pod_spec().into_iter().flat_map(|spec| &*spec.containers);
-    containers.flat_map(|container| container.with_values(&find).env).collect()
+fn containers(workload: &Object) -> impl Iterator<Item = &Container> {
+    workload.pod_spec().into_iter().flat_map(|spec| &*spec.containers)
 }
 
-/// Whether the dump omits the value of a workload's variable, or one of its `envFrom` sources.
-fn has_omitted_variables(run: &Run, workload: &Object) -> bool {
-    let find = |kind: Kind, name: &Str| {
-        dumped(run, &(kind, ObjectKey::new(&workload.meta().namespace, name)))
-            .filter(|object| object.meta().annotations.get(PLACEHOLDER_ANNOTATION).is_none())
-    };
-    let containers = workload.pod_spec().into_iter().flat_map(|spec| &*spec.containers);
-    containers.map(|container| container.with_values(&find)).any(|container| {
+/// The environment of a workload's containers.
+#[derive(Default)]
+struct Environment {
+    variables: Vec<EnvVar>,
+    /// The `envFrom` sources whose content the dump omits.
+    omitted_sources: Vec<EnvFromSource>,
+}
+
+impl Environment {
+    /// `find` looks up ConfigMaps and Secrets.
+    fn of<'o>(workload: &Object, find: &dyn Fn(Kind, ObjectKey) -> Option<&'o Object>) -> Self {
+        let find =
+            |kind: Kind, name: &Str| find(kind, ObjectKey::new(&workload.meta().namespace, name));
+        let mut environment = Environment::default();
+        for container in containers(workload) {
+            environment.variables.extend(container.with_values(&find).env);
+            environment.omitted_sources.extend(omitted_sources(container, &find));
+        }
+        environment
+    }
+
+    fn get(&self, name: &Str) -> Option<&EnvVar> {
+        self.variables.iter().rfind(|variable| variable.name == *name)
+    }
+
+    fn is_complete(&self) -> bool {
         let is_omitted = |variable: &EnvVar| {
             variable.value == REDACTED_VALUE
                 || variable.value_from.as_ref().is_some_and(|from| from.field_ref.is_none())
         };
-        !container.env_from.is_empty() || container.env.iter().any(is_omitted)
+        self.omitted_sources.is_empty() && !self.variables.iter().any(is_omitted)
+    }
+
+    /// Whether setting `name` may replace a variable, or add a port to the host in one.
+    fn may_be_affected_by(&self, name: &Str) -> bool {
+        let has_prefix =
+            |prefix: &str| self.variables.iter().any(|variable| variable.name.starts_with(prefix));
+        self.get(name).is_some()
+            || !self.omitted_sources.is_empty()
+            || name.strip_suffix("PORT").is_some_and(has_prefix)
+    }
+}
+
+/// Whether a variable names a Service that does not exist, in a namespace that does.
+fn names_missing_service(run: &Run, namespace: &str, variable: &EnvVar) -> bool {
+    let named = classify_url(&variable.value).filter(|named| {
+        named.service != LOCALHOST && !is_bare_word(&variable.name, &variable.value)
+    });
+    named.zip(run.seen()).is_some_and(|(named, seen)| {
+        let namespace = named.namespace.as_deref().unwrap_or(namespace);
+        seen.model.all(Kind::Namespace).any(|object| object.meta().name == namespace)
+            && seen.model.get(Kind::Service, &ObjectKey::new(namespace, named.service)).is_none()
     })
 }
 
-/// A changed variable of a dumped workload behind `caller` that may hold the address of `service`. The dump has
-/// no values, so the run never learned which variable does.
-fn changed_address_variable(
-    run: &Run,
-    [caller, service]: [&ObjectKey; 2],
-    address: &ClientAddress,
-) -> Option<Str> {
-    let model = &run.plan().cluster.snapshot.as_ref().and(run.seen())?.model;
-    let pods = model.pods_of(Kind::Service, caller).into_iter();
-    let workloads: OrderedSet<_> =
-        pods.map(|pod| top_owner(run, &top_owner(run, &(Kind::Pod, pod.metadata.key())))).collect();
-    let may_be_address = |variable: &&EnvVar| {
-        let name = variable.name.to_uppercase();
-        ADDRESS_WORDS.iter().any(|word| name.ends_with(word))
-            || name.ends_with(&service.name.to_uppercase().replace('-', "_"))
-            || variable.value.contains("://")
-            || variable.value.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok())
+/// Whether the address may have changed in a dumped workload behind `caller`. The dump does not show the values
+/// that its pods had, so any variable may have held the address, whatever its name.
+fn may_have_moved(run: &Run, caller: &ObjectKey, address: &ClientAddress) -> bool {
+    let Some(seen) = run.plan().cluster.snapshot.as_ref().and(run.seen()) else { return false };
+    let (model, followed) = (&seen.model, address.variable.as_ref());
+    let pods = model.pods_of(Kind::Service, caller);
+    let is_started = |pod: &&Pod| {
+        let old = dumped(run, &(Kind::Pod, pod.metadata.key())).and_then(Pod::of);
+        old.is_none_or(|old| {
+            old.metadata.uid != pod.metadata.uid || restart_count(old) != restart_count(pod)
+        })
     };
-    workloads.iter().find_map(|id| {
-        let old = dumped(run, id).filter(|old| has_omitted_variables(run, old))?;
-        let before = variables(old, &|kind, key| dumped(run, &(kind, key)));
-        if let Some(followed) = &address.variable {
-            // An added variable that names a closed port may be for something else, such as metrics.
-            let is_added = before.iter().all(|variable| variable.name != *followed);
-            let current = model.get(id.0, &id.1)?;
-            return (is_added && address.missing.is_some() && has_omitted_variables(run, current))
-                .then(|| followed.clone());
-        }
+    let has_started_pod = pods.iter().any(is_started);
+    let workloads: OrderedSet<_> = pods
+        .iter()
+        .map(|pod| top_owner(run, &top_owner(run, &(Kind::Pod, pod.metadata.key()))))
+        .collect();
+    let mut workloads =
+        workloads.iter().filter_map(|id| dumped(run, id).zip(model.get(id.0, &id.1)));
+    workloads.any(|(old, current)| {
+        let before = Environment::of(old, &|kind, key| dumped(run, &(kind, key)));
         // A change that was undone is still in its ReplicaSet, and matters to expectations about that time.
         let revisions = model.all(Kind::ReplicaSet).filter(|set| {
             !run.plan().is_bare
                 && set.meta().controller().is_some_and(|owner| owner.uid == old.meta().uid)
                 && dumped(run, &(Kind::ReplicaSet, set.key())).is_none()
         });
-        model.get(id.0, &id.1).into_iter().chain(revisions).find_map(|new| {
-            let after = variables(new, &|kind, key| model.get(kind, &key));
-            let mut changed = (after.iter().chain(&before))
-                .filter(|variable| before.contains(variable) != after.contains(variable));
-            changed.find(may_be_address).map(|variable| variable.name.clone())
+        // An added variable may name the Service for another purpose, such as metrics.
+        let added = followed.filter(|name| before.get(name).is_none());
+        let mut entries = containers(current).flat_map(|container| &container.env);
+        let is_known = followed.is_some() && !entries.any(|entry| Some(&entry.name) == added);
+        let latest = Environment::of(current, &|kind, key| model.get(kind, &key));
+        has_started_pod.then_some(current).into_iter().chain(revisions).any(|new| {
+            let after = Environment::of(new, &|kind, key| model.get(kind, &key));
+            let mut changed = after.variables.iter().chain(&before.variables).filter(|variable| {
+                before.variables.contains(variable) != after.variables.contains(variable)
+                    && followed != Some(&variable.name)
+                    && before.may_be_affected_by(&variable.name)
+            });
+            // The run may have found the variable only once a wrong value was corrected.
+            let was_corrected = followed.is_some_and(|name| {
+                ![before.get(name), latest.get(name)].contains(&after.get(name))
+            });
+            if was_corrected || added.is_some() && address.missing.is_some() && !after.is_complete()
+            {
+                true
+            } else if is_known {
+                changed.any(|variable| names_missing_service(run, &old.meta().namespace, variable))
+            } else {
+                changed.next().is_some()
+                    || !before
+                        .omitted_sources
+                        .iter()
+                        .all(|source| after.omitted_sources.contains(source))
+            }
         })
     })
 }
 
+/// Whether a pod behind `caller` has variables, which a reader could expect to decide where it connects.
+fn has_variables(run: &Run, caller: &ObjectKey) -> bool {
+    let pods = run.seen().into_iter().flat_map(|seen| seen.model.pods_of(Kind::Service, caller));
+    pods.flat_map(|pod| &*pod.spec.containers)
+        .any(|container| !container.env.is_empty() || !container.env_from.is_empty())
+}
+
 impl Verdict {
     pub(super) fn doubt_caller_addresses(&mut self, run: &Run) {
-        let world = run.sim().world();
+        let (world, mut assumed) = (run.sim().world(), OrderedSet::new());
         for client in world.clients().iter().map(|traffic| traffic.client()) {
             let hops: Vec<&ObjectKey> =
                 [&client.service].into_iter().chain(client.through.iter()).collect();
@@ -112,11 +164,14 @@ impl Verdict {
                 let (code, text, variable, until) =
                     if let Some((variable, last)) = &address.unfollowed {
                         ("address-not-simulated", UNFOLLOWED_ADDRESS, variable.clone(), *last)
-                    } else if let Some(variable) =
-                        changed_address_variable(run, [caller, service], address)
-                    {
-                        ("not-in-dump", OMITTED_ADDRESS, variable, run.now())
+                    } else if may_have_moved(run, caller, address) {
+                        ("not-in-dump", OMITTED_ADDRESS, Str::default(), run.now())
                     } else {
+                        let is_unknown =
+                            address.variable.is_none() || run.plan().cluster.snapshot.is_some();
+                        if is_unknown && has_variables(run, caller) {
+                            assumed.insert(service.clone());
+                        }
                         continue;
                     };
                 // Once only the old address is retired, the simulated requests fail although the real ones may not.
@@ -132,6 +187,10 @@ impl Verdict {
                 let found = Untested::new(code, |lang| text.fill(lang, &args));
                 self.doubt_requests(run, (&client.name, until), is_retired, found);
             }
+        }
+        if !assumed.is_empty() {
+            self.assumptions
+                .insert(0, Assumption::ServicesAreCalled(assumed.into_iter().collect()));
         }
     }
 

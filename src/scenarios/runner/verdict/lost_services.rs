@@ -55,7 +55,7 @@ fn lost_services(run: &Run) -> Vec<ObjectKey> {
     lost.map(|service| service.metadata.key()).collect()
 }
 
-fn restart_count(pod: &Pod) -> i64 {
+pub(super) fn restart_count(pod: &Pod) -> i64 {
     pod.status.container_statuses.iter().map(|status| i64::from(status.restart_count)).sum()
 }
 
@@ -90,6 +90,17 @@ fn possible_callers<'l>(run: &Run, lost: &'l [ObjectKey]) -> OrderedMap<Workload
     .collect()
 }
 
+/// Whether a failure of the workload could change the verdict.
+pub(super) fn is_judged(run: &Run, workload: &WorkloadId) -> bool {
+    // The first kind affects expectations about the workload, and the second those about requests.
+    let caveats =
+        [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(workload, "", kind));
+    let mut expectations = run.plan().expect.iter();
+    run.plan().is_bare
+        || expectations
+            .any(|expected| caveats.iter().any(|caveat| caveat.turns(&expected.value, false)))
+}
+
 impl Verdict {
     /// In a run that would pass, reports each workload that may need a Service that was lost since the cluster dump.
     pub(super) fn doubt_lost_services(&mut self, run: &Run) {
@@ -99,15 +110,7 @@ impl Verdict {
             return;
         }
         for (workload, service) in possible_callers(run, &lost) {
-            // The first kind affects expectations about the workload, and the second those about requests.
-            let caveats = [CaveatKind::Fails, CaveatKind::Blocks]
-                .map(|kind| Caveat::about(&workload, "", kind));
-            let mut expectations = run.plan().expect.iter();
-            if run.plan().is_bare
-                || expectations.any(|expected| {
-                    caveats.iter().any(|caveat| caveat.turns(&expected.value, false))
-                })
-            {
+            if is_judged(run, &workload) {
                 let args = [
                     ("object", object_name(workload.0, &workload.1)),
                     ("service", object_name(Kind::Service, service)),

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use crate::api::pod_env::KeySelector;
 use crate::api::{Container, Kind, Str};
 use crate::client::EventDetails;
+use crate::omitted_values::omitted_sources;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 
@@ -99,7 +100,9 @@ impl WorkerContext {
             match check_env_sources(view, container).and_then(|()| user()) {
                 Ok(()) => {
                     let find = |kind, name: &Str| view.get_object((kind, name), Some(true)).ok()?;
-                    let resolved = Some(Arc::new(container.with_values(&find)));
+                    let env_from = omitted_sources(container, &find);
+                    let resolved =
+                        Some(Arc::new(Container { env_from, ..container.with_values(&find) }));
                     return self.create_container(cx, worker, (index, resolved));
                 }
                 Err(ConfigLookupError::Unread(source)) => {

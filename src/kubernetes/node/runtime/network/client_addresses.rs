@@ -48,6 +48,8 @@ pub struct ClientAddress {
     /// The variable and the time of the latest call whose address is not simulated, such as a host outside the
     /// cluster. That call still went to the original Service.
     pub unfollowed: Option<(Str, SimTime)>,
+    /// Whether that call is the latest of all.
+    pub is_still_unfollowed: bool,
 }
 
 /// An address that a client calls, but its Service does not offer.
@@ -77,8 +79,13 @@ struct VariableAddress {
     scheme_port: Option<i32>,
     /// Whether the value has a scheme of another protocol, whose default port is unknown.
     has_other_scheme: bool,
-    /// Whether the value is only a word, which may equal a Service's name by chance.
     is_bare_word: bool,
+}
+
+/// Whether a variable holds only a word, which may equal a Service's name by chance.
+#[doc(hidden)]
+pub fn is_bare_word(name: &str, value: &str) -> bool {
+    !HOST_WORDS.iter().any(|word| name.ends_with(word)) && !value.contains([':', '.'])
 }
 
 fn read_address(container: &Container, namespace: &str, name: &str) -> Option<VariableAddress> {
@@ -110,11 +117,57 @@ fn read_address(container: &Container, namespace: &str, name: &str) -> Option<Va
         separate_port: prefix.and_then(|prefix| value(&format!("{prefix}PORT"))?.parse().ok()),
         scheme_port: named.port,
         has_other_scheme: !scheme.is_empty() && named.port.is_none(),
-        is_bare_word: prefix.is_none() && !text.contains([':', '.']),
+        is_bare_word: is_bare_word(name, &text),
     })
 }
 
+/// The variables of a pod that name a Service.
+fn variables_naming<'p>(
+    pod: &'p Pod,
+    service: &'p ObjectKey,
+) -> impl Iterator<Item = (&'p Str, VariableAddress)> {
+    pod.spec.containers.iter().flat_map(move |container| {
+        let mentions = container.env.iter().filter(|entry| {
+            (entry.value.contains(service.name.as_str()) || entry.value.contains("$("))
+                && !IMAGE_WORDS
+                    .iter()
+                    .any(|word| entry.name.trim_end_matches("_NAME").ends_with(word))
+        });
+        mentions.filter_map(move |entry| {
+            let found = read_address(container, &pod.metadata.namespace, &entry.name)?;
+            (found.service == *service).then_some((&entry.name, found))
+        })
+    })
+}
+
+fn read_variable(pod: &Pod, name: &str) -> Option<VariableAddress> {
+    let mut containers = pod.spec.containers.iter();
+    containers.find_map(|container| read_address(container, &pod.metadata.namespace, name))
+}
+
+/// An older pod of a rollout, or a pod of another workload, may never have had the first caller's variables.
+fn is_successor(first: &Pod, pod: &Pod) -> bool {
+    workload_key(first) == workload_key(pod)
+        && first.metadata.creation_timestamp <= pod.metadata.creation_timestamp
+}
+
 impl ClientAddress {
+    /// A second variable that named `service`, and now holds neither its old address nor the one that is called.
+    /// The program may read that variable instead.
+    fn diverging_variable(&self, pod: &Pod, service: &ObjectKey) -> Option<Str> {
+        let (followed, first) = (self.variable.as_ref()?, self.first_caller.as_ref()?);
+        let target = |pod: &Pod, name: &str| {
+            let found = read_variable(pod, name)?;
+            Some((found.service, found.written_port.or(found.scheme_port).or(found.separate_port)))
+        };
+        let (name, _) = variables_naming(first, service).find(|(name, found)| {
+            *name != followed
+                && !found.is_bare_word
+                && ![target(first, name), target(pod, followed)].contains(&target(pod, name))
+        })?;
+        is_successor(first, pod).then(|| name.clone())
+    }
+
     /// Whether an ingress controller may call `backend` only over TCP. As for a client's own calls, a Service that
     /// has always had only UDP ports is exempt.
     pub(super) fn requires_tcp(&mut self, backend: &Service) -> bool {
@@ -128,17 +181,20 @@ impl Runtime {
     /// first call.
     #[doc(hidden)]
     pub fn apply_address(&self, now: SimTime, dial: &mut DialRequest, address: &mut ClientAddress) {
+        let caller = address.variable.as_ref().and_then(|_| self.calling_pod(dial));
+        let diverging = caller.and_then(|pod| address.diverging_variable(pod, &dial.service));
         let configured = self.configured_service(dial, address);
         if let Some(Ok(service)) = &configured {
             dial.service = service.clone();
         }
         let port = self.port_to_dial(dial, address);
         // If the variable was renamed, `port_to_dial` has found the new one.
-        if let Some(Err(name)) = configured
-            && (address.variable.as_ref() == Some(&name) || self.has_variable(dial, &name))
-        {
-            address.unfollowed = Some((name, now));
-        }
+        let lost = configured.and_then(Result::err).filter(|name| {
+            address.variable.as_ref() == Some(name) || self.has_variable(dial, name)
+        });
+        let unfollowed = lost.or(diverging).map(|name| (name, now));
+        address.is_still_unfollowed = unfollowed.is_some();
+        address.unfollowed = unfollowed.or(address.unfollowed.take());
         dial.port = port.as_ref().map_or(CLOSED_PORT, |port| *port);
         address.missing = port.err().map(|missing| (dial.service.clone(), missing));
     }
@@ -163,16 +219,10 @@ impl Runtime {
         address: &ClientAddress,
     ) -> Option<Result<ObjectKey, Str>> {
         let (name, pod) = (address.variable.as_ref()?, self.calling_pod(dial)?);
-        let read = |pod: &Pod| {
-            let mut containers = pod.spec.containers.iter();
-            containers.find_map(|container| read_address(container, &pod.metadata.namespace, name))
-        };
+        let read = |pod: &Pod| read_variable(pod, name);
         let first = address.first_caller.as_ref()?;
         let Some(VariableAddress { service, pod_name, .. }) = read(pod) else {
-            // An older pod of a rollout, or a pod of another workload, may never have had the address.
-            let is_successor = workload_key(first) == workload_key(pod)
-                && first.metadata.creation_timestamp <= pod.metadata.creation_timestamp;
-            return is_successor.then(|| Err(name.clone()));
+            return is_successor(first, pod).then(|| Err(name.clone()));
         };
         let spec = |key: &ObjectKey| self.rules.get(key).map(|rules| &rules.service.spec);
         // A name such as `db-0.db` means a pod of a headless Service, and not a Service in another namespace.
@@ -235,18 +285,6 @@ impl Runtime {
         address: &mut ClientAddress,
     ) -> Option<i32> {
         let pod = self.calling_pod(dial)?;
-        let variables = pod.spec.containers.iter().flat_map(|container| {
-            let mentions = container.env.iter().filter(|entry| {
-                entry.value.contains(dial.service.name.as_str())
-                    && !IMAGE_WORDS
-                        .iter()
-                        .any(|word| entry.name.trim_end_matches("_NAME").ends_with(word))
-            });
-            mentions.filter_map(move |entry| {
-                let found = read_address(container, &pod.metadata.namespace, &entry.name)?;
-                (found.service == dial.service).then_some((&entry.name, found))
-            })
-        });
         let is_tcp = |number: i32| tcp_ports(service).any(|port| port.port == number);
         let is_unusable = |number| {
             number == CLOSED_PORT
@@ -260,7 +298,7 @@ impl Runtime {
             found.written_port.or(separate).or(found.scheme_port)
         };
         // Of several variables, prefer the one used before, then one with an open port, then one without a port.
-        let (is_known, name, port, found) = variables
+        let (is_known, name, port, found) = variables_naming(pod, &dial.service)
             .map(|(name, found)| {
                 (address.variable.as_ref() == Some(name), name, port_of(&found), found)
             })

@@ -43,7 +43,7 @@ pub use findings::{CommandProgress, ProgramFinding, WorkloadId};
 pub(super) use handlers::HandlerKind;
 pub use log::{LogCursor, LogLine, MAX_LOG_BYTES};
 pub use pod_processes::MAX_CATCH_UP_ROUNDS;
-pub use projected_volumes::{PLACEHOLDER_ANNOTATION, placeholder_token};
+pub use projected_volumes::placeholder_token;
 pub use sessions::{ExternalProgram, Session, SessionOutput};
 pub use storage::FileContent;
 

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::api::pod_env::{REDACTED_VALUE, ResourceFieldSelector};
 use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, base64};
+use crate::omitted_values::is_placeholder;
 use crate::runtime::{MachineSpec, Runtime};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};
@@ -64,17 +65,6 @@ pub(super) struct Projection<'a> {
 /// Simplified: a pod's token is not a JSON Web Token. It authenticates only the requests of that pod.
 pub fn placeholder_token(pod: &Pod) -> String {
     format!("prova-placeholder-token.{}.{}", pod.metadata.namespace, pod.spec.service_account_name)
-}
-
-/// Marks a ConfigMap or Secret that stands for one which a cluster dump omits.
-pub const PLACEHOLDER_ANNOTATION: &str = "prova/placeholder";
-
-/// Whether an object may have further keys in the real cluster. That is still so after a patch, but not once a
-/// manifest has been applied or has replaced the object.
-fn is_placeholder(object: &Object) -> bool {
-    let annotations = &object.meta().annotations;
-    annotations.get(PLACEHOLDER_ANNOTATION).is_some()
-        && annotations.get("kubectl.kubernetes.io/last-applied-configuration").is_none()
 }
 
 impl Projection<'_> {
