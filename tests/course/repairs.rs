@@ -158,6 +158,36 @@ fn an_unknown_address_leaves_open_only_the_requests_that_it_could_decide() {
 }
 
 #[test]
+fn any_variable_that_named_the_service_may_be_the_one_that_the_caller_reads() {
+    let client = "service: \"web\", through: [\"api\"]";
+    let two = "{name: METRICS, value: 'http://api/m'}, {name: API, value: 'http://api'}";
+    let nested = "{name: NAME, value: api}, {name: API, value: 'http://$(NAME)'}";
+    let rows = [
+        (two, "API=http://aip", 7),
+        (two, "API=http://api:81", 7),
+        (two, "API=http://api.default/v2", 0),
+        (nested, "NAME=aip", 1),
+    ];
+    for (env, change, expected) in rows {
+        let change = format!("set env deployment/web {change}");
+        let (code, printed) = run_with_changes("ports: [{port: 80}]", env, client, &[&change]);
+        assert_eq!(code, expected, "{change}: {printed}");
+    }
+}
+
+#[test]
+fn a_call_that_no_variable_directs_is_a_stated_assumption() {
+    let client = "service: \"web\", through: [\"api\"]";
+    for (value, is_assumed) in
+        [("api.example.com", true), ("http://aip", true), ("http://api", false)]
+    {
+        let env = format!("{{name: API, value: '{value}'}}");
+        let (code, printed) = run_with_changes("ports: [{port: 80}]", &env, client, &[]);
+        assert_eq!((code, printed.contains("Requests are assumed")), (0, is_assumed), "{printed}");
+    }
+}
+
+#[test]
 fn an_address_may_refer_to_several_variables() {
     let api = "ports: [{port: 8080, targetPort: 80}]";
     let env = "{name: DOMAIN, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}, {name: NUMBER, value: '8080'}, {name: API, value: 'api.$(DOMAIN):$(NUMBER)'}";
@@ -266,17 +296,37 @@ fn a_teachers_repair_may_remove_a_variable_or_move_a_port() {
 }
 
 #[test]
-fn a_repair_may_not_point_a_host_variable_outside_the_cluster() {
-    let cause = r#"(topic: "own", at: [front], needs: ["namespaces"],
-        before: "container {env: [{name: DEBUG, value: all}, {name: SITE_HOST, value: ${name}}]}",
+fn a_repair_may_not_point_an_address_outside_the_cluster() {
+    // In the last row, only the run shows that `UPSTREAM` is an address.
+    let rows = [
+        ("{name: SITE_HOST, value: ${name}}", "SITE_HOST"),
+        ("{name: PEER, value: ${name}}", "PEER"),
+        ("{name: SITE_ADDR, value: ${name}}", "SITE_ADDR"),
+        ("{name: QUEUE, value: 'amqp://shop:secret@${name}'}", "QUEUE"),
+        (
+            "{name: ZONE, value: ${back.ns}}, {name: UPSTREAM, value: 'amqp://${back.name}.$(ZONE)'}",
+            "ZONE",
+        ),
+    ];
+    parallel_map(&rows, |(variables, moved)| {
+        let cause = r#"(topic: "own", at: [front], needs: ["namespaces"],
+        before: "container {env: [{name: DEBUG, value: all}, VARIABLES]}",
         repair: "kubectl set env ${workload} DEBUG=none",
         rules: [(name: "fixed", tr: "a", that: has(of: "${ref}", path: "pod.containers[0].env", is: "none"))],
-        almost: [(fails: "changes", do: "kubectl set env ${workload} DEBUG=none SITE_HOST=shop.example.com")],
+        almost: [(fails: "changes", do: "kubectl set env ${workload} DEBUG=none MOVED=shop.example.com"),
+            (fails: "changes", do: "kubectl set env ${workload} DEBUG=none MOVED=${name}.${ns}.cluster.local"),
+            (fails: "changes", do: "kubectl set env ${workload} DEBUG=none 'MOVED=$(NONE_SERVICE_HOST).example.com'")],
         symptom: (tr: "a"), why: (tr: "a"), real: (tr: "a"), hints: [(tr: "a"), (tr: "b"), (tr: "c"), (tr: "d")])"#;
-    let dir = test_dir("repairs-host");
-    write_file(&dir, &format!("course/{CAUSES}/own.ron"), cause);
-    let (code, printed) = run_prova("practice own --verify --seed 2 --course course", &[], &dir);
-    assert_eq!(code, 0, "{printed}");
+        let dir = test_dir(&format!("repairs-address-{moved}"));
+        write_file(
+            &dir,
+            &format!("course/{CAUSES}/own.ron"),
+            &cause.replace("VARIABLES", variables).replace("MOVED", moved),
+        );
+        let (code, printed) =
+            run_prova("practice own --verify --seed 2 --course course", &[], &dir);
+        assert_eq!(code, 0, "{moved}: {printed}");
+    });
 }
 
 #[test]

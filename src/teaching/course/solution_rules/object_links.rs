@@ -94,7 +94,7 @@ fn find_service<'o>(
     objects: &'o [ObjectFields],
 ) -> Option<&'o ObjectFields> {
     let find = |host: &str| -> Option<&'o ObjectFields> {
-        let host = host.trim_end_matches('.').trim_end_matches(".cluster.local");
+        let host = host.trim_end_matches('.').trim_end_matches(".svc.cluster.local");
         let host = host.trim_end_matches(".svc");
         let (name, namespace) = host.split_once('.').unwrap_or((host, namespace));
         find_named(objects, Kind::Service, namespace, name)
@@ -122,10 +122,18 @@ pub(super) fn leads_to(
 }
 
 impl Variable<'_> {
+    /// The host and port in the value. The port is empty if there is none.
+    pub(super) fn host_and_port(&self) -> (&str, &str) {
+        let address = self.text.split_once("://").map_or(self.text.as_str(), |(_, rest)| rest);
+        let authority = address.split('/').next().unwrap_or_default();
+        let credentials = authority.rsplit_once('@').filter(|_| self.text.contains(':'));
+        let authority = credentials.map_or(authority, |(_, rest)| rest);
+        authority.split_once(':').unwrap_or((authority, ""))
+    }
+
     /// The Service that the value names, as in `db`, `db.shop:5432` or `http://db/path`.
     pub(super) fn service<'s>(&self, objects: &'s [ObjectFields]) -> Option<&'s ObjectFields> {
-        let address = self.text.split_once("://").map_or(self.text.as_str(), |(_, rest)| rest);
-        find_service(address.split([':', '/']).next()?, self.source.key.namespace.as_str(), objects)
+        find_service(self.host_and_port().0, self.source.key.namespace.as_str(), objects)
     }
 }
 

@@ -3,7 +3,8 @@
 use serde_json::Value;
 
 use crate::api::ingress::{IngressRules, PathRule, PathType};
-use crate::api::{Kind, Object, Service};
+use crate::api::{Kind, Object, ObjectKey, Service};
+use crate::runner::{Run, is_bare_word};
 use crate::simulation_texts::Key as _;
 
 use super::safeguards::Weakening;
@@ -16,6 +17,11 @@ use crate::solution_rules::object_rules::find_same_object;
 fn ingress_rules(object: &ObjectFields) -> Option<IngressRules> {
     let Object::Stored(stored) = &object.source else { return None };
     (object.kind == Kind::Ingress).then(|| IngressRules::of(stored))?
+}
+
+/// The reference to the variable in which the kubelet gives a pod the `HOST` or `PORT` of a Service.
+fn service_link(service: &ObjectFields, part: &str) -> String {
+    format!("$({}_SERVICE_{part})", service.key.name.to_uppercase().replace('-', "_"))
 }
 
 /// Expands the `$(NAME)` references in a variable. Returns `None` if one has a value that only a pod knows:
@@ -38,18 +44,44 @@ fn expand<'o>(variable: &Variable<'o>, all: &[Variable<'o>]) -> Option<Variable<
 }
 
 impl Comparison<'_> {
+    /// The Service that a workload called through the variable `name`, if the run can no longer follow that address.
+    fn abandoned_service(
+        &self,
+        workload: &ObjectFields,
+        name: &str,
+        run: &Run,
+    ) -> Option<&ObjectFields> {
+        let world = run.sim().world();
+        let find = |objects, key: &ObjectKey| {
+            find_named(objects, Kind::Service, &key.namespace, &key.name)
+        };
+        world.clients().iter().map(|traffic| traffic.client()).find_map(|client| {
+            let callers = [&client.service].into_iter().chain(client.through.iter());
+            callers.zip(client.through.iter()).find_map(|(caller, service)| {
+                let address = world.client_address(&client.name, service)?;
+                let is_abandoned = address.is_still_unfollowed
+                    && address.unfollowed.as_ref()?.0 == name
+                    && serves(find(self.after, caller)?, workload);
+                find(self.before, service).filter(|_| is_abandoned)
+            })
+        })
+    }
+
     /// Reports an environment variable that is gone, that had its value from a Secret and has another now, or
     /// that held the address of a Service and no longer points to a Service for the same pods.
-    pub(super) fn lost_variable(&self, old: &ObjectFields) -> Option<Finding> {
+    pub(super) fn lost_variable(&self, old: &ObjectFields, run: &Run) -> Option<Finding> {
         let is_protected =
             old.source.template().is_some() && !self.allowances.allows_variables(old);
         let new = find_same_object(old, self.after).filter(|_| is_protected)?;
         let current = variables(new, self.after);
         variables(old, self.before).iter().find_map(|earlier| {
-            // A bare word may equal a Service's name by chance, unless the variable's name says that it is a host.
-            let is_address =
-                earlier.text.contains(':') || !self.is_lenient && earlier.name.ends_with("HOST");
-            let service = earlier.service(self.before).filter(|_| is_address);
+            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
+            let mut values = namesakes().chain([earlier]);
+            let is_address = earlier.text.contains(':')
+                || !self.is_lenient && values.any(|value| !is_bare_word(&value.name, &value.text));
+            let abandoned =
+                self.abandoned_service(new, &earlier.name, run).filter(|_| !self.is_lenient);
+            let service = earlier.service(self.before).filter(|_| is_address).or(abandoned);
             let weakening = match service {
                 Some(_) => Weakening::Address,
                 None if self.is_lenient || earlier.text.is_empty() => return None,
@@ -60,14 +92,39 @@ impl Comparison<'_> {
                 other.key == service.key
                     || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
             };
-            let namesakes = || current.iter().filter(|later| later.name == earlier.name);
-            let is_kept = namesakes().any(|later| {
+            // An address from a Secret may move, but its password must stay.
+            let credentials = earlier
+                .text
+                .rfind('@')
+                .filter(|_| service.is_some() && earlier.source.kind == Kind::Secret)
+                .map_or("", |end| &earlier.text[..=end]);
+            let has_credentials = |later: &&Variable<'_>| {
+                expand(later, &current).is_none_or(|later| later.text.starts_with(credentials))
+            };
+            let is_kept = namesakes().filter(has_credentials).any(|later| {
+                let leads_there = |later: &Variable<'_>| {
+                    service.zip(later.service(self.after)).is_some_and(is_same)
+                };
+                let expanded = expand(later, &current);
+                let (host, port) = later.host_and_port();
+                if let Some(service) =
+                    service.filter(|_| abandoned.is_some() || host.contains("_SERVICE_"))
+                {
+                    // The run follows neither a Service link nor an ExternalName alias, but both may be right.
+                    let is_link = |text: &str, part: &str| {
+                        service.key.namespace == new.key.namespace
+                            && text == service_link(service, part)
+                    };
+                    return (is_link(host, "HOST")
+                        || leads_there(expanded.as_ref().unwrap_or(later)))
+                        && (abandoned.is_none()
+                            || port == earlier.host_and_port().1
+                            || is_link(port, "PORT"));
+                }
                 later.text == earlier.text
                     || weakening == Weakening::Setting && !later.text.is_empty()
-                    || expand(later, &current).is_none_or(|later| {
-                        later.text == earlier.text
-                            || service.zip(later.service(self.after)).is_some_and(is_same)
-                    })
+                    || expanded
+                        .is_none_or(|later| later.text == earlier.text || leads_there(&later))
             });
             if is_kept || self.allowances.allows_variables(earlier.source) {
                 return None;

@@ -73,7 +73,7 @@ impl Allowances {
         let mut findings: Vec<Finding> = changed.collect();
         findings.extend(added.iter().filter_map(|new| comparison.added(new)));
         findings.extend(after.iter().filter_map(|workload| comparison.second_budget(workload)));
-        findings.extend(before.iter().filter_map(|old| comparison.lost_variable(old)));
+        findings.extend(before.iter().filter_map(|old| comparison.lost_variable(old, &inputs.run)));
         let describe =
             |(weakening, change): &Finding| format!("{} ({change})", weakening.text(lang));
         let texts: Vec<String> = findings.iter().take(MAX_REPORTED).map(describe).collect();
