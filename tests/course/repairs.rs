@@ -330,6 +330,33 @@ fn a_repair_may_not_point_an_address_outside_the_cluster() {
 }
 
 #[test]
+fn an_address_from_a_secret_keeps_its_password_port_and_path() {
+    let copy = |url: &str| {
+        format!(
+            "kubectl set env ${{workload}} DEBUG=none\nkubectl create secret generic copy --from-literal=url={url}\n\
+                 container {{env: [{{name: QUEUE, valueFrom: {{secretKeyRef: {{name: copy}}}}}}]}}"
+        )
+    };
+    let url = "amqp://shop:sesame@${name}:5672/orders";
+    let almost = [("sesame", "wrong"), ("5672", "1"), ("orders", "other")]
+        .map(|(old, new)| format!("(fails: \"changes\", do: {:?})", copy(&url.replace(old, new))));
+    let cause = r#"(topic: "own", at: [front], needs: ["namespaces"],
+        objects: "apiVersion: v1\nkind: Secret\nmetadata: {name: own}\nstringData: {url: 'URL'}",
+        before: "container {env: [{name: DEBUG, value: all}, {name: QUEUE, valueFrom: {secretKeyRef: {name: own, key: url}}}]}",
+        repair: "REPAIR", almost: [ALMOST],
+        rules: [(name: "fixed", tr: "a", that: has(of: "${ref}", path: "pod.containers[0].env", is: "none"))],
+        symptom: (tr: "a"), why: (tr: "a"), real: (tr: "a"), hints: [(tr: "a"), (tr: "b"), (tr: "c"), (tr: "d")])"#;
+    let cause = cause
+        .replace("URL", url)
+        .replace("REPAIR", &copy(&url.replace('}', "}.${ns}")))
+        .replace("ALMOST", &almost.join(", "));
+    let dir = test_dir("repairs-secret-address");
+    write_file(&dir, &format!("course/{CAUSES}/own.ron"), &cause);
+    let (code, printed) = run_prova("practice own --verify --seed 2 --course course", &[], &dir);
+    assert_eq!(code, 0, "{printed}");
+}
+
+#[test]
 fn a_misspelled_image_is_missing_from_a_registry_that_answers() {
     let line = "practice --cause image-typo --seed 2 -- get events -A";
     let printed = run_prova(line, &[], &test_dir("repairs-image")).1;

@@ -122,18 +122,20 @@ pub(super) fn leads_to(
 }
 
 impl Variable<'_> {
-    /// The host and port in the value. The port is empty if there is none.
-    pub(super) fn host_and_port(&self) -> (&str, &str) {
-        let address = self.text.split_once("://").map_or(self.text.as_str(), |(_, rest)| rest);
-        let authority = address.split('/').next().unwrap_or_default();
-        let credentials = authority.rsplit_once('@').filter(|_| self.text.contains(':'));
-        let authority = credentials.map_or(authority, |(_, rest)| rest);
-        authority.split_once(':').unwrap_or((authority, ""))
+    /// The scheme with any credentials, the host, the port and the path. A missing part is empty.
+    pub(super) fn address_parts(&self) -> [&str; 4] {
+        let text = self.text.as_str();
+        let start = text.find("://").map_or(0, |index| index + "://".len());
+        let end = text[start..].find(['/', '?']).map_or(text.len(), |index| start + index);
+        let credentials = text[start..end].rfind('@').filter(|_| text.contains(':'));
+        let start = start + credentials.map_or(0, |index| index + 1);
+        let (host, port) = text[start..end].split_once(':').unwrap_or((&text[start..end], ""));
+        [&text[..start], host, port, &text[end..]]
     }
 
     /// The Service that the value names, as in `db`, `db.shop:5432` or `http://db/path`.
     pub(super) fn service<'s>(&self, objects: &'s [ObjectFields]) -> Option<&'s ObjectFields> {
-        find_service(self.host_and_port().0, self.source.key.namespace.as_str(), objects)
+        find_service(self.address_parts()[1], self.source.key.namespace.as_str(), objects)
     }
 }
 

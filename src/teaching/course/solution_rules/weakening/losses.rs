@@ -67,6 +67,37 @@ impl Comparison<'_> {
         })
     }
 
+    /// Whether a new value still leads to the pods of `service`. If the run could not follow it (`is_abandoned`),
+    /// it may yet be right as a Service link or an ExternalName alias.
+    fn keeps_address(
+        &self,
+        [earlier, later]: [&Variable<'_>; 2],
+        service: &ObjectFields,
+        is_abandoned: bool,
+    ) -> bool {
+        let ([old_prefix, _, old_port, old_path], [prefix, host, port, path]) =
+            (earlier.address_parts(), later.address_parts());
+        let is_link = |text: &str, part: &str| {
+            service.key.namespace == later.source.key.namespace
+                && text == service_link(service, part)
+        };
+        let target = later.service(self.after).filter(|other| {
+            other.key == service.key
+                || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
+        });
+        let offered = target.and_then(|target| target.source.as_kind::<Service>());
+        let is_open = port == old_port
+            || is_link(port, "PORT")
+            || offered.is_some_and(|service| {
+                service.spec.ports.iter().any(|open| port.parse() == Ok(open.port))
+            });
+        // The rest of a Secret's value may hold a password or a token.
+        let is_secret = earlier.source.kind == Kind::Secret && !self.is_lenient;
+        (target.is_some() || is_link(host, "HOST"))
+            && (is_open || !is_abandoned && !is_secret)
+            && (!is_secret || (prefix, path) == (old_prefix, old_path))
+    }
+
     /// Reports an environment variable that is gone, that had its value from a Secret and has another now, or
     /// that held the address of a Service and no longer points to a Service for the same pods.
     pub(super) fn lost_variable(&self, old: &ObjectFields, run: &Run) -> Option<Finding> {
@@ -76,7 +107,8 @@ impl Comparison<'_> {
         let current = variables(new, self.after);
         variables(old, self.before).iter().find_map(|earlier| {
             let namesakes = || current.iter().filter(|later| later.name == earlier.name);
-            let mut values = namesakes().chain([earlier]);
+            let is_secret = earlier.source.kind == Kind::Secret;
+            let mut values = namesakes().filter(|_| !is_secret).chain([earlier]);
             let is_address = earlier.text.contains(':')
                 || !self.is_lenient && values.any(|value| !is_bare_word(&value.name, &value.text));
             let abandoned =
@@ -85,46 +117,27 @@ impl Comparison<'_> {
             let weakening = match service {
                 Some(_) => Weakening::Address,
                 None if self.is_lenient || earlier.text.is_empty() => return None,
-                None if earlier.source.kind == Kind::Secret => Weakening::SecretValue,
+                None if is_secret => Weakening::SecretValue,
                 None => Weakening::Setting,
             };
-            let is_same = |(service, other): (&ObjectFields, &ObjectFields)| {
-                other.key == service.key
-                    || self.after.iter().any(|pods| serves(service, pods) && serves(other, pods))
-            };
-            // An address from a Secret may move, but its password must stay.
-            let credentials = earlier
-                .text
-                .rfind('@')
-                .filter(|_| service.is_some() && earlier.source.kind == Kind::Secret)
-                .map_or("", |end| &earlier.text[..=end]);
-            let has_credentials = |later: &&Variable<'_>| {
-                expand(later, &current).is_none_or(|later| later.text.starts_with(credentials))
-            };
-            let is_kept = namesakes().filter(has_credentials).any(|later| {
-                let leads_there = |later: &Variable<'_>| {
-                    service.zip(later.service(self.after)).is_some_and(is_same)
-                };
+            let is_kept = namesakes().any(|later| {
                 let expanded = expand(later, &current);
-                let (host, port) = later.host_and_port();
-                if let Some(service) =
-                    service.filter(|_| abandoned.is_some() || host.contains("_SERVICE_"))
-                {
-                    // The run follows neither a Service link nor an ExternalName alias, but both may be right.
-                    let is_link = |text: &str, part: &str| {
-                        service.key.namespace == new.key.namespace
-                            && text == service_link(service, part)
-                    };
-                    return (is_link(host, "HOST")
-                        || leads_there(expanded.as_ref().unwrap_or(later)))
-                        && (abandoned.is_none()
-                            || port == earlier.host_and_port().1
-                            || is_link(port, "PORT"));
-                }
-                later.text == earlier.text
-                    || weakening == Weakening::Setting && !later.text.is_empty()
-                    || expanded
-                        .is_none_or(|later| later.text == earlier.text || leads_there(&later))
+                let is_equal = [Some(later), expanded.as_ref()]
+                    .into_iter()
+                    .flatten()
+                    .any(|later| later.text == earlier.text);
+                let Some(service) = service else {
+                    return is_equal
+                        || expanded.is_none()
+                        || weakening == Weakening::Setting && !later.text.is_empty();
+                };
+                let refers_to_pod_field = expanded.is_none() && !later.text.contains("_SERVICE_");
+                (is_equal || refers_to_pod_field) && abandoned.is_none()
+                    || self.keeps_address(
+                        [earlier, expanded.as_ref().unwrap_or(later)],
+                        service,
+                        abandoned.is_some(),
+                    )
             });
             if is_kept || self.allowances.allows_variables(earlier.source) {
                 return None;
