@@ -10,6 +10,7 @@ mod diagnosed_problems;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod lost_services;
+mod lost_sources;
 mod open_questions;
 mod pending_requests;
 mod program_findings;
@@ -226,7 +227,7 @@ impl Verdict {
         counterfactuals::doubt_pull_times(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict.doubt_caller_addresses(run);
-        verdict.doubt_removed_sources(run);
+        verdict.doubt_lost_sources(run);
         verdict.doubt_lost_services(run);
         verdict
     }

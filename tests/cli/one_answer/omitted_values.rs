@@ -71,6 +71,13 @@ fn a_dump_cannot_tell_which_of_two_omitted_sources_had_the_password() {
     assert_routes_agree(&dir, &[patch, remove], Some("secret/login was removed"));
     let expect = r#"expect: [always(that: ready("statefulset/store"), from: "100s")]"#;
     assert_exit_code(&dir, expect, &[remove], 7);
+    let misspelled = APPLICATION.split("---").nth(1).unwrap().replace("PASSWORD", "PASSWRD");
+    std::fs::write(dir.join("login.yaml"), misspelled).unwrap();
+    assert_routes_agree(
+        &dir,
+        &["replace -f login.yaml", "delete pod store-0"],
+        Some("secret/login"),
+    );
     // This follows the verdict's advice.
     std::fs::write(dir.join("site.yaml"), APPLICATION.split("---").next().unwrap()).unwrap();
     assert_eq!(answers(&dir, true, &["apply -f site.yaml", remove]).status, "failed");
@@ -83,8 +90,11 @@ fn a_source_that_a_manifest_supplies_has_no_further_variables() {
     for (key, status) in [("POSTGRES_PASSWORD", "passed"), ("POSTGRES_PASSWRD", "failed")] {
         let secret = APPLICATION.split("---").nth(1).unwrap().replace("POSTGRES_PASSWORD", key);
         std::fs::write(dir.join("login.yaml"), secret).unwrap();
-        for is_dump in [false, true] {
-            let found = answers(&dir, is_dump, &["replace -f login.yaml", "delete pod store-0"]);
+        for (is_dump, verb) in
+            [(false, "replace"), (true, "replace"), (true, "apply --server-side")]
+        {
+            let found =
+                answers(&dir, is_dump, &[&format!("{verb} -f login.yaml"), "delete pod store-0"]);
             assert_eq!(found.status, status, "{key}: {}", found.report);
         }
     }

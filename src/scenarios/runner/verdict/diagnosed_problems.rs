@@ -1,14 +1,12 @@
-//! Judges what the diagnosis reports besides unhealthy objects, mostly in a run without expectations: clients, lost
+//! Judges what the diagnosis reports besides unhealthy objects, in a run without expectations: clients, lost
 //! data, blocked deletions, ignored Ingresses, and references to objects that a cluster dump omits.
 
 use crate::api::ingress::IngressRules;
-use crate::api::pod_env::{EnvFromSource, REDACTED_VALUE};
-use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump};
 use crate::kernel::OrderedMap;
-use crate::observe::CommittedState;
-use crate::runtime::omitted_sources;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::dump::collect_config_refs;
 use crate::simulation_texts::LocalizedText;
@@ -16,7 +14,6 @@ use crate::written_data::{FileOutcome, database_with_lost_orders, written_files}
 use crate::{ClientLosses, HostFailure, Run, client_losses, failing_clients, ingress_matcher};
 
 use super::expectation_subject::build_requests_expectation;
-use super::lost_services::is_judged;
 use super::open_questions::object_name;
 use super::program_findings::subject_of_cause;
 use super::{CaveatSelector, Untested, Verdict, VerdictCause, VerdictStatus};
@@ -37,64 +34,17 @@ const NOT_IN_DUMP: LocalizedText = LocalizedText {
     tr: "{object} dökümde yok; kümenizde bulunup bulunmadığı ve hangi anahtarları içerdiği bilinmiyor. Onu döküme ya da bildirim dosyalarına ekleyin",
     en: "the dump leaves out {object}, so it is unknown whether it exists and which keys it has. Add it to the dump or to the manifests",
 };
-const SOURCE_REMOVED: LocalizedText = LocalizedText {
-    tr: "{object} bir konteynerin envFrom listesinden çıkarıldı; programın bu kaynaktaki değişkenlere gerek duyup duymadığı dökümden anlaşılmıyor. Listede kalan kaynakları bildirim dosyalarına ekleyin",
-    en: "{object} was removed from a container's envFrom, and the dump does not show whether the program needs its variables. Add the remaining sources to the manifests",
-};
-
-/// The `envFrom` sources that a change removed from a dumped container that still has another source. The dump has
-/// the values of neither, so it is unknown which of them held the variables that the program needs. Each
-/// result is the workload and the source.
-fn removed_env_sources(run: &Run, model: &CommittedState) -> Vec<[(Kind, ObjectKey); 2]> {
-    let mut removed = Vec::new();
-    let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-    for old in dump.filter(|old| old.meta().controller().is_none()) {
-        let new = || model.get(old.kind(), &old.key())?.pod_spec();
-        let Some((before, after)) = old.pod_spec().and_then(|before| Some((before, new()?))) else {
-            continue;
-        };
-        let key = |name: &Str| ObjectKey::new(&old.meta().namespace, name);
-        let source_id = |from: &EnvFromSource| {
-            let map = from.config_map_ref.as_ref().map(|map| (Kind::ConfigMap, key(&map.name)));
-            map.or(from.secret_ref.as_ref().map(|secret| (Kind::Secret, key(&secret.name))))
-        };
-        for container in before.init_containers.iter().chain(&*before.containers) {
-            let mut later = after.init_containers.iter().chain(&*after.containers);
-            let Some(new) = later.find(|new| new.name == container.name) else { continue };
-            if omitted_sources(new, &|kind, name| model.get(kind, &key(name))).is_empty() {
-                continue;
-            }
-            let kept: Vec<_> = new.env_from.iter().filter_map(source_id).collect();
-            let omitted = omitted_sources(container, &|kind, name| dumped(run, &(kind, key(name))));
-            removed.extend(
-                omitted
-                    .iter()
-                    .filter_map(source_id)
-                    .filter(|id| !kept.contains(id))
-                    .map(|id| [(old.kind(), old.key()), id]),
-            );
-        }
-    }
-    removed
-}
 
 impl Verdict {
-    fn add_question(&mut self, code: &'static str, text: LocalizedText, id: (Kind, &ObjectKey)) {
+    pub(super) fn add_question(
+        &mut self,
+        code: &'static str,
+        text: LocalizedText,
+        id: (Kind, &ObjectKey),
+    ) {
         let args = [("object", object_name(id.0, id.1))];
         let found = Untested::new(code, |lang| text.fill(lang, &args));
         self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
-    }
-
-    /// Unless the run has failed, reports each removed `envFrom` source that the verdict may depend on.
-    pub(super) fn doubt_removed_sources(&mut self, run: &Run) {
-        let Some(seen) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
-            return;
-        };
-        for [workload, (kind, key)] in removed_env_sources(run, &seen.model) {
-            if is_judged(run, &workload) {
-                self.add_question("not-in-dump", SOURCE_REMOVED, (kind, &key));
-            }
-        }
     }
 
     /// Fails the run for each client that loses all its requests, unless an uncertain Service may explain that.

@@ -1,0 +1,64 @@
+//! Makes a verdict inconclusive if a dumped container loses an `envFrom` source but keeps another. The dump has the
+//! values of neither, so it is unknown which of them held the variables that the program needs.
+
+use crate::api::pod_env::EnvFromSource;
+use crate::api::{Container, Kind, ObjectKey, Str};
+use crate::final_health::dump_baseline::dumped;
+use crate::run::Run;
+use crate::runtime::omitted_sources;
+use crate::simulation_texts::LocalizedText;
+
+use super::lost_services::is_judged;
+use super::{Verdict, VerdictStatus};
+
+const SOURCE_LOST: LocalizedText = LocalizedText {
+    tr: "{object} bir konteynerin envFrom listesinden çıkarıldı ya da yeniden yazıldı; programın bu kaynaktaki eski değişkenlere gerek duyup duymadığı dökümden anlaşılmıyor. Listedeki öteki kaynakları bildirim dosyalarına ekleyin",
+    en: "{object} was removed from a container's envFrom or overwritten, and the dump does not show whether the program needs its former variables. Add the other sources to the manifests",
+};
+
+/// The omitted sources of `old` that `new` has lost. One that a manifest has overwritten counts only if the
+/// catalogue requires a variable that no known source defines.
+fn lost_sources(run: &Run, namespace: &Str, [old, new]: [&Container; 2]) -> Vec<(Kind, ObjectKey)> {
+    let key = |name: &Str| ObjectKey::new(namespace, name);
+    let find = |kind: Kind, name: &Str| run.seen()?.model.get(kind, &key(name));
+    let source_id = |from: &EnvFromSource| {
+        let map = from.config_map_ref.as_ref().map(|map| (Kind::ConfigMap, key(&map.name)));
+        map.or(from.secret_ref.as_ref().map(|secret| (Kind::Secret, key(&secret.name))))
+    };
+    let still_omitted = omitted_sources(new, &find);
+    if still_omitted.is_empty() {
+        return Vec::new();
+    }
+    let variables = new.with_values(&find).env;
+    let is_set = |name: &str| variables.iter().any(|variable| variable.name == name);
+    let required = run.plan().cluster.catalog.program(&new.image).required_variables();
+    let lacks_variable = new.command.is_empty()
+        && required.iter().any(|names| !names.iter().any(|name| is_set(name)));
+    let kept = if lacks_variable { &still_omitted } else { &new.env_from };
+    let kept: Vec<_> = kept.iter().filter_map(source_id).collect();
+    let omitted = omitted_sources(old, &|kind, name| dumped(run, &(kind, key(name))));
+    omitted.iter().filter_map(source_id).filter(|id| !kept.contains(id)).collect()
+}
+
+impl Verdict {
+    /// Unless the run has failed, reports each lost source that the verdict may depend on.
+    pub(super) fn doubt_lost_sources(&mut self, run: &Run) {
+        let Some(seen) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
+            return;
+        };
+        let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
+        for workload in dump.filter(|object| object.meta().controller().is_none()) {
+            let id = (workload.kind(), workload.key());
+            let current = seen.model.get(id.0, &id.1).and_then(|object| object.pod_spec());
+            let Some((before, after)) = workload.pod_spec().zip(current) else { continue };
+            for old in before.init_containers.iter().chain(&*before.containers) {
+                let mut later = after.init_containers.iter().chain(&*after.containers);
+                let Some(new) = later.find(|new| new.name == old.name) else { continue };
+                let lost = lost_sources(run, &id.1.namespace, [old, new]);
+                for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &id)) {
+                    self.add_question("not-in-dump", SOURCE_LOST, (kind, &key));
+                }
+            }
+        }
+    }
+}
