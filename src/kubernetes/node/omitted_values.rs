@@ -10,7 +10,8 @@ pub const PLACEHOLDER_ANNOTATION: &str = "prova/placeholder";
 /// manifest has been applied or has replaced the object.
 pub(crate) fn is_placeholder(object: &Object) -> bool {
     let annotations = &object.meta().annotations;
-    let managers = object.meta().rest.get("managedFields").and_then(|entries| entries.as_array());
+    let managers =
+        object.meta().rest.at("/metadata/managedFields").and_then(|entries| entries.as_array());
     annotations.get(PLACEHOLDER_ANNOTATION).is_some()
         && annotations.get("kubectl.kubernetes.io/last-applied-configuration").is_none()
         && !managers.into_iter().flatten().any(|entry| entry["operation"] == "Apply")
