@@ -271,7 +271,9 @@ fn a_dump_does_not_show_what_a_caller_has_read_from_a_config_map() {
     let remove = r#"patch deploy api --type=json -p '[{"op": "remove", "path": "/spec/template/spec/containers/0/envFrom"}]'"#;
     let patch = r#"patch configmap links -p '{"data": {"METRICS": "http://site", "TARGET": "http://stie"}}'"#;
     let restart = "rollout restart deploy/api";
-    let rows: [(&[&str], i32); 6] = [
+    let closed_port = patch.replace("stie", "site:81");
+    let rows: [(&[&str], i32); 7] = [
+        (&[&closed_port, restart], 7),
         (&[remove], 7),
         (&["set env deploy/api TARGET=stie"], 7),
         (&["replace -f empty.yaml", restart], 7),

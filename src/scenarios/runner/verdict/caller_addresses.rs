@@ -4,10 +4,9 @@ use crate::HostFailure;
 use crate::api::pod_env::{EnvFromSource, EnvVar, REDACTED_VALUE};
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Resource as _, Str};
 use crate::final_health::dump_baseline::dumped;
-use crate::images::commands::{LOCALHOST, classify_url};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::run::Run;
-use crate::runtime::{ClientAddress, is_bare_word, omitted_sources};
+use crate::runtime::{ClientAddress, omitted_sources};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::LocalizedText;
 
@@ -65,7 +64,7 @@ impl Environment {
         self.omitted_sources.is_empty() && !self.variables.iter().any(is_omitted)
     }
 
-    /// Whether setting `name` may replace a variable, or add a port to the host in one.
+    /// Whether setting `name` may replace a variable, or complete one as `API_PORT` completes `API_HOST`.
     fn may_be_affected_by(&self, name: &Str) -> bool {
         let has_prefix =
             |prefix: &str| self.variables.iter().any(|variable| variable.name.starts_with(prefix));
@@ -73,18 +72,6 @@ impl Environment {
             || !self.omitted_sources.is_empty()
             || name.strip_suffix("PORT").is_some_and(has_prefix)
     }
-}
-
-/// Whether a variable names a Service that does not exist, in a namespace that does.
-fn names_missing_service(run: &Run, namespace: &str, variable: &EnvVar) -> bool {
-    let named = classify_url(&variable.value).filter(|named| {
-        named.service != LOCALHOST && !is_bare_word(&variable.name, &variable.value)
-    });
-    named.zip(run.seen()).is_some_and(|(named, seen)| {
-        let namespace = named.namespace.as_deref().unwrap_or(namespace);
-        seen.model.all(Kind::Namespace).any(|object| object.meta().name == namespace)
-            && seen.model.get(Kind::Service, &ObjectKey::new(namespace, named.service)).is_none()
-    })
 }
 
 /// Whether the address may have changed in a dumped workload behind `caller`. The dump does not show the values
@@ -116,8 +103,6 @@ fn may_have_moved(run: &Run, caller: &ObjectKey, address: &ClientAddress) -> boo
         });
         // An added variable may name the Service for another purpose, such as metrics.
         let added = followed.filter(|name| before.get(name).is_none());
-        let mut entries = containers(current).flat_map(|container| &container.env);
-        let is_known = followed.is_some() && !entries.any(|entry| Some(&entry.name) == added);
         let latest = Environment::of(current, &|kind, key| model.get(kind, &key));
         has_started_pod.then_some(current).into_iter().chain(revisions).any(|new| {
             let after = Environment::of(new, &|kind, key| model.get(kind, &key));
@@ -130,23 +115,15 @@ fn may_have_moved(run: &Run, caller: &ObjectKey, address: &ClientAddress) -> boo
             let was_corrected = followed.is_some_and(|name| {
                 ![before.get(name), latest.get(name)].contains(&after.get(name))
             });
-            if was_corrected || added.is_some() && address.missing.is_some() && !after.is_complete()
-            {
-                true
-            } else if is_known {
-                changed.any(|variable| names_missing_service(run, &old.meta().namespace, variable))
-            } else {
-                changed.next().is_some()
-                    || !before
-                        .omitted_sources
-                        .iter()
-                        .all(|source| after.omitted_sources.contains(source))
-            }
+            was_corrected
+                || added.is_some() && address.missing.is_some() && !after.is_complete()
+                || changed.next().is_some()
+                || !before.omitted_sources.iter().all(|from| after.omitted_sources.contains(from))
         })
     })
 }
 
-/// Whether a pod behind `caller` has variables, which a reader could expect to decide where it connects.
+/// Whether a pod behind `caller` has any environment variable, and so may read an address from one.
 fn has_variables(run: &Run, caller: &ObjectKey) -> bool {
     let pods = run.seen().into_iter().flat_map(|seen| seen.model.pods_of(Kind::Service, caller));
     pods.flat_map(|pod| &*pod.spec.containers)
