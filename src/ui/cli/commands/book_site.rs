@@ -127,15 +127,18 @@ impl BookSiteTarget {
         }
     }
 
+    /// A signal is handled only between the writes, because a write during the cleanup would create the
+    /// temporary directory again.
     fn write(&self, root: &Path, editions: &[&BookSources], site: &Path) -> io::Result<()> {
         for edition in editions {
             let out = if edition.lang == Lang::En { site.join("en") } else { site.to_owned() };
-            build_edition(root, &out, edition, self.engine.is_some()).map_err(io::Error::other)?;
+            uninterrupted(|_| build_edition(root, &out, edition, self.engine.is_some()))
+                .map_err(io::Error::other)?;
         }
         if let Some(engine) = &self.engine {
-            engine.write_to_site(site)?;
+            uninterrupted(|_| engine.write_to_site(site))?;
         }
-        site_inventory::write_inventory(site)
+        uninterrupted(|_| site_inventory::write_inventory(site))
     }
 
     /// The path of a language's edition, relative to the site root.
