@@ -1,5 +1,7 @@
 //! Texts of verdicts, expectations, replays, sweeps and explanations.
 
+pub use crate::storage_status::StorageStatusText;
+
 #[doc(hidden)]
 pub use crate::aliases::verdict::*;
 
@@ -447,13 +449,6 @@ crate::texts! {
         Storage { tr: "depolama", en: "storage" },
         Running { tr: "çalışıyor", en: "running" },
         Ended { tr: "bitti ({why})", en: "ended ({why})" },
-    }
-}
-
-crate::texts! {
-    /// Describes the state of a pod's storage.
-    pub enum StorageStatusText {
-        Bound { tr: "{claim} talebine {volume} birimi verilmiş", en: "claim {claim} has the volume {volume}" },
     }
 }
 

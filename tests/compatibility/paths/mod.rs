@@ -1,4 +1,4 @@
-//! Every public module, type, trait, function and constant of 0.1.0, by each of its paths.
+//! Every public module, type, variant, trait, function, method and constant of 0.1.0.
 //!
 //! This code is only compiled, so a removed path causes a compile error. If you move an item, leave a
 //! `#[doc(hidden)]` re-export at its old path.
@@ -7,8 +7,10 @@
 
 mod above;
 mod engine;
+mod methods;
 mod shapes;
 mod struct_fields;
+mod variants;
 
 // A function that has the same name as a module is checked separately, because importing the name would
 // succeed even if only the module existed.

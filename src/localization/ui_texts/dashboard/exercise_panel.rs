@@ -120,5 +120,8 @@ crate::texts! {
         NoPassing { tr: "Karşılaştırılacak koşu yok: hiçbir deneme geçmedi.", en: "There is nothing to compare with: no seed passed." },
         SeedBranch { tr: "tohum {seed}", en: "seed {seed}" },
         Mark { tr: "tutmadı: {name}", en: "failed: {name}" },
+        // No longer shown, but public since release 0.1.0.
+        Head { tr: "{id} · {title}", en: "{id} · {title}" },
+        Cause { tr: "neden: {at} anında {cause}", en: "cause at {at}: {cause}" },
     }
 }

@@ -220,5 +220,10 @@ crate::texts! {
             tr: "+ eklenenler, − silinenler, ≠ değişen alanlar. Zamanda ilerledikçe sağ taraf değişir. Enter nesneyi açar, Esc farkı kapatır.",
             en: "+ added, − removed, ≠ changed fields. The right side follows the cursor. Enter opens an object, Esc closes.",
         },
+        // No longer shown, but public since release 0.1.0.
+        LessonOther { tr: "Ders asıl koşuyu anlatır; bu dalda süreler ve olaylar başka olabilir.", en: "The lesson tells the original run; on this branch times and events may differ." },
+        NowAt { tr: "şimdi {at}", en: "now at {at}" },
+        BranchTook { tr: "“{since}” anından bu yana {came} geçti; asıl koşuda {took}.", en: "Since “{since}” it took {came}; in the original run {took}." },
+        LessonMore { tr: "{text} · {key_why}: neden? · {key_next_panel}: dersin tamamı", en: "{text} · {key_why}: why? · {key_next_panel}: the whole lesson" },
     }
 }

@@ -83,6 +83,16 @@ crate::texts! {
         SayWrite { tr: "yaz", en: "write" },
         SayHave { tr: "yazdım", en: "written" },
         Paused { tr: "durdu", en: "paused" },
+        // No longer shown, but public since release 0.1.0.
+        Patience { tr: "sabır", en: "patience" },
+        Rule1 {
+            tr: "Bir dönemde herkes bir kez oy verir; bu yüzden bir dönemde en çok bir lider olur.",
+            en: "In a term everyone votes once; so a term has one leader at most.",
+        },
+        Rule2 {
+            tr: "Liderden ses gelmedikçe sabır azalır; sabrı ilk tükenen aday olur.",
+            en: "While the leader is silent, patience runs out; whoever loses it first becomes a candidate.",
+        },
     }
 }
 
@@ -318,6 +328,15 @@ crate::texts! {
         },
         Rollout { tr: "{name} güncelleniyor: {old} podlarının yerini {new} alıyor.", en: "{name} is being updated: {new} takes the place of {old}." },
         RolloutMore { tr: "Hazır pod: {ready}; istenen: {wanted}.", en: "Ready pods: {ready}; wanted: {wanted}." },
+        // No longer shown, but public since release 0.1.0.
+        HeardNowhere {
+            tr: "Yeni podların başlayabileceği başka bir düğüm yok.",
+            en: "There is no other node for its pods.",
+        },
+        KubeletKnown {
+            tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
+            en: "Kubernetes has given the node up; its pods work on.",
+        },
     }
 }
 

@@ -56,5 +56,14 @@ crate::texts! {
         Queue { tr: "yoldaki ileti ve süreölçer", en: "messages and timers in flight" },
         Percentiles { tr: "p50 {half}, p90 {ninety}, p99 {most}", en: "p50 {half}, p90 {ninety}, p99 {most}" },
         None { tr: "yok", en: "none" },
+        // No longer shown, but public since release 0.1.0.
+        History { tr: "Zaman içinde", en: "Over time" },
+        ReadyPods { tr: "hazır pod", en: "ready pods" },
+        DesiredOf { tr: "{name}: istenen", en: "{name}: desired" },
+        ReadyOf { tr: "{name}: hazır", en: "{name}: ready" },
+        HpaOf { tr: "{name}: HPA'nın istediği", en: "{name}: wanted by HPA" },
+        LostRequests { tr: "kaybolan istek", en: "lost requests" },
+        AboutPods { tr: "pod, 0 s – {now}", en: "pods, 0 s – {now}" },
+        AboutRequests { tr: "toplam, 0 s – {now}", en: "in all, 0 s – {now}" },
     }
 }

@@ -54,5 +54,10 @@ crate::texts! {
             tr: "Her satırın nedeni, bir altındaki satırdır.",
             en: "Each line is caused by the line below it.",
         },
+        // No longer shown, but public since release 0.1.0.
+        Silence {
+            tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi (fark etme payı: {grace})",
+            en: "the last heartbeat; the Lease was not renewed for the next {span} (grace period: {grace})",
+        },
     }
 }
