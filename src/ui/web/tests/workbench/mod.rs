@@ -12,6 +12,7 @@ mod stored_0_4_0;
 mod stored_0_5_0;
 mod stored_0_6_0;
 mod stored_0_7_0;
+mod stored_0_8_0;
 
 use prova_web::Engine;
 use serde_json::{Value, json};
