@@ -72,7 +72,9 @@ impl Player {
     ///
     /// Errors: the kind or layer is unknown, or does not suit the scenario.
     pub fn new(mut plan: Plan, spec: &FigureSpec, lang: Lang) -> Result<Player, String> {
-        spec.parse_layer(lang)?;
+        if spec.raft_part().is_none() {
+            spec.parse_layer(lang)?;
+        }
         if !(spec.resolve_kind(lang)?.fits)(&plan) {
             return Err(FigureErrorText::TooLarge.text(lang).to_owned());
         }

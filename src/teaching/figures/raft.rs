@@ -6,6 +6,7 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
+use crate::dashboard::views::raft_parts::RaftPart;
 use crate::kernel::{OrderedSet, SimTime, StableSort as _};
 use crate::scenario::plan::Plan;
 use crate::ui_texts::Key as _;
@@ -50,7 +51,11 @@ pub(super) fn draw_star(canvas: &mut SvgCanvas, (x, y): Point) {
 }
 
 fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> DrawResult {
-    let election = figure_models::figure_election_model(cx);
+    let part = spec.raft_part();
+    let election = match part {
+        Some(part) => part.build_picture(cx),
+        None => figure_models::figure_election_model(cx),
+    };
     // The steps take the place of the ring's caption, and on a phone also of the logs' captions.
     let has_steps = election.is_takeover
         || (election.rows.iter())
@@ -79,6 +84,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
             message.lost
                 || !is_down && !figure_models::is_partitioned(cx, [message.from, message.to])
         });
+        messages.retain(|(_, message)| part.is_none_or(|part| part.shows_message(message.word)));
         draw_messages(canvas, &messages, centres);
         add_leader_toggles(canvas, &election);
     }
@@ -86,7 +92,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     let is_compact = canvas.narrow && has_steps;
     if has_steps {
         ring_bottom -= 13;
-    } else if is_raft {
+    } else if is_raft && part != Some(RaftPart::Heartbeats) {
         canvas.draw_text("m q", (165, ring_bottom), 320, FigureLabel::Ring.text(canvas.lang));
     }
     let area = if canvas.narrow {
@@ -96,6 +102,7 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
     };
     let mut height = match &election.lease {
         Some(lease) => draw_lease(canvas, lease, area),
+        None if !election.shows_logs() => 0,
         None => raft_logs::draw_logs(canvas, &election, area, is_compact),
     }
     .max(ring_bottom + 4);
@@ -206,6 +213,7 @@ fn draw_member(
     );
     let count = match election.lease {
         Some(_) => member.timer.and_then(ElectionTimer::ticks).map(|ticks| format!("{ticks} s")),
+        None if !election.shows_terms() => None,
         None => Some(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())])),
     };
     canvas.draw_text("m q", (x, y + 26), 62, &count.unwrap_or_default());

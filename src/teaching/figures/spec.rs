@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::dashboard::picture::{LayerKind, Plot};
+use crate::dashboard::views::raft_parts::RaftPart;
 use crate::kernel::Span;
 use crate::ui_texts::figures::FigureErrorText;
 use crate::ui_texts::{Key as _, Lang};
@@ -19,7 +20,7 @@ pub struct FigureSpec {
     /// The short name of a built-in scenario.
     pub scenario: String,
     pub kind: String,
-    /// The name of the map layer to display. If empty, the map shows the machines.
+    /// The name of the map layer, or of the part of a Raft figure. If empty, the map shows the machines.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub layer: String,
     /// Where the time slider begins.
@@ -70,6 +71,11 @@ impl FigureSpec {
             let names = KINDS.iter().map(|kind| kind.name).collect::<Vec<_>>().join(", ");
             FigureErrorText::NoKind.fill(lang, &[("name", &self.kind), ("all", &names)])
         })
+    }
+
+    /// The part of a Raft figure that `layer` names.
+    pub fn raft_part(&self) -> Option<RaftPart> {
+        RaftPart::find(&self.layer).filter(|_| self.kind == "raft")
     }
 
     pub(super) fn parse_layer(&self, lang: Lang) -> Result<LayerKind, String> {

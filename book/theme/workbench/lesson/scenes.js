@@ -79,7 +79,8 @@ function describe(node) {
   const { kind, layer, keys } = figures.map((own) => figureOf(own).spec).find((spec) => spec.scenario === scenario) ?? {};
   const seed = node.dataset.seed ? Number(node.dataset.seed) : undefined;
   const shows = conditions ? { conditions, view, since: at ?? Number(a) } : undefined;
-  const scene = view ? { scenario, shows, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, shows, kind, layer, keys };
+  // The part of Raft that a figure shows suits only the figure's own place in the chapter.
+  const scene = view ? { scenario, shows, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, shows, kind, layer: kind === "raft" ? "" : layer, keys };
   if (shows && node.matches(".an")) return { ...scene, seed, until: at, pace: MARKED_PACE };
   const after = momentSpans.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
   if (!a) return node.matches(".an") ? { ...scene, seed, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };

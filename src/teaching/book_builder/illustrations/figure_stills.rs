@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 
+use crate::dashboard::views::raft_parts::RaftPart;
 use crate::figures::{FigureFrame, FigureSpec, Player, RenderOptions, Switch, TimedStep};
 use crate::scenario::scalar_types::Duration;
 use crate::ui_texts::figures::FigureErrorText;
@@ -23,6 +24,7 @@ pub struct LiveFigureSpec {
     /// `map`, `architecture`, `runtime`, `store`, `raft`, `chart` or `request`.
     pub kind: String,
     /// The map's layer: `components`, `services`, `configuration`, `volumes` or `containers`. Default: the machines.
+    /// For `raft`, the part to show, such as `votes`. Default: the whole picture.
     #[serde(default)]
     pub layer: String,
     /// The scenario.
@@ -178,11 +180,12 @@ fn preview_spec(chapter: &ChapterSpec, figure: &LiveFigureSpec) -> Option<Figure
         ..FigureSpec::default()
     };
     let (from, until) = (stage.from.0.as_millis(), stage.until.0.as_millis());
-    (chosen.id == figure.id).then(|| FigureSpec {
-        from,
-        until,
-        ..if is_neutral { figure.spec() } else { map }
-    })
+    let mut spec = FigureSpec { from, until, ..if is_neutral { figure.spec() } else { map } };
+    // A chapter that shows Raft part by part begins with the first part.
+    if spec.raft_part().is_some() {
+        spec.layer = RaftPart::Heartbeats.name();
+    }
+    (chosen.id == figure.id).then_some(spec)
 }
 
 impl BookSources {

@@ -158,6 +158,8 @@ pub enum LaneSource {
     Process(String),
     /// The role and term of an etcd member (1-based).
     Member(usize),
+    /// Only the role of an etcd member (1-based), for a reader who does not know terms or the pre-vote yet.
+    Role(usize),
     /// Whether this etcd member (1-based) has persisted the first entry written during the animation.
     Disk(usize),
     /// The number of messages from one process to another since the animation started.

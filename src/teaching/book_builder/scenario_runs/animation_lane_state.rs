@@ -90,7 +90,8 @@ fn compute_lane_state(run: &Run, source: &LaneSource, history: &mut LaneHistory)
         LaneSource::Requests(_) => request_outcome_lane_state(history.recent_requests(1).0),
         LaneSource::Load(_) => request_rate_lane_state(history),
         LaneSource::Process(name) => process_lane_state(run, name),
-        LaneSource::Member(number) => etcd_member_state(run, *number),
+        LaneSource::Member(number) => etcd_member_state(run, *number, true),
+        LaneSource::Role(number) => etcd_member_state(run, *number, false),
         LaneSource::Disk(number) => disk_state(run, *number, history.last_log_index + 1),
         LaneSource::Messages(messages) => {
             history.sent += count_messages(run, messages, history.last_sample);
@@ -215,7 +216,7 @@ fn process_lane_state(run: &Run, name: &str) -> LaneState {
     }
 }
 
-fn etcd_member_state(run: &Run, number: usize) -> LaneState {
+fn etcd_member_state(run: &Run, number: usize, is_detailed: bool) -> LaneState {
     let sim = run.sim();
     let index = number.saturating_sub(1);
     let role = u32::try_from(index).map(ActorRole::Etcd);
@@ -228,10 +229,13 @@ fn etcd_member_state(run: &Run, number: usize) -> LaneState {
     let node = member.node();
     let (role, tone) = match node.role() {
         RaftRole::Leader => ("★ lider", LaneTone::Good),
-        RaftRole::Candidate => ("◆ aday", LaneTone::Waiting),
-        RaftRole::PreCandidate => ("◇ soruyor", LaneTone::Waiting),
+        RaftRole::PreCandidate if is_detailed => ("◇ soruyor", LaneTone::Waiting),
+        RaftRole::Candidate | RaftRole::PreCandidate => ("◆ aday", LaneTone::Waiting),
         RaftRole::Follower => ("takipçi", LaneTone::Off),
     };
+    if !is_detailed {
+        return lane_state_from_label(role, tone);
+    }
     lane_state_from_label(&format!("{role}, dönem {}", node.term()), tone)
 }
 

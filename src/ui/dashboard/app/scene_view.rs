@@ -17,6 +17,7 @@ use crate::scenario::schema::Bookmark;
 use crate::ui_texts::Lang;
 
 use super::open_scenario_state::{LoadedScenario, OpenScenario, load_builtin_scenario, short_name};
+use crate::dashboard::views::raft_parts::RaftPart;
 
 /// Lists each view name that a scene may use, with the index of the view and the page to open in it.
 pub fn scene_views() -> Vec<(String, usize, Option<Target>)> {
@@ -27,10 +28,10 @@ pub fn scene_views() -> Vec<(String, usize, Option<Target>)> {
             all.push((format!("{}:list", view.id), index, Some(Target::Named(list.to_owned()))));
         }
     }
-    all.extend(
-        find_view("raft")
-            .map(|raft| ("raft:logs".to_owned(), raft, Some(Target::Named("logs".to_owned())))),
-    );
+    if let Some(raft) = find_view("raft") {
+        let pages = RaftPart::ALL.map(RaftPart::name).into_iter().chain(["logs".to_owned()]);
+        all.extend(pages.map(|page| (format!("raft:{page}"), raft, Some(Target::Named(page)))));
+    }
     let layer = |kind: LayerKind| {
         (format!("map:{kind:?}").to_lowercase(), 0, Some(kind.selection_target()))
     };
@@ -232,7 +233,10 @@ impl OpenScenario {
             && is_default
             && !is_shown(self.timeline().run(), None, &marks.shows)
         {
-            self.show_scene_view(marks.view.as_deref());
+            // The notes follow the run's order, not the lesson's, so they show the whole Raft picture.
+            let view = marks.view.as_deref();
+            let part = view.and_then(|view| RaftPart::find(view.strip_prefix("raft:")?));
+            self.show_scene_view(if part.is_some() { Some("raft") } else { view });
             self.scenes.opened =
                 Some((self.view, self.panes[self.view].open_targets.last().cloned()));
         }

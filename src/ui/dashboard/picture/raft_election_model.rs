@@ -56,6 +56,16 @@ impl ElectionPicture {
             .or_else(|| self.seats.iter().find(|seat| seat.standing.is_down()))
     }
 
+    /// Whether the picture has Raft's logs. A Lease has none, and a lesson may leave them out.
+    pub fn shows_logs(&self) -> bool {
+        self.lease.is_none() && self.seats.iter().any(|member| !member.log_note.is_empty())
+    }
+
+    /// Whether the picture has Raft's terms. A lesson leaves them out by setting all of them to 0.
+    pub fn shows_terms(&self) -> bool {
+        self.shows_logs() || self.lease.is_none() && self.seats.iter().any(|member| member.term > 0)
+    }
+
     /// Whether the latest event is about the log entry with this index.
     pub fn is_marked(&self, index: Index) -> bool {
         let rows = self.rows.iter().filter(|row| row.is_current);

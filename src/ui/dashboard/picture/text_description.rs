@@ -338,8 +338,10 @@ fn describe_election<'a>(
         }
         let ticks = member.timer.and_then(ElectionTimer::ticks);
         parts.extend(ticks.map(|ticks| format!("{} {ticks}", PictureLabel::Timer.text(lang))));
-        if election.lease.is_none() {
+        if election.shows_terms() {
             parts.push(PictureLabel::Term.fill(lang, &[("term", member.term.to_string())]));
+        }
+        if election.shows_logs() {
             parts.push(ElectionText::LogEnd.fill(lang, &[("index", member.last.to_string())]));
             parts.push(member.log_note.clone());
             parts.push(describe_entries(election, member, lang));

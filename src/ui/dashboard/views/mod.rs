@@ -17,6 +17,7 @@
 //! | `messages` | the messages view (İleti) |
 //! | `diagrams/` | flow diagrams and charts |
 //! | `raft_election` `raft_tables` | the Raft view's diagram and tables |
+//! | `raft_parts` | the parts of that diagram that a lesson shows one by one |
 //! | `elections/` | the steps of the latest election, by Raft or by Lease |
 //! | `scheduler` | the scheduler view (Zamanlayıcı) |
 //! | `net` | the network view (Ağ) |
@@ -57,6 +58,7 @@ mod net;
 mod object_table;
 mod objects;
 mod raft_election;
+pub mod raft_parts;
 mod raft_tables;
 mod replayed;
 mod resource_request_bars;

@@ -16,7 +16,7 @@ use crate::observe::{Delivery, PropertyViolation};
 use crate::raft::{Index, Role as RaftRole};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::{PictureHeadline, PictureLabel};
-use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
+use crate::ui_texts::dashboard::views::election::{ElectionPartText, ElectionStep, ElectionText};
 
 use super::elections::rows::{build_rows, index_of};
 use super::elections::{Election, lease, logs, waiting, writes};
@@ -35,7 +35,10 @@ pub(super) fn build_page(cx: &ViewContext<'_>) -> Page {
 }
 
 pub(super) fn page_of<'c>(cx: &ViewContext<'c>, election: &Election<'c>) -> Page {
-    let picture = build_picture(cx, election);
+    picture_page(build_picture(cx, election))
+}
+
+pub(super) fn picture_page(picture: ElectionPicture) -> Page {
     let title = Text::plain(picture.head.says.as_str());
     Page { title, blocks: vec![Block::Picture(Picture::Ballot(Box::new(picture)))] }
 }
@@ -234,7 +237,7 @@ fn join_names<'a>(
     }
 }
 
-fn build_headline(
+pub(super) fn build_headline(
     cx: &ViewContext<'_>,
     election: &Election<'_>,
     picture: &ElectionPicture,
@@ -326,7 +329,12 @@ fn describe_leader(
     leader: &ElectionMember,
 ) -> (String, String) {
     let lang = cx.lang;
-    let summary = PictureHeadline::Leads
+    let template = if picture.shows_terms() {
+        PictureHeadline::Leads.pair()
+    } else {
+        ElectionPartText::Leads.pair()
+    };
+    let summary = template
         .fill(lang, &[("name", leader.name.to_string()), ("term", leader.term.to_string())]);
     if leader.ballots.is_empty() || !picture.is_takeover {
         let slow = picture.seats.iter().enumerate().filter(|(index, _)| has_slow_disk(cx, *index));

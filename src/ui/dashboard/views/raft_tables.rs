@@ -15,6 +15,7 @@ use crate::ui_texts::dashboard::views::raft::RaftViewText;
 
 use super::elections::{Election, group_of_page};
 use super::map::member_role;
+use super::raft_parts::RaftPart;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
 use super::{View, raft_election};
 
@@ -32,6 +33,9 @@ pub(super) const VIEW: View =
 fn detail_page(cx: &ViewContext<'_>, target: &Target) -> Option<Page> {
     if let Some(group) = group_of_page(target) {
         return Some(raft_election::page_of(cx, &Election::latest(cx.seen, group)));
+    }
+    if let Some(part) = RaftPart::of_page(target) {
+        return Some(raft_election::picture_page(part.build_picture(cx)));
     }
     let is_named = |name: &str| *target == Target::Named(name.to_owned());
     is_named("members").then(|| build_page(cx)).or_else(|| is_named("logs").then(|| logs_page(cx)))

@@ -3,6 +3,7 @@
 use prova_api::Kind;
 use prova_dashboard::picture::LayerKind;
 use prova_dashboard::view_context::ViewContext;
+use prova_dashboard::views::raft_parts::RaftPart;
 use prova_figures::{FaultToggle, FigureFrame, RenderOptions, draw_live, suitable_kind};
 use prova_kernel::StableSort as _;
 use prova_ui_texts::Key as _;
@@ -24,7 +25,9 @@ impl Workbench {
         let names = [parts.next().unwrap_or_default(), branch.view, "map", "raft"];
         let kind = names.iter().find_map(|name| suitable_kind(name, branch.timeline.run().plan()));
         let has_layers = matches!(kind, Some("map" | "architecture"));
-        let layer = parts.next().filter(|layer| has_layers && *layer != "machines");
+        let is_part = |layer: &str| kind == Some("raft") && RaftPart::find(layer).is_some();
+        let layer =
+            parts.next().filter(|layer| has_layers && *layer != "machines" || is_part(layer));
         kind.unwrap_or("map").clone_into(&mut self.open.spec.kind);
         layer.unwrap_or_default().clone_into(&mut self.open.spec.layer);
         (self.open.reserved_height, self.open.opened_pod) = (0, None);
@@ -59,6 +62,9 @@ impl Workbench {
                 LayerKind::Containers => ("containers", plan.by_hand.is_none()),
             };
             offer("map", name, layer.label().text(cx.lang), is_useful);
+        }
+        if self.open.spec.raft_part().is_some() {
+            offer("raft", &self.open.spec.layer, WebMessage::Figure.text(cx.lang), true);
         }
         offer("raft", "", "Raft", plan.cluster.etcd > 1);
         offer("chart", "", WebMessage::Chart.text(cx.lang), has(Kind::HorizontalPodAutoscaler));

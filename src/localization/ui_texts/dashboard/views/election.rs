@@ -105,6 +105,24 @@ crate::texts! {
 }
 
 crate::texts! {
+    /// What the diagram says instead, while a lesson has not yet explained votes, terms or logs.
+    pub enum ElectionPartText {
+        Leads { tr: "{name} lider.", en: "{name} leads." },
+        SendsHeartbeats { tr: "Takipçilere durmadan yaşam sinyali yolluyor.", en: "It keeps sending heartbeats to the followers." },
+        NoLeader { tr: "Lider yok.", en: "There is no leader." },
+        NoWrites { tr: "Yeni lider gelene kadar hiçbir şey yazılamaz.", en: "Nothing can be written until there is a new one." },
+        WonLabel { tr: "yeni lider", en: "new leader" },
+        Won { tr: "{name} lider oldu.", en: "{name} becomes the leader." },
+        CandidateLabel { tr: "aday: oyu kendine", en: "candidate: own vote" },
+        Candidate { tr: "{name} aday oldu ve kendine oy verdi.", en: "{name} becomes a candidate and votes for itself." },
+        AsksVoteLabel { tr: "bana oy ver", en: "vote for me" },
+        AsksVote { tr: "{name} öteki üyelere sordu: bana oy verir misiniz?", en: "{name} asks the other members: will you vote for me?" },
+        GrantsVoteLabel { tr: "evet", en: "yes" },
+        GrantsVote { tr: "{name} bir oy aldı.", en: "{name} gets a vote." },
+    }
+}
+
+crate::texts! {
     /// The other texts of the election diagram.
     pub enum ElectionText {
         Both { tr: "{first} ve {second}", en: "{first} and {second}" },

@@ -40,7 +40,7 @@ pub(super) fn draw_election(
             canvas.fill_background((left + 1, frame.top + 1), (width - 2, 2), Tint::Band);
             canvas.draw_text(left.saturating_sub(1), frame.top + 2, "▶", Tint::Loud);
         }
-        draw_member(canvas, (left, frame.top), width, member, election.lease.is_none());
+        draw_member(canvas, (left, frame.top), width, member, election);
     }
     let top = frame.top + MEMBER_HEIGHT;
     let room = frame.bottom.saturating_sub(top);
@@ -67,6 +67,7 @@ pub(super) fn draw_election(
         Some(lease) => {
             draw_summary(canvas, y, ElectionText::Lease.text(canvas.lang), (lease, Tint::Text))
         }
+        None if !election.shows_logs() => 0,
         None => draw_logs(canvas, y, election, &logs),
     };
     let more = ElectionText::MoreSteps.fill(canvas.lang, &[("count", omitted.to_string())]);
@@ -113,8 +114,9 @@ fn draw_member(
     (x, y): Point,
     width: usize,
     member: &ElectionMember,
-    has_term: bool,
+    election: &ElectionPicture,
 ) {
+    let has_term = election.shows_terms();
     let (lang, is_down) = (canvas.lang, member.standing.is_down());
     let (sign, tint) =
         if member.led && !is_down { ("★", Tint::Wait) } else { member_icon(member.standing) };
@@ -153,7 +155,8 @@ fn draw_member(
     // Show the tick count only if the timer's bar is drawn. On its own, it would look like a vote count.
     let timer = member.timer.filter(|_| member.note.is_empty() && !member.is_cut);
     let ticks = timer.and_then(ElectionTimer::ticks);
-    let ticks = ticks.map(|ticks| if has_term { ticks } else { format!("{ticks} s") });
+    let ticks =
+        ticks.map(|ticks| if election.lease.is_none() { ticks } else { format!("{ticks} s") });
     let count = if member.ballots.is_empty() { ticks.unwrap_or_default() } else { votes };
     if end + display_width(&count) < left + inner {
         canvas.draw_right_aligned(left + inner, y + 1, &count, Tint::Text);
@@ -215,7 +218,7 @@ fn draw_ballots(
 fn log_rows(election: &ElectionPicture, merges: bool) -> Vec<(String, &ElectionMember)> {
     let mut rows: Vec<(String, &ElectionMember)> = Vec::new();
     let has_log = |member: &&ElectionMember| {
-        election.lease.is_none() && member.standing != EtcdMemberState::Removed
+        election.shows_logs() && member.standing != EtcdMemberState::Removed
     };
     for member in election.seats.iter().filter(has_log) {
         let is_equal = |other: &ElectionMember| {
