@@ -36,6 +36,7 @@ crate::texts! {
             en: "exactly one option of a prediction must be marked `* [x] …`; marked: {count}",
         },
         NoTerm { tr: "“{word}” sözlükte (sozluk.md) yok", en: "“{word}” is not in the glossary (sozluk.md)" },
+        MisplacedOptional { tr: "`secmeli` yalnızca bir `## ` başlığında durabilir", en: "`secmeli` can only stand in a `## ` heading" },
         BlockMissing { tr: "bölümde hiç `{word}` bloğu yok", en: "the chapter has no `{word}` block" },
         ManifestUsage {
             tr: "blok şöyle başlamalı: manifest AD.yaml [SENARYO]",

@@ -4,9 +4,20 @@ crate::texts! {
     /// Labels that the book build adds to the content of each page.
     pub enum BookPageText {
         ChapterInfo {
-            tr: "{number}. bölüm · alıştırmalar hariç yaklaşık {minutes} dakika",
-            en: "Chapter {number} · about {minutes} minutes, plus exercises",
+            tr: "{number}. bölüm · {times}",
+            en: "Chapter {number} · {times}",
         },
+        Optional { tr: "İsteğe bağlı", en: "Optional" },
+        SkipOptional { tr: "Bu kısmı atla ↓", en: "Skip this part ↓" },
+        ShortCourse { tr: "kısa kurs", en: "short course" },
+        NextByShortCourse { tr: "Kısa kursla devam: ", en: "On with the short course: " },
+        NextByBookOrder { tr: "Kitabın sırasıyla devam: ", en: "On in the book's order: " },
+        ShortCourseDone { tr: "Kısa kurs bitti: bütün bölümler", en: "The short course ends here: all chapters" },
+        ShortCourseColumns {
+            tr: "| Bölüm | Ders (dk) | Alıştırmalar (dk) | İsteğe bağlı alıştırmalar (dk) |",
+            en: "| Chapter | Lesson (min) | Exercises (min) | Optional exercises (min) |",
+        },
+        Total { tr: "Toplam", en: "Total" },
         Unfinished { tr: "taslak: henüz bitmedi", en: "draft: not finished yet" },
         Draft { tr: "taslak", en: "draft" },
         ReadFirst { tr: "önce okuyun:", en: "read first:" },

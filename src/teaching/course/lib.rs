@@ -45,7 +45,7 @@ pub use assets::{
     course_note_corrections, embedded_assets, ron_loader, scenario_translations, topic_to_run_table,
 };
 #[doc(hidden)]
-pub use assets::{glossary, notes_appendix, recaps};
+pub use assets::{glossary, notes_appendix, recaps, short_course};
 pub use exercises::{
     exercise_author_checks, exercise_schema, exercise_translation, learner_answers,
     solution_variants,
@@ -58,6 +58,8 @@ pub use grader::{grading_seeds, grading_texts};
 #[doc(hidden)]
 pub use lessons::lesson_positions::former_bookmarks;
 pub use lessons::{chapter, quiz};
+#[doc(hidden)]
+pub use lessons::{chapter_time, optional_sections};
 #[doc(hidden)]
 pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};
 pub use saved_progress::{learner_progress, progress_recovery};

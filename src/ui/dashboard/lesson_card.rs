@@ -15,6 +15,8 @@ pub struct LessonCard {
     pub parts: Vec<(String, bool)>,
     /// The step number and total, such as `4/31`.
     pub count: String,
+    /// The note that the step is optional. Empty for a required step.
+    pub optional: String,
     /// Where the text is shown.
     pub place: CardPlacement,
     /// The heading that is shown when the lesson text appears below the simulation view.

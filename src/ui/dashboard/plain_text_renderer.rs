@@ -164,8 +164,9 @@ fn timeline_sentences(screen: &Screen) -> Vec<String> {
 fn describe_step(card: &LessonCard, lang: Lang) -> String {
     let part = card.parts.iter().find(|(_, is_current)| *is_current).map_or("", |(name, _)| name);
     let title = format!("{}: {}", card.chapter, card.title);
-    GuidedPathText::Position
-        .fill(lang, &[("title", title.as_str()), ("count", &card.count), ("part", part)])
+    let position = GuidedPathText::Position
+        .fill(lang, &[("title", title.as_str()), ("count", &card.count), ("part", part)]);
+    if card.optional.is_empty() { position } else { format!("{position}; {}", card.optional) }
 }
 
 fn collapse_whitespace(text: &str) -> String {

@@ -7,6 +7,8 @@ import { chapter } from "../progress.js";
 import { currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;
+/** The links to the next chapter. The short course has its own only where it leaves the book's order. */
+const [bookOrder, shortCourse] = [all("a[rel=next]").at(0), all("a.short-course").at(0)];
 /** @param {Element} node */
 export const boxOf = (node) => node.getBoundingClientRect();
 /** @param {HTMLElement} node */
@@ -39,26 +41,30 @@ async function skipToResult(at) {
   await send({ do: "seek", at });
 }
 
-async function finish() {
+/** @param {HTMLElement | undefined} link The link to the next chapter. */
+async function finish(link) {
   const recorded = find("[aria-current=page]").dataset.exercises && deliver({ do: "read", chapter, finished: true });
   // The next chapter does not wait for the engine's download.
   if (state.progress) await recorded;
   remember("finished", [parseInt(chapter), `${all(".alistirma .badge:not(:empty)").length}/${all(".alistirma").length}`]);
-  location.assign(all("a[rel=next]")[0]?.getAttribute("href") ?? "index.html");
+  if (shortCourse) remember("short-course", link === shortCourse);
+  location.assign(link?.getAttribute("href") ?? "index.html");
 }
 
 const [finished, solved] = recall("finished") ?? [];
 remember("finished", null);
-if (finished === parseInt(chapter) - 1) {
+if (finished < parseInt(chapter)) {
   const head = make("b", {}, `✓ {{${finished}. bölümü bitirdiniz|You finished chapter ${finished} }}`);
   find("main").before(make("div", { className: "note good finished", role: "status" }, head, make("p", {}, `{{Çözülen alıştırma|Exercises solved}}: ${solved}`)));
 }
 
-all("a[rel=next]")[0]?.addEventListener("click", (event) => {
-  if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-  event.preventDefault();
-  finish();
-});
+for (const link of [bookOrder, shortCourse]) {
+  link?.addEventListener("click", (event) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    finish(link);
+  });
+}
 
 export function updateNext() {
   const [top, bottom] = edges();
@@ -82,5 +88,6 @@ export function updateNext() {
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);
-  else setPrimary("{{Bölümü bitir|Finish the chapter}} →", finish);
+  else if (shortCourse && recall("short-course")) setPrimary("{{Kısa kursla devam|On with the short course}} →", () => finish(shortCourse));
+  else setPrimary("{{Bölümü bitir|Finish the chapter}} →", () => finish(bookOrder));
 }

@@ -174,7 +174,7 @@ crate::texts! {
         HomeLesson { tr: "Bölüm", en: "Chapter" },
         HomeScenario { tr: "Senaryo", en: "Scenario" },
         HomeExercises { tr: "Alıştırma", en: "Exercises" },
-        HomeMinutes { tr: "Dakika", en: "Minutes" },
+        HomeMinutes { tr: "Ders + alıştırma", en: "Lesson + exercises" },
         HomeName { tr: "Ad", en: "Name" },
         HomeTitle { tr: "Başlık", en: "Title" },
         HomeDrafts { tr: "Yazılmakta olan bölümler: {chapters}", en: "Chapters still being written: {chapters}" },

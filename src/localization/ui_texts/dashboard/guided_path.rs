@@ -50,8 +50,8 @@ crate::texts! {
             en: "That key does nothing here. Enter continues, Backspace goes back.",
         },
         Hint {
-            tr: "Enter ilerletir, Backspace geri götürür, {key_skip} bir adımı atlar. {key_goto} bu bölümün adımlarını, Esc bütün bölümleri ve senaryoları listeler.",
-            en: "Enter continues, Backspace goes back, {key_skip} skips a step. {key_goto} lists this chapter's steps; Esc lists all chapters and scenarios.",
+            tr: "Enter ilerletir, Backspace geri götürür, {key_skip} bir adımı ya da isteğe bağlı bir kısmı atlar. {key_goto} bu bölümün adımlarını, Esc bütün bölümleri ve senaryoları listeler.",
+            en: "Enter continues, Backspace goes back, {key_skip} skips a step or an optional part. {key_goto} lists this chapter's steps; Esc lists all chapters and scenarios.",
         },
         Steps { tr: "Bölümün adımları", en: "The chapter's steps" },
         AfterPrediction { tr: "(başlığı tahminden sonra görünür)", en: "(its title appears after the prediction)" },
@@ -141,6 +141,12 @@ crate::texts! {
 
         ChapterDone { tr: "Bölümün sonu", en: "End of the chapter" },
         NextChapter { tr: "Sıradaki bölüm: {title}", en: "Next chapter: {title}" },
+        NextInBoth { tr: "Sıradaki bölüm (kısa kursta da): {title}", en: "Next, also in the short course: {title}" },
+        ChooseRoute { tr: "Nereden devam edelim?", en: "Where do you want to go on?" },
+        ShortCourseDone { tr: "Kısa kursu bitirdiniz. Nereden devam edelim?", en: "This is the end of the short course. Where do you want to go on?" },
+        ByShortCourse { tr: "Kısa kurs: {number}. {title}", en: "Short course: {number}. {title}" },
+        ByBookOrder { tr: "Kitabın sırası: {number}. {title}", en: "Book order: {number}. {title}" },
+        ToChapterList { tr: "Bölüm listesi: atladığınız bölümlerden birini seçin", en: "Chapter list: choose a chapter that you left out" },
         Revisit {
             tr: "Eksik kalan bir adıma {key_goto} ile dönebilirsiniz.",
             en: "{key_goto} takes you back to a step that you left open.",
@@ -155,6 +161,15 @@ crate::texts! {
             en: "Now for your own application: rehearse its manifests with prova dashboard app.yaml, or connect the real kubectl with prova serve. Enter lists what is left, and every scenario.",
         },
 
+        Optional { tr: "isteğe bağlı", en: "optional" },
+        OptionalSkip { tr: "isteğe bağlı kısım: {key_skip} atlar", en: "optional part: {key_skip} skips it" },
+        OptionalSkipAtPrompt { tr: "isteğe bağlı kısım: Esc, sonra {key_skip} atlar", en: "optional part: Esc, then {key_skip} skips it" },
+
+        ShortCourse {
+            tr: "Kısa kurs (*): {chapters}. Düğüm arızası, lider seçimi, ölçekleme.",
+            en: "Short course (*): {chapters}. Node failure, election, scale-up.",
+        },
+        Minutes { tr: "{lesson} + {exercises} dk", en: "{lesson} + {exercises} min" },
         ColumnLesson { tr: "Ders", en: "Lesson" },
         ColumnPrediction { tr: "Tahmin", en: "Guess" },
         ColumnExercises { tr: "Alıştırma", en: "Exercises" },

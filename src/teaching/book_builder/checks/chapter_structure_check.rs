@@ -3,6 +3,7 @@
 
 use crate::course::chapter;
 use crate::course::embedded_assets::ORIGINAL_CHAPTERS;
+use crate::course::optional_sections::optional_heading;
 use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::app::scene_view::scene_views;
 use crate::ui_texts::Key as _;
@@ -92,6 +93,11 @@ pub(crate) fn check_directives(
             }
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
+            }
+            "secmeli"
+                if text.lines().nth(directive.line - 1).and_then(optional_heading).is_none() =>
+            {
+                Some(ListingText::MisplacedOptional.text(lang).to_owned())
             }
             "terim" if is_finished && glossary::find_entry(directive.args, book).is_none() => {
                 Some(ListingText::NoTerm.fill(lang, &[("word", directive.args)]))

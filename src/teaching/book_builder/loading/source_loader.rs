@@ -426,7 +426,7 @@ impl BookSources {
                     .then(|| format!("{first} diye bir alıştırma ({name}) yok"))
             }
             "kagitlar" | "satir" | "terim" | "tuslar" | "yanit" | "manifest" | "kubectl"
-            | "kurulu" => None,
+            | "kurulu" | "secmeli" | "kisakurs" => None,
             other => Some(format!("`{other}` diye bir yönerge yok")),
         }
     }

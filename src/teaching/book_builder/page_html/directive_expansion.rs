@@ -15,7 +15,7 @@ use crate::ui_texts::{Key as _, Lang};
 use super::glossary::{self, ENGLISH_TERM, GlossaryEntry};
 use super::quiz_html::render_localized_question;
 use super::worksheet::render_worksheets;
-use super::{interactive_widgets, listing_html};
+use super::{course_routes, interactive_widgets, listing_html};
 use crate::illustrations::figure_html;
 use crate::illustrations::static_cluster_picture::bookmark_name;
 use crate::loading::directive_parser::{ChapterPart, Directive, split_args, split_chapter};
@@ -29,7 +29,8 @@ pub use crate::aliases::directive_expansion::*;
 pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
     let (title, rest) = body.trim_start().split_once('\n').unwrap_or((body, ""));
-    let rest = expand_in_file(&glossary::insert_english_terms(rest, book), &chapter.file, book);
+    let rest = course_routes::mark_optional_sections(rest, book.lang);
+    let rest = expand_in_file(&glossary::insert_english_terms(&rest, book), &chapter.file, book);
     format!(
         "{title}\n\n{}\n{}",
         render_byline(chapter, book),
@@ -64,11 +65,12 @@ fn collapse_corrections(markdown: &str, lang: Lang) -> String {
     sections.into_iter().map(folded).collect()
 }
 
-/// Renders the chapter number, reading time and prerequisites.
+/// Renders the chapter number, times and prerequisites.
 fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
     let front = &chapter.front;
     let lang = book.lang;
-    let args = [("number", chapter.number()), ("minutes", &front.minutes.to_string())];
+    let times = course_routes::chapter_time(chapter, book).text(lang);
+    let args = [("number", chapter.number()), ("times", &times)];
     let mut out = format!("<p class=\"kunye\">{}", BookPageText::ChapterInfo.fill(lang, &args));
     if front.draft {
         out.extend([" · <strong>", BookPageText::Unfinished.text(lang), "</strong>"]);
@@ -162,6 +164,7 @@ fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSourc
             book.played.figures.get(first),
         ),
         "duzeltmeler" => render_correction_list(&args, book),
+        "kisakurs" => course_routes::render_short_course(book),
         "kagitlar" => render_worksheets(book),
         "terim" => glossary::render_term_link(directive.args, book),
         ENGLISH_TERM => format!(" (<i lang=\"en\">{}</i>)", escape(directive.args)),

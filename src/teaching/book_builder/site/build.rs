@@ -9,6 +9,7 @@ use mdbook_driver::MDBook;
 use mdbook_preprocessor::{Preprocessor, PreprocessorContext};
 
 use crate::cluster::KubernetesVersion;
+use crate::course::short_course::{SHORT_COURSE, short_course_chapter};
 use crate::ui_texts::book_pages::{BookPageText, BookThemeText};
 use crate::ui_texts::{Key as _, Lang};
 
@@ -214,6 +215,32 @@ fn reading_order(summary: &Path, sources: &BookSources) -> Vec<TocEntry> {
     summary.lines().filter_map(entry).filter(|entry| !sources.is_withheld(&entry.file)).collect()
 }
 
+/// Renders the link to the next page of the short course, unless that is the book's next page or `file` is not
+/// part of the short course.
+fn render_short_course_link(
+    file: &Path,
+    next: Option<&TocEntry>,
+    order: &[TocEntry],
+    lang: Lang,
+) -> Option<String> {
+    let id = file.file_stem()?.to_str().filter(|id| SHORT_COURSE.contains(id))?;
+    let (page, label) = match short_course_chapter(id, 1) {
+        Some(id) => {
+            let entry =
+                order.iter().find(|entry| entry.file.with_extension("") == Path::new(id))?;
+            if next.is_some_and(|next| next.file == entry.file) {
+                return None;
+            }
+            let label = BookPageText::NextByShortCourse.text(lang);
+            (format!("{id}.html"), format!("{label}{}", escape(&entry.name)))
+        }
+        None => {
+            ("index.html#bolumler".to_owned(), BookPageText::ShortCourseDone.text(lang).to_owned())
+        }
+    };
+    Some(format!("<a class=\"short-course\" href=\"{page}\">{label} →</a>"))
+}
+
 /// Renders links to the previous and next pages, skipping drafts.
 fn render_prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String {
     let Some(index) = order.iter().position(|entry| entry.file == file) else {
@@ -228,11 +255,11 @@ fn render_prev_next_links(file: &Path, order: &[TocEntry], lang: Lang) -> String
     let previous = order[..index].iter().rfind(|entry| !entry.draft);
     let next = order[index + 1..].iter().find(|entry| !entry.draft);
     let previous = previous.map_or_else(String::new, |entry| link(entry, "prev", ("← ", "")));
-    let next = next.map_or_else(String::new, |entry| {
-        link(entry, "next", (BookPageText::Next.text(lang), " →"))
-    });
+    let route = render_short_course_link(file, next, order, lang).unwrap_or_default();
+    let lead = if route.is_empty() { BookPageText::Next } else { BookPageText::NextByBookOrder };
+    let next = next.map_or_else(String::new, |entry| link(entry, "next", (lead.text(lang), " →")));
     format!(
-        "\n\n<nav class=\"komsu\" aria-label=\"{}\">{previous}{next}</nav>\n",
+        "\n\n<nav class=\"komsu\" aria-label=\"{}\">{previous}{route}{next}</nav>\n",
         BookPageText::Neighbours.text(lang)
     )
 }

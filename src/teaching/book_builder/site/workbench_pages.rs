@@ -10,8 +10,10 @@ use serde_json::Value;
 
 use crate::course::embedded_assets::exercise_ids;
 use crate::course::exercise_schema::localized_exercise;
+use crate::course::short_course::SHORT_COURSE;
 use crate::dashboard::app::App;
-use crate::ui_texts::Lang;
+use crate::ui_texts::book_pages::BookPageText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::dashboard_page::select_language;
 use crate::loading::source_loader::BookSources;
@@ -72,7 +74,12 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
     let page = book.chapters.iter().fold(page, |page, chapter| {
         let link = format!("<a data-chapter href=\"{}.html\"", chapter.front.id);
         let (count, early) = (chapter.front.exercises.len(), early_exercises(&chapter.text));
-        page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}"))
+        let route = if SHORT_COURSE.contains(&chapter.front.id.as_str()) {
+            format!(" data-route=\"{}\"", BookPageText::ShortCourse.text(book.lang))
+        } else {
+            String::new()
+        };
+        page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}{route}"))
     });
     // An appendix needs the workbench only if it has commands.
     let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");

@@ -8,6 +8,7 @@
 //! | `scenario_translations` | English translations of the scenarios |
 //! | `course_note_corrections` | corrections of the course notes |
 //! | `notes_appendix` | the appendix that follows those notes, with the replays of each heading |
+//! | `short_course` | the chapters of the short course |
 //! | `recaps` | the main points of each chapter |
 //! | `topic_to_run_table` | course topics and the runs that demonstrate them |
 
@@ -21,4 +22,6 @@ pub mod notes_appendix;
 pub mod recaps;
 pub mod ron_loader;
 pub mod scenario_translations;
+#[doc(hidden)]
+pub mod short_course;
 pub mod topic_to_run_table;

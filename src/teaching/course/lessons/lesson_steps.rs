@@ -1,7 +1,7 @@
 //! Turns a chapter's passages into lesson steps: reading, predictions, playback, commands, exercises and
 //! quiz questions.
 
-use crate::kernel::{OrderedMap, SimTime};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime};
 use crate::simulation_texts::Lang;
 
 use super::chapter::{
@@ -10,7 +10,8 @@ use super::chapter::{
 };
 use super::directive_parser::parse_all_directives;
 use super::lesson_scenes::build_stage_watch_step;
-use super::markdown_to_blocks::TextBlock;
+use super::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks};
+use super::optional_sections::{optional_heading, split_sections};
 use super::quiz::{self, Quiz};
 use super::scene_marks::SceneMarks;
 use crate::assets::glossary::annotate_for_terminal;
@@ -18,6 +19,8 @@ use crate::assets::ron_loader::render_load_errors;
 
 /// The heading level used for the file name that is displayed above a manifest.
 pub const FILE_NAME_LEVEL: u8 = 7;
+/// The level of the headings that begin a chapter's sections.
+const SECTION_LEVEL: u8 = 2;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lesson {
@@ -28,6 +31,8 @@ pub struct Lesson {
     pub steps: Vec<LessonStep>,
     /// The headings of the chapter, by the index of the step at which they begin.
     pub headings: OrderedMap<usize, String>,
+    /// The indices of the steps in optional sections.
+    pub optional: OrderedSet<usize>,
     /// The chapter's manifests with their file names, in order.
     pub manifests: Vec<(String, String)>,
 }
@@ -111,6 +116,15 @@ pub struct CommandsStep {
 }
 
 impl Lesson {
+    /// The index of the first step after `step` that is not optional. The summary never is.
+    pub fn next_required_step(&self, step: usize) -> usize {
+        let mut next = step + 1;
+        while self.optional.contains(&next) {
+            next += 1;
+        }
+        next
+    }
+
     /// Finds the last manifest called `name` among the first `shown_count` manifests. If there is none,
     /// searches the remaining manifests.
     pub fn find_manifest(&self, name: &str, shown_count: usize) -> Option<&str> {
@@ -133,7 +147,7 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
         Some(quiz) if quiz.value.is_none() => return Some(Err(render_load_errors(&quiz, lang))),
         quiz => quiz.and_then(|quiz| quiz.value).unwrap_or_default(),
     };
-    Some(Ok(Lesson { lang: text_lang, ..build_lesson(chapter, questions) }))
+    Some(Ok(Lesson { lang: text_lang, ..build_lesson(chapter, &text, questions) }))
 }
 
 pub fn prediction_names(id: &str) -> Vec<String> {
@@ -145,7 +159,7 @@ pub fn prediction_names(id: &str) -> Vec<String> {
         .collect()
 }
 
-fn build_lesson(chapter: &Chapter, questions: Vec<Quiz>) -> Lesson {
+fn build_lesson(chapter: &Chapter, text: &str, questions: Vec<Quiz>) -> Lesson {
     let stage_view = |passage| {
         let watch = build_stage_watch_step(&chapter.head.id, passage, false)?;
         Some((watch.scenario, watch.marks.view?))
@@ -155,13 +169,24 @@ fn build_lesson(chapter: &Chapter, questions: Vec<Quiz>) -> Lesson {
         lang: Lang::Tr,
         steps: Vec::new(),
         headings: OrderedMap::new(),
+        optional: OrderedSet::new(),
         manifests: Vec::new(),
     };
     let views = chapter.passages.iter().filter_map(stage_view).collect();
-    let mut builder =
-        LessonBuilder { chapter, lesson, questions, views, prediction: None, result: None };
+    let optional_headings = split_sections(text).into_iter().filter_map(optional_heading);
+    let mut builder = LessonBuilder {
+        chapter,
+        lesson,
+        questions,
+        views,
+        optional_headings: optional_headings.flat_map(parse_blocks_keeping_backticks).collect(),
+        is_optional: false,
+        prediction: None,
+        result: None,
+    };
     (0..chapter.passages.len()).for_each(|index| builder.add_passage(index));
-    builder.lesson.steps.extend(builder.result.take().map(LessonStep::Watch));
+    let result = builder.result.take();
+    builder.add_step(result.map(LessonStep::Watch));
     builder.add_unplaced_exercises();
     let LessonBuilder { mut lesson, questions, .. } = builder;
     lesson.steps.extend(questions.into_iter().map(LessonStep::Question));
@@ -176,6 +201,9 @@ struct LessonBuilder<'c> {
     questions: Vec<Quiz>,
     /// The dashboard view that each of the chapter's scenes uses, keyed by scenario name.
     views: OrderedMap<String, String>,
+    optional_headings: Vec<TextBlock>,
+    /// Whether the current section is optional.
+    is_optional: bool,
     /// The prediction that the next animated scene answers.
     prediction: Option<Prediction>,
     /// The step that answers a prediction without an animated scene. It is added after the passages that
@@ -189,12 +217,15 @@ impl LessonBuilder<'_> {
         let scenario =
             passage.moment.as_ref().filter(|_| !passage.is_answer).map(|moment| &moment.scenario);
         let result = self.result.take_if(|result| scenario != Some(&result.scenario));
-        self.lesson.steps.extend(result.map(LessonStep::Watch));
+        self.add_step(result.map(LessonStep::Watch));
         let mut blocks = passage.blocks.as_slice();
         if matches!(blocks, [TextBlock::Quiz(_)] | [_, TextBlock::Quiz(_)]) {
             self.add_unplaced_exercises();
         }
-        while let [TextBlock::Heading(..FILE_NAME_LEVEL, text), rest @ ..] = blocks {
+        while let [TextBlock::Heading(level @ ..FILE_NAME_LEVEL, text), rest @ ..] = blocks {
+            if *level == SECTION_LEVEL {
+                self.is_optional = self.optional_headings.contains(&blocks[0]);
+            }
             let heading = self.lesson.headings.entry(self.lesson.steps.len()).or_default();
             heading.extend([if heading.is_empty() { "" } else { " · " }, text]);
             blocks = rest;
@@ -237,12 +268,19 @@ impl LessonBuilder<'_> {
             }
             (PassageKind::Text, None, _) => Some(LessonStep::Read(blocks.to_vec())),
         };
-        self.lesson.steps.extend(step);
+        self.add_step(step);
         for pair in blocks.windows(2) {
             if let [TextBlock::Heading(FILE_NAME_LEVEL, name), TextBlock::Code(lines)] = pair {
                 self.lesson.manifests.push((name.clone(), lines.join("\n") + "\n"));
             }
         }
+    }
+
+    fn add_step(&mut self, step: Option<LessonStep>) {
+        if self.is_optional && step.is_some() {
+            self.lesson.optional.insert(self.lesson.steps.len());
+        }
+        self.lesson.steps.extend(step);
     }
 
     /// Adds the exercises that only the front matter names. They come before the quiz.
@@ -340,7 +378,7 @@ mod tests {
             LessonStep::Exercise(id) => format!("exercise {id}"),
             LessonStep::Question(_) | LessonStep::Summary => "end".to_owned(),
         };
-        let lesson = build_lesson(&chapter, Vec::new());
+        let lesson = build_lesson(&chapter, &text, Vec::new());
         let heading =
             |index| lesson.headings.get(&index).map_or(String::new(), |text| format!("{text}: "));
         lesson.steps.iter().enumerate().map(|(index, step)| heading(index) + &line(step)).collect()

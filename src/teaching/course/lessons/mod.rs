@@ -7,11 +7,15 @@
 //! | `chapter_reader` `lesson_steps` | reads a chapter into passages; the lesson step of each passage |
 //! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
 //! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
+//! | `optional_sections` | the sections that a learner may skip |
+//! | `chapter_time` | the time of a chapter's lesson, and of its exercises |
 //! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
 //! | `option_order` | the order in which options are shown |
 
 pub mod chapter;
 mod chapter_reader;
+#[doc(hidden)]
+pub mod chapter_time;
 #[doc(hidden)]
 pub mod directive_parser;
 mod lesson_figures;
@@ -22,6 +26,8 @@ pub mod lesson_steps;
 pub(super) mod markdown_to_blocks;
 #[doc(hidden)]
 pub mod option_order;
+#[doc(hidden)]
+pub mod optional_sections;
 pub mod quiz;
 #[doc(hidden)]
 pub mod quiz_gift;

@@ -191,7 +191,11 @@ impl ScreenRenderer<'_> {
                     false => text.and(Role::Faint, format!("{name} ")),
                 };
             }
-            text.and(Role::Faint, format!(" {}", card.count))
+            let text = text.and(Role::Faint, format!(" {}", card.count));
+            if card.optional.is_empty() {
+                return text;
+            }
+            text.and(Role::Accent, format!("  {}", card.optional))
         };
         let fits = display_width(&line(true).letters()) <= usize::from(area.width);
         self.draw_text(area, &line(fits));

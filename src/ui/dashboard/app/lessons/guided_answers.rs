@@ -17,6 +17,7 @@ use crate::dashboard::page_model::Text;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
+use super::chapter_end::ROUTE_OPTIONS;
 use super::{KeyOutcome, LessonContext, LessonNavigator};
 
 const MAX_ANSWER_CHARS: usize = 60;
@@ -149,6 +150,9 @@ impl LessonNavigator {
             LessonStep::Question(question) if guide.form.submitted.is_none() => {
                 Some((AnswerInputKind::for_question(question), question.options().len()))
             }
+            LessonStep::Summary if self.has_route_choice() => {
+                Some((AnswerInputKind::SingleChoice, ROUTE_OPTIONS))
+            }
             LessonStep::Read(_)
             | LessonStep::Predict(_)
             | LessonStep::Watch(_)
@@ -196,10 +200,14 @@ impl LessonNavigator {
             Some(LessonStep::Exercise(id)) => {
                 match self.exercise_options(cx.ui, cx.exercises, id).get(cursor.unwrap_or(0)) {
                     Some(GuidedPathText::Begin) => self.begin_exercise(cx, id),
-                    Some(GuidedPathText::Later) => self.skip_step(cx),
+                    Some(GuidedPathText::Later) => {
+                        cx.exercises.mark_skipped(cx.ui, id);
+                        self.go_to_next_step(cx);
+                    }
                     Some(_) | None => self.go_to_next_step(cx),
                 }
             }
+            Some(LessonStep::Summary) => self.go_to_next_page(cx),
             step => {
                 if let (Some(LessonStep::Predict(prediction)), Some(position)) = (step, cursor)
                     && let Some(guess) = prediction.order().get(position)

@@ -127,9 +127,7 @@ impl LessonNavigator {
             LessonStep::Question(_) if input.is_some() => GuidedPathText::BarAnswer,
             LessonStep::Watch(_) if guide.phase.is_watching() => GuidedPathText::BarForward,
             LessonStep::Kubectl(_) if has_run => GuidedPathText::BarPrompt,
-            LessonStep::Summary if self.chapter_at_offset(1).is_some() => {
-                GuidedPathText::BarNextChapter
-            }
+            LessonStep::Summary if self.next_chapter().is_some() => GuidedPathText::BarNextChapter,
             LessonStep::Read(_)
             | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)
@@ -146,6 +144,8 @@ impl LessonNavigator {
         };
         let hints = [
             Some(ui.fixed_key_hint("Enter", enter)),
+            unless_typing(labeled(Command::Skip, GuidedPathText::BarSkip))
+                .filter(|_| self.is_step_optional()),
             kind.filter(|kind| !kind.is_text_input())
                 .map(|_| ui.fixed_key_hint("↑↓", GuidedPathText::BarChoose)),
             kind.filter(|kind| {
@@ -156,7 +156,7 @@ impl LessonNavigator {
             ui.key_hint(Command::Play, None)
                 .filter(|_| has_run && enter != GuidedPathText::BarPrompt),
             labeled(Command::Skip, GuidedPathText::BarSkip)
-                .filter(|_| enter == GuidedPathText::BarPrompt),
+                .filter(|_| enter == GuidedPathText::BarPrompt && !self.is_step_optional()),
             labeled(Command::Out, GuidedPathText::BarCourse),
             unless_typing(labeled(Command::Language, GuidedPathText::OtherLanguage))
                 .filter(|_| !has_run),

@@ -4,7 +4,6 @@ use crate::course::chapter::ProseBlock;
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
-use crate::course::recaps::recap;
 use crate::course::scenario_translations::bookmark_name;
 use crate::dashboard::app::exercises::Exercises;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -20,7 +19,7 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use super::LessonNavigator;
 use super::guided_answers::{AnswerForm, AnswerInputKind};
 use super::guided_path::GuidedPath;
-use super::home_page::{chapter_number, chapter_outlines};
+use super::home_page::{chapter_number, find_outline};
 
 /// The parts of a chapter, in the order of the step indicator.
 const PARTS: [GuidedPathText; 9] = [
@@ -65,6 +64,8 @@ impl LessonNavigator {
             (&guide.lesson.steps, self.step_pages(ui, kubectl, exercises));
         let count = step_pages.len();
         let selected_page = step_pages.iter().position(|rows| rows.iter().any(|row| row.is_chosen));
+        // The summary's options are preselected, and must not hide the pages before them.
+        let selected_page = selected_page.filter(|_| *guide.current_step() != LessonStep::Summary);
         let page = selected_page.unwrap_or(guide.page).min(count.saturating_sub(1));
         let current = if guide.phase.is_watching() {
             GuidedPathText::PartWatch
@@ -87,6 +88,7 @@ impl LessonNavigator {
             title: guide.lesson.front_matter.name(lang).to_owned(),
             parts: parts.map(|part| (part.text(lang).to_owned(), *part == current)).collect(),
             count: format!("{}/{}", guide.step + 1, steps.len()),
+            optional: self.optional_label(ui, kubectl, exercises),
             place: card_placement(ui, kubectl, exercises),
             heading: self.card_heading(ui, guide),
             page: if count > 1 {
@@ -95,6 +97,25 @@ impl LessonNavigator {
                 String::new()
             },
             rows: step_pages.get_mut(page).map(std::mem::take).unwrap_or_default(),
+        })
+    }
+
+    /// Says that the current step is optional, and which key skips it. Empty for a required step.
+    fn optional_label(
+        &self,
+        ui: &UiState,
+        kubectl: &KubectlPrompt,
+        exercises: &Exercises,
+    ) -> String {
+        if !self.is_step_optional() {
+            return String::new();
+        }
+        ui.words().text(if exercises.is_open() || self.is_expecting_text_answer(ui, exercises) {
+            GuidedPathText::Optional
+        } else if kubectl.has_keyboard_focus(ui) {
+            GuidedPathText::OptionalSkipAtPrompt
+        } else {
+            GuidedPathText::OptionalSkip
         })
     }
 
@@ -109,7 +130,9 @@ impl LessonNavigator {
 
     fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
         let (lang, LessonStep::Watch(watch)) = (ui.display.lang, guide.current_step()) else {
-            return Text::default();
+            let outline = find_outline(&guide.lesson.front_matter.id).filter(|_| guide.step == 0);
+            let time = outline.map(|outline| outline.time().text(ui.display.lang));
+            return time.map_or_else(Text::default, |time| Text::new(Role::Faint, time));
         };
         if guide.phase.is_watching() {
             return Text::new(Role::Title, GuidedPathText::Watching.text(lang));
@@ -303,47 +326,6 @@ impl LessonNavigator {
         ));
         paragraphs
     }
-
-    fn build_summary_paragraphs(
-        &self,
-        ui: &UiState,
-        exercises: &Exercises,
-        guide: &GuidedPath,
-    ) -> Vec<Paragraph> {
-        let (lang, id) = (ui.display.lang, &guide.lesson.front_matter.id);
-        let outline = |id: &str| chapter_outlines().iter().find(|outline| outline.head.id == id);
-        let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
-        let recap = recap(id, lang).into_iter().map(|point| ProseBlock::Item(point.to_owned()));
-        paragraphs.extend(blocks_to_paragraphs(&recap.collect::<Vec<_>>(), ui.display.size.0));
-        let before_scores = paragraphs.len();
-        let names = [
-            GuidedPathText::ColumnLesson,
-            GuidedPathText::ColumnPrediction,
-            GuidedPathText::ColumnExercises,
-            GuidedPathText::ColumnQuiz,
-        ];
-        let cells = outline(id)
-            .map(|outline| self.progress_cells(ui, exercises, outline))
-            .unwrap_or_default();
-        for (name, text) in names.into_iter().zip(cells).filter(|(_, text)| !text.0.is_empty()) {
-            let is_joined = paragraphs.len() > before_scores;
-            paragraphs.push(Paragraph {
-                text,
-                is_joined,
-                ..render_labeled_value(ui, name, Role::Plain, "")
-            });
-        }
-        paragraphs.push(message_paragraph(ui, Role::Faint, GuidedPathText::Revisit));
-        if let Some(next) = self.chapter_at_offset(1).and_then(outline) {
-            let next = GuidedPathText::NextChapter.fill(lang, &[("title", next.title(lang))]);
-            paragraphs.push(Paragraph::new(Text::new(Role::Strong, next)));
-        } else {
-            paragraphs.push(message_paragraph(ui, Role::Title, GuidedPathText::CourseDone));
-            paragraphs.push(Paragraph::new(Text::plain(self.course_totals(ui, exercises))));
-            paragraphs.push(message_paragraph(ui, Role::Plain, GuidedPathText::AfterCourse));
-        }
-        paragraphs
-    }
 }
 
 /// The paragraphs of a prediction's question, without the `PredictLead` prefix.
@@ -371,12 +353,12 @@ fn card_placement(ui: &UiState, kubectl: &KubectlPrompt, exercises: &Exercises) 
     }
 }
 
-fn message_paragraph(ui: &UiState, role: Role, text: GuidedPathText) -> Paragraph {
+pub(super) fn message_paragraph(ui: &UiState, role: Role, text: GuidedPathText) -> Paragraph {
     Paragraph::new(Text::new(role, ui.words().text(text)))
 }
 
 /// Renders the numbered options and the instructions for choosing.
-fn option_paragraphs(
+pub(super) fn option_paragraphs(
     ui: &UiState,
     form: &AnswerForm,
     input: AnswerInputKind,
@@ -449,7 +431,12 @@ fn build_prediction_paragraphs(
 }
 
 /// Renders a label and a value, aligned in columns.
-fn render_labeled_value(ui: &UiState, name: GuidedPathText, role: Role, value: &str) -> Paragraph {
+pub(super) fn render_labeled_value(
+    ui: &UiState,
+    name: GuidedPathText,
+    role: Role,
+    value: &str,
+) -> Paragraph {
     let lead =
         Text::new(Role::Faint, format!("{:<13}", format!("{}:", name.text(ui.display.lang))));
     Paragraph { lead, ..Paragraph::new(Text::new(role, value)) }.joined_to_previous()

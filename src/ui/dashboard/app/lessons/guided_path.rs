@@ -207,6 +207,7 @@ impl LessonNavigator {
         direction: EntryDirection,
     ) {
         self.close_step(cx);
+        let route_option = self.default_route_option();
         let Some(guide) = &mut self.guide else { return };
         let lesson = Arc::clone(&guide.lesson);
         guide.step = step.min(lesson.steps.len().saturating_sub(1));
@@ -229,7 +230,8 @@ impl LessonNavigator {
                 self.begin_kubectl_step(cx.ui, cx.kubectl, commands)
             }
             Some(LessonStep::Exercise(_)) => guide.form.cursor = Some(0),
-            Some(LessonStep::Read(_) | LessonStep::Question(_) | LessonStep::Summary) | None => {}
+            Some(LessonStep::Summary) => guide.form.cursor = Some(route_option),
+            Some(LessonStep::Read(_) | LessonStep::Question(_)) | None => {}
         }
     }
 
@@ -246,23 +248,30 @@ impl LessonNavigator {
 
     pub(super) fn go_to_next_step(&mut self, cx: &mut LessonContext<'_>) {
         let Some(guide) = &self.guide else { return };
+        if *guide.current_step() != LessonStep::Summary {
+            return self.advance_to_step(cx, guide.step + 1);
+        }
+        match self.next_chapter() {
+            Some(id) => self.open_chapter(cx, id),
+            None => self.leave_guided_path(cx),
+        }
+    }
+
+    /// Goes forward to `step`. The chapter counts as read once the learner leaves its text with no required run
+    /// ahead.
+    fn advance_to_step(&mut self, cx: &mut LessonContext<'_>, step: usize) {
+        let Some(guide) = &self.guide else { return };
         let is_text = |index| {
             ![GuidedPathText::PartExercise, GuidedPathText::PartQuiz, GuidedPathText::PartSummary]
                 .contains(&guide.step_label(index))
         };
-        let step = guide.step;
-        let has_later_run =
-            guide.lesson.steps.iter().skip(step + 1).any(|step| step.scene().is_some());
-        if is_text(step) && !is_text(step + 1) && !has_later_run {
+        let mut later = guide.lesson.steps.iter().enumerate().skip(step);
+        let has_later_run = later
+            .any(|(index, step)| step.scene().is_some() && !guide.lesson.optional.contains(&index));
+        if is_text(guide.step) && !is_text(step) && !has_later_run {
             self.lessons.of(&guide.lesson.front_matter.id).is_read = true;
         }
-        if *guide.current_step() != LessonStep::Summary {
-            return self.go_to_step(cx, step + 1, EntryDirection::Forward);
-        }
-        match self.chapter_at_offset(1) {
-            Some(id) => self.open_chapter(cx, id),
-            None => self.leave_guided_path(cx),
-        }
+        self.go_to_step(cx, step, EntryDirection::Forward);
     }
 
     /// Returns to the previous page, step or chapter.
@@ -276,7 +285,7 @@ impl LessonNavigator {
             guide.page = page - 1;
         } else if step > 0 {
             self.go_to_step(cx, step - 1, EntryDirection::Back);
-        } else if let Some(id) = self.chapter_at_offset(-1) {
+        } else if let Some(id) = self.previous_chapter() {
             self.open_lesson(cx, id, usize::MAX, EntryDirection::Back);
         }
     }
@@ -291,14 +300,24 @@ impl LessonNavigator {
         ids.get(current.checked_add_signed(offset)?).copied()
     }
 
-    /// Skips the current step. If it is an unsolved exercise, records it as skipped.
+    pub(super) fn is_step_optional(&self) -> bool {
+        self.guide.as_ref().is_some_and(|guide| guide.lesson.optional.contains(&guide.step))
+    }
+
+    /// Skips the current step, or the rest of an optional part. In an open exercise, it skips only that exercise.
+    /// An unsolved exercise is recorded as skipped.
     pub(crate) fn skip_step(&mut self, cx: &mut LessonContext<'_>) {
         if let Some(LessonStep::Exercise(id)) =
             self.guide.as_ref().map(|guide| guide.current_step())
         {
             cx.exercises.mark_skipped(cx.ui, id);
         }
-        self.go_to_next_step(cx);
+        match &self.guide {
+            Some(guide) if self.is_step_optional() && !cx.exercises.is_open() => {
+                self.advance_to_step(cx, guide.lesson.next_required_step(guide.step));
+            }
+            Some(_) | None => self.go_to_next_step(cx),
+        }
     }
 
     pub(super) fn open_step_menu(&self, ui: &mut UiState) {
@@ -321,6 +340,11 @@ impl LessonNavigator {
                 LessonStep::Predict(_) | LessonStep::Watch(_) | LessonStep::Summary => {
                     String::new()
                 }
+            };
+            let description = if guide.lesson.optional.contains(&index) {
+                format!("({}) {description}", GuidedPathText::Optional.text(lang))
+            } else {
+                description
             };
             let name = format!("{:>2} {}", index + 1, guide.step_label(index).text(lang));
             MenuItem::new(

@@ -1,10 +1,12 @@
 //! The home page: the learner's progress through the course, and the list of scenarios.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use crate::course::chapter::{FrontMatter, localized_front_matter};
+use crate::course::chapter_time::ChapterTime;
 use crate::course::lesson_progress::{AnswerOutcome, ChapterRecord};
 use crate::course::scenario_translations::ScenarioTranslations;
+use crate::course::short_course::SHORT_COURSE;
 use crate::course::{
     ExerciseState, chapter, embedded_assets, lesson_steps, load_embedded_exercise, quiz,
 };
@@ -30,11 +32,17 @@ pub(super) struct ChapterOutline {
     questions: Vec<String>,
     /// The ids of the exercises that are incidents.
     incidents: Vec<String>,
+    /// Computed on first use, because that parses all the chapter's exercises.
+    time: OnceLock<ChapterTime>,
 }
 
 impl ChapterOutline {
     pub(super) fn title(&self, lang: Lang) -> &str {
         if lang == Lang::En { &self.english_title } else { &self.head.title }
+    }
+
+    pub(super) fn time(&self) -> ChapterTime {
+        *self.time.get_or_init(|| ChapterTime::of_embedded(&self.head))
     }
 }
 
@@ -78,10 +86,14 @@ impl LessonNavigator {
             empty: String::new(),
         };
         let intro = ui.words().text(DashboardText::HomeIntro);
+        let route = SHORT_COURSE.map(chapter_number).join(", ");
         Page {
             title: Text::plain(DashboardText::HomeTop.text(lang)),
             blocks: vec![
-                Block::Prose(vec![Text::new(Role::Faint, GuidedPathText::Overview.text(lang))]),
+                Block::Prose(vec![
+                    Text::new(Role::Faint, GuidedPathText::Overview.text(lang)),
+                    Text::plain(GuidedPathText::ShortCourse.fill(lang, &[("chapters", route)])),
+                ]),
                 Block::Table(lessons),
                 Block::Chain(vec![notes_link(
                     "",
@@ -99,8 +111,9 @@ impl LessonNavigator {
         let current = self.current_chapter(exercises);
         let rows = chapter_outlines().iter().filter(|outline| !outline.head.draft).map(|outline| {
             let head = &outline.head;
+            let mark = if SHORT_COURSE.contains(&head.id.as_str()) { "*" } else { "" };
             let mut cells = vec![
-                Text::plain(chapter_number(&head.id)),
+                Text::plain(format!("{mark}{}", chapter_number(&head.id))),
                 Text::plain(outline.title(ui.display.lang)),
             ];
             let [lesson, guesses, exercise_tally, quiz] =
@@ -111,7 +124,11 @@ impl LessonNavigator {
                 .filter(|id| exercises.progress().state(id) == ExerciseState::Done);
             let incidents = format_progress(ui, (solved.count(), outline.incidents.len()));
             cells.extend([lesson, guesses, exercise_tally, incidents, quiz]);
-            cells.push(Text::plain(head.minutes.to_string()));
+            let time = outline.time();
+            let exercise_minutes = time.exercises.saturating_add(time.optional_exercises);
+            let args =
+                [("lesson", time.lesson.to_string()), ("exercises", exercise_minutes.to_string())];
+            cells.push(Text::plain(GuidedPathText::Minutes.fill(ui.display.lang, &args)));
             cells.push(Text::new(Role::Faint, head.scenarios.first().cloned().unwrap_or_default()));
             let target = Target::Named(format!("lesson/{}", head.id));
             PageRow { target: Some(target), cells, now: head.id == current }
@@ -230,6 +247,7 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
             predictions: lesson_steps::prediction_names(id),
             questions,
             incidents,
+            time: OnceLock::new(),
         })
     }
     static OUTLINES: LazyLock<Vec<ChapterOutline>> = LazyLock::new(|| {
@@ -238,6 +256,10 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
         ids.filter_map(load_outline).collect()
     });
     &OUTLINES
+}
+
+pub(super) fn find_outline(id: &str) -> Option<&'static ChapterOutline> {
+    chapter_outlines().iter().find(|outline| outline.head.id == id)
 }
 
 /// Whether an exercise is an incident. To keep startup fast, only files that contain "incident" are parsed.

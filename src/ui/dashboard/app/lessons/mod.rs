@@ -1,6 +1,7 @@
 //! The guided path through the course, and the course overview.
 
 mod change_playback;
+mod chapter_end;
 mod guided_answers;
 mod guided_keys;
 mod guided_kubectl;

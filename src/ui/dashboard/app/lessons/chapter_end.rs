@@ -1,0 +1,132 @@
+//! The last step of a chapter: its summary, and the choice between the short course and the book's order.
+
+use crate::course::chapter::ProseBlock;
+use crate::course::recaps::recap;
+use crate::course::short_course::{SHORT_COURSE, short_course_chapter};
+use crate::dashboard::app::exercises::Exercises;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::lesson_card::Paragraph;
+use crate::dashboard::lesson_prose::blocks_to_paragraphs;
+use crate::dashboard::page_model::{Role, Text};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+
+use super::LessonNavigator;
+use super::guided_answers::AnswerInputKind;
+use super::guided_pages::{message_paragraph, option_paragraphs, render_labeled_value};
+use super::guided_path::GuidedPath;
+use super::home_page::{chapter_number, find_outline};
+
+/// The positions of the two options of the choice.
+const SHORT_COURSE_OPTION: usize = 0;
+const BOOK_ORDER_OPTION: usize = 1;
+pub(super) const ROUTE_OPTIONS: usize = 2;
+
+impl LessonNavigator {
+    /// Whether the short course and the book go on differently after the open chapter.
+    pub(super) fn has_route_choice(&self) -> bool {
+        let Some(id) = self.open_chapter_id() else { return false };
+        SHORT_COURSE.contains(&id) && short_course_chapter(id, 1) != self.chapter_at_offset(1)
+    }
+
+    /// Whether the learner came to the open chapter by the short course: they have begun its previous chapter,
+    /// but not the book's.
+    fn follows_short_course(&self) -> bool {
+        let is_begun = |id: &str| self.lessons.chapters.contains_key(id);
+        let previous = self.open_chapter_id().and_then(|id| short_course_chapter(id, -1));
+        previous.is_some_and(is_begun) && !self.chapter_at_offset(-1).is_some_and(is_begun)
+    }
+
+    /// The option that keeps the learner on the route by which they came.
+    pub(super) fn default_route_option(&self) -> usize {
+        if self.follows_short_course() { SHORT_COURSE_OPTION } else { BOOK_ORDER_OPTION }
+    }
+
+    /// The chapter that Enter opens from the summary, or `None` for the list of chapters.
+    pub(super) fn next_chapter(&self) -> Option<&'static str> {
+        let guide = self.guide.as_ref()?;
+        if self.has_route_choice() && guide.form.cursor == Some(SHORT_COURSE_OPTION) {
+            return short_course_chapter(&guide.lesson.front_matter.id, 1);
+        }
+        self.chapter_at_offset(1)
+    }
+
+    pub(super) fn previous_chapter(&self) -> Option<&'static str> {
+        if self.follows_short_course() {
+            return short_course_chapter(self.open_chapter_id()?, -1);
+        }
+        self.chapter_at_offset(-1)
+    }
+
+    fn route_choice_paragraphs(&self, ui: &UiState, guide: &GuidedPath) -> Vec<Paragraph> {
+        let lang = ui.display.lang;
+        let option = |key: GuidedPathText, id: Option<&str>| match id.and_then(find_outline) {
+            Some(next) => {
+                let number = chapter_number(&next.head.id);
+                key.fill(lang, &[("number", number), ("title", next.title(lang))])
+            }
+            None => GuidedPathText::ToChapterList.text(lang).to_owned(),
+        };
+        let next = short_course_chapter(&guide.lesson.front_matter.id, 1);
+        let options = [
+            option(GuidedPathText::ByShortCourse, next),
+            option(GuidedPathText::ByBookOrder, self.chapter_at_offset(1)),
+        ];
+        let question = match next {
+            Some(_) => GuidedPathText::ChooseRoute,
+            None => GuidedPathText::ShortCourseDone,
+        };
+        let options = option_paragraphs(ui, &guide.form, AnswerInputKind::SingleChoice, &options);
+        let mut paragraphs = vec![message_paragraph(ui, Role::Strong, question)];
+        paragraphs.extend(options.into_iter().map(Paragraph::joined_to_previous));
+        paragraphs
+    }
+
+    pub(super) fn build_summary_paragraphs(
+        &self,
+        ui: &UiState,
+        exercises: &Exercises,
+        guide: &GuidedPath,
+    ) -> Vec<Paragraph> {
+        let (lang, id) = (ui.display.lang, &guide.lesson.front_matter.id);
+        let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
+        let recap = recap(id, lang).into_iter().map(|point| ProseBlock::Item(point.to_owned()));
+        paragraphs.extend(blocks_to_paragraphs(&recap.collect::<Vec<_>>(), ui.display.size.0));
+        let before_scores = paragraphs.len();
+        let names = [
+            GuidedPathText::ColumnLesson,
+            GuidedPathText::ColumnPrediction,
+            GuidedPathText::ColumnExercises,
+            GuidedPathText::ColumnQuiz,
+        ];
+        let cells = find_outline(id)
+            .map(|outline| self.progress_cells(ui, exercises, outline))
+            .unwrap_or_default();
+        for (name, text) in names.into_iter().zip(cells).filter(|(_, text)| !text.0.is_empty()) {
+            let is_joined = paragraphs.len() > before_scores;
+            paragraphs.push(Paragraph {
+                text,
+                is_joined,
+                ..render_labeled_value(ui, name, Role::Plain, "")
+            });
+        }
+        let revisit = message_paragraph(ui, Role::Faint, GuidedPathText::Revisit);
+        paragraphs.push(revisit.joined_to_previous());
+        if self.has_route_choice() {
+            paragraphs.extend(self.route_choice_paragraphs(ui, guide));
+        } else if let Some(next) = self.chapter_at_offset(1).and_then(find_outline) {
+            let key = if SHORT_COURSE.contains(&id.as_str()) {
+                GuidedPathText::NextInBoth
+            } else {
+                GuidedPathText::NextChapter
+            };
+            let next = key.fill(lang, &[("title", next.title(lang))]);
+            paragraphs.push(Paragraph::new(Text::new(Role::Strong, next)));
+        } else {
+            paragraphs.push(message_paragraph(ui, Role::Title, GuidedPathText::CourseDone));
+            paragraphs.push(Paragraph::new(Text::plain(self.course_totals(ui, exercises))));
+            paragraphs.push(message_paragraph(ui, Role::Plain, GuidedPathText::AfterCourse));
+        }
+        paragraphs
+    }
+}
