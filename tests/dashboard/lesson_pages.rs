@@ -131,6 +131,16 @@ impl Edition {
             | LessonStep::Question(_) => "enter",
             LessonStep::Summary => return,
         };
+        // In an optional part, `x` would skip the steps after this one too.
+        if line.ends_with('x')
+            && self.lesson.next_required_step(index) > index + 1
+            && self.lesson.optional.contains(&index)
+        {
+            let (id, mut progress) = (&self.lesson.front_matter.id, self.app.lessons().clone());
+            progress.of(id).step = index + 1;
+            self.app.set_lesson_progress(progress);
+            return self.app.resume_course(Some(id));
+        }
         let next = format!("{}/{}", index + 2, self.lesson.steps.len());
         for _ in 0..20 {
             self.press(line);

@@ -41,6 +41,7 @@ mod remedies;
 mod seeking;
 mod serving;
 mod sessions;
+mod short_course;
 #[path = "../common/size.rs"]
 pub mod size;
 mod stage;

@@ -127,9 +127,9 @@ fn stale_candidate_is_refused_and_the_isolated_leader_erases_its_write_with_any_
 #[test]
 fn each_stop_of_the_notes_marks_its_own_step_whatever_the_seed() {
     let pages = [
-        ("The member whose timer", ElectionStep::GrantsPreVote),
-        ("With that answer", ElectionStep::AsksVote),
-        ("The follower has not", ElectionStep::Won),
+        ("Before it becomes a candidate", ElectionStep::GrantsPreVote),
+        ("The member whose timer", ElectionStep::AsksVote),
+        ("The other follower says", ElectionStep::Won),
         ("The new leader at once", ElectionStep::Committed),
     ];
     for seed in [1, 3] {
@@ -148,7 +148,8 @@ fn each_stop_of_the_notes_marks_its_own_step_whatever_the_seed() {
             let mut blocks = panels.iter().flat_map(|panel| &panel.page.blocks);
             let note = blocks.find_map(|block| {
                 let Block::Passages(passages) = block else { return None };
-                Some(passages.iter().find(|passage| passage.now)?.lines[0].letters())
+                let lines = &passages.iter().find(|passage| passage.now)?.lines;
+                Some(lines.iter().map(|line| line.letters()).collect::<String>())
             });
             assert!(note.as_ref().is_some_and(|note| note.contains(opening)), "{seed}: {note:?}");
         }
