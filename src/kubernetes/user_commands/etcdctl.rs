@@ -25,7 +25,7 @@ use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::{Cx, Note};
 
 use keep_alive::LeaseKeepAliveCommand;
-pub use output::format_alarm;
+pub use output::{CLUSTER_ID, format_alarm};
 use watch::WatchCommands;
 
 /// Source: etcd-io/etcd:etcdctl/ctlv3/ctl.go, `defaultCommandTimeOut`.

@@ -33,7 +33,7 @@ pub mod three_way_merge;
 #[doc(hidden)]
 pub use crate::aliases::user_commands::*;
 #[doc(hidden)]
-pub use etcdctl::{EtcdctlLog, EtcdctlOutput, format_alarm};
+pub use etcdctl::{CLUSTER_ID, EtcdctlLog, EtcdctlOutput, format_alarm};
 
 use std::sync::Arc;
 

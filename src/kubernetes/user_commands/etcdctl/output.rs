@@ -7,9 +7,13 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::wire::etcd::{
     AlarmMember, AlarmType, DeleteRangeResponse, EtcdError, EtcdRequest, EtcdResponse, EtcdResult,
-    Event, EventType, KeyValue, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, MemberInfo,
-    PutResponse, ResponseOp, StatusResponse, TxnResponse, format_stored_value,
+    Event, EventType, KeyValue, LeaseKeepAliveResponse, LeaseTimeToLiveResponse, MemberChange,
+    MemberInfo, PutResponse, ResponseOp, StatusResponse, TxnResponse, format_stored_value,
 };
+
+/// The ID that etcdctl prints for every simulated cluster.
+#[doc(hidden)]
+pub const CLUSTER_ID: u64 = 0xc4a7_e3bf_f4bf_61c0;
 
 pub(super) fn format_response(request: &EtcdRequest, result: &EtcdResult) -> Result<Str, Str> {
     let response = result.as_ref().map_err(|error| format_error(request, *error))?;
@@ -29,7 +33,11 @@ pub(super) fn format_response(request: &EtcdRequest, result: &EtcdResult) -> Res
         EtcdResponse::Defragment(header) => {
             format!("Finished defragmenting etcd member[etcd-{}]", header.member_id)
         }
-        EtcdResponse::Members(list) => join_lines(list.members.iter().map(format_member)),
+        EtcdResponse::Members(list) => {
+            // Simplified: the real etcdctl does not list the members after a change.
+            let members = list.members.iter().map(format_member);
+            join_lines(format_removal(request).into_iter().chain(members))
+        }
         EtcdResponse::MoveLeader(header) => {
             let to = if let EtcdRequest::MoveLeader(to) = request { *to } else { 0 };
             format!("Leadership transferred from {} to {to}", header.member_id)
@@ -133,6 +141,11 @@ pub fn format_alarm(alarm: &AlarmMember) -> String {
         AlarmType::Corrupt => "CORRUPT",
     };
     format!("memberID:{} alarm:{kind}", alarm.member_id)
+}
+
+fn format_removal(request: &EtcdRequest) -> Option<String> {
+    let EtcdRequest::Member(MemberChange::Remove(id)) = request else { return None };
+    Some(format!("Member {id:x} removed from cluster {CLUSTER_ID:x}"))
 }
 
 fn format_member(member: &MemberInfo) -> String {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use prova_user_commands::CLUSTER_ID;
 
 use crate::kernel::Span;
 use crate::wire::etcd::{
@@ -20,7 +21,6 @@ use super::arguments::{Arguments, Format};
 /// The version of the image that kubeadm's etcd pods run.
 pub(super) const VERSION: &str = "3.7.1";
 pub(super) const MINOR_VERSION: &str = "3.7";
-const CLUSTER_ID: u64 = 0xc4a7_e3bf_f4bf_61c0;
 
 const MEMBER_COLUMNS: &str = "ID,STATUS,NAME,PEER ADDRS,CLIENT ADDRS,IS LEARNER";
 const STATUS_COLUMNS: &str = "ENDPOINT,ID,VERSION,STORAGE VERSION,DB SIZE,IN USE,PERCENTAGE NOT IN USE,QUOTA,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,RAFT APPLIED INDEX,ERRORS,DOWNGRADE TARGET VERSION,DOWNGRADE ENABLED";
