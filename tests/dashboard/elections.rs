@@ -1,6 +1,7 @@
 //! Tests the election picture: that its votes, refusals and commit marks match the members' state, the
 //! content of a paused frame, and the playback speed.
 
+mod handover;
 mod stops;
 
 use std::collections::BTreeMap;

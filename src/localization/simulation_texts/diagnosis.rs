@@ -34,6 +34,8 @@ crate::texts! {
 crate::texts! {
     pub enum ControlPlaneDiagnosis {
         ProcessDown { tr: "{process} çalışmıyor", en: "{process} is down" },
+        ProcessStopped { tr: "{process} çalışmıyor; düzgünce durduruldu (SIGTERM)", en: "{process} is down after a graceful stop (SIGTERM)" },
+        HandingOver { tr: "önceki lider, liderliği {process} üyesine devrediyor", en: "the previous leader is transferring the leadership to {process}" },
         ProcessPaused { tr: "{process} donmuş durumda", en: "{process} is frozen" },
         MemberIsolated { tr: "{process} ile üyelerin çoğunluğu arasındaki bağlantı kesik", en: "{process} is cut off from the majority" },
         SlowDisk { tr: "{process} üyesinde diske her yazma {span} sürüyor; olağan süre {usual}", en: "each write to the disk of {process} takes {span} instead of {usual}" },
@@ -110,6 +112,7 @@ crate::texts! {
         OnTaintedNode { tr: "{pod} tahliye edilecek: {node} düğümünde NoExecute lekesi var", en: "{pod} will be evicted, because {node} has a NoExecute taint" },
         DownButReady { tr: "{pod}, {node} ile birlikte durdu; yine de hazır görünüyor", en: "{pod} went down with {node}, but is still reported ready" },
         DownWithNode { tr: "{pod}, {node} ile birlikte durdu; tahliye edilene kadar yerine yenisi yaratılmaz", en: "{pod} went down with {node}, and nothing replaces it before it is evicted" },
+        PendingOnDownNode { tr: "{pod}, çalışmayan {node} düğümünde Pending durumunda bekliyor; tahliye edilene kadar yerine yenisi yaratılmaz", en: "{pod} is Pending on {node}, where it cannot start, and nothing replaces it before it is evicted" },
         OnUnreadyNode { tr: "{pod} hazır sayılmıyor; düğümü ({node}) sağlıklı değil", en: "{pod} does not count as ready while its node {node} is unhealthy" },
         ToleratesForever { tr: "podun bu lekeye süresiz toleransı var (spec.tolerations); hiç tahliye edilmez", en: "the pod tolerates the taint without a time limit (spec.tolerations), so it is never evicted" },
         NotTainted { tr: "düğümde henüz NoExecute lekesi yok: düğüm denetleyicisi lekeleri sırayla koyar; birçok düğüm aynı anda arızalanırsa yavaşlar ya da durur (node-eviction-rate, unhealthy-zone-threshold)", en: "the node has no NoExecute taint yet: the node controller taints one node at a time, and slows down or stops when many fail together (node-eviction-rate, unhealthy-zone-threshold)" },
@@ -399,6 +402,7 @@ crate::texts! {
         UntilDetected { tr: "düğüm Unknown sayılana kadar podları servisin uçları arasında kaldı", en: "the pods of the failed node stayed among the endpoints until the node was marked Unknown" },
         NoControlPlaneNeeded { tr: "istekler kontrol düzleminden geçmez; düğümlerde hazır duran kube-proxy kuralları onları doğrudan podlara götürür", en: "requests do not pass through the control plane: the kube-proxy rules on the nodes lead straight to the pods" },
         StoppingPod { tr: "silinen {pod}, SIGTERM alınca bağlantı kabul etmeyi bıraktı; düğümlerin kuralları ise ona istek göndermeyi bir süre daha sürdürdü", en: "{pod} was deleted and stopped accepting connections at SIGTERM, while the nodes' rules still sent requests to it" },
+        DisruptedPod { tr: "{disruption}; pod, SIGTERM alınca bağlantı kabul etmeyi bıraktı, düğümlerin kuralları ise ona istek göndermeyi bir süre daha sürdürdü", en: "{disruption}; it stopped accepting connections at SIGTERM, while the nodes' rules still sent requests to it" },
         NoPreStop { tr: "SIGTERM sinyalini kurallar güncellenene kadar geciktirecek bir lifecycle.preStop yok", en: "it has no lifecycle.preStop that would delay SIGTERM until the rules are updated" },
         StaleRules { tr: "kube-proxy kuralları, artık var olmayan {pod} poduna hâlâ istek gönderiyor", en: "the kube-proxy rules still send requests to {pod}, which no longer exists" },
         EntryNode { tr: "istekler kümeye {node} üzerinden giriyor", en: "its requests enter at {node}" },

@@ -8,6 +8,7 @@ mod comparison;
 mod expected_outage;
 mod fold_repeats;
 mod past_failures;
+mod quorum;
 mod unhealthy_objects;
 
 use prova_shell::{Guess, GuessKind};
@@ -101,7 +102,8 @@ pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
         ("count", count),
         ("down", unnamed),
     ];
-    key.fill(lang, &args.map(|(name, number)| (name, number.to_string())))
+    let text = key.fill(lang, &args.map(|(name, number)| (name, number.to_string())));
+    if key == VerdictText::Down { quorum::extend_headline(text, run, lang) } else { text }
 }
 
 pub fn status_label(status: VerdictStatus, lang: Lang) -> &'static str {
@@ -220,12 +222,10 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
             .fill(lang, &[("object", object_state::name(*kind, key))]),
         VerdictCause::Host(host) => unhealthy_objects::describe_host_failure(host, lang),
         VerdictCause::ControlPlane(halt) => match halt {
-            ControlPlaneOutage::Writes => VerdictText::Stale,
-            ControlPlaneOutage::Controllers => VerdictText::NoControllers,
-            ControlPlaneOutage::Scheduler => VerdictText::NoScheduler,
-        }
-        .text(lang)
-        .to_owned(),
+            ControlPlaneOutage::Writes => quorum::describe_write_outage(run, lang),
+            ControlPlaneOutage::Controllers => VerdictText::NoControllers.text(lang).to_owned(),
+            ControlPlaneOutage::Scheduler => VerdictText::NoScheduler.text(lang).to_owned(),
+        },
         VerdictCause::Caveat(caveat) => describe_caveat(caveat, lang),
         VerdictCause::Untested(untested) => untested.text(lang),
         VerdictCause::NotObserved => VerdictStatusText::NotObserved.text(lang).to_owned(),

@@ -7,7 +7,7 @@ use crate::{folder, prova, stdout_text};
 
 /// Checks that `text` has each of `parts`, and lacks those that begin with `!`.
 #[track_caller]
-fn check(text: &str, parts: &[&str]) {
+pub(super) fn check(text: &str, parts: &[&str]) {
     for part in parts {
         let (wanted, part) = part.strip_prefix('!').map_or((true, *part), |part| (false, part));
         assert_eq!(text.contains(part), wanted, "{part}\n{text}");
@@ -15,7 +15,7 @@ fn check(text: &str, parts: &[&str]) {
 }
 
 /// The findings and remarks of an explanation, without its history.
-fn findings(scenario: &Scenario, args: &[&str]) -> String {
+pub(super) fn findings(scenario: &Scenario, args: &[&str]) -> String {
     let explanation = scenario.json(&[&["explain"], args].concat());
     let lines =
         ["diagnosis", "remarks"].into_iter().flat_map(|part| super::items(&explanation[part]));
@@ -30,17 +30,17 @@ fn built_in(args: &[&str]) -> String {
     stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn with(mut object: Value, pointer: &str, fields: &Value) -> Value {
+pub(super) fn with(mut object: Value, pointer: &str, fields: &Value) -> Value {
     let target = object.pointer_mut(pointer).unwrap().as_object_mut().unwrap();
     target.extend(fields.as_object().unwrap().clone());
     object
 }
 
-fn object(version: &str, kind: &str, name: &str, fields: &Value) -> Value {
+pub(super) fn object(version: &str, kind: &str, name: &str, fields: &Value) -> Value {
     with(json!({"apiVersion": version, "kind": kind, "metadata": {"name": name}}), "", fields)
 }
 
-fn job(container: &Value) -> Value {
+pub(super) fn job(container: &Value) -> Value {
     let pod = json!({"restartPolicy": "Never", "containers": [container]});
     object(
         "batch/v1",
@@ -50,14 +50,14 @@ fn job(container: &Value) -> Value {
     )
 }
 
-fn autoscaler(version: &str, kind: &str) -> Value {
+pub(super) fn autoscaler(version: &str, kind: &str) -> Value {
     let target = json!({"apiVersion": version, "kind": kind, "name": "web"});
     let spec =
         json!({"scaleTargetRef": target, "maxReplicas": 10, "targetCPUUtilizationPercentage": 60});
     object("autoscaling/v1", "HorizontalPodAutoscaler", "web", &json!({"spec": spec}))
 }
 
-const POD: &str = "/spec/template/spec";
+pub(super) const POD: &str = "/spec/template/spec";
 const TWO_MINUTES: &str = r#"until: "2m""#;
 const ETCD_ALONE: &str = "control_planes: 0, etcd: 3, nodes: []";
 

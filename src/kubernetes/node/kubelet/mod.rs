@@ -215,6 +215,25 @@ impl Kubelet {
         Some(sync_pod::container_name_at(worker, index))
     }
 
+    /// Whether the kubelet knows of this pod.
+    #[doc(hidden)]
+    pub fn has_pod(&self, pod: Uid) -> bool {
+        self.pods.contains_key(&pod)
+    }
+
+    /// Whether a container runs and has passed its probes, even if the pod's status does not say so yet.
+    #[doc(hidden)]
+    pub fn is_container_ready(&self, pod: Uid, name: &str) -> bool {
+        let Some(worker) = self.pods.get(&pod) else { return false };
+        worker.container_indexes().any(|index| {
+            let record = worker.container_record(index);
+            record.is_running()
+                && record.started
+                && record.ready
+                && sync_pod::container_name_at(worker, index) == name
+        })
+    }
+
     /// The node name.
     pub fn node(&self) -> &crate::api::Str {
         &self.worker_cx.facts.name

@@ -12,7 +12,7 @@ use crate::{fact_sentence, number_format};
 use super::decision::{ScalingDecision, decision_history, replica_change};
 use super::formula::ValueUnit;
 use super::load::ClientLoad;
-use super::scale_target;
+use super::{describe_other_workloads, scale_target};
 
 /// Finds the scaling decision for a fact, which is either an autoscaler's status update or the rescale of its
 /// workload.
@@ -67,6 +67,7 @@ pub fn describe_decision(
         ScalingCauseText::Value
     };
     lines.push(key.fill(lang, &args));
+    lines.extend(describe_other_workloads(run, scaler, decision.at, lang));
     let (kind, key) = scale_target(scaler);
     let Some(load) = ClientLoad::for_workload(run, (kind, &key)).filter(|_| reading.is_cpu())
     else {

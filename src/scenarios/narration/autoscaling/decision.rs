@@ -4,18 +4,19 @@
 //! Source: kubernetes/website:content/en/docs/tasks/run-application/horizontal-pod-autoscale.md,
 //! "Algorithm details".
 
-use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, Str};
+use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Str};
 use crate::controllers::hpa::Config;
 use crate::controllers::hpa::replica_calculator::Tolerances;
 use crate::controllers::hpa::scaling_behavior::BehaviorRules;
 use crate::controllers::hpa::stabilization::{
     SCALE_DOWN_STABILIZED, SCALE_UP_STABILIZED, StabilizationWindows,
 };
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::observe::{FactId, FactKind};
 use crate::runner::Run;
 
 use super::metric::{self, MetricReading};
+use super::other_workloads::{is_also_measured, target_selector};
 use super::scale_target;
 
 /// The maximum delay between a scaling operation and its status update. This value is specific to Prova.
@@ -96,12 +97,21 @@ fn recorded_decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<Scalin
     let (mut status, mut status_at_rescale) = (None, None);
     let mut history: Vec<ScalingDecision> = Vec::new();
     let mut metrics = None;
+    let selector = target_selector(run, scaler);
+    // The ready pods of each other workload that the target's selector matches.
+    let mut others: OrderedMap<(Kind, ObjectKey), u64> = OrderedMap::new();
     for (id, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
         let FactKind::Changed(change) = &fact.what else { continue };
         if change.kind == kind && change.key == target {
             status = change.new.as_ref().and_then(ready_and_existing_pods);
             status_at_rescale =
                 if replica_change(&fact.what).is_some() { status } else { status_at_rescale };
+        }
+        if let Some((object, selector)) = change.either().zip(selector.as_ref())
+            && is_also_measured(object, scaler, selector)
+        {
+            let pods = change.new.as_ref().and_then(ready_and_existing_pods);
+            others.insert((change.kind, change.key.clone()), pods.map_or(0, |[ready, _]| ready));
         }
         if change.kind != Kind::HorizontalPodAutoscaler || change.key != key {
             continue;
@@ -140,7 +150,7 @@ fn recorded_decisions(run: &Run, scaler: &HorizontalPodAutoscaler) -> Vec<Scalin
             let is_capped = scaling_limited_reason(new, true).is_some();
             let fits = |result: u64| result == desired || is_capped && result > desired;
             for reading in &mut decision.readings {
-                reading.count_pods(status, decision.current, &fits);
+                reading.count_pods(status, decision.current, others.values().sum(), &fits);
             }
         }
         decision.compute_formula_and_limit(new, &config, &history);
@@ -185,6 +195,7 @@ fn ready_and_existing_pods(workload: &Object) -> Option<[u64; 2]> {
     let counts = match (workload, workload.progress()) {
         (Object::Deployment(set), _) => [set.status.ready_replicas, set.status.replicas],
         (Object::ReplicaSet(set), _) => [set.status.ready_replicas, set.status.replicas],
+        (Object::Pod(pod), _) => [i32::from(pod.is_ready()), 1],
         (_, progress) => progress.map(|progress| [progress.ready, progress.have])?,
     };
     Some(counts.map(non_negative_count))

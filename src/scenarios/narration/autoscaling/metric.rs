@@ -102,7 +102,8 @@ impl MetricReading {
     }
 
     /// Sets the number of measured pods from the workload's numbers of ready and existing pods at the time of
-    /// the sync. `fits` tells whether a result of the formula agrees with the controller's decision.
+    /// the sync, and the ready pods of `others` that its selector matches. `fits` tells whether a result of the
+    /// formula agrees with the controller's decision.
     ///
     /// Simplified: the controller does not report that number. It measures the ready pods, and in some cases
     /// also running pods that are not ready, so all pods count if only that agrees with the decision.
@@ -110,10 +111,12 @@ impl MetricReading {
         &mut self,
         [ready, existing]: [u64; 2],
         current: u64,
+        others: u64,
         fits: &dyn Fn(u64) -> bool,
     ) {
         let usual = if self.is_share() || ready == 0 { existing } else { ready };
-        let counts = [usual.min(current), usual, existing.min(current)];
+        let others = if self.is_share() { 0 } else { others };
+        let counts = [usual.min(current), usual, existing.min(current)].map(|pods| pods + others);
         let fitting =
             counts.into_iter().find(|pods| self.desired_replicas(*pods).is_some_and(fits));
         self.pods = fitting.unwrap_or(counts[0]);

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `metric` | a metric's target and measured value |
 //! | `decision` | the calculation and limits behind a status update |
+//! | `other_workloads` | the workloads besides the target that are measured |
 //! | `load` | the request rate over time |
 //! | `formula` | the formula as terms, and the units of its values |
 //! | `sentences` | text descriptions of decisions |
@@ -17,6 +18,7 @@ mod decision;
 mod formula;
 mod load;
 mod metric;
+mod other_workloads;
 mod sentences;
 
 pub use causes::{decision_behind, describe_decision};
@@ -24,6 +26,7 @@ pub use decision::{ScalingDecision, ScalingLimit, decision_history};
 pub use formula::{FormulaTerm, ScalingFormula, ValueUnit};
 pub use load::ClientLoad;
 pub use metric::MetricReading;
+pub(crate) use other_workloads::describe_other_workloads;
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey};
 

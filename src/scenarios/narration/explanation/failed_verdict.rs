@@ -1,16 +1,20 @@
-//! The diagnosis that is printed at the start of a failed verdict.
+//! The diagnosis that is printed at the start of a failed verdict, and the failures that a diagnosis must show.
 
 use crate::api::{Kind, ObjectKey};
 use crate::expectations;
 use crate::kernel::{SimTime, Span};
-use crate::observe::FactKind;
-use crate::runner::{ExpectationOutcome, HostFailure, PastFailure, Run, RunReport, VerdictCause};
+use crate::observe::{FactId, FactKind};
+use crate::runner::{
+    CommandFailure, ExpectationOutcome, HostFailure, PastFailure, Run, RunReport, VerdictCause,
+};
 use crate::scenario::expect::Expectation;
+use crate::scenario::expect::requests::Requests;
 use crate::simulation_texts::Lang;
-use crate::verdict::failures_to_diagnose;
+use crate::verdict::{describe_cause, failures_to_diagnose};
 use crate::wire::Note;
 
-use super::{Explanation, Subject, explain};
+use super::explainer::Explainer;
+use super::{Explanation, Finding, FindingLevel, Subject, explain};
 
 /// The maximum number of subjects to explain. A verdict may have thousands of reasons, which usually share a
 /// cause.
@@ -24,7 +28,9 @@ pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Expl
         .filter_map(|reason| failed_subject(run, report, &reason.cause))
         .take(MAX_SUBJECTS)
         .collect();
-    let at = failures.first()?.0;
+    let Some(&(at, _)) = failures.first() else {
+        return explain_failed_command(run, report, lang);
+    };
     // What is wrong with the cluster at the end says nothing about an object that is gone.
     let is_past = failures_to_diagnose(run, report)
         .all(|reason| matches!(reason.cause, VerdictCause::Past(..)));
@@ -40,6 +46,64 @@ pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Expl
     first.diagnosis.truncate(MAX_SUBJECTS);
     first.remarks.clear();
     (!first.diagnosis.is_empty()).then_some(first)
+}
+
+/// Explains a failed command by the outage of the control plane in which it failed.
+fn explain_failed_command(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
+    let errors = failures_to_diagnose(run, report).find_map(|reason| {
+        let VerdictCause::Command(CommandFailure::Answer(errors)) = &reason.cause else {
+            return None;
+        };
+        Some(errors)
+    })?;
+    let facts = &run.seen()?.facts;
+    let first_fault = facts.first_fault()?;
+    let at = facts.iter().find_map(|(_, fact)| {
+        let FactKind::Noted(Note::Kubectl { outcome: Some(Err(error)), .. }) = &fact.what else {
+            return None;
+        };
+        (fact.at >= first_fault && errors.contains(error.lines().next()?)).then_some(fact.at)
+    })?;
+    let replay = (!run.is_large()).then(|| run.replay_until(at))??;
+    let outage = Explainer::new(&replay, lang)?.write_outage()?;
+    Some(Explanation { at, diagnosis: vec![outage], ..Explanation::default() })
+}
+
+/// Makes a problem of each object whose final state fails the run, if the diagnosis has found none. What is
+/// still in progress at the end has not finished in time.
+pub(super) fn add_final_failures(
+    run: &Run,
+    subject: &Subject,
+    findings: &mut Vec<Finding>,
+    lang: Lang,
+) {
+    if !run.is_over()
+        || !matches!(subject, Subject::Cluster | Subject::Object(..))
+        || findings.iter().any(|finding| finding.level == FindingLevel::Problem)
+    {
+        return;
+    }
+    let report = run.report();
+    for reason in failures_to_diagnose(run, &report).take(MAX_SUBJECTS) {
+        // A written expectation can ask for more than the manifests do.
+        let is_final = matches!(reason.cause, VerdictCause::Object(..))
+            || run.plan().is_bare && matches!(reason.cause, VerdictCause::Expectation(_));
+        let Some((_, failed)) = failed_subject(run, &report, &reason.cause) else { continue };
+        let Subject::Object(kind, key) = &failed else { continue };
+        let exists = run.seen().is_some_and(|seen| seen.model.get(*kind, key).is_some());
+        if !is_final || !exists || *subject != Subject::Cluster && *subject != failed {
+            continue;
+        }
+        let is_own = |finding: &&mut Finding| {
+            finding.level != FindingLevel::Remark && finding.object == Some((*kind, key.clone()))
+        };
+        if let Some(finding) = findings.iter_mut().find(is_own) {
+            finding.level = FindingLevel::Problem;
+        } else {
+            let text = describe_cause(&reason.cause, run, &report, lang);
+            findings.push(Finding::new(FindingLevel::Problem, text).about(*kind, key));
+        }
+    }
 }
 
 pub(super) fn failed_subject(
@@ -99,15 +163,32 @@ pub(super) fn failed_subject(
     Some((run.now(), subject))
 }
 
+/// The facts of the requests that a client, or any client, lost in a period.
+pub(super) fn losses_between(
+    run: &Run,
+    client: Option<&str>,
+    from: SimTime,
+    until: SimTime,
+) -> Vec<FactId> {
+    let facts = run.seen().into_iter().flat_map(|seen| seen.facts.iter());
+    let losses = facts.filter(|(_, fact)| {
+        let FactKind::Noted(Note::Request(request)) = &fact.what else { return false };
+        (from..=until).contains(&fact.at) && client.is_none_or(|name| request.client == name)
+    });
+    losses.map(|(id, _)| id).collect()
+}
+
+/// The lost requests that a `requests` expectation counts.
+pub(super) fn counted_losses(run: &Run, spec: &Requests) -> Vec<FactId> {
+    let from = SimTime::ZERO + spec.from.value.0;
+    let until = spec.until.as_ref().map_or(SimTime::MAX, |until| SimTime::ZERO + until.value.0);
+    losses_between(run, spec.traffic.as_ref().map(|name| name.value.as_str()), from, until)
+}
+
 /// The first lost request that is included in a `requests` expectation.
 fn first_loss(run: &Run, expectation: &Expectation) -> Option<(SimTime, Subject)> {
     let Expectation::Requests(spec) = expectation else { return None };
-    let from = SimTime::ZERO + spec.from.value.0;
-    let until = spec.until.as_ref().map_or(SimTime::MAX, |until| SimTime::ZERO + until.value.0);
-    run.seen()?.facts.iter().find_map(|(_, fact)| {
-        let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
-        let is_counted = (from..=until).contains(&fact.at)
-            && spec.traffic.as_ref().is_none_or(|name| request.client == name.value);
-        is_counted.then(|| (fact.at, Subject::Client(request.client.clone())))
-    })
+    let fact = run.seen()?.facts.get(*counted_losses(run, spec).first()?)?;
+    let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+    Some((fact.at, Subject::Client(request.client.clone())))
 }

@@ -172,9 +172,15 @@ pub(super) fn worst(findings: impl IntoIterator<Item = Finding>) -> Option<Findi
     worst
 }
 
-/// Lists findings and their reasons with their depths. A statement that several findings share is listed once.
+/// Lists findings and their reasons with their depths. A statement that several findings share is listed once,
+/// except that an outage is repeated where the reasons beside it would otherwise appear to be the only ones.
 pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usize, &'f Finding)> {
-    fn visit<'f>(finding: &'f Finding, depth: usize, lines: &mut Vec<(usize, &'f Finding)>) {
+    fn visit<'f>(
+        finding: &'f Finding,
+        parent: Option<&Finding>,
+        depth: usize,
+        lines: &mut Vec<(usize, &'f Finding)>,
+    ) {
         // An outage of the control plane is the same for every object whose diagnosis reports it.
         let is_shared = finding.condition <= Condition::EtcdUnreachable
             || matches!(finding.condition, Condition::NoScheduler | Condition::NoControllers);
@@ -183,10 +189,14 @@ pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usiz
         };
         if !lines.iter().any(|(_, listed)| is_same(listed)) {
             lines.push((depth, finding));
-            finding.reasons.iter().for_each(|reason| visit(reason, depth + 1, lines));
+            for reason in &finding.reasons {
+                visit(reason, Some(finding), depth + 1, lines);
+            }
+        } else if is_shared && parent.is_some_and(|parent| parent.reasons.len() > 1) {
+            lines.push((depth, finding));
         }
     }
     let mut lines = Vec::new();
-    findings.into_iter().for_each(|finding| visit(finding, 0, &mut lines));
+    findings.into_iter().for_each(|finding| visit(finding, None, 0, &mut lines));
     lines
 }

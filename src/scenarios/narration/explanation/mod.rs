@@ -30,7 +30,7 @@ mod subjects;
 mod wait_limits;
 mod waits;
 
-use crate::api::{Kind, ObjectKey, Str};
+use crate::api::{Kind, ObjectKey, Pod, Str};
 use crate::cluster::ElectionGroup;
 use crate::kernel::{SimTime, Slot};
 use crate::observe::FactId;
@@ -43,6 +43,7 @@ use explainer::Explainer;
 pub use causes::{BlamedStep, CauseSearch, Causes, Problem, find_causes, top_level_owner};
 pub use chain::{Link, Relation};
 pub use condition::Condition;
+pub(crate) use diagnosis::is_transfer_term;
 pub use diagnosis::{MachineFault, OVERLOAD_LATENCY, machine_fault};
 pub use failed_verdict::explain_failure;
 pub use finding::{Finding, FindingLevel, flatten};
@@ -155,6 +156,7 @@ pub fn explain(run: &Run, subject: &Subject, lang: Lang) -> Explanation {
     let mut findings = explainer.diagnose(subject);
     findings.iter_mut().for_each(|finding| explainer.drop_missed_deadlines(finding));
     let start = explainer.chain_start(subject, &findings);
+    failed_verdict::add_final_failures(run, subject, &mut findings, lang);
     let (remarks, diagnosis) =
         findings.into_iter().partition(|finding| finding.level == FindingLevel::Remark);
     let chain = start.map(|fact| explainer.chain(fact, false)).unwrap_or_default();
@@ -179,6 +181,18 @@ pub fn leading_findings(run: &Run, lang: Lang) -> Vec<Finding> {
 /// How one object differs from its desired state.
 pub fn diagnose_object(run: &Run, (kind, key): (Kind, &ObjectKey), lang: Lang) -> Option<Finding> {
     Explainer::new(run, lang)?.object_problem(kind, key)
+}
+
+/// Whether a pod's kubelet has missed it in a restore of etcd, and so does not start it.
+#[doc(hidden)]
+pub fn is_unknown_to_kubelet(run: &Run, pod: &Pod) -> bool {
+    Explainer::new(run, Lang::En)
+        .is_some_and(|explainer| explainer.missed_by_kubelet(pod).is_some())
+}
+
+/// Reports that etcd has no quorum now.
+pub(crate) fn lost_quorum(run: &Run, lang: Lang) -> Option<Finding> {
+    Explainer::new(run, lang)?.lost_quorum()
 }
 
 /// The finished waits in the causal chain of a fact, latest first.

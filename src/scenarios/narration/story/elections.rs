@@ -1,16 +1,18 @@
-//! Reports etcd's elections: one line for the rounds without a winner, and one for the winner with its votes.
+//! Reports etcd's elections: a lost quorum, the rounds without a winner, and the winner with its votes.
 
 use crate::LineSeverity;
+use crate::explanation::{Condition, is_transfer_term, lost_quorum};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::number_format::rounded_duration;
-use crate::runner::Run;
+use crate::runner::{CHECKPOINT_EVERY, Run};
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::waits::ChainText;
 use crate::simulation_texts::{Key as _, Lang};
 
-use super::StoryFact;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
+use super::{Story, StoryFact};
 
 /// Election rounds without a winner are reported after this long, even if the election is still going on.
 const MAX_SILENCE: Span = Span::mins(5);
@@ -62,6 +64,23 @@ impl Elections {
     }
 }
 
+impl Story {
+    /// Reports a lost quorum once. The election that follows it reports its end.
+    ///
+    /// Simplified: a quorum that is lost and regained between two checkpoints is reported only by that election.
+    pub(super) fn check_quorum(&mut self, run: &Run) {
+        let outage = lost_quorum(run, self.lang)
+            .filter(|outage| matches!(outage.condition, Condition::NoQuorum { voters: 2.., .. }));
+        let is_known = std::mem::replace(&mut self.lacks_quorum, outage.is_some());
+        let Some(outage) = outage.filter(|_| !is_known && !self.hides_causes) else { return };
+        let fault = outage.cause.and_then(|id| run.seen()?.facts.get(id));
+        // A change of the membership can lose the quorum long after the last fault.
+        let at = fault.map(|fault| fault.at).filter(|at| run.now().since(*at) <= CHECKPOINT_EVERY);
+        let text = (LineSeverity::Bad, outage.text);
+        self.timeline.add(StoryLine::sentence(at.unwrap_or(run.now()), text));
+    }
+}
+
 fn tell_lost_rounds(timeline: &mut Timeline, rounds: &[Candidacy], lang: Lang) {
     let Some((first, last)) = rounds.first().zip(rounds.last()) else { return };
     let members: OrderedSet<&String> = rounds.iter().map(|round| &round.member).collect();
@@ -86,6 +105,9 @@ impl Candidacy {
             }
             None => StoryLine::new(self.at, LineSeverity::Lead, NarrationMessage::Elected, &args),
         };
+        if run.seen().is_some_and(|seen| is_transfer_term(seen, self.term)) {
+            line.clauses.push(ChainText::Transfer.fill(lang, &[("process", &self.member)]));
+        }
         let mut periods =
             run.seen().into_iter().flat_map(|seen| seen.metrics.leaderless.iter().rev());
         let period = periods.find(|(from, length)| *from < self.at && *from + *length >= self.at);

@@ -12,7 +12,7 @@
 //! | `nodes` | nodes and endpoints |
 //! | `events` | Events, and the translation of their messages |
 //! | `load_changes` `scaling_series` | changes in request rates; an autoscaler's decisions |
-//! | `elections` | etcd leader elections |
+//! | `elections` | etcd's leader elections and quorum |
 //! | `lost_requests` | periods of lost requests |
 
 mod elections;
@@ -114,6 +114,8 @@ pub struct Story {
     last_pod_change: SimTime,
     last_command: (SimTime, String),
     elections: Elections,
+    /// Whether etcd had no quorum when the lines were last taken.
+    lacks_quorum: bool,
     losses: RequestLosses,
     /// The scenario author's notes on the steps that have not been reported yet.
     notes: Vec<(SimTime, String)>,
@@ -153,6 +155,7 @@ impl Story {
             last_pod_change: SimTime::ZERO,
             last_command: (SimTime::ZERO, String::new()),
             elections: Elections::default(),
+            lacks_quorum: false,
             losses: RequestLosses::default(),
             notes: noted.map(|step| (step.at, step.note.clone())).collect(),
             bookmarks: marks.collect(),
@@ -284,6 +287,7 @@ impl Story {
         self.tick(now, is_end);
         self.pods.retain(|_, pod| pod.deleted_at.is_none_or(|at| now.since(at) < START_UP_LIMIT));
         self.series.close(&mut self.timeline, (run, is_end), lang);
+        self.check_quorum(run);
         self.elections.close(&mut self.timeline, (run, is_end), lang);
         let open = [
             self.start_up.since(),

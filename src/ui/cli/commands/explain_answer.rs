@@ -248,18 +248,30 @@ impl<'s> Answer<'s> {
         } else if !explanation.is_well() || !is_cluster && !is_empty {
             return;
         }
-        let text = if self.past.worst.is_some() || !self.past.problems.is_empty() {
+        let report = run.is_over().then(|| run.report());
+        let status = report.as_ref().map(|report| report.verdict.status);
+        let has_failed = status == Some(VerdictStatus::Failed);
+        let text = if has_failed || self.past.worst.is_some() || !self.past.problems.is_empty() {
             EarlierText::WellNow.text(lang)
         } else {
             ExplanationText::AllWell.text(lang)
         };
         screen.write_line(&format!("  {text}"));
         // A diagnosis covers only what is simulated, so an empty one does not mean that the run passed.
-        let Some(report) = (is_cluster && run.is_over()).then(|| run.report()) else { return };
-        let is_open = report.verdict.status == VerdictStatus::Inconclusive;
-        if let Some(reason) = verdict::main_reason(run, &report, lang).filter(|_| is_open) {
+        let Some(report) = report.filter(|_| is_cluster) else { return };
+        let is_untold = !self.past.is_failure
+            && !self.is_changed
+            && verdict::failures_to_diagnose(run, &report).next().is_some();
+        let head = if is_untold {
+            format!("  {} ", screen.status_mark(false))
+        } else if status == Some(VerdictStatus::Inconclusive) {
+            "  ? ".to_owned()
+        } else {
+            return;
+        };
+        if let Some(reason) = verdict::main_reason(run, &report, lang) {
             let status = verdict::status_label(report.verdict.status, lang);
-            screen.write_wrapped("  ? ", &format!("{status}: {reason}"), CliTextStyle::Plain, 4);
+            screen.write_wrapped(&head, &format!("{status}: {reason}"), CliTextStyle::Plain, 4);
         }
     }
 

@@ -51,6 +51,11 @@ impl PodView {
     pub fn is_completed(&self) -> bool {
         self.look == PodDisplayState::Ends && self.word == "Completed"
     }
+
+    /// Whether the pod's status does not show that a container has run.
+    pub(crate) fn may_not_have_run(&self) -> bool {
+        ["Pending", "ContainerCreating", "Terminating"].contains(&self.word.as_str())
+    }
 }
 
 /// The reason that a pod is not scheduled.

@@ -196,6 +196,9 @@ fn describe_pod(pod: &PodView, lang: Lang) -> String {
         PodDisplayState::Broken => pod.word.clone(),
         PodDisplayState::Ends if pod.is_completed() => pod.word.clone(),
         PodDisplayState::Ends => PictureAltText::Ends.text(lang).to_owned(),
+        PodDisplayState::Gone if pod.may_not_have_run() => {
+            PictureAltText::OnDownMachine.fill(lang, &[("status", &pod.word)])
+        }
         PodDisplayState::Gone => PictureAltText::Gone.text(lang).to_owned(),
     };
     match &pod.version {

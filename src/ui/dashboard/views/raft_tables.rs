@@ -13,6 +13,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::raft as words;
 use crate::ui_texts::dashboard::views::raft::RaftViewText;
 
+use super::elections::handover::has_stopped_gracefully;
 use super::elections::{Election, group_of_page};
 use super::map::member_role;
 use super::shared_helpers::{linked_row, number_text, numeric_column, text_column};
@@ -228,6 +229,9 @@ fn status_text(
         }
         _ if member.display_role == EtcdMemberState::Learner => {
             (Role::Follower, RaftViewText::Learner)
+        }
+        (ActorState::Crashed, _) if has_stopped_gracefully(cx.seen, member.slot) => {
+            (Role::Bad, RaftViewText::Stopped)
         }
         (ActorState::Crashed, _) => (Role::Bad, RaftViewText::Crashed),
         (ActorState::Paused, RaftRole::Leader) => (Role::Bad, RaftViewText::PausedLeader),

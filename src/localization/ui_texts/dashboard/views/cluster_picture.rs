@@ -44,6 +44,7 @@ crate::texts! {
         Removed { tr: "çıkarıldı", en: "removed" },
         Boots { tr: "açılıyor", en: "boots" },
         MachineOff { tr: "makine öldü", en: "machine dead" },
+        NotRun { tr: "çalışmıyor", en: "not running" },
         ShutDown { tr: "makine kapalı", en: "machine off" },
         SlowDisk { tr: "disk yavaş", en: "slow disk" },
         SlowOf { tr: "{name} yavaş", en: "{name} is slow" },
@@ -331,6 +332,7 @@ crate::texts! {
         Starts { tr: "başlıyor, %{percent}", en: "starts, {percent}%" },
         Ends { tr: "sonlanıyor", en: "ends" },
         Gone { tr: "makinesiyle birlikte durdu", en: "went down with its machine" },
+        OnDownMachine { tr: "{status}; makinesi çalışmıyor", en: "{status}, and its machine is not running" },
     }
 }
 

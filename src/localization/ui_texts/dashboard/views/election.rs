@@ -163,3 +163,12 @@ crate::texts! {
         Ends { tr: "arıza sona erer ({fault})", en: "a fault ends ({fault})" },
     }
 }
+
+crate::texts! {
+    /// The texts that replace those of a crash and of a timeout when a member stops or hands over.
+    pub enum HandoverText {
+        StoppedLabel { tr: "durduruldu", en: "stopped" },
+        Stopped { tr: "{name} düzgünce durdu.", en: "{name} stops gracefully." },
+        Transfer { tr: "Lider, liderliği {name} üyesine devrediyor.", en: "The leader transfers its leadership to {name}." },
+    }
+}

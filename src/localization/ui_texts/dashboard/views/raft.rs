@@ -46,6 +46,7 @@ crate::texts! {
         Removed { tr: "çıkarıldı", en: "removed" },
         Follower { tr: "takipçi", en: "follower" },
         Crashed { tr: "çöktü", en: "crashed" },
+        Stopped { tr: "durduruldu", en: "stopped" },
         Paused { tr: "donduruldu", en: "frozen" },
         PausedLeader { tr: "donduruldu (lider olduğunu sanıyor)", en: "frozen (believes it leads)" },
         TicksShort { tr: "{elapsed}/{timeout}", en: "{elapsed}/{timeout}" },

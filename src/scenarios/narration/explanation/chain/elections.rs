@@ -13,8 +13,8 @@ use crate::wire::observer_notes::{RaftNote, RaftRole, VoteDecision, VoteKind, Vo
 use crate::wire::setting_values::parse_range;
 use crate::wire::{FaultEffect, Note};
 
-use super::diagnosis::group_of_lease;
-use super::{Args, DelayText, Explainer, Step, Wait, WaitKind};
+use super::diagnosis::{group_of_lease, is_transfer_term};
+use super::{Args, DelayText, Explainer, MAX_UNEXPLAINED_DELAY, Step, Wait, WaitKind};
 
 /// An election's chain lists at most this many kinds of refusal.
 const MAX_REFUSALS: usize = 6;
@@ -81,7 +81,10 @@ impl Explainer<'_> {
             |id: &FactId| Some(*id) != recovery || fact.at.since(self.time_of(*id)) >= timeout;
         let since = cause.filter(starts_timer).map(|cause| self.time_of(cause));
         let wait = since.map(|since| self.finished_election_wait(since, fact.at));
-        if role != RaftRole::Leader {
+        if role == RaftRole::Candidate && is_transfer_term(self.observation, term) {
+            let text = self.text(ChainText::Transfer, &[("process", &member_name(member))]);
+            return Some(Step::to(self.transfer_request(id)).reason(fact.at, text, None));
+        } else if role != RaftRole::Leader {
             return Some(Step::to(cause?).after(wait));
         }
         let since = self.time_of(fault.or(cause).map_or(previous, |start| start.max(previous)));
@@ -90,7 +93,7 @@ impl Explainer<'_> {
         let recorded =
             || self.graph_step(id).cause.filter(|cause| self.is_direct_cause(*cause, id));
         let mut step = if let Some(transfer) = transfer {
-            Step::to(recorded().or(cause))
+            Step::to(self.transfer_request(id))
                 .reason(fact.at, votes, None)
                 .reason(fact.at, transfer, None)
         } else {
@@ -105,6 +108,16 @@ impl Explainer<'_> {
         };
         step.remarks = self.refusals(since, fact.at);
         Some(step)
+    }
+
+    /// The command or graceful stop that made the leader transfer its leadership just before the fact `effect`.
+    fn transfer_request(&self, effect: FactId) -> Option<FactId> {
+        let request = self.latest_note(effect, |note| {
+            matches!(note, Note::Fault { name: "stop_member", .. })
+                || matches!(note, Note::Kubectl { command, outcome: None } if command.contains("move-leader"))
+        })?;
+        let delay = self.time_of(effect).since(self.time_of(request));
+        (delay <= MAX_UNEXPLAINED_DELAY).then_some(request)
     }
 
     /// Names the voters of a member that won a term at `to`, and says if the previous leader transferred to it.

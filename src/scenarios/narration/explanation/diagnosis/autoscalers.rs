@@ -1,13 +1,15 @@
 //! Diagnoses a HorizontalPodAutoscaler, and states its latest calculation.
 
 use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, PodSpec, Str};
-use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history, scale_target};
+use crate::autoscaling::{
+    ScalingDecision, ScalingLimit, decision_history, describe_other_workloads, scale_target,
+};
 use crate::explanation::wait_limits::DelayText;
 use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
 
 use super::waits::{Wait, WaitKind, seconds};
-use super::{Args, Explainer, Finding, name};
+use super::{Args, Explainer, Finding, FindingLevel, name};
 
 const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-sync-period";
 
@@ -138,10 +140,13 @@ impl Explainer<'_> {
         let wait = self
             .stabilization_wait(scaler, (decision, earlier), decision.desired)
             .filter(|_| is_held);
+        let others = describe_other_workloads(self.run, scaler, decision.at, self.lang)
+            .filter(|_| decision.deciding_metric().is_some());
         Some(
             self.remark(AutoscalerDiagnosis::Calculation, args)
                 .about(Kind::HorizontalPodAutoscaler, &key)
-                .waiting(wait),
+                .waiting(wait)
+                .because(others.map(|text| Finding::new(FindingLevel::Remark, text))),
         )
     }
 

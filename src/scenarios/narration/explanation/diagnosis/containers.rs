@@ -207,7 +207,8 @@ impl<'r> Explainer<'r> {
         } else if must_complete(id) {
             Some(self.running_init_container(id, started))
         } else {
-            (!status.ready).then(|| self.unready_container(id, status, started)).flatten()
+            let is_ready = status.ready || self.is_ready_for_kubelet(pod, container);
+            (!is_ready).then(|| self.unready_container(id, status, started)).flatten()
         }
     }
 

@@ -80,10 +80,17 @@ impl Explainer<'_> {
     }
 
     fn stopped_process(&self, slot: Slot) -> Option<Finding> {
-        let key = match self.run.sim().state(slot) {
-            ActorState::Running => return None,
-            ActorState::Paused => ControlPlaneDiagnosis::ProcessPaused,
-            ActorState::Crashed => ControlPlaneDiagnosis::ProcessDown,
+        let state = self.run.sim().state(slot);
+        if state == ActorState::Running {
+            return None;
+        }
+        let fault = self.process_fault(&[slot], self.end());
+        let key = match fault.and_then(|id| self.note(id)) {
+            _ if state == ActorState::Paused => ControlPlaneDiagnosis::ProcessPaused,
+            Some(Note::Fault { name: "member_stopped", .. }) => {
+                ControlPlaneDiagnosis::ProcessStopped
+            }
+            Some(_) | None => ControlPlaneDiagnosis::ProcessDown,
         };
         let finding = self.problem(key, &[("process", &self.observation.directory.name(slot))]);
         let condition = match self.observation.directory.role(slot) {
@@ -95,8 +102,7 @@ impl Explainer<'_> {
             }
             _ => Condition::Other,
         };
-        let finding = finding.caused_by(self.process_fault(&[slot], self.end()));
-        Some(finding.classified(condition).because(self.way_to_rejoin(slot)))
+        Some(finding.caused_by(fault).classified(condition).because(self.way_to_rejoin(slot)))
     }
 
     /// The members that are down, and then those that are cut off from the majority or slow to write.
@@ -110,8 +116,26 @@ impl Explainer<'_> {
         self.stopped_process(slot).or_else(|| self.impaired_member(slot))
     }
 
+    /// Reports that the largest group of etcd's members that can work together is no majority.
+    pub(crate) fn lost_quorum(&self) -> Option<Finding> {
+        let (links, voters) = (self.run.sim().links(), self.voters());
+        let running = || voters.iter().filter(|slot| self.is_running(**slot));
+        let reachable = |from: &Slot| running().filter(|to| !links.severs(*from, **to)).count();
+        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.len() / 2 + 1);
+        if voters.is_empty() || alive >= quorum {
+            return None;
+        }
+        let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
+        let problems = self.member_problems();
+        // Attribute the loss of quorum to the most recent member fault.
+        let cause = problems.iter().filter_map(|problem| problem.cause).max();
+        let finding =
+            self.problem(ControlPlaneDiagnosis::NoQuorum, args).caused_by(cause).because(problems);
+        Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }))
+    }
+
     fn etcd_outage(&self) -> Option<Finding> {
-        let (sim, voters) = (self.run.sim(), self.voters());
+        let voters = self.voters();
         if let Some(alarm) = self.observation.active_nospace_alarm_fact() {
             let quota = self.setting("etcd.quota-backend-bytes");
             let finding = self
@@ -119,28 +143,19 @@ impl Explainer<'_> {
                 .caused_by(Some(alarm));
             return Some(finding.classified(Condition::EtcdFull));
         }
-        let running = || voters.iter().filter(|slot| self.is_running(**slot));
-        let reachable =
-            |from: &Slot| running().filter(|to| !sim.links().severs(*from, **to)).count();
-        let (alive, quorum) = (running().map(reachable).max().unwrap_or(0), voters.len() / 2 + 1);
-        if !voters.is_empty() && alive < quorum {
-            let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
-            let problems = self.member_problems();
-            // Attribute the loss of quorum to the most recent member fault.
-            let cause = problems.iter().filter_map(|problem| problem.cause).max();
-            let finding = self
-                .problem(ControlPlaneDiagnosis::NoQuorum, args)
-                .caused_by(cause)
-                .because(problems);
-            return Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }));
+        if let Some(finding) = self.lost_quorum() {
+            return Some(finding);
         } else if voters.is_empty() || self.leader(ElectionGroup::Etcd).is_some() {
             return None;
         }
-        let since = self.observation.metrics.leaderless_since;
-        let wait = since.and_then(|since| self.election_wait(since, self.now));
         let finding = self
             .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
             .classified(Condition::NoEtcdLeader);
+        if let Some(transfer) = self.leadership_transfer() {
+            return Some(finding.because([transfer]));
+        }
+        let since = self.observation.metrics.leaderless_since;
+        let wait = since.and_then(|since| self.election_wait(since, self.now));
         // A quorum runs, so the election does not need a stopped member that was only a follower.
         let is_win =
             |note: &Note| matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }));
@@ -157,7 +172,7 @@ impl Explainer<'_> {
     }
 
     /// Why the cluster accepts no writes, if it does not.
-    pub(super) fn write_outage(&self) -> Option<Finding> {
+    pub(crate) fn write_outage(&self) -> Option<Finding> {
         let servers = self.api_servers();
         if !servers.is_empty() && !servers.iter().any(|slot| self.is_running(*slot)) {
             let finding = self

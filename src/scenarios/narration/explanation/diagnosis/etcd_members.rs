@@ -3,7 +3,7 @@
 use crate::cluster::ElectionGroup;
 use crate::etcd::Member;
 use crate::kernel::{Slot, Span};
-use crate::observe::FactId;
+use crate::observe::{FactId, Observation};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 use crate::wire::{FaultEffect, Note};
@@ -12,6 +12,11 @@ use super::{Args, Condition, Explainer, Finding};
 
 /// A disk whose writes are faster than this cannot make a request miss a deadline of seconds.
 const HARMLESS_FSYNC: Span = Span::millis(100);
+
+/// Whether the previous leader asked for the election of this term.
+pub(crate) fn is_transfer_term(observation: &Observation, term: u64) -> bool {
+    observation.votes().any(|vote| vote.note.term == term && vote.note.is_transfer)
+}
 
 impl<'r> Explainer<'r> {
     fn member(&self, slot: Slot) -> Option<&'r Member> {
@@ -122,8 +127,7 @@ impl<'r> Explainer<'r> {
             *id < left && *role == RaftRole::Candidate && *other == term && term > old
         })?;
         // A leader that hands over asks for that campaign, and one that was stopped had lost its lead already.
-        let is_transfer =
-            self.observation.votes().any(|vote| vote.note.term == term && vote.note.is_transfer);
+        let is_transfer = is_transfer_term(self.observation, term);
         let was_stopped = self.latest_note(left, |note| {
             matches!(note, Note::Fault { effect: FaultEffect::Silences, actors, .. } if actors.contains(&leader))
         });
@@ -143,6 +147,20 @@ impl<'r> Explainer<'r> {
         };
         (!is_transfer && was_stopped < Some(won))
             .then(|| self.remark(key, args).caused_by(Some(left)))
+    }
+
+    /// Reports a campaign that the leader asked for, which needs no election timeout. It applies only until its
+    /// candidate wins or a timeout could have expired.
+    pub(super) fn leadership_transfer(&self) -> Option<Finding> {
+        let vote = self.observation.votes().next_back().filter(|vote| vote.note.is_transfer)?;
+        let mut members = self.members(ElectionGroup::Etcd).into_iter();
+        let candidate = members.find(|slot| {
+            self.is_running(*slot)
+                && self.member(*slot).is_some_and(|one| one.node().id() == vote.note.candidate)
+        })?;
+        let is_recent = self.now.since(vote.at) < self.duration_setting("etcd.election-timeout");
+        let process = self.observation.directory.name(candidate);
+        is_recent.then(|| self.remark(ControlPlaneDiagnosis::HandingOver, &[("process", &process)]))
     }
 
     /// Reports that an isolated etcd member has missed writes.

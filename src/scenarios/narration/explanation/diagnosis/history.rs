@@ -11,6 +11,7 @@ use crate::verdict::with_order_hint;
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::quote;
+use super::disruptions::is_lost;
 use super::explainer::versions;
 use super::{Args, Explainer, Finding, FindingLevel, name};
 
@@ -180,7 +181,6 @@ impl Explainer<'_> {
             let owners = [pod.metadata.controller(), set.and_then(|set| set.meta().controller())];
             owners.into_iter().flatten().any(|owner| owner.uid == meta.uid)
         };
-        let is_lost = |pod: &Pod| pod.metadata.is_terminating() || pod.is_terminal();
         let mut changes = self.changes(self.end()).take_while(|_| !self.is_crowded());
         changes.find_map(|(id, change)| {
             let (old, pod) = versions::<Pod>(change);

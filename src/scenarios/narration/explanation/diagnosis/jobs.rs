@@ -52,8 +52,12 @@ impl Explainer<'_> {
             Some("BackoffLimitExceeded") => self
                 .problem(JobDiagnosis::BackoffLimitExceeded, args)
                 .field("spec.backoffLimit")
-                .because(failure()),
-            Some(_) => self.problem(JobDiagnosis::Failed, args).because(failure()),
+                .because(failure())
+                .because(self.removed_job_pod(job)),
+            Some(_) => self
+                .problem(JobDiagnosis::Failed, args)
+                .because(failure())
+                .because(self.removed_job_pod(job)),
             None if job.is_finished() => return None,
             None if spec.suspend => {
                 self.remark(JobDiagnosis::Suspended, args).field("spec.suspend")

@@ -14,6 +14,8 @@
 //! | `custom_resources` | a custom resource and its operator |
 //! | `further_problems` | the problems that the first one masks |
 //! | `drains` | drains and PodDisruptionBudgets |
+//! | `disruptions` | the eviction, preemption, drain or shutdown that ended a pod |
+//! | `stale_status` | pods whose status differs from what their node does |
 //! | `stored_data` | files and orders that were lost |
 //! | `history` | past problems of an object that is now healthy |
 //! | `lifecycle` | objects that are missing, terminating or without their owner |
@@ -26,6 +28,7 @@ mod containers;
 mod control_plane;
 mod custom_resources;
 mod devices;
+mod disruptions;
 mod drains;
 mod etcd_members;
 mod exits;
@@ -44,6 +47,7 @@ mod requests;
 mod rollouts;
 mod scheduling;
 mod services;
+mod stale_status;
 mod stored_data;
 mod workloads;
 
@@ -59,6 +63,7 @@ use super::{Condition, Subject, waits};
 
 pub(super) use containers::containers_of;
 pub(super) use control_plane::group_of_lease;
+pub(crate) use etcd_members::is_transfer_term;
 pub(super) use nodes::TO_BE_DELETED;
 pub use nodes::{MachineFault, machine_fault};
 pub use pods::OVERLOAD_LATENCY;

@@ -42,9 +42,10 @@ impl Explainer<'_> {
                 .in_progress(PodDiagnosis::Unscheduled, args)
                 .classified(Condition::PodUnscheduled)
                 .because(self.scheduling_reasons(pod)),
-            PodPhase::Pending | PodPhase::Running | PodPhase::Unknown => {
-                self.pod_on_failed_node(pod, args).or_else(|| self.running_pod(pod, args))?
-            }
+            PodPhase::Pending | PodPhase::Running | PodPhase::Unknown => self
+                .pod_on_failed_node(pod, args)
+                .or_else(|| self.missed_by_kubelet(pod))
+                .or_else(|| self.running_pod(pod, args))?,
         })
     }
 
@@ -60,17 +61,18 @@ impl Explainer<'_> {
         let marked = self
             .transition(self.end(), &pod.metadata.key(), |pod: &Pod| pod.metadata.is_terminating());
         let node = &pod.spec.node_name;
-        let finding = if !pod.metadata.finalizers.is_empty()
-            && (pod.is_terminal() || node.is_empty())
-        {
-            self.in_progress(PodDiagnosis::Terminating, args)
-                .because([self.finalizers(&pod.metadata)])
-        } else if self.is_unattended(node) {
-            self.problem(PodDiagnosis::TerminationUnconfirmed, args)
-                .because(self.node_problem(node))
-        } else {
-            self.in_progress(PodDiagnosis::Terminating, args).waiting(self.termination_wait(pod))
-        };
+        let finding =
+            if !pod.metadata.finalizers.is_empty() && (pod.is_terminal() || node.is_empty()) {
+                self.in_progress(PodDiagnosis::Terminating, args)
+                    .because([self.finalizers(&pod.metadata)])
+            } else if self.is_unattended(node) {
+                self.problem(PodDiagnosis::TerminationUnconfirmed, args)
+                    .because(self.node_problem(node))
+            } else {
+                self.in_progress(PodDiagnosis::Terminating, args)
+                    .waiting(self.termination_wait(pod))
+                    .because(self.disruption(pod, self.now))
+            };
         finding.caused_by(marked)
     }
 
@@ -127,6 +129,9 @@ impl Explainer<'_> {
         }
         let key = match (is_down, pod.is_ready()) {
             (true, true) => PodDiagnosis::DownButReady,
+            (true, false) if pod.status.phase == PodPhase::Pending => {
+                PodDiagnosis::PendingOnDownNode
+            }
             (true, false) => PodDiagnosis::DownWithNode,
             (false, _) => PodDiagnosis::OnUnreadyNode,
         };
@@ -147,19 +152,23 @@ impl Explainer<'_> {
         )
     }
 
+    fn ready_pod(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        let restarts = || {
+            Some(
+                self.problem(PodDiagnosis::Restarting, args)
+                    .because([self.container_problem(pod)?]),
+            )
+        };
+        self.serving_problem(pod)
+            .or_else(restarts)
+            .or_else(|| self.pending_resize(pod, args))
+            .or_else(|| self.recent_failure(pod, args))
+            .or_else(|| self.missing_containers(pod, args))
+    }
+
     fn running_pod(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
         if pod.is_ready() {
-            let restarts = || {
-                Some(
-                    self.problem(PodDiagnosis::Restarting, args)
-                        .because([self.container_problem(pod)?]),
-                )
-            };
-            return self
-                .serving_problem(pod)
-                .or_else(restarts)
-                .or_else(|| self.pending_resize(pod, args))
-                .or_else(|| self.recent_failure(pod, args));
+            return self.ready_pod(pod, args);
         }
         if let Some(finding) = self.partly_finished(pod) {
             return Some(finding);
@@ -199,6 +208,9 @@ impl Explainer<'_> {
             };
             pod.status.pod_ip.is_empty().then_some(finding)
         };
+        if let Some(finding) = self.unreported_readiness(pod).filter(|_| gate().is_none()) {
+            return Some(finding);
+        }
         let reason = self
             .volume_problem(pod)
             .or_else(|| self.container_problem(pod))

@@ -202,12 +202,9 @@ impl Explainer<'_> {
             self.transition(self.end(), &pod.metadata.key(), |pod: &Pod| !pod.is_ready())
                 .filter(|id| *id > fault)
         });
-        Some(
-            self.problem(ProbeDiagnosis::Fails, args)
-                .field(field)
-                .caused_by(unready)
-                .because(reason),
-        )
+        let text =
+            if reason.is_some() { ProbeDiagnosis::Fails } else { ProbeDiagnosis::NotPassedYet };
+        Some(self.problem(text, args).field(field).caused_by(unready).because(reason))
     }
 
     /// Finds the failed probe that made the kubelet kill a container. The container status shows only an exit

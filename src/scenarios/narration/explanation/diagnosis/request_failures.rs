@@ -14,7 +14,7 @@ use crate::wire::request_failure::{FailureReason, RequestFailure};
 
 use super::containers::quote;
 use super::requests::RECENT_LOSS;
-use super::{Args, Explainer, Finding, name};
+use super::{Args, Explainer, Finding, FindingLevel, name};
 
 /// At most this many reasons are given for the losses of one client.
 const MAX_REASONS: usize = 2;
@@ -78,21 +78,20 @@ impl Explainer<'_> {
             &[("pod", &name(Kind::Pod, pod)), ("name", container), ("status", &status)];
         let problem = |key, args: Args<'_>| self.problem(key, &[common, args].concat());
         let stopping = || self.stopping_pod(group.loss, pod);
+        let disruption =
+            || Some(self.disruption_before(pod, group.loss)?.at_level(FindingLevel::Problem));
+        let pod_reason = || disruption().or_else(|| self.object_problem(Kind::Pod, pod));
         Some(match reason {
-            FailureReason::NoPod => stopping()?,
-            FailureReason::Stopping => stopping().unwrap_or_else(|| {
-                problem(RequestDiagnosis::Stopping, &[])
-                    .because(self.object_problem(Kind::Pod, pod))
-            }),
+            FailureReason::NoPod => stopping().or_else(disruption)?,
+            FailureReason::Stopping => stopping()
+                .unwrap_or_else(|| problem(RequestDiagnosis::Stopping, &[]).because(pod_reason())),
             FailureReason::NotRunning | FailureReason::Reset => {
                 let key = if *reason == FailureReason::Reset {
                     RequestDiagnosis::Reset
                 } else {
                     RequestDiagnosis::NotRunning
                 };
-                problem(key, &[])
-                    .caused_by(Some(group.loss))
-                    .because(self.object_problem(Kind::Pod, pod))
+                problem(key, &[]).caused_by(Some(group.loss)).because(pod_reason())
             }
             FailureReason::ClosedPort(port) => {
                 problem(RequestDiagnosis::ClosedPort, &[("port", port)])
@@ -152,8 +151,12 @@ impl Explainer<'_> {
         let lacks_hook = pod.spec.containers.iter().all(|container| container.pre_stop().is_none());
         let hook = lacks_hook
             .then(|| self.remark(RequestDiagnosis::NoPreStop, &[]).field("lifecycle.preStop"));
-        let finding =
-            self.problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))]);
+        let finding = match self.disruption(pod, self.time_of(marked)) {
+            Some(disruption) => {
+                self.problem(RequestDiagnosis::DisruptedPod, &[("disruption", &disruption.text)])
+            }
+            None => self.problem(RequestDiagnosis::StoppingPod, &[("pod", &name(Kind::Pod, key))]),
+        };
         Some(
             finding
                 .caused_by(Some(marked))

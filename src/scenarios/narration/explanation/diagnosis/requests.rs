@@ -101,12 +101,18 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
+    /// What the pod recorded about a lost request, without the present state of the cluster.
+    pub(crate) fn recorded_loss_findings(&self, id: FactId) -> Vec<Finding> {
+        let Some(Note::Request(request)) = self.note(id) else { return Vec::new() };
+        self.pod_failures(id, request, self.time_of(id))
+    }
+
     /// Why a request was lost, if the fact records one. The present state explains only a recent loss.
     pub(super) fn lost_request_findings(&self, id: FactId) -> Vec<Finding> {
         let at = self.time_of(id);
         let Some(Note::Request(request)) = self.note(id) else { return Vec::new() };
         if self.now.since(at) > RECENT_LOSS {
-            return self.pod_failures(id, request, at);
+            return self.recorded_loss_findings(id);
         }
         self.loss_reasons(id, request, at)
     }

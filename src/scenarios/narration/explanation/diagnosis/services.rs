@@ -113,7 +113,8 @@ impl Explainer<'_> {
                 .in_progress(ServiceDiagnosis::NoEndpoints, args)
                 .at_level(level)
                 .caused_by(replacement)
-                .because(reasons.into_iter().flatten());
+                .because(reasons.into_iter().flatten())
+                .because(self.endpoint_disruption(&key));
             let condition = if level == FindingLevel::InProgress {
                 Condition::Other
             } else {

@@ -45,6 +45,8 @@ pub(super) struct Reason {
     pod: Option<(String, String)>,
     /// The sentence of a Service that the pod leaves without endpoints.
     service: Option<String>,
+    /// The sentence of the disruption that took the last endpoint of that Service.
+    disruption: Option<String>,
 }
 
 /// A reason with the number of requests that it lost, or with the nanoseconds for which it held.
@@ -139,7 +141,10 @@ impl Reason {
                 .is_some_and(|key| explainer.model.ready_endpoints(key) == 0)
         };
         let above_pod = finding.path().take_while(|part| !std::ptr::eq(*part, symptom(&finding)));
-        let service = above_pod.into_iter().find(has_no_endpoints).map(|part| part.text.clone());
+        let service = above_pod.into_iter().find(has_no_endpoints);
+        let disruption = service
+            .and_then(|part| explainer.endpoint_disruption(object_of_kind(part, Kind::Service)?));
+        let service = service.map(|part| part.text.clone());
         let members =
             finding.path().filter(|part| lacks_quorum(part)).flat_map(|part| &part.reasons);
         let causes = finding.root().into_iter().chain(members).filter_map(|root| root.cause);
@@ -154,6 +159,7 @@ impl Reason {
             chain_start: explainer.chain_start(&Subject::Cluster, std::slice::from_ref(&finding)),
             pod: pod.map(workload),
             service,
+            disruption: disruption.map(|disruption| disruption.text),
             finding,
         }
     }
@@ -263,6 +269,9 @@ impl Explainer<'_> {
                 _ => self.text(HistoryText::AnyPod, &[]),
             };
             text = text.replace(pod, &stand_in);
+        }
+        if let Some(disruption) = main.disruption.as_ref().filter(|one| !text.contains(*one)) {
+            text = format!("{text}; {disruption}");
         }
         match main.service.as_ref().filter(|service| *service != summary) {
             Some(service) => format!("{service}: {text}"),

@@ -3,12 +3,14 @@
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::dashboard::page_model::{Block, ChainLink, MachineBoxCell, Page, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::elections::handover::has_stopped_gracefully;
 use crate::kernel::{ActorState, Slot};
 use crate::narration::number_format;
 use crate::observe::{Fact, FactKind};
 use crate::raft::Role as RaftRole;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_map::ClusterMapText;
+use crate::ui_texts::dashboard::views::election::HandoverText;
 use crate::wire::Note;
 
 use crate::views::shared_helpers::{fact_summary, is_process_running, process_name};
@@ -45,6 +47,9 @@ pub(crate) fn process_cell(cx: &ViewContext<'_>, slot: Slot) -> MachineBoxCell {
 pub(crate) fn process_status(cx: &ViewContext<'_>, slot: Slot) -> (Role, String) {
     let tr = |key: ClusterMapText| key.text(cx.lang).to_owned();
     match cx.run.sim().state(slot) {
+        ActorState::Crashed if has_stopped_gracefully(cx.seen, slot) => {
+            return (Role::Bad, HandoverText::StoppedLabel.text(cx.lang).to_owned());
+        }
         ActorState::Crashed => return (Role::Bad, tr(ClusterMapText::Crashed)),
         ActorState::Paused => return (Role::Bad, tr(ClusterMapText::Paused)),
         ActorState::Running => {}

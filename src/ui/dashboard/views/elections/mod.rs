@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `rows` | the rows of the sequence diagram |
 //! | `row_texts` | their symbols, priorities and sentences |
+//! | `handover` | the wording of a graceful stop and of a transfer of leadership |
 //! | `writes` | the rows that follow a write |
 //! | `emphasis` | which rows are marked, and which are kept on a small screen |
 //! | `logs` | the aligned Raft logs |
@@ -11,6 +12,7 @@
 //! | `waiting` | the requests and pods that wait for a leader |
 
 mod emphasis;
+pub(super) mod handover;
 pub(super) mod lease;
 pub(super) mod logs;
 mod row_texts;

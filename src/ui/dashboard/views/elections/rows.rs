@@ -13,6 +13,7 @@ use crate::wire::etcd::member_number;
 
 use super::Election;
 use super::emphasis::emphasize;
+use super::handover::reword_rows;
 use super::row_texts::{new_row, style_of};
 use super::writes::shown_write;
 
@@ -82,6 +83,7 @@ pub(in crate::dashboard::views) fn build_rows<'c>(
     }
     let mut rows: Vec<ElectionRow> =
         builder.fold_rounds().into_iter().map(|draft| builder.finish(draft)).collect();
+    reword_rows(cx, election, &mut rows);
     emphasize(&mut rows, election, cx.run.now());
     rows
 }

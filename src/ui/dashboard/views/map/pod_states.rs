@@ -10,10 +10,14 @@ use crate::dashboard::picture::{
 };
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{OrderedMap, OrderedSet, Span, StableSort as _};
-use crate::narration::explanation::{FindingLevel, OVERLOAD_LATENCY, diagnose_object};
+use crate::narration::explanation::{
+    FindingLevel, OVERLOAD_LATENCY, diagnose_object, is_unknown_to_kubelet,
+};
 use crate::narration::fact_sentence::workload_of;
 use crate::observe::{PodHealth, PodState, RequestTotals, is_system_pod};
 use crate::runtime::PodActivity;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 use super::node_states::pod_state_for_fault;
 
@@ -112,8 +116,11 @@ fn has_failing_probe(cx: &ViewContext<'_>, pod: &Pod) -> bool {
     })
 }
 
-/// The reason from the latest Event of a stuck pod. Its status shows only `ContainerCreating`.
+/// The reason why a pod does not start, which its status does not show.
 fn stuck_reason(cx: &ViewContext<'_>, object: &Pod) -> Option<String> {
+    if is_unknown_to_kubelet(cx.run, object) {
+        return Some(PictureLabel::NotRun.text(cx.lang).to_owned());
+    }
     let is_new = |created: Time| cx.run.now().since(created.0) < STUCK_TIMEOUT;
     if object.status.phase != PodPhase::Pending
         || object.metadata.creation_timestamp.is_none_or(is_new)
