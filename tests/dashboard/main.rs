@@ -8,6 +8,7 @@ mod allocator;
 mod answers;
 mod branch_comparison;
 mod branch_notes;
+mod chance;
 mod chart;
 #[path = "../common/mod.rs"]
 mod common;

@@ -236,3 +236,17 @@ fn repair_of_an_earlier_outage_is_no_cause_of_a_later_one() {
         .step(60, r#"crash(node("n1"), for: "20s")"#);
     assert_eq!(scenario.blamed(&["explain", "deployment/web"]), [60]);
 }
+
+#[test]
+fn step_that_loses_only_a_few_requests_is_blamed_if_it_is_on_their_path() {
+    let fields = r#"until: "1m", expect: [requests(lost_at_most: 0)],
+        traffic: [(name: "users", service: "web", rate: constant(2), start: "20s")]"#;
+    let objects = vec![deployment("web", &json!({})), service("web", "web", 80)];
+    let scenario = Scenario::new("few", objects, fields);
+    for step in [r#"container_crash("deployment/web")"#, r#"crash(node("n2"), for: "3s")"#] {
+        let scenario = scenario.clone().step(30, step);
+        let lost = scenario.json(&["run"])["requests"]["lost"].as_u64().unwrap();
+        assert!((1..10).contains(&lost), "{step}: {lost} lost");
+        assert_eq!(scenario.blamed(&["run"]), [30], "{step}");
+    }
+}

@@ -1,28 +1,28 @@
 //! Finds the steps that cause a problem, by replaying the run without each of them.
 //!
 //! Invariant: a step is named only if the replay without it does not have the problem, or loses almost none of
-//! its requests.
+//! its requests. For a few requests, the step must also be on their causal chain.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `problem` | a problem, and whether a replay has it too |
+//! | `chance` | differences between replays that may be noise |
 //! | `report` | the sentences of the result, and its effect on a causal chain |
 
+mod chance;
 mod problem;
 mod report;
 
-use crate::kernel::{OrderedSet, SimTime, StableSort as _};
+use crate::kernel::{OrderedMap, OrderedSet, SimTime, StableSort as _};
 use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};
 use crate::scenario::source::Span;
 use crate::scenario::steps::Action;
 
+use chance::{NOISE_THRESHOLD, TracedLosses};
 use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 pub use report::{BlamedStep, Causes};
 
-/// The minimum number of lost requests for attributing some of them to a step. With fewer, the difference
-/// between replays may be noise.
-const MIN_SHARED_LOSSES: u64 = 10;
 /// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
 /// harmless drain loses a few.
 const NEGLIGIBLE_LOSS_PERCENT: u64 = 5;
@@ -45,6 +45,8 @@ enum Attribution {
     NeverHappens,
     /// The problem remains if any single step is omitted, and disappears if all steps are omitted.
     NoSingleStep,
+    /// Omitting a step spares a few requests, but no such step is on their causal chain.
+    Chance,
     /// The replays would exceed the event limit.
     OverLimit,
     /// A partial search has found no cause.
@@ -85,6 +87,8 @@ pub struct CauseSearch {
     replays: Replays<Vec<Sighting>>,
     /// The omitted steps of each replay so far.
     replayed: OrderedSet<Vec<usize>>,
+    /// The traced losses, by the index of their problem.
+    traced: OrderedMap<usize, TracedLosses>,
 }
 
 /// Whether Prova generated the step for a run of plain manifests, for example to trigger a CronJob's first
@@ -123,6 +127,7 @@ impl CauseSearch {
             stops,
             replays: Replays::new(run),
             replayed: OrderedSet::new(),
+            traced: OrderedMap::new(),
         }
     }
 
@@ -138,7 +143,8 @@ impl CauseSearch {
                 continue;
             }
             let step_count = steps.len();
-            let attribution = match self.attribute(index, &mut steps) {
+            let found = self.attribute(index, &mut steps);
+            let attribution = match found.and_then(|found| self.without_chance(index, found)) {
                 Ok(attribution) => attribution,
                 Err(Interruption::Paused) => return None,
                 Err(_) if self.is_budget_spent() => Attribution::OverBudget,
@@ -285,7 +291,10 @@ impl CauseSearch {
                 (self.without(index, &[])?.lost, self.without(index, &[step])?.lost);
             let is_explained =
                 attribution.steps().contains(&step) && (is_exact || lost_without == 0);
-            if !is_explained && lost_with >= MIN_SHARED_LOSSES && lost_without * 3 <= lost_with * 2
+            if !is_explained
+                && lost_with >= NOISE_THRESHOLD
+                && lost_without * 3 <= lost_with * 2
+                && !self.may_be_chance(index, step)?
             {
                 found.push(Contribution { step, lost_without, lost_with });
             }

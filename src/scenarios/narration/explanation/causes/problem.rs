@@ -6,12 +6,14 @@ use std::mem::{Discriminant, discriminant};
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::expectations;
-use crate::explanation::failed_verdict::{MAX_SUBJECTS, failed_subject};
+use crate::explanation::failed_verdict::{
+    MAX_SUBJECTS, counted_losses, failed_subject, losses_between,
+};
 use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
 use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Slot, Span};
-use crate::observe::{Fact, FactKind};
+use crate::observe::{Fact, FactId, FactKind};
 use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
@@ -274,6 +276,23 @@ impl Problem {
         matches!(self.symptom, Symptom::LostRequests(..))
             || expectation
                 .is_some_and(|expected| matches!(expected.value, Expectation::Requests(_)))
+    }
+
+    /// The facts of the lost requests that are the problem. There are none if an expectation of requests does
+    /// not limit the losses.
+    pub(super) fn lost_requests(&self, run: &Run) -> Vec<FactId> {
+        let expectation = self.expectation().and_then(|number| run.plan().expect.get(number));
+        match (&self.symptom, expectation.map(|expected| &expected.value)) {
+            (Symptom::LostRequests(client, from, _), _) => {
+                losses_between(run, client.as_deref(), *from, self.at)
+            }
+            (_, Some(Expectation::Requests(spec)))
+                if spec.lost_at_most.is_some() || spec.availability_at_least.is_some() =>
+            {
+                counted_losses(run, spec)
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The index of the expectation that failed, if that is the problem.

@@ -27,6 +27,7 @@ crate::simulation_texts::texts! {
         Together { tr: "Sorun, bu adımların hepsi bir araya gelince çıkıyor.", en: "The problem needs all of these steps together." },
         NoStep { tr: "neden: adımlardan hiçbiri değil; sorun adımlar olmadan da çıkıyor", en: "cause: none of the steps; the problem also occurs without them" },
         NoSingleStep { tr: "neden: tek bir adım değil; hangi adım çıkarılırsa çıkarılsın sorun sürüyor", en: "cause: no single step decides; the problem remains whichever step is left out" },
+        Chance { tr: "neden: belirlenmedi; bu kadar az istek, koşu yinelenince rastlantıyla da kaybolabilir ya da kurtulabilir", en: "cause: not determined, because a replay can lose or spare so few requests by chance" },
         OverLimit { tr: "neden: belirlenmedi; koşuyu her adımı tek tek çıkararak yinelemek {limit} olaylık sınırı aşıyor", en: "cause: not determined, because a replay without each step would exceed the limit of {limit} events" },
         OverBudget { tr: "neden: belirlenmedi; adım sayısı çok olduğu için arama erken durduruldu", en: "cause: not determined; the search stopped early, because the run has too many steps" },
         Partial { tr: "Adım sayısı çok olduğu için arama erken durduruldu; denenmeyen adımların da payı olabilir.", en: "The search stopped early, because the run has too many steps; those that it did not try may matter too." },
@@ -55,7 +56,7 @@ pub struct Causes {
 }
 
 /// Whether a fault or a command was started by this step.
-fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
+pub(super) fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
     step.events.as_ref().map_or(fact.at == step.at, |events| events.contains(&fact.event))
 }
 
@@ -71,6 +72,7 @@ impl Attribution {
             Attribution::NoStep
             | Attribution::NeverHappens
             | Attribution::NoSingleStep
+            | Attribution::Chance
             | Attribution::OverLimit
             | Attribution::OverBudget
             | Attribution::NotReproduced => &[],
@@ -134,7 +136,7 @@ impl Causes {
             Some(Attribution::NoStep | Attribution::NeverHappens) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
             Some(Attribution::OverLimit | Attribution::OverBudget) => "over-limit",
-            Some(Attribution::NotReproduced) => "not-determined",
+            Some(Attribution::NotReproduced | Attribution::Chance) => "not-determined",
         }
     }
 
@@ -220,6 +222,7 @@ impl Causes {
             Attribution::NotReproduced | Attribution::NeverHappens => return Vec::new(),
             Attribution::NoStep => CauseText::NoStep,
             Attribution::NoSingleStep => CauseText::NoSingleStep,
+            Attribution::Chance => CauseText::Chance,
             Attribution::OverLimit if self.is_large => CauseText::Large,
             Attribution::OverLimit => CauseText::OverLimit,
             Attribution::OverBudget => CauseText::OverBudget,
@@ -252,7 +255,10 @@ impl Causes {
         let chain = &mut explanation.chain;
         let reaches_cause = chain.iter().filter_map(step_of).any(|step| blamed.contains(&step));
         let is_misleading = match attribution {
-            Attribution::OverLimit | Attribution::OverBudget | Attribution::NotReproduced => return,
+            Attribution::OverLimit
+            | Attribution::OverBudget
+            | Attribution::NotReproduced
+            | Attribution::Chance => return,
             Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
             Attribution::NoStep | Attribution::NeverHappens => chain.iter().any(is_cleared),
             // Any of several steps may cause the problem alone, so keep the chain from its step to the
