@@ -22,7 +22,7 @@ pub struct Recover {
 
 impl StepAction for Recover {
     const NAME: LocalizedText = LocalizedText { tr: "yeniden başlama", en: "recovery" };
-    const TOLD: &'static [FaultDescription] = &[RECOVERED];
+    const TOLD: &'static [FaultDescription] = &[RECOVERED, MACHINE_OFF];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -41,8 +41,15 @@ impl StepAction for Recover {
             // `start` reports why the members cannot start.
             return slots.into_iter().for_each(|slot| cx.start(slot));
         }
-        for slot in cx.strike(&RECOVERED, &self.target.value) {
-            if matches!(self.target.value, FaultTarget::Runtime(_)) {
+        let is_runtime = matches!(self.target.value, FaultTarget::Runtime(_));
+        // The runtime actor stands for the whole machine, so it has crashed only if the machine is off.
+        if is_runtime && slots.iter().any(|slot| cx.state(*slot) == ActorState::Crashed) {
+            cx.tell(&MACHINE_OFF, self.target.value.to_string(), &[]);
+        } else {
+            cx.strike(&RECOVERED, &self.target.value);
+        }
+        for slot in slots {
+            if is_runtime {
                 cx.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: true });
             } else {
                 cx.prepare_member_for_start(slot);
@@ -65,4 +72,14 @@ pub(crate) const RECOVERED: FaultDescription = FaultDescription {
     name: "recover",
     effect: FaultEffect::Mends,
     text: LocalizedText { tr: "{target} yeniden başlatıldı", en: "started again: {target}" },
+};
+
+/// Reported when the container runtime of a machine that is off is to restart.
+const MACHINE_OFF: FaultDescription = FaultDescription {
+    name: "machine_off",
+    effect: FaultEffect::Changes,
+    text: LocalizedText {
+        tr: "adım etkisiz kaldı: makine kapalı olduğu için {target} başlatılamaz",
+        en: "the step did nothing: {target} cannot start, because the machine is off",
+    },
 };
