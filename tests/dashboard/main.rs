@@ -28,6 +28,7 @@ mod lesson_content;
 mod lesson_pages;
 mod lessons;
 mod map_layers;
+mod map_log;
 mod map_truth;
 mod newcomer;
 mod notes;

@@ -3,6 +3,10 @@
 //! A client's name seeds the random arrival times of its requests. The simulation therefore keeps the Turkish
 //! name, and translates it only for output.
 
+use crate::explanation::Subject;
+use crate::runner::Run;
+use crate::scenario::load::parse_action;
+use crate::scenario::steps::Action;
 use crate::simulation_texts::Lang;
 
 const NAMES: &[(&str, &str)] = &[
@@ -54,4 +58,17 @@ pub fn client_name(lang: Lang, name: &str) -> &str {
 pub fn process_name(lang: Lang, name: &str) -> String {
     let localize = |client| format!("client:{}", client_name(lang, client));
     name.strip_prefix("client:").map_or_else(|| name.to_owned(), localize)
+}
+
+/// Replaces a client's display name in a typed step by the name that the scenario declares, which a saved session
+/// needs.
+#[doc(hidden)]
+pub fn with_declared_client_name(step: &str, run: &Run) -> String {
+    if let Ok(Action::LoadChange(change)) = parse_action(step, Lang::En)
+        && let Some(name) = Subject::client(run, &change.traffic.value)
+    {
+        let typed = format!("{:?}", change.traffic.value);
+        return step.replacen(&typed, &format!("{:?}", name.as_str()), 1);
+    }
+    step.to_owned()
 }

@@ -6,6 +6,7 @@ use crate::simulation_texts::narration::{FaultTargetText, NarrationSummary};
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::FaultEffect;
 
+use super::client_names::client_name;
 use super::severity_levels::LineSeverity;
 
 /// Describes a fault or a recovery.
@@ -15,6 +16,8 @@ pub(super) fn describe_fault(name: &str, target: &str, lang: Lang) -> (LineSever
     }
     let target = if target == "*" {
         FaultTargetText::WholeNetwork.text(lang).to_owned()
+    } else if name == "load_change" {
+        client_name(lang, target).to_owned()
     } else {
         describe_targets(target, lang)
     };

@@ -6,6 +6,7 @@
 
 mod cause_inference;
 mod forgetting;
+mod recorded_command;
 
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{Kind, Object, ObjectKey, Str};
@@ -26,6 +27,7 @@ use super::notable_changes::{
 };
 use cause_inference::CauseSource;
 use forgetting::PrunedFacts;
+pub use recorded_command::RecordedCommand;
 
 /// The sequence number of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -279,7 +281,7 @@ impl FactStore {
         }
         self.link_election_cause(id, record);
         if let Note::Kubectl { command, outcome: None } = &record.note {
-            self.index_command(id, record.at, command);
+            self.index_command(id, record.at, RecordedCommand::parse(command).sent);
         }
         if let Note::Decision(decision) = &record.note {
             self.decisions.insert(decision.pod.clone(), id);

@@ -102,7 +102,7 @@ pub use etcd_prefix_counts::{PrefixCounts, PrefixStats};
 pub use fact_fields::{
     FactFields, describe_fact, format_quota_usage, loss_reason_name, role_name, status_columns,
 };
-pub use facts::{Fact, FactId, FactKind, FactStore};
+pub use facts::{Fact, FactId, FactKind, FactStore, RecordedCommand};
 pub use invariants::{InvariantViolation, Invariants};
 pub use json_trace::{TRACE_SCHEMA, format_trace_lines};
 pub use latency_histogram::LatencyHistogram;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use crate::api::Object;
 use crate::kernel::{ChunkedList, SimTime, StableSort as _};
+use crate::observe::RecordedCommand;
 use crate::scenario::insert_source_entry::append_list_entries;
 use crate::scenario::steps::Action;
 
@@ -25,6 +26,25 @@ impl UserAction {
     /// Creates an action without objects.
     pub fn new(action: Action, words: impl Into<String>) -> Self {
         UserAction { words: words.into(), action, objects: Vec::new() }
+    }
+}
+
+/// Groups consecutive steps into commands, because one typed command can send several requests.
+#[doc(hidden)]
+#[derive(Debug, Default)]
+pub struct CommandStarts<'a> {
+    last_request: Option<(SimTime, &'a str)>,
+}
+
+impl<'a> CommandStarts<'a> {
+    /// Takes the next step, and returns false if it continues the typed command of the previous one.
+    pub fn is_start(&mut self, at: SimTime, action: &'a Action) -> bool {
+        let command = action.typed_command();
+        let last = std::mem::replace(&mut self.last_request, command.map(|text| (at, text)));
+        !last.is_some_and(|(last_at, text)| {
+            Some(text) == command
+                && (last_at..=last_at + RecordedCommand::MAX_REQUEST_GAP).contains(&at)
+        })
     }
 }
 

@@ -47,12 +47,20 @@ pub struct OpenClientRequests {
     is_rewound: bool,
     branches: Vec<Timeline>,
     secrets: generated_secrets::GeneratedSecrets,
+    /// The typed command that is journaled with the clients' writes.
+    command: Option<String>,
 }
 
 impl OpenClientRequests {
     /// Sets the offset added to every timestamp in a response.
     pub const fn set_time_offset(&mut self, seconds: i64) {
         self.time_offset = seconds;
+    }
+
+    /// Sets the typed command that the following writes are shown as. It must hold no secret.
+    #[doc(hidden)]
+    pub fn set_typed_command(&mut self, command: Option<String>) {
+        self.command = command;
     }
 
     /// Queues a request with a caller-assigned ID.
@@ -115,7 +123,9 @@ impl OpenClientRequests {
                     outputs.push((id, ClientOutput::Response(ended)));
                 }
                 RequestOutcome::Write(write) => {
-                    let action = self.journal_and_run_write(timeline, &write, is_paused);
+                    let mut step = SendRequest::of(&write);
+                    step.command.clone_from(&self.command);
+                    let action = self.journal_and_run_write(timeline, step, is_paused);
                     self.writes.insert(id, (action, request));
                     self.secrets.note_write(&write);
                     self.poll_writes(timeline, &mut outputs);
@@ -125,7 +135,7 @@ impl OpenClientRequests {
         self.poll_writes(timeline, &mut outputs);
         if self.writes.is_empty() {
             for request in self.secrets.take_requests(timeline.run()) {
-                self.journal_and_run_write(timeline, &request, is_paused);
+                self.journal_and_run_write(timeline, SendRequest::of(&request), is_paused);
             }
         }
         self.poll_streams(timeline, &mut outputs);
@@ -141,11 +151,11 @@ impl OpenClientRequests {
     fn journal_and_run_write(
         &mut self,
         timeline: &mut Timeline,
-        request: &Request,
+        step: SendRequest,
         is_paused: bool,
     ) -> usize {
         self.branches.extend(timeline.drop_later_actions());
-        let step = timeline.run().mark_template_rules(SendRequest::of(request));
+        let step = timeline.run().mark_template_rules(step);
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
         let end = timeline.end();

@@ -117,6 +117,12 @@ impl KubectlSession {
         self.invocation.set_turkish(lang == Lang::Tr);
     }
 
+    /// Sets the text that the command's writes are shown as. It must hold no secret.
+    #[doc(hidden)]
+    pub fn set_typed_command(&mut self, command: String) {
+        self.clients.set_typed_command(Some(command));
+    }
+
     /// Runs the command until it blocks. Only writes advance the clock.
     pub fn poll(&mut self, timeline: &mut Timeline) -> KubectlProgress {
         loop {

@@ -78,7 +78,7 @@ mod verdict;
 #[doc(hidden)]
 pub mod written_data;
 
-pub use action_journal::{UserAction, UserActions};
+pub use action_journal::{CommandStarts, UserAction, UserActions};
 #[doc(hidden)]
 pub use api_clients::{ClientOutput, OpenClientRequests};
 pub use cluster_spec::build_cluster_spec;

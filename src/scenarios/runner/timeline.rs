@@ -15,7 +15,7 @@ use crate::observe::{Fact, FactId};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::plan::Plan;
 
-use super::action_journal::{UserAction, UserActions};
+use super::action_journal::{CommandStarts, UserAction, UserActions};
 use super::checkpoints::Checkpoints;
 use super::incremental_seek::{SearchStatus, SeekTarget};
 use super::parallel_map::drop_in_background;
@@ -52,7 +52,7 @@ pub struct TimeMarker {
     pub kind: MarkKind,
     /// The bookmark name, or the step's keyword.
     pub name: String,
-    /// The bookmark name in the other language, or empty.
+    /// The bookmark name in the other language, the typed command of a `request` step, or empty.
     pub alias: String,
     /// The step's target in scenario syntax, or empty.
     pub whom: String,
@@ -271,29 +271,24 @@ impl Timeline {
     pub fn marks(&self) -> Vec<TimeMarker> {
         let plan = self.known().plan();
         let mut marks: Vec<TimeMarker> = Vec::new();
-        for (number, step) in plan.steps.iter().enumerate() {
-            let (kind, name) = (MarkKind::Step, step.action.value.word().to_owned());
-            let target = step.action.value.whom();
-            marks.push(TimeMarker {
-                at: self.known().step_time(number),
-                kind,
-                name,
-                alias: String::new(),
-                whom: target,
-                note: step.note.clone(),
-            });
-        }
-        for (at, action) in self.cursor.actions().iter() {
-            let (kind, name) = (MarkKind::Action, action.action.word().to_owned());
-            let target = action.action.whom();
-            marks.push(TimeMarker {
-                at,
-                kind,
-                name,
-                alias: String::new(),
-                whom: target,
-                note: String::new(),
-            });
+        let steps = plan.steps.iter().enumerate().map(|(number, step)| {
+            (self.known().step_time(number), MarkKind::Step, &step.action.value, step.note.as_str())
+        });
+        let actions = self.cursor.actions().iter();
+        let actions = actions.map(|(at, entry)| (at, MarkKind::Action, &entry.action, ""));
+        let mut commands = CommandStarts::default();
+        for (at, kind, action, note) in steps.chain(actions) {
+            if commands.is_start(at, action) {
+                let command = action.typed_command();
+                marks.push(TimeMarker {
+                    at,
+                    kind,
+                    name: action.word().to_owned(),
+                    alias: command.unwrap_or_default().to_owned(),
+                    whom: if command.is_some() { String::new() } else { action.whom() },
+                    note: note.to_owned(),
+                });
+            }
         }
         for (number, at) in self.known().bookmarks() {
             if let Some(bookmark) = plan.bookmarks.get(*number) {

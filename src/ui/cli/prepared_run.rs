@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::scenario::load::KUSTOMIZED;
+use crate::scenario::load::{KUSTOMIZED, load};
 use crate::scenario::{Overrides, Plan};
 use crate::ui_texts::escaping::shell_quote as quoted;
 
@@ -24,6 +24,20 @@ pub(super) struct PreparedPlan {
 }
 
 impl PreparedPlan {
+    /// The `--set` and `--bug` options that change the run. `--assume-crds` only says how to read the input.
+    pub(super) fn changed_settings(&self) -> impl Iterator<Item = &String> {
+        self.overrides.settings.iter().filter(|setting| !setting.starts_with("assume-crds="))
+    }
+
+    /// Loads the plan without its changed settings. Returns `None` if there are none.
+    pub(super) fn unchanged_plan(&self) -> Option<Arc<Plan>> {
+        self.changed_settings().next()?;
+        let mut overrides = self.overrides.clone();
+        overrides.settings.retain(|setting| self.changed_settings().all(|other| other != setting));
+        let names: Vec<&str> = self.names.iter().map(String::as_str).collect();
+        load(&names, &overrides, &self.sources).value.map(Arc::new)
+    }
+
     /// The command line that reproduces this run.
     pub(super) fn rerun_command(&self, seed: u64) -> String {
         let argument =

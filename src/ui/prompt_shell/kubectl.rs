@@ -14,7 +14,7 @@ use crate::scenario::text_encoding::decode;
 
 use super::files::{HOME, KUBECONFIG, host_name};
 use super::programs::{Job, Program, Turn};
-use super::{HostFiles, Recipient, Workstation, refusals};
+use super::{HostFiles, Recipient, Workstation, kubectl_text, refusals};
 
 /// The number of kubectl commands that one command line can start without delay. After that it starts only
 /// one per second, so that an endless loop advances virtual time.
@@ -80,6 +80,7 @@ impl Workstation {
             separate_exec(&mut self.last_exec_at, timeline);
         }
         session.set_lang(self.lang);
+        session.set_typed_command(kubectl_text(&self.network.line, job.args(), timeline.run()));
         let kubeconfig = self.files.read(KUBECONFIG).ok().map(|bytes| decode(bytes).text);
         let is_terminal = self.table.is_terminal(job.pid, 0);
         job.program = Program::Kubectl(Box::new(KubectlProcess {

@@ -18,6 +18,7 @@
 //! | `settings` | saving and restoring the user's shell settings |
 //! | `host_effect` | the side effects that the front end (terminal or browser) executes |
 //! | `command_line` | the optional `kubectl`, and completion |
+//! | `typed_command` | the text under which a command is journaled, with secrets hidden |
 
 use prova_api as api;
 use prova_course as course;
@@ -38,6 +39,7 @@ mod network;
 mod programs;
 mod refusals;
 mod settings;
+mod typed_command;
 mod windows_paths;
 
 use std::collections::BTreeMap;
@@ -59,6 +61,7 @@ pub use kubectl::separate_exec;
 use programs::{Job, PROGRAMS, Program};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::LineEditor;
+pub use typed_command::kubectl_text;
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);
@@ -235,6 +238,9 @@ impl Workstation {
         self.remember_windows_paths(line);
         let line =
             if is_command && self.is_interactive { with_kubectl(line) } else { line.to_owned() };
+        if is_command {
+            self.network.on_command_line(&line, self.table.process_count() > 1);
+        }
         self.table.write_stdin(self.shell, format!("{line}\n").as_bytes());
         self.on_input();
         line

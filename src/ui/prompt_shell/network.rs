@@ -11,6 +11,7 @@ use prova_shell::{NetworkReply, NetworkRequest, Pid};
 use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
 
 use super::Workstation;
+use super::typed_command::network_text;
 
 const LOOPBACK: &str = "127.0.0.1";
 
@@ -22,6 +23,12 @@ pub(super) struct Network {
     listeners: BTreeMap<u16, Listener>,
     /// Whether a host name was not resolved, and the command has not reported that yet.
     pub(super) is_name_unknown: bool,
+    /// The command line that was entered last.
+    pub(super) line: String,
+    /// Whether a background job was running then, which may also send requests.
+    has_background_job: bool,
+    /// Whether that line sent the latest request.
+    is_from_line: bool,
 }
 
 #[derive(Debug)]
@@ -35,6 +42,10 @@ struct Listener {
 }
 
 impl Network {
+    pub(super) fn on_command_line(&mut self, line: &str, has_background_job: bool) {
+        (self.line, self.has_background_job) = (line.to_owned(), has_background_job);
+    }
+
     pub(super) fn is_waiting(&self) -> bool {
         !self.pending.is_empty()
     }
@@ -95,6 +106,8 @@ impl Workstation {
             }
             NetworkRequest::Resolve { name: host } | NetworkRequest::Ping { host } => (host, None),
         };
+        self.network.is_from_line =
+            !self.network.has_background_job || self.network.line.contains(host.as_str());
         let local_port = port.filter(|_| {
             ["localhost", LOOPBACK, "0.0.0.0", "::1", "[::1]"].contains(&host.as_str())
         });
@@ -122,8 +135,13 @@ impl Workstation {
 
     /// Polls the requests in flight. Returns whether any of them was answered.
     pub(super) fn poll_network(&mut self, timeline: &mut Timeline) -> bool {
-        let Network { clients, pending, listeners, is_name_unknown } = &mut self.network;
+        let Network { clients, pending, listeners, is_name_unknown, line, is_from_line, .. } =
+            &mut self.network;
         let count = pending.len();
+        if count > 0 {
+            let line = is_from_line.then_some(line.as_str());
+            clients.set_typed_command(line.and_then(|line| network_text(line, timeline.run())));
+        }
         for (id, output) in if count == 0 { Vec::new() } else { clients.poll(timeline, true) } {
             let Some(port) = pending.remove(&id) else { continue };
             clients.cancel(id);

@@ -223,8 +223,12 @@ impl Story {
         let command = fact.field("command");
         let is_finished = fact.fields.field("answer").or(fact.fields.field("error")).is_some();
         if !is_finished {
-            self.last_command = (fact.at, command.to_owned());
-            if !self.start_up.on_command(fact, self.lang) {
+            let (at, last) = std::mem::replace(&mut self.last_command, (fact.at, command.into()));
+            // One typed command can send several requests.
+            let is_repeat = fact.fields.field("request").is_some()
+                && last == command
+                && fact.at.since(at) <= crate::observe::RecordedCommand::MAX_REQUEST_GAP;
+            if !is_repeat && !self.start_up.on_command(fact, self.lang) {
                 self.add_step(fact, "");
             }
             return;

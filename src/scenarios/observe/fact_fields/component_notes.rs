@@ -3,6 +3,7 @@
 use crate::api::{Kind, Str};
 use crate::cluster::Directory;
 use crate::kernel::KernelNote;
+use crate::observe::RecordedCommand;
 use crate::wire::Note;
 use crate::wire::etcd::member_number;
 use crate::wire::manual_deployment_messages::ManualAction;
@@ -101,7 +102,15 @@ fn member_name(id: u64) -> Str {
 
 /// Describes a command or its result.
 fn describe_command(command: &Str, outcome: Option<&Result<Str, Str>>) -> FactFields {
-    let fields = FactFields::new("kubectl").with_field("command", command);
+    let command = RecordedCommand::parse(command);
+    let fields = FactFields::new("kubectl");
+    // A refused eviction is retried, so its error is not that of the typed command.
+    let fields = match command.typed {
+        Some(typed) if outcome.is_none() || !command.is_eviction() => {
+            fields.with_field("command", typed).with_field("request", command.sent)
+        }
+        Some(_) | None => fields.with_field("command", command.sent),
+    };
     match outcome {
         None => fields,
         Some(Ok(text)) => fields.with_field("answer", text),

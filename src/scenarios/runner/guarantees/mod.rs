@@ -21,7 +21,9 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::cluster::{ActorRole, Cluster};
 use crate::kernel::{Sim, SimTime};
 use crate::observe::invalidation_journal::JournalEntry;
-use crate::observe::{CommittedState, FactId, FactKind, ObjectChange, Observation};
+use crate::observe::{
+    CommittedState, FactId, FactKind, ObjectChange, Observation, RecordedCommand,
+};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::guarantee::Property;
 use crate::scenario::plan::Plan;
@@ -187,6 +189,7 @@ impl GuaranteeMonitor {
         let end = u32::try_from(observation.facts.len()).unwrap_or(u32::MAX);
         for fact in (self.facts..end).filter_map(|id| observation.facts.get(FactId(id))) {
             if let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what {
+                let command = &Str::from(RecordedCommand::parse(command).sent);
                 self.running.on_command(command, outcome.as_ref().map(Result::is_ok));
                 if outcome.is_none() {
                     self.finalizers.on_command(command);

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 
 use crate::api::{Kind, Str};
 use crate::kernel::{EventId, OrderedMap};
-use crate::observe::{FactId, FactKind, Observation};
+use crate::observe::{FactId, FactKind, Observation, RecordedCommand};
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{CommandOutputPredicate, Predicate};
@@ -164,7 +164,7 @@ impl<'r> CommandLog<'r> {
                 running.entry(command.as_str()).or_default().push_back(fact.event);
                 commands.insert(
                     fact.event,
-                    Command { line: command.as_str(), start: id, answer: None },
+                    Command { line: RecordedCommand::parse(command).sent, start: id, answer: None },
                 );
             } else if let Note::Kubectl { command, outcome: Some(outcome) } = note
                 && let Some(event) = running.get_mut(command.as_str()).and_then(VecDeque::pop_front)

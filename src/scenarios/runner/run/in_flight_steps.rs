@@ -11,6 +11,7 @@ use prova_rest_api::{CompletedWrite, InFlight, RestContext};
 
 use crate::api::{Object, Str};
 use crate::kernel::{EventId, Slot};
+use crate::observe::RecordedCommand;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
 
@@ -70,7 +71,8 @@ impl Run {
                 Err(usage) => drop(self.record_command(&text, Some(Err(usage.into())))),
             }
         } else if let (Action::Request(request), _) = step {
-            let text = Str::from(step.0.whom());
+            let text =
+                RecordedCommand { sent: &step.0.whom(), typed: step.0.typed_command() }.to_text();
             let cause = self.record_command(&text, None);
             self.select_removed_jobs(&request.request(), None);
             match self.submit_write(&request.request(), cause) {

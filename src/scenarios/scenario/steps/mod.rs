@@ -250,6 +250,26 @@ pub fn action_label(word: &str, lang: Lang) -> &str {
     index.map_or(word, |index| Action::NAMES[index].template(lang))
 }
 
+impl Action {
+    /// The typed command that sent this step, if it is a `request` that has one.
+    #[doc(hidden)]
+    pub fn typed_command(&self) -> Option<&str> {
+        let Action::Request(request) = self else { return None };
+        request.command.as_deref().filter(|command| !command.is_empty())
+    }
+
+    /// The typed command, or else the action's display name and target.
+    #[doc(hidden)]
+    pub fn title(&self, lang: Lang) -> String {
+        match self.typed_command() {
+            Some(command) => command.to_owned(),
+            None => {
+                format!("{} {}", action_label(self.word(), lang), self.whom()).trim_end().to_owned()
+            }
+        }
+    }
+}
+
 /// Looks up the description of a fault or recovery by its name in traces.
 pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
     Action::EVENTS.iter().copied().flatten().find(|description| description.name == name)

@@ -41,6 +41,9 @@ pub struct SendRequest {
     /// The groups to impersonate. Default: none.
     #[serde(default)]
     pub as_group: Vec<String>,
+    /// The typed command that sent the request. It is only shown, never run. Default: none.
+    #[serde(default)]
+    pub command: Option<String>,
 }
 
 impl SendRequest {
@@ -65,6 +68,7 @@ impl SendRequest {
             token,
             acts_as: Some(impersonate_user).filter(|user| !user.is_empty()),
             as_group: impersonate_groups,
+            command: None,
         }
     }
 
@@ -111,6 +115,9 @@ impl SendRequest {
         }
         if let Some(body) = &self.body {
             let _ = write!(text, ", body: {}", string_literal(&body.value));
+        }
+        if let Some(command) = &self.command {
+            let _ = write!(text, ", command: {command:?}");
         }
         text + ")"
     }

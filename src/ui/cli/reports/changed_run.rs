@@ -1,11 +1,8 @@
 //! Runs a scenario without its `--set` and `--bug` options, to tell whether they decide its verdict.
 
-use std::sync::Arc;
-
 use crate::kernel::OrderedMap;
 use crate::narration::verdict::RunComparison;
 use crate::runner::{Run, RunOptions, RunReport};
-use crate::scenario::load::load;
 use crate::ui_texts::cli::CliMessage;
 
 use crate::cli::bug_option::{bug_names, setting_for_bug};
@@ -20,9 +17,7 @@ pub(super) fn compare_with_unchanged(
     run: &Run,
     screen: &mut CliScreen,
 ) -> Option<(String, RunComparison)> {
-    let mut overrides = prepared.overrides.clone();
-    // `--assume-crds` says how to read the input, so both runs need it.
-    let changes = overrides.settings.extract_if(.., |setting| !setting.starts_with("assume-crds="));
+    let changes = prepared.changed_settings().cloned();
     // A later assignment of a setting overrides an earlier one.
     let name = |setting: &str| setting.split('=').next().unwrap_or_default().to_owned();
     let changes: OrderedMap<String, String> =
@@ -32,8 +27,7 @@ pub(super) fn compare_with_unchanged(
     if changes.is_empty() || run.is_large() || screen.hides_answers || is_decided(run.report()) {
         return None;
     }
-    let names: Vec<&str> = prepared.names.iter().map(String::as_str).collect();
-    let plan = Arc::new(load(&names, &overrides, &prepared.sources).value?);
+    let plan = prepared.unchanged_plan()?;
     let options = RunOptions { seed: Some(run.sim().seed()), ..RunOptions::default() };
     let mut unchanged = Run::new(plan, options).ok()?;
     unchanged.skip_inspection();

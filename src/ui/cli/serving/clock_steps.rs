@@ -4,6 +4,8 @@
 use prova_apimachinery::message::Response;
 
 use crate::kernel::{SimTime, Span};
+use crate::narration::client_names::with_declared_client_name;
+use crate::prompt_shell::kubectl_text;
 use crate::runner::{KubectlProgress, KubectlSession, Timeline, UserAction};
 use crate::scenario::check::LiveClusterState;
 use crate::scenario::inline_manifests::inline_step;
@@ -80,7 +82,9 @@ impl TimelineServer {
         let action = self.parse_step(step, timeline, lang).map_err(bad_request)?;
         if let Action::Kubectl(kubectl) = &action.action {
             let args = prova_kubectl::split_shell_words(&kubectl.command.value);
-            let session = args.and_then(|args| KubectlSession::new(&args)).map_err(bad_request)?;
+            let args = args.map_err(bad_request)?;
+            let mut session = KubectlSession::new(&args).map_err(bad_request)?;
+            session.set_typed_command(kubectl_text(&kubectl.line(), &args, timeline.run()));
             let manifest = match kubectl.manifest.as_ref().map(|manifest| &manifest.value) {
                 Some(ManifestSource::Inline(text)) => text.clone(),
                 Some(ManifestSource::File(_) | ManifestSource::Many(_)) | None => {
@@ -110,6 +114,7 @@ impl TimelineServer {
         lang: Lang,
     ) -> Result<UserAction, String> {
         let run = timeline.run();
+        let step = &with_declared_client_name(step, run);
         let done = run.actions().iter().map(|(_, action)| &action.action).collect();
         parse_live_action(
             step,

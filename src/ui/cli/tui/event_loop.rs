@@ -210,6 +210,9 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
             screen.error(&format!("{}: {reason}", CliMessage::Error.text(screen.lang)));
             CliExit::Invalid
         })?;
+        if let Some(plan) = prepared.unchanged_plan() {
+            app.set_unchanged_plan(plan);
+        }
     }
     if let Some(at) = &at {
         app.go(at).map_err(|error| {

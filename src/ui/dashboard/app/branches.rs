@@ -2,7 +2,7 @@
 
 use crate::ask::Remedy;
 use crate::dashboard::page_model::{Page, Role, Text};
-use crate::dashboard::views::{comparison_with_commands, describe_differences, remedy_index};
+use crate::dashboard::views::{branch_comparison_page, describe_differences, remedy_index};
 use crate::kernel::{SimTime, StableSort as _};
 use crate::narration::number_format;
 use crate::narration::verdict::RunComparison;
@@ -11,7 +11,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::insert_source_entry::{append_list_entries, with_field, with_setting};
 use crate::scenario::remove_source_entry::without_step;
 use crate::scenario::settings;
-use crate::scenario::steps::action_label;
+use crate::scenario::steps::{Action, action_label};
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::diagnostics::DiagnosticHeading;
 use crate::ui_texts::{Key as _, Lang, setting_terms};
@@ -36,6 +36,10 @@ fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
         ))
     };
     [diagnostic.message(lang)].into_iter().chain(detail).collect::<Vec<_>>().join("; ")
+}
+
+fn step_name(action: &Action, lang: Lang) -> &str {
+    action.typed_command().unwrap_or_else(|| action_label(action.word(), lang))
 }
 
 /// Returns `None` if the change cannot be expressed in the scenario source.
@@ -122,16 +126,11 @@ impl UiState {
         for (number, step) in
             run.plan().steps.iter().enumerate().filter(|(_, step)| is_revealed(step.at))
         {
-            let word = action_label(step.action.value.word(), lang);
+            let word = step_name(&step.action.value, lang);
             add_removal(step.at, word, &step.note, ForkChange::WithoutStep(number));
         }
         for (number, (at, action)) in run.actions().iter().enumerate() {
-            add_removal(
-                at,
-                action_label(action.action.word(), lang),
-                "",
-                ForkChange::WithoutAction(number),
-            );
+            add_removal(at, step_name(&action.action, lang), "", ForkChange::WithoutAction(number));
         }
         items.push(MenuItem::new(
             text(DashboardText::ForkSeed),
@@ -280,7 +279,7 @@ impl UiState {
         let both = side(first).zip(side(second));
         both.map_or_else(Page::default, |(first, second)| {
             let (now, lang) = (session.now(), self.display.lang);
-            comparison_with_commands([first, second], now, &session.typed_commands, lang)
+            branch_comparison_page([first, second], now, lang)
         })
     }
 
@@ -394,15 +393,15 @@ impl OpenScenario {
 
     /// What this fork changes and what that does. A violated invariant is left to the verdict.
     pub(super) fn compare_with_base(&self, lang: Lang) -> Option<(String, RunComparison)> {
-        let (base, run) =
-            (self.branches[self.base_branch()?].timeline.known(), self.timeline().run());
+        let Some(base) = self.base_branch() else { return self.compare_with_unchanged(lang) };
+        let (base, run) = (self.branches[base].timeline.known(), self.timeline().run());
         let comparison = RunComparison::between(base, run, lang)
             .filter(|_| !run.report().verdict.found_a_bug())?;
         // Only a remedy adds steps to the plan, and the fork's name describes them.
         let is_remedy = run.plan().steps.len() > base.plan().steps.len()
             && run.actions().len() == base.actions().len();
         let name = is_remedy.then(|| format!("{}.", self.branches[self.current].name));
-        let differences = || describe_differences([base, run], &self.typed_commands, lang).0;
+        let differences = || describe_differences([base, run], lang).0;
         Some((name.unwrap_or_else(differences), comparison))
     }
 

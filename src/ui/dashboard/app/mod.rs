@@ -16,6 +16,7 @@
 //! | `lessons` | the guided path and the course overview |
 //! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
+//! | `changed_settings` | the effect of `--set` on the verdict and on remedies |
 //! | `replay_search` | the background search for the causes and remedies of an explanation |
 //! | `input` | routing of input to the four parts; commands and selection |
 //! | `menus` | the prompt overlay, the command palette and the action menu |
@@ -24,6 +25,7 @@
 //! | `host` | the methods for the terminal, the browser and API clients |
 
 mod branches;
+mod changed_settings;
 mod display_options;
 mod exercises;
 mod host;

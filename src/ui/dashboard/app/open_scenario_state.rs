@@ -12,7 +12,7 @@ use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
-use crate::dashboard::views::{TypedCommands, VIEWS};
+use crate::dashboard::views::VIEWS;
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::runner::{RunOptions, Timeline};
@@ -23,6 +23,7 @@ use crate::scenario::source::{ReadError, Sources as _};
 use crate::scenario::{Overrides, Plan, load, render_diagnostics};
 use crate::ui_texts::Lang;
 
+use super::changed_settings::UnchangedScenario;
 use super::input::selection::PaneNavigation;
 use super::lesson_lookup::find_lesson;
 use super::lesson_reader::PauseAction;
@@ -75,7 +76,8 @@ pub(super) struct OpenScenario {
     pub(super) name: String,
     pub(super) lesson: Option<Chapter>,
     pub(super) branches: Vec<Branch>,
-    pub(super) typed_commands: TypedCommands,
+    /// The scenario without the settings of the command line, if there are any.
+    pub(super) unchanged: Option<UnchangedScenario>,
     pub(super) current: usize,
     pub(super) view: usize,
     pub(super) last_view: usize,
@@ -176,7 +178,7 @@ impl OpenScenario {
                 origin: Some((None, FIRST_SEED)),
                 remedy: None,
             }],
-            typed_commands: TypedCommands::new(),
+            unchanged: None,
             current: 0,
             view,
             last_view: 0,
@@ -275,7 +277,7 @@ impl OpenScenario {
     pub(super) fn inherit_state_from(&mut self, old: OpenScenario) {
         let now = old.now();
         (self.view, self.last_view, self.pace) = (old.view, old.last_view, old.pace);
-        (self.reached, self.typed_commands) = (old.reached, old.typed_commands);
+        self.reached = old.reached;
         for (pane, old) in self.panes.iter_mut().zip(&old.panes) {
             pane.filter = old.filter.clone();
         }

@@ -6,13 +6,14 @@ use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::SimTime;
 use crate::narration::explanation::{
-    EarlierProblem, Explanation, Finding, Link, Relation, Subject,
+    EarlierProblem, Explanation, Finding, Link, Relation, Subject, leading_findings,
 };
 use crate::narration::fact_sentence::object_name;
 use crate::narration::number_format::rounded_duration;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::why::CauseViewText;
 
+use super::other_problems::other_problems;
 use super::replayed::line;
 use super::shared_helpers::{role_for_severity, status_line};
 use super::why::{finding_links, section};
@@ -106,6 +107,17 @@ fn phase_links(cx: &ViewContext<'_>, problem: &EarlierProblem) -> Vec<ChainLink>
     phases.concat()
 }
 
+/// Lists what else is wrong in the cluster, because a subject with a problem would draw attention from it.
+fn other_problem_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
+    if explanation.diagnosis.is_empty() {
+        return Vec::new();
+    }
+    let findings = leading_findings(cx.run, cx.lang);
+    let others = other_problems(cx, &findings, &explanation.diagnosis);
+    let others: Vec<Finding> = others.into_iter().cloned().collect();
+    finding_links(cx, &others, &Explanation::default())
+}
+
 pub(super) fn card_blocks(
     cx: &ViewContext<'_>,
     subject: &Subject,
@@ -133,6 +145,7 @@ pub(super) fn card_blocks(
     let phases = replayed.phases.map(|problem| phase_links(cx, problem)).unwrap_or_default();
     let mut entries = if phases.is_empty() { timeline(cx, explanation) } else { Vec::new() };
     blocks.extend(replayed.cause_block(cx));
+    section(cx, &mut blocks, CauseViewText::OtherProblems, other_problem_links(cx, explanation));
     section(cx, &mut blocks, CauseViewText::Phases, phases);
     blocks.extend(replayed.remedy_blocks(cx));
     if !explanation.chain.is_empty() {

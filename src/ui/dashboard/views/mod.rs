@@ -28,6 +28,7 @@
 //! | `metrics` | the metrics view (Ölçüm) |
 //! | `why` | the causal chain view (Neden?) |
 //! | `card` | the short form of an explanation |
+//! | `other_problems` | the problems besides the one that is shown |
 //! | `replayed` | the replayed causes and remedies of an explanation |
 //! | `compare` | the comparison view (Fark) |
 //! | `branch_outcomes` | the outcomes of two branches |
@@ -56,6 +57,7 @@ mod metrics;
 mod net;
 mod object_table;
 mod objects;
+mod other_problems;
 mod raft_election;
 mod raft_tables;
 mod replayed;
@@ -71,7 +73,7 @@ mod zone_summary;
 use details::{object_detail, process_detail};
 
 pub use branch_outcomes::branch_comparison_page;
-pub(crate) use branch_outcomes::{TypedCommands, comparison_with_commands, describe_differences};
+pub(crate) use branch_outcomes::describe_differences;
 pub use card::whole_chain;
 pub use compare::build_comparison_page;
 pub(crate) use map::last_step_sentence::capitalize_sentence;

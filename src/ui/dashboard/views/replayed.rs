@@ -6,6 +6,8 @@ use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::EarlierProblem;
 use crate::narration::number_format::format_count;
+use crate::prompt_shell::quote_word;
+use crate::scenario::settings;
 use crate::ui_texts::dashboard::views::why::CauseViewText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -25,6 +27,8 @@ pub struct Replayed<'a> {
     pub fork_key: Option<&'a str>,
     /// The key that opens the whole causal chain, if there is such a key.
     pub why_key: Option<&'a str>,
+    /// The `--set` values with which the run was made, and the remedies were measured.
+    pub settings: &'a [String],
 }
 
 /// What a remedy gains, as a clause such as "315 fewer requests lost (846 instead of 1,161 in all)".
@@ -87,6 +91,15 @@ impl Replayed<'_> {
         (!causes.is_empty()).then_some(Block::Chain(causes))
     }
 
+    /// The run's `--set` options that `assignment` does not replace, each followed by a space.
+    fn other_settings(self, assignment: &str) -> String {
+        let name = |setting: &str| {
+            settings::find(setting.split('=').next()?).ok().map(|found| found.full_name())
+        };
+        let others = self.settings.iter().filter(|setting| name(setting) != name(assignment));
+        others.flat_map(|setting| ["--set ".to_owned(), quote_word(setting), " ".into()]).collect()
+    }
+
     pub(super) fn remedy_blocks(self, cx: &ViewContext<'_>) -> Vec<Block> {
         let lang = cx.lang;
         let Some(result) = self.result else { return Vec::new() };
@@ -97,8 +110,10 @@ impl Replayed<'_> {
             let change = super::capitalize_sentence(&remedy.change(lang), lang);
             let text = format!("{change}: {}", remedy_gain(remedy, lang));
             lines.push(ChainLink { target, ..line(0, Role::Plain, text) });
+            let earlier = remedy.assignment().map(|new| self.other_settings(new));
+            let earlier = earlier.unwrap_or_default();
             let commands = remedy.command_lines(lang).into_iter();
-            lines.extend(commands.map(|command| line(1, Role::Faint, command)));
+            lines.extend(commands.map(|command| line(1, Role::Faint, earlier.clone() + &command)));
         }
         let key = self.fork_key.filter(|_| !lines.is_empty());
         let hint = key.map(|key| CauseViewText::Fork.fill(lang, &[("key", key)]));

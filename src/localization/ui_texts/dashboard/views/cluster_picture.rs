@@ -351,3 +351,24 @@ crate::texts! {
         Evicted { tr: "{name} podu, susan düğümünden tahliye ediliyor", en: "the {name} pod is evicted from its silent node" },
     }
 }
+
+crate::texts! {
+    /// Clauses about a disruption, for the event log and the headline.
+    #[non_exhaustive]
+    pub enum DisruptionText {
+        Preempted {
+            tr: "{node} düğümündeki bir {name} podu, yerini daha öncelikli bir poda bıraktı (preemption)",
+            en: "a pod of {name} on {node} was preempted for one of higher priority",
+        },
+        Drained { tr: "{node} boşaltılırken bir {name} podu tahliye edildi", en: "the drain of {node} evicted a pod of {name}" },
+        Evicted { tr: "{node} düğümünden bir {name} podu tahliye edildi", en: "a pod of {name} was evicted from {node}" },
+        KubeletEvicted { tr: "{node} düğümünün kubelet'i bir {name} podunu tahliye etti", en: "the kubelet of {node} evicted a pod of {name}" },
+        ShutDown { tr: "{node} düzgünce kapatılırken bir {name} podu durduruldu", en: "the graceful shutdown of {node} stopped a pod of {name}" },
+        EvictionRefused { tr: "tahliye reddedildi: {why}", en: "an eviction was refused: {why}" },
+        QuorumLost {
+            tr: "etcd çoğunluğunu (quorum) kaybetti; ayakta kalan üye: {alive}/{all}",
+            en: "etcd lost its quorum: {alive} of {all} member(s) (is|are) up",
+        },
+        SteppedDown { tr: "{name} çoğunluğa (quorum) ulaşamadığı için liderliği bıraktı", en: "{name} stepped down, because it cannot reach a quorum" },
+    }
+}

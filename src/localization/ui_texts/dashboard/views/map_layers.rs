@@ -113,6 +113,7 @@ crate::texts! {
         Schedules { tr: "{name} kaydedildi; zamanlayıcı ona bir düğüm seçiyor.", en: "{name} is stored; the scheduler chooses a node for it." },
         Prepares { tr: "{name}, {node} düğümüne bağlandı; sıra oradaki kubelet'te.", en: "{name} is bound to {node}; the kubelet there is next." },
         Pulls { tr: "{node} düğümünde {name} podunun imajı çekiliyor.", en: "The runtime of {node} pulls the image of {name}." },
+        SetsUp { tr: "{node} düğümünün kubelet'i {name} podunu hazırlıyor.", en: "The kubelet of {node} sets up {name}." },
         Starts { tr: "{node} düğümünde {name} podunun konteyneri başlatılıyor.", en: "The runtime of {node} starts the container of {name}." },
         Probes { tr: "{name} başladı; kubelet hazır olmasını bekliyor.", en: "{name} has started; the kubelet waits until it is ready." },
         Publishes { tr: "{name} hazır; denetleyici onu servisin uçlarına ekliyor.", en: "{name} is ready; a controller adds it to the Service's endpoints." },

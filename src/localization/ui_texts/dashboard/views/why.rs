@@ -34,6 +34,7 @@ crate::texts! {
         Passes { tr: "koşu geçiyor", en: "the run passes" },
         Repairs { tr: "bu sorun gideriliyor", en: "this problem is solved" },
         StillFails { tr: "koşu yine de geçmiyor", en: "the run still does not pass" },
+        OtherProblems { tr: "Başka sorunlar", en: "Other problems" },
         Remarks { tr: "Notlar", en: "Remarks" },
         Replaying { tr: "Neyin işe yarayacağı yeniden çalıştırılarak aranıyor…", en: "Replaying the run to find what would have helped…" },
         Fork {

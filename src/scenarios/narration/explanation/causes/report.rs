@@ -206,7 +206,12 @@ impl Causes {
         run: &Run,
         lang: Lang,
     ) -> Vec<String> {
-        let steps = self.steps_of(problem, run, lang).into_iter().map(|step| {
+        let mut steps = self.steps_of(problem, run, lang);
+        // One typed command can send several requests, each of which is a step.
+        steps.dedup_by(|later, earlier| {
+            later.text == earlier.text && later.at.since(earlier.at).as_secs() == 0
+        });
+        let steps = steps.into_iter().map(|step| {
             let at = compact_timestamp(lang, step.at);
             CauseText::Step.fill(lang, &[("at", at), ("step", step.text)])
         });

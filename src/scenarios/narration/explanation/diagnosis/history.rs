@@ -3,7 +3,7 @@
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str};
 use crate::kernel::SimTime;
-use crate::observe::FactId;
+use crate::observe::{FactId, RecordedCommand};
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::simulation_texts::earlier_problems::EarlierText;
 use crate::story::translate_status;
@@ -106,7 +106,7 @@ impl Explainer<'_> {
         });
         let args: Args<'_> = &[
             ("at", &self.time(self.time_of(id))),
-            ("command", command),
+            ("command", &RecordedCommand::parse(command).shown()),
             ("message", &with_order_hint(&error.trim().replace('\n', " "), self.run, self.lang)),
         ];
         (edit < Some(id)).then(|| self.remark(ObjectDiagnosis::Refused, args))
@@ -125,7 +125,7 @@ impl Explainer<'_> {
             return None;
         }
         let args: Args<'_> = &[
-            ("command", &quote(command)),
+            ("command", &quote(RecordedCommand::parse(command).shown())),
             (
                 "message",
                 &with_order_hint(&quote(&translate_status(error, self.lang)), self.run, self.lang),

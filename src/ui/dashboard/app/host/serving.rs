@@ -7,7 +7,6 @@ use crate::kernel::{SimTime, Span};
 use crate::runner::{RunOptions, SeekTarget, Timeline};
 use crate::scenario::Plan;
 use crate::scenario::insert_source_entry::with_field;
-use crate::scenario::steps::action_label;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 use crate::ui_texts::serve::ServeCommandText;
@@ -169,7 +168,7 @@ impl App {
         let last =
             self.ui.session.as_ref().and_then(|session| session.timeline().actions().iter().last());
         let Some((_, last)) = last else { return };
-        let action = format!("{} {}", action_label(last.action.word(), lang), last.action.whom());
+        let action = last.action.title(lang);
         self.tell(Role::Act, KubectlPromptText::ClientAction.fill(lang, &[("what", action)]));
     }
 }

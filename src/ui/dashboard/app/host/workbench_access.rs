@@ -10,6 +10,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::{capitalize_sentence, figure_models};
 use crate::kernel::{SimTime, Span};
+use crate::narration::client_names::with_declared_client_name;
 use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::Action;
@@ -196,6 +197,7 @@ impl App {
     pub fn perform_step(&mut self, step: &str) -> Result<(), String> {
         let is_allowed = !self.is_in_incident();
         let Some(session) = self.ui.session.as_mut().filter(|_| is_allowed) else { return Ok(()) };
+        let step = &with_declared_client_name(step, session.timeline().run());
         let action =
             parse_live_action(step, &session.current_cluster_state(), self.ui.display.lang)?;
         session.with_timeline_mut(step, |timeline| {

@@ -53,8 +53,6 @@ pub(super) struct KubectlPrompt {
     /// The input lines that have not been run yet.
     queued: VecDeque<String>,
     command_line: String,
-    /// The time of that command's first write.
-    first_write: Option<SimTime>,
     /// The count of opened scenarios and the timeline position at the last poll.
     position: Option<(usize, ClientPosition)>,
     /// The virtual time that the running command has skipped by sleeping.
@@ -183,7 +181,7 @@ impl KubectlPrompt {
         let label = shell.prompt().unwrap_or_default().to_owned();
         let line = shell.enter_line(line);
         if label != "> " {
-            (self.command_line, self.first_write) = (line.clone(), None);
+            self.command_line.clone_from(&line);
             self.output.begin_command();
         }
         self.print(Role::Strong, &format!("{label}{line}"));
@@ -258,19 +256,18 @@ impl KubectlPrompt {
         let shell = self.shell.as_mut().filter(|shell| !shell.is_idle());
         let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
         let name: String = self.command_line.chars().take(BRANCH_NAME_CHARS).collect();
-        let actions = session.timeline().actions().iter();
-        let earlier = actions.filter(|(at, _)| *at <= session.now()).count();
         let changes = session.with_timeline_mut(&name, |timeline| {
             shell.poll(timeline);
             // The first write discards all later actions, so there is at most one branch.
             shell.take_branches().pop()
         });
-        if changes.has_written {
-            let writes = session.branches[session.current].timeline.actions().iter().skip(earlier);
-            for (at, action) in writes {
-                let command = (*self.first_write.get_or_insert(at), self.command_line.clone());
-                session.typed_commands.insert((at, action.words.clone()), command);
-            }
+        let branch = &mut session.branches[session.current];
+        if changes.has_branched
+            && let Some((_, last)) = branch.timeline.actions().iter().last()
+            && let Some(command) = last.action.typed_command()
+        {
+            // The typed line may hold a secret, which the journaled text hides.
+            branch.name = command.chars().take(BRANCH_NAME_CHARS).collect();
         }
         // A scene of the web workbench has no list of branches. It offers Undo instead.
         if changes.has_branched && !(session.is_scratch && session.is_reading) {

@@ -4,6 +4,7 @@ use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
+use crate::narration::client_names::with_declared_client_name;
 use crate::narration::number_format;
 use crate::runner::{ForkChange, MultiSeedEvaluation, SeedPredicateIntervals, UserAction};
 use crate::scenario::insert_source_entry::has_comment;
@@ -388,6 +389,7 @@ impl App {
     fn run_typed_action(&mut self, source: &str) -> Result<(), String> {
         let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return Ok(()) };
+        let source = &with_declared_client_name(source, session.timeline().run());
         let action = parse_live_action(source, &session.current_cluster_state(), lang)?;
         if has_comment(source) {
             return Err(DashboardText::NoCommentHere.text(lang).to_owned());

@@ -72,9 +72,10 @@ pub(super) fn parse_goto_target(
     found.ok_or_else(|| DashboardText::NoPlace.fill(lang, &[("words", input)]))
 }
 
-/// Returns the name of a bookmark, or the localized action name of a step.
+/// Returns the name of a bookmark, or the typed command or localized action name of a step.
 pub(in crate::app) fn mark_name(mark: &TimeMarker, lang: Lang) -> &str {
     match mark.kind {
+        MarkKind::Step | MarkKind::Action if !mark.alias.is_empty() => &mark.alias,
         MarkKind::Step | MarkKind::Action => action_label(&mark.name, lang),
         MarkKind::Bookmark | MarkKind::Own => &mark.name,
     }

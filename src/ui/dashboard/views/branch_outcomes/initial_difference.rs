@@ -1,16 +1,13 @@
 //! The initial difference between two branches: a flag, a step, a user action or the random seed.
 
-use crate::kernel::{OrderedMap, OrderedSet, SimTime};
+use crate::kernel::{OrderedSet, SimTime};
 use crate::narration::number_format;
-use crate::runner::Run;
+use crate::runner::{CommandStarts, Run};
 use crate::scenario::scalar_types::Duration;
 use crate::scenario::settings;
-use crate::scenario::steps::{Action, action_label};
+use crate::scenario::steps::Action;
 use crate::ui_texts::dashboard::views::compare::BranchChangeText;
 use crate::ui_texts::{Key as _, Lang};
-
-/// The command behind each API request from the prompt, by the request's time and text.
-pub(crate) type TypedCommands = OrderedMap<(SimTime, String), DatedLabel>;
 
 /// When a step or command began, and the words that the user knows it by.
 type DatedLabel = (SimTime, String);
@@ -19,11 +16,7 @@ type DatedLabel = (SimTime, String);
 type BranchDifference = (String, [String; 2]);
 
 /// Says what was changed between two runs. The notes are the values of the first setting or of the seed.
-pub(crate) fn describe_differences(
-    runs: [&Run; 2],
-    commands: &TypedCommands,
-    lang: Lang,
-) -> BranchDifference {
+pub(crate) fn describe_differences(runs: [&Run; 2], lang: Lang) -> BranchDifference {
     let mut differences = flag_differences(runs, lang);
     let seeds = runs.map(|run| run.sim().seed().to_string());
     if seeds[0] != seeds[1] {
@@ -33,7 +26,7 @@ pub(crate) fn describe_differences(
         ));
     }
     let (mut sentences, notes): (Vec<String>, Vec<_>) = differences.into_iter().unzip();
-    let [old, new] = runs.map(|run| labeled_steps(run, commands, lang));
+    let [old, new] = runs.map(|run| labeled_steps(run, lang));
     for (steps, mut others, key) in [
         (&old, new.clone(), BranchChangeText::Without),
         (&new, old.clone(), BranchChangeText::With),
@@ -83,19 +76,19 @@ fn format_flag_value(flag: &str, value: &str, lang: Lang) -> String {
 }
 
 /// The steps of the plan and the user's actions.
-fn labeled_steps<'r>(
-    run: &'r Run,
-    commands: &TypedCommands,
-    lang: Lang,
-) -> Vec<(SimTime, &'r Action, DatedLabel)> {
-    let name = |action: &Action| {
-        format!("{} {}", action_label(action.word(), lang), action.whom()).trim_end().to_owned()
-    };
-    let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value));
+fn labeled_steps(run: &Run, lang: Lang) -> Vec<(SimTime, &Action, DatedLabel)> {
+    let planned = run.plan().steps.iter().map(|step| (step.at, &step.action.value, None));
     let performed = run.actions().iter().map(|(at, step)| {
         let is_request = matches!(step.action, Action::Request(_));
-        let words = if is_request { name(&step.action) } else { step.words.clone() };
-        (at, &step.action, commands.get(&(at, step.words.clone())).cloned().unwrap_or((at, words)))
+        (at, &step.action, (!is_request).then(|| step.words.clone()))
     });
-    planned.map(|(at, action)| (at, action, (at, name(action)))).chain(performed).collect()
+    let (mut commands, mut start) = (CommandStarts::default(), SimTime::ZERO);
+    let mut steps = Vec::new();
+    for (at, action, words) in planned.chain(performed) {
+        if commands.is_start(at, action) {
+            start = at;
+        }
+        steps.push((at, action, (start, words.unwrap_or_else(|| action.title(lang)))));
+    }
+    steps
 }

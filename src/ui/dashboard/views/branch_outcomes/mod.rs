@@ -21,7 +21,7 @@ use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::shared_helpers::display_key;
-pub(crate) use initial_difference::{TypedCommands, describe_differences};
+pub(crate) use initial_difference::describe_differences;
 use workload_availability::{Periods, availability_by_workload, etcd_leadership};
 
 /// A startup that ends this close together in both branches is not shown.
@@ -58,16 +58,6 @@ pub fn branch_comparison_page(
     now: SimTime,
     lang: Lang,
 ) -> Page {
-    comparison_with_commands(branches, now, &TypedCommands::new(), lang)
-}
-
-/// Like [`branch_comparison_page`], but names API requests by the commands that sent them.
-pub(crate) fn comparison_with_commands(
-    branches: [(&Timeline, String); 2],
-    now: SimTime,
-    commands: &TypedCommands,
-    lang: Lang,
-) -> Page {
     let timelines = [branches[0].0, branches[1].0];
     let runs = timelines.map(Timeline::known);
     let end = timelines[0].end().max(timelines[1].end());
@@ -76,9 +66,9 @@ pub(crate) fn comparison_with_commands(
     let [Some(old), Some(new)] = runs.map(|run| run.seen()) else { return Page::default() };
     let ends = timelines.map(Timeline::end);
     let rows = compare_rows([old, new], known.min(ends[0]).min(ends[1]), lang);
-    let (more, notes) = describe_differences(runs, commands, lang);
+    let (more, notes) = describe_differences(runs, lang);
     let steps = runs.iter().flat_map(|run| &run.plan().steps).map(|step| step.at).collect();
-    let marks = timelines.map(|timeline| timeline_mark_labels(timeline, &steps, commands, lang));
+    let marks = timelines.map(|timeline| timeline_mark_labels(timeline, &steps, lang));
     let common: Vec<(SimTime, String)> =
         marks[0].iter().filter(|mark| marks[1].contains(mark)).cloned().collect();
     let drawn = || rows.iter().filter(|row| row.sides.iter().any(|side| !side.gaps.is_empty()));
@@ -212,7 +202,6 @@ fn result_table(
 fn timeline_mark_labels(
     timeline: &Timeline,
     steps: &OrderedSet<SimTime>,
-    commands: &TypedCommands,
     lang: Lang,
 ) -> Vec<(SimTime, String)> {
     let mut marks: OrderedMap<SimTime, (MarkKind, String)> = OrderedMap::new();
@@ -223,17 +212,14 @@ fn timeline_mark_labels(
         if is_scripted && is_missed {
             continue;
         }
-        let mut actions = timeline.actions().iter().filter(|(at, _)| *at == mark.at);
-        let typed = actions.find_map(|(at, action)| commands.get(&(at, action.words.clone())));
-        let name = match (mark.kind, typed) {
-            (MarkKind::Action, Some((began, _))) if *began != mark.at => continue,
-            (MarkKind::Action, Some((_, line))) => {
-                line.split(' ').take(2).collect::<Vec<_>>().join(" ")
+        let name = match mark.kind {
+            MarkKind::Step | MarkKind::Action if !mark.alias.is_empty() => {
+                mark.alias.split(' ').take(2).collect::<Vec<_>>().join(" ")
             }
-            (MarkKind::Step | MarkKind::Action, _) => {
+            MarkKind::Step | MarkKind::Action => {
                 crate::scenario::steps::action_label(&mark.name, lang).to_owned()
             }
-            (MarkKind::Bookmark | MarkKind::Own, _) => mark.name,
+            MarkKind::Bookmark | MarkKind::Own => mark.name,
         };
         let is_taken = marks.get(&mark.at).is_some_and(|(kind, _)| *kind != MarkKind::Step);
         if !is_taken {

@@ -168,7 +168,15 @@ fn node_caption(
             let ready = cluster.nodes().filter(|node| node.belief == ReportedStatus::Ready).count();
             let args =
                 [("nodes", cluster.nodes().count().to_string()), ("ready", ready.to_string())];
-            fill(PictureHeadline::NotAllReady, PictureHeadline::BuildingNodes, lang, &args)
+            // The map does not draw the control plane's machines, or one that is still off.
+            let summary = if ready < cluster.nodes().count() {
+                PictureHeadline::NotAllReady
+            } else if finding.condition == Condition::ClusterStarting {
+                PictureHeadline::Building
+            } else {
+                return None;
+            };
+            fill(summary, PictureHeadline::BuildingNodes, lang, &args)
         }
         Condition::Machine(_) => machine_caption(cx, cluster, node()?)?,
         Condition::NodePressure => {

@@ -6,13 +6,15 @@ use crate::dashboard::picture::{
     ClusterPicture, ElementState, Headline, Layer, LayerKind, NodeView, PodDisplayState,
 };
 use crate::dashboard::view_context::ViewContext;
-use crate::narration::explanation::{Condition, Finding, MachineFault};
+use crate::dashboard::views::other_problems::other_problems;
+use crate::narration::explanation::{Condition, Finding, MachineFault, flatten};
 use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::captions::{HeadlineText, describe_finding, describe_recent_losses};
 use super::custom_resources::{describe_missing_operator, is_about_custom_resource};
+use super::disruptions::{describe_graceful_stop, describe_latest_disruption};
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
 pub(super) fn build_headline(
@@ -71,14 +73,52 @@ pub(super) fn build_headline(
     // Successful client requests depend on the assumption that DNS still works.
     let assumption = (cluster.shut.is_some() && cx.run.sim().world().assumes_dns())
         .then(|| PictureHeadline::DnsAssumed.text(lang).to_owned());
+    let second = first.and_then(|first| describe_second_problem(cx, cluster, first, findings));
+    let second = second.filter(|text| !text.starts_with(&summary) && *text != detail);
+    let disruption = describe_disruption(cx, cluster, first, is_changing);
     let parts = match impact {
-        Some(impact) => [Some(impact), countdown, Some(detail), assumption],
-        None => [startup.or(Some(detail)), countdown, None, assumption],
+        Some(impact) => [Some(impact), second, countdown, Some(detail), disruption, assumption],
+        None => [second, startup.or(Some(detail)), disruption, countdown, None, assumption],
     };
     let operator = describe_missing_operator(cx).filter(|operator| *operator != summary);
     let parts = [operator].into_iter().chain(parts).chain([losses]).flatten();
     let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
     Headline { says: summary, more: parts.join(" "), step: String::new() }
+}
+
+/// Describes a problem of an application that `first` does not explain. Other machines and components are left to
+/// `is_second_problem`.
+fn describe_second_problem(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    first: &Finding,
+    findings: &[Finding],
+) -> Option<String> {
+    let is_own_problem = |finding: &&Finding| {
+        finding.condition != Condition::CreationRejected
+            && flatten([*finding]).iter().all(|(_, part)| part.condition >= Condition::PodSlow)
+    };
+    let others = other_problems(cx, findings, std::slice::from_ref(first));
+    let second = others.into_iter().filter(|_| !cx.hides_answers).find(is_own_problem)?;
+    let (summary, reason) = describe_finding(cx, cluster, (second, findings));
+    Some(format!("{summary} {reason}").trim_end().to_owned())
+}
+
+/// Names the graceful stop, eviction or preemption whose effect the headline reports.
+fn describe_disruption(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    first: Option<&Finding>,
+    is_changing: bool,
+) -> Option<String> {
+    if cx.hides_answers {
+        return None;
+    }
+    // The headline of a failed machine says what becomes of its pods.
+    let is_about_pods =
+        first.map_or(is_changing, |first| first.condition >= Condition::NodeNotReady);
+    describe_graceful_stop(cx, cluster)
+        .or_else(|| is_about_pods.then(|| describe_latest_disruption(cx)).flatten())
 }
 
 fn is_application(finding: &&Finding) -> bool {

@@ -20,11 +20,14 @@
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
 //! | `tables_without_kubernetes` | tables and detail pages for those machines |
 //! | `recent_events` | the latest events |
+//! | `past_state` | objects as they were at an earlier fact |
+//! | `disruptions` | evictions, preemptions, drains, graceful stops and the loss of a quorum |
 
 mod captions;
 mod control_plane_degradation;
 mod countdowns;
 pub(super) mod custom_resources;
+mod disruptions;
 mod etcd_member_state;
 mod headline;
 pub(super) mod last_step_sentence;
@@ -33,6 +36,7 @@ mod machine_captions;
 mod message_sentences;
 mod missing_pods;
 mod node_states;
+mod past_state;
 mod pod_states;
 pub(super) mod recent_events;
 mod request_routes;

@@ -1,69 +1,130 @@
 //! Formats each recent event as one line: actor, action and target.
+//!
+//! Invariant: a line, and whether a fact has one, depends only on the facts up to it. So the log only grows.
 
-use crate::api::{Kind, ObjectKey, Pod, Resource as _, Str};
+use crate::api::well_known_constants::READY;
+use crate::api::{ConditionStatus, Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{ClusterPicture, RecentEvent};
 use crate::dashboard::view_context::ViewContext;
-use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::dashboard::views::shared_helpers::display_key;
+use crate::kernel::Span;
 use crate::narration::client_names::client_name;
-use crate::narration::explanation::{machine_fault, waits_before};
-use crate::narration::fact_sentence::{format_fact, workload_of};
+use crate::narration::explanation::waits_before;
+use crate::narration::fact_sentence::format_fact;
 use crate::narration::number_format;
-use crate::observe::{Fact, FactFields, FactId, FactKind, describe_fact};
-use crate::ui_texts::dashboard::views::cluster_picture::PictureLogText;
+use crate::observe::{Fact, FactFields, FactId, FactKind, RecordedCommand, describe_fact};
+use crate::ui_texts::dashboard::views::cluster_picture::{DisruptionText, PictureLogText};
 use crate::ui_texts::dashboard::views::map_layers::LayerHeadline;
 use crate::ui_texts::{Key as _, Lang};
 use crate::wire::Note;
+use crate::wire::observer_notes::RequestNote;
+
+use super::disruptions::describe_disruption;
+use super::past_state::{end_of_facts, facts_before, object_at, workload_name};
 
 const ENTRIES_MAX: usize = 3;
 const SCANNED_FACTS_MAX: usize = 3_000;
 const HIGHLIGHT_DURATION: Span = Span::secs(1);
-/// Lost requests separated by less than this interval are grouped. Only the first request in each group is
-/// reported.
-const LOSS_STREAK_GAP: Span = Span::secs(10);
+/// Of lost requests or equal lines that follow each other within this interval, only the first is reported.
+const REPEAT_GAP: Span = Span::secs(10);
 
 /// The latest events that changed the map, oldest first.
 pub(in crate::dashboard::views) fn recent_entries(cx: &ViewContext<'_>) -> Vec<RecentEvent> {
     latest_event_entries(cx, ENTRIES_MAX)
 }
 
-/// Like `entries`, but returns at most `max` entries.
+/// Like `recent_entries`, but returns at most `max` entries.
 pub(in crate::dashboard::views) fn latest_event_entries(
     cx: &ViewContext<'_>,
     max: usize,
 ) -> Vec<RecentEvent> {
-    let mut found: Vec<(FactId, RecentEvent)> = Vec::new();
-    // The earliest lost request found so far in the current group of consecutive losses.
-    let mut lost: Option<(SimTime, (FactId, RecentEvent))> = None;
-    let total = u32::try_from(cx.seen.facts.len()).unwrap_or(u32::MAX);
-    for id in (0..total).rev().take(SCANNED_FACTS_MAX).map(FactId) {
-        let Some(fact) = cx.seen.facts.get(id) else { continue };
-        if lost.as_ref().is_some_and(|(at, _)| at.since(fact.at) > LOSS_STREAK_GAP) {
-            found.extend(lost.take().map(|(_, entry)| entry));
-        }
-        if found.len() >= max {
+    let (mut entries, mut scanned) = (Vec::new(), 0);
+    for (id, fact) in facts_before(cx, end_of_facts(cx)) {
+        if entries.len() == max || scanned == SCANNED_FACTS_MAX {
             break;
         }
-        let described = describe_fact(fact, &cx.seen.directory);
-        let Some((is_loss, text)) =
-            described.iter().find_map(|fields| format_event_line(cx, (id, fact), fields))
-        else {
-            continue;
-        };
-        let at = number_format::format_timestamp(cx.lang, fact.at);
-        let entry = RecentEvent { target: Target::Fact(id), at, text };
-        if is_loss {
-            lost = Some((fact.at, (id, entry)));
-        } else if let Some(last) = found.last_mut().filter(|(_, last)| last.text == entry.text) {
-            *last = (id, entry);
-        } else {
-            found.push((id, entry));
+        // Lost requests are cheap to skip, and a long outage must not empty the log.
+        scanned += usize::from(lost_request(fact).is_none());
+        if let Some(text) = entry_text(cx, id, fact) {
+            let at = number_format::format_timestamp(cx.lang, fact.at);
+            entries.push(with_wait(cx, id, RecentEvent { target: Target::Fact(id), at, text }));
         }
     }
-    found.extend(lost.map(|(_, entry)| entry));
-    found.stable_sort_by_key(|(id, _)| *id);
-    let found = found.split_off(found.len().saturating_sub(max));
-    found.into_iter().map(|(id, entry)| with_wait(cx, id, entry)).collect()
+    entries.reverse();
+    entries
+}
+
+/// The line of a fact, unless it only repeats an earlier one.
+fn entry_text(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<String> {
+    let mut earlier = facts_within_gap(cx, id, fact);
+    if let Some(request) = lost_request(fact) {
+        let is_first = earlier.all(|(_, other)| lost_request(other).is_none());
+        return is_first.then(|| describe_loss(cx, id, request));
+    }
+    let text = describe_event(cx, id, fact)?;
+    let previous = earlier.find_map(|(id, other)| describe_event(cx, id, other));
+    (previous.as_ref() != Some(&text)).then_some(text)
+}
+
+/// The facts that a fact may repeat, latest first.
+fn facts_within_gap<'s>(
+    cx: &ViewContext<'s>,
+    id: FactId,
+    fact: &Fact,
+) -> impl Iterator<Item = (FactId, &'s Fact)> + use<'s> {
+    let at = fact.at;
+    let earlier = facts_before(cx, id).take(SCANNED_FACTS_MAX);
+    earlier.take_while(move |(_, other)| at.since(other.at) <= REPEAT_GAP)
+}
+
+fn lost_request(fact: &Fact) -> Option<&RequestNote> {
+    let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+    Some(request)
+}
+
+/// Names the client, the Service and the node at which a request was lost.
+fn describe_loss(cx: &ViewContext<'_>, id: FactId, request: &RequestNote) -> String {
+    let facts = &cx.seen.facts;
+    let was_faulty = |node: &Str| {
+        facts.causes(id).filter_map(|cause| facts.get(cause)).any(|cause| {
+            matches!(&cause.what, FactKind::Noted(Note::Fault { machines, .. }) if machines.contains(node))
+        })
+    };
+    let pod = request.pod.as_ref().and_then(|key| object_at(cx, Kind::Pod, key, id));
+    let server = pod.and_then(Pod::of).map(|pod| &pod.spec.node_name);
+    // The node through which a request entered the cluster is named only if its fault lost the request.
+    let entry = request.asked.and_then(|slot| cx.seen.directory.machine_of(slot));
+    let entry = entry.map(|machine| &machine.name).filter(|name| was_faulty(name));
+    let node = server.filter(|name| was_faulty(name)).or(entry).or(server);
+    let node = node.map(Str::as_str).unwrap_or_default();
+    let key = if node.is_empty() { PictureLogText::Lost } else { PictureLogText::LostAt };
+    let (client, service) = (client_name(cx.lang, &request.client), display_key(request.told_of()));
+    key.fill(cx.lang, &[("client", client), ("name", &service), ("node", node)])
+}
+
+/// The line for a fact other than a lost request. Returns `None` if the fact does not change the map.
+fn describe_event(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<String> {
+    if lost_request(fact).is_some() || continues_command(cx, id, fact) {
+        return None;
+    }
+    describe_disruption(cx, id, fact).or_else(|| {
+        let described = describe_fact(fact, &cx.seen.directory);
+        described.iter().find_map(|fields| format_event_line(cx, (id, fact), fields))
+    })
+}
+
+/// Whether a fact is a further request of the typed command that sent the previous one.
+fn continues_command(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> bool {
+    fn started_command(fact: &Fact) -> Option<RecordedCommand<'_>> {
+        let FactKind::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
+            return None;
+        };
+        Some(RecordedCommand::parse(command))
+    }
+    let Some(typed) = started_command(fact).and_then(|command| command.typed) else { return false };
+    let previous = facts_within_gap(cx, id, fact).find_map(|(_, other)| started_command(other));
+    previous.is_some_and(|previous| previous.typed == Some(typed))
 }
 
 /// Appends the timeout that triggered an event to its text: a node's grace period, a toleration or an
@@ -84,10 +145,7 @@ fn with_wait(cx: &ViewContext<'_>, id: FactId, mut entry: RecentEvent) -> Recent
 }
 
 pub(super) fn last_lost_request(cx: &ViewContext<'_>) -> Option<Target> {
-    find_newest_fact(
-        cx,
-        |fact| matches!(&fact.what, FactKind::Noted(Note::Request(request)) if request.lost.is_some()),
-    )
+    find_newest_fact(cx, |fact| lost_request(fact).is_some())
 }
 
 /// Finds the newest matching fact among the last `SCANNED_FACTS_MAX`.
@@ -95,12 +153,8 @@ pub(super) fn find_newest_fact(
     cx: &ViewContext<'_>,
     predicate: impl Fn(&Fact) -> bool,
 ) -> Option<Target> {
-    let facts = &cx.seen.facts;
-    let mut ids = (0..u32::try_from(facts.len()).unwrap_or(u32::MAX))
-        .rev()
-        .take(SCANNED_FACTS_MAX)
-        .map(FactId);
-    ids.find(|id| facts.get(*id).is_some_and(&predicate)).map(Target::Fact)
+    let mut facts = facts_before(cx, end_of_facts(cx)).take(SCANNED_FACTS_MAX);
+    facts.find(|(_, fact)| predicate(fact)).map(|(id, _)| Target::Fact(id))
 }
 
 /// Returns the log entries to highlight, newest first, each with the map element that it affects, if any.
@@ -143,46 +197,39 @@ fn affected_targets(cx: &ViewContext<'_>, fact: &Fact) -> Vec<Target> {
     }
 }
 
-/// Returns whether a fact is a lost request, and its log line. Returns `None` if the fact does not change the
-/// map.
+/// The log line for one aspect of a fact.
 fn format_event_line(
     cx: &ViewContext<'_>,
     (id, fact): (FactId, &Fact),
     fields: &FactFields,
-) -> Option<(bool, String)> {
+) -> Option<String> {
     let lang = cx.lang;
     let field = |name: &str| fields.field(name).unwrap_or_default();
     let object = || fields.object.as_ref();
-    let name = || {
-        let (kind, key) = object()?;
-        Some(workload_of(*kind, key, None, cx.seen))
+    let pod = || Pod::of(object_at(cx, Kind::Pod, &object()?.1, id)?);
+    let name = || match object()? {
+        (Kind::Pod, _) => Some(workload_name(&pod()?.metadata)),
+        (_, key) => Some(display_key(key)),
     };
-    let fill = |key: PictureLogText, args: &[(&str, String)]| Some((false, key.fill(lang, args)));
+    let fill = |key: PictureLogText, args: &[(&str, String)]| Some(key.fill(lang, args));
     match fields.what {
-        "fault" => Some((false, describe_fault(cx, (id, fact), fields))),
-        "request.lost" => {
-            let key = field("pod").split_once('/');
-            let key = key.map(|(namespace, name)| ObjectKey::new(namespace, name));
-            let pod = key.and_then(|key| cx.seen.model.get(Kind::Pod, &key)).and_then(Pod::of);
-            let node = pod.map(|pod| pod.spec.node_name.to_string()).unwrap_or_default();
-            // The node through which a request entered the cluster is named only if that node has a fault.
-            let entry = Some(field("node")).filter(|entry| machine_fault(cx.run, entry).is_some());
-            let node = if node.is_empty() { entry.unwrap_or_default().to_owned() } else { node };
-            let key = if node.is_empty() { PictureLogText::Lost } else { PictureLogText::LostAt };
-            let client = client_name(lang, field("client")).to_owned();
-            Some((true, key.fill(lang, &[("client", client), ("name", name()?), ("node", node)])))
-        }
+        "fault" => Some(describe_fault(cx, (id, fact), fields)),
         "hand.set-up" | "hand.first-table" => None,
-        manual if manual.starts_with("hand.") => Some((false, format_fact(fields, lang).1)),
-        "etcd.restored" => Some((false, format_fact(fields, lang).1)),
+        manual if manual.starts_with("hand.") => Some(format_fact(fields, lang).1),
+        "etcd.restored" => Some(format_fact(fields, lang).1),
         // The previous line shows the command, so keep only the reason at the end of the error.
         "kubectl" if fields.field("error").is_some() => {
             let reason = field("error")
                 .split_once(" is forbidden: ")
                 .map_or(field("error"), |parts| parts.1);
-            fill(PictureLogText::Failed, &[("why", reason.to_owned())])
+            let key = if RecordedCommand::parse(field("command")).is_eviction() {
+                DisruptionText::EvictionRefused.pair()
+            } else {
+                PictureLogText::Failed.pair()
+            };
+            Some(key.fill(lang, &[("why", reason)]))
         }
-        "kubectl" if fields.field("answer").is_none() => Some((false, format_fact(fields, lang).1)),
+        "kubectl" if fields.field("answer").is_none() => Some(format_fact(fields, lang).1),
         "raft.role" if matches!(field("role"), "leader" | "candidate") => {
             let key = if field("role") == "leader" {
                 PictureLogText::Elected
@@ -207,12 +254,14 @@ fn format_event_line(
         }
         "pod.unschedulable" => fill(PictureLogText::NoPlace, &[("name", name()?)]),
         "event" if field("reason") == "TaintManagerEviction" => {
-            let pod = cx.seen.model.get(Kind::Pod, &object()?.1).and_then(Pod::of);
-            let fault = pod.and_then(|pod| machine_fault(cx.run, &pod.spec.node_name));
-            let key = fault
-                .map_or(LayerHeadline::EvictedByTaint.pair(), |_| PictureLogText::Evicted.pair());
-            let text = key.fill(lang, &[("name", name()?)]);
-            field("message").starts_with("Marking").then_some((false, text))
+            let pod = field("message").starts_with("Marking").then(pod).flatten()?;
+            let node = ObjectKey::new("", pod.spec.node_name.clone());
+            let node = object_at(cx, Kind::Node, &node, id).and_then(Node::of);
+            let key = match node.and_then(|node| node.status.conditions.status(&READY)) {
+                Some(ConditionStatus::Unknown) => PictureLogText::Evicted.pair(),
+                Some(_) | None => LayerHeadline::EvictedByTaint.pair(),
+            };
+            Some(key.fill(lang, &[("name", workload_name(&pod.metadata))]))
         }
         _ => None,
     }

@@ -5,14 +5,25 @@ use crate::cluster::ActorRole;
 use crate::dashboard::picture::{ClientRoute, ClusterPicture, ElementState, MachineFault};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::{display_key, is_process_running};
-use crate::kernel::{OrderedSet, Span};
+use crate::kernel::{OrderedSet, SimTime, Span, StableSort as _};
 use crate::narration::client_names::client_name;
+use crate::observe::FactKind;
 use crate::runtime::PodActivity;
 use crate::traffic::TrafficGenerator;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::wire::Note;
+
+use super::past_state::{end_of_facts, facts_before};
 
 const RECENT_LOSS_WINDOW: Span = Span::secs(3);
+/// A steady loss is recognized by this many lost requests within `STEADY_LOSS_WINDOW`.
+const STEADY_LOSS_COUNT: usize = 10;
+const STEADY_LOSS_WINDOW: Span = Span::secs(60);
+/// A steady loss is over after this many times its median interval. Chance produces such a pause about once in a
+/// thousand intervals.
+const STEADY_LOSS_PAUSE_FACTOR: u64 = 20;
+const STEADY_LOSS_PAUSE_MAX: Span = Span::secs(10);
 
 /// Builds the request route of every client that has started. Returns an empty list if the one-line traffic
 /// summary is sufficient.
@@ -148,11 +159,41 @@ pub(super) fn client_state(cx: &ViewContext<'_>, traffic: &TrafficGenerator) -> 
         ElementState::Idle
     } else if lost == total || is_silent && lost > 1 {
         ElementState::Lost
-    } else if is_silent || is_recent && (lost > 0 || has_dead_endpoint(cx, traffic)) {
+    } else if is_silent
+        || is_recent && (lost > 0 || has_dead_endpoint(cx, traffic))
+        || lost_at.is_some_and(|at| is_losing_steadily(cx, name, now.since(at)))
+    {
         ElementState::Degraded
     } else {
         ElementState::Well
     }
+}
+
+/// Whether the client has been losing a part of its requests, so that the `pause` since the last loss may be
+/// chance. Ten requests in a row often succeed while a fifth of all are lost.
+fn is_losing_steadily(cx: &ViewContext<'_>, client: &Str, pause: Span) -> bool {
+    if pause > STEADY_LOSS_PAUSE_MAX {
+        return false;
+    }
+    let recent = facts_before(cx, end_of_facts(cx))
+        .take_while(|(_, fact)| cx.run.now().since(fact.at) <= STEADY_LOSS_WINDOW);
+    let losses = recent.filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+        (request.client == *client).then_some((fact.at, request.number))
+    });
+    let losses: Vec<(SimTime, u64)> = losses.take(STEADY_LOSS_COUNT).collect();
+    if losses.len() < STEADY_LOSS_COUNT {
+        return false;
+    }
+    let mut intervals: Vec<Span> =
+        losses.windows(2).map(|pair| pair[0].0.since(pair[1].0)).collect();
+    intervals.stable_sort();
+    let median = intervals[intervals.len() / 2];
+    // An outage that lost every request is over as soon as requests succeed.
+    let is_partial = losses.windows(2).filter(|pair| pair[0].1.abs_diff(pair[1].1) > 1).count() > 2;
+    is_partial
+        && median <= RECENT_LOSS_WINDOW
+        && pause <= median.saturating_mul(STEADY_LOSS_PAUSE_FACTOR)
 }
 
 /// Whether the client's requests can still be routed to a node that is down. If so, consecutive requests may

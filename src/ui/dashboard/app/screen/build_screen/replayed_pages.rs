@@ -30,7 +30,8 @@ impl App {
         let keys = [Command::Fork, Command::Why].map(key);
         let [fork_key, why_key] = keys.each_ref().map(Option::as_deref);
         let replayed = target_subject(cx, target).map(|subject| session.replayed(&subject));
-        let replayed = Replayed { fork_key, why_key, ..replayed.unwrap_or_default() };
+        let settings = &session.changed_settings();
+        let replayed = Replayed { fork_key, why_key, settings, ..replayed.unwrap_or_default() };
         replayed_causes_page(cx, target, replayed)
     }
 
@@ -43,7 +44,8 @@ impl App {
 
     pub(super) fn verdict_page(&self, session: &OpenScenario, cx: &ViewContext<'_>) -> Page {
         let key = (session.focus == Focus::Main).then(|| self.words().key(Command::Fork));
-        let replayed = Replayed { fork_key: key.as_deref(), ..session.replayed(&Subject::Cluster) };
+        let (fork_key, settings) = (key.as_deref(), &session.changed_settings());
+        let replayed = Replayed { fork_key, settings, ..session.replayed(&Subject::Cluster) };
         let mut page = match session.compare_with_base(cx.lang) {
             Some((change, result)) => fork_verdict_page(cx, change, &result),
             None => VIEWS[session.view].page(cx),

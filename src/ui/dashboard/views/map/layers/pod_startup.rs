@@ -131,7 +131,8 @@ fn startup_from_pod(cx: &ViewContext<'_>, cluster: &ClusterPicture, pod: &Pod) -
     let message = match step {
         Some(Step::Owner | Step::Stored | Step::Bound) => LayerHeadline::Schedules,
         Some(Step::Kubelet) => LayerHeadline::Prepares,
-        Some(Step::Pulled) => LayerHeadline::Pulls,
+        Some(Step::Pulled) if is_pulling(cx, pod) => LayerHeadline::Pulls,
+        Some(Step::Pulled) => LayerHeadline::SetsUp,
         Some(Step::Started) => LayerHeadline::Starts,
         Some(Step::Ready) => LayerHeadline::Probes,
         Some(Step::Endpoint) => LayerHeadline::Publishes,
@@ -150,6 +151,15 @@ fn startup_from_pod(cx: &ViewContext<'_>, cluster: &ClusterPicture, pod: &Pod) -
         summary: message.fill(cx.lang, &[("name", name.as_str()), ("node", &pod.spec.node_name)]),
         name,
     }
+}
+
+/// Whether the runtime is pulling an image of the pod. It does not if the node already has the image.
+fn is_pulling(cx: &ViewContext<'_>, pod: &Pod) -> bool {
+    let runtime = cx.run.sim().world().runtime(&pod.spec.node_name);
+    let mut pods = runtime.into_iter().flat_map(|runtime| runtime.aboard(cx.run.now()));
+    pods.any(|(other, activity)| {
+        other.metadata.uid == pod.metadata.uid && matches!(activity, PodActivity::Fetches(_))
+    })
 }
 
 /// The current startup step of a pod, or `None` once it is ready.

@@ -1,0 +1,187 @@
+//! Names the events that stop pods or etcd on purpose or by a rule: an eviction, a preemption, a drain, a graceful
+//! stop and the loss of a quorum.
+
+use crate::api::well_known_constants::DISRUPTION_TARGET;
+use crate::api::{Kind, Node, ObjectKey, Pod};
+use crate::cluster::ActorRole;
+use crate::dashboard::page_model::Target;
+use crate::dashboard::picture::{ClusterPicture, EtcdMemberState};
+use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::shared_helpers::display_key;
+use crate::kernel::{KernelNote, OrderedMap, Slot, Span};
+use crate::narration::fact_sentence::format_fact;
+use crate::observe::{Fact, FactId, FactKind, RecordedCommand, describe_fact, is_system_pod};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::views::cluster_picture::DisruptionText;
+use crate::wire::Note;
+use crate::wire::observer_notes::{RaftNote, RaftRole};
+
+use super::last_step_sentence::capitalize_sentence;
+use super::missing_pods::workloads_with_replica_counts;
+use super::past_state::{end_of_facts, facts_before, object_at, workload_name};
+
+/// The headline names a pod's disruption for at most this long.
+const DISRUPTION_AGE_MAX: Span = Span::mins(2);
+/// The headline examines at most this many of the latest disruptions.
+const DISRUPTIONS_MAX: usize = 8;
+/// The reason with which the taint eviction controller marks a pod. The log reports its Event instead.
+const TAINT_EVICTION: &str = "DeletionByTaintManager";
+
+/// The log line for a fact that disrupts a pod or costs etcd its quorum.
+pub(super) fn describe_disruption(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<String> {
+    if let Some((pod, reason)) = disrupted_pod(fact).filter(|(_, reason)| *reason != TAINT_EVICTION)
+    {
+        return describe_pod(cx, id, pod, reason);
+    }
+    let FactKind::Noted(note) = &fact.what else { return None };
+    if let Note::Kernel(KernelNote::Crashed(slot) | KernelNote::Paused(slot)) = note {
+        describe_lost_quorum(cx, id, *slot)
+    } else if let Note::Raft(RaftNote::Role { role: RaftRole::Follower, leader: 0, term, .. }) =
+        note
+    {
+        describe_step_down(cx, id, fact.actor, *term)
+    } else {
+        None
+    }
+}
+
+/// The application pod that a fact begins to stop, with the reason of its `DisruptionTarget` condition.
+fn disrupted_pod(fact: &Fact) -> Option<(&Pod, &str)> {
+    let FactKind::Changed(change) = &fact.what else { return None };
+    let is_stopping = |pod: &Pod| pod.metadata.is_terminating() || pod.is_terminal();
+    let (old, pod) = (change.old.as_ref()?.as_kind::<Pod>()?, change.either()?.as_kind::<Pod>()?);
+    if is_stopping(old) || is_system_pod(pod) || change.new.is_some() && !is_stopping(pod) {
+        return None;
+    }
+    Some((pod, pod.status.conditions.get(&DISRUPTION_TARGET)?.reason.as_str()))
+}
+
+fn describe_pod(cx: &ViewContext<'_>, id: FactId, pod: &Pod, reason: &str) -> Option<String> {
+    let node = &pod.spec.node_name;
+    let key = match (reason, pod.status.reason.as_str()) {
+        ("PreemptionByScheduler", _) => DisruptionText::Preempted,
+        ("EvictionByEvictionAPI", _) if is_drained(cx, id, node) => DisruptionText::Drained,
+        ("EvictionByEvictionAPI" | TAINT_EVICTION, _) => DisruptionText::Evicted,
+        ("TerminationByKubelet", "Evicted") => DisruptionText::KubeletEvicted,
+        ("TerminationByKubelet", "Terminated") => DisruptionText::ShutDown,
+        _ => return None,
+    };
+    Some(key.fill(cx.lang, &[("name", workload_name(&pod.metadata).as_str()), ("node", node)]))
+}
+
+/// The commands that were started before a fact, latest first.
+fn commands_before<'s>(
+    cx: &ViewContext<'s>,
+    id: FactId,
+) -> impl Iterator<Item = &'s str> + use<'s> {
+    facts_before(cx, id).filter_map(|(_, fact)| match &fact.what {
+        FactKind::Noted(Note::Kubectl { command, outcome: None }) => {
+            Some(RecordedCommand::parse(command).shown())
+        }
+        FactKind::Noted(_) | FactKind::Changed(_) => None,
+    })
+}
+
+/// Whether a drain of the node had begun at the fact, and the node was still cordoned.
+fn is_drained(cx: &ViewContext<'_>, id: FactId, node: &str) -> bool {
+    let object = object_at(cx, Kind::Node, &ObjectKey::new("", node), id);
+    let is_drain = |command: &str| {
+        ["drain", node].iter().all(|wanted| command.split([' ', '/']).any(|word| word == *wanted))
+    };
+    object.and_then(|object| object.as_kind::<Node>()).is_some_and(|node| node.spec.unschedulable)
+        && commands_before(cx, id).any(is_drain)
+}
+
+/// Whether etcd's membership may differ from the plan's. The facts do not say who votes then.
+fn has_changed_members(cx: &ViewContext<'_>, id: FactId) -> bool {
+    commands_before(cx, id).any(|command| {
+        command.starts_with("etcdctl")
+            && (command.contains("member add") || command.contains("member remove"))
+    })
+}
+
+/// Reports the stop of the member with which fewer than a majority are running.
+fn describe_lost_quorum(cx: &ViewContext<'_>, id: FactId, member: Slot) -> Option<String> {
+    let is_member = |slot: Slot| matches!(cx.seen.directory.role(slot), Some(ActorRole::Etcd(_)));
+    if !is_member(member) || has_changed_members(cx, id) {
+        return None;
+    }
+    let mut was_down: OrderedMap<Slot, bool> = OrderedMap::new();
+    for (_, fact) in facts_before(cx, id) {
+        let FactKind::Noted(Note::Kernel(note)) = &fact.what else { continue };
+        let (slot, is_down) = match *note {
+            KernelNote::Crashed(slot) | KernelNote::Paused(slot) => (slot, true),
+            KernelNote::Restarted(slot) | KernelNote::Resumed(slot) => (slot, false),
+            KernelNote::Lost { .. } | KernelNote::Held { .. } => continue,
+        };
+        if is_member(slot) {
+            was_down.entry(slot).or_insert(is_down);
+        }
+    }
+    let all = cx.seen.directory.counts().etcd_members as usize;
+    let alive = all.checked_sub(was_down.values().filter(|is_down| **is_down).count() + 1)?;
+    let args = [("alive", alive.to_string()), ("all", all.to_string())];
+    (alive == all / 2 && was_down.get(&member) != Some(&true))
+        .then(|| DisruptionText::QuorumLost.fill(cx.lang, &args))
+}
+
+/// Reports a leader that became a follower in its own term without a restart, which is the effect of CheckQuorum.
+fn describe_step_down(cx: &ViewContext<'_>, id: FactId, member: Slot, term: u64) -> Option<String> {
+    let was_leader = facts_before(cx, id).find_map(|(_, fact)| match &fact.what {
+        FactKind::Noted(Note::Raft(RaftNote::Role { role, term: earlier, .. }))
+            if fact.actor == member =>
+        {
+            Some(*role == RaftRole::Leader && *earlier == term)
+        }
+        FactKind::Noted(Note::Kernel(KernelNote::Crashed(slot))) if *slot == member => Some(false),
+        FactKind::Noted(_) | FactKind::Changed(_) => None,
+    })?;
+    let name = [("name", cx.seen.directory.name(member))];
+    (was_leader && !has_changed_members(cx, id))
+        .then(|| DisruptionText::SteppedDown.fill(cx.lang, &name))
+}
+
+/// A sentence for the headline about a machine that is shutting down, or an etcd member that was stopped
+/// gracefully.
+pub(super) fn describe_graceful_stop(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+) -> Option<String> {
+    let facts = &cx.seen.facts;
+    let nodes = cluster.nodes().filter(|node| node.fault.is_none());
+    let stopped = cluster.etcd.iter().filter(|member| member.standing == EtcdMemberState::Dead);
+    let members = stopped.filter_map(|member| {
+        let Target::Process(slot) = member.target else { return None };
+        let (id, _) = facts_before(cx, end_of_facts(cx)).find(|(_, fact)| {
+            matches!(&fact.what, FactKind::Noted(Note::Fault { actors, .. }) if actors.contains(&slot))
+        })?;
+        Some((id, "member_stopped"))
+    });
+    let faults = nodes.filter_map(|node| Some((facts.fault_on(&node.name)?, "shut_down")));
+    let clause = faults.chain(members).find_map(|(id, name)| {
+        let fields = describe_fact(facts.get(id)?, &cx.seen.directory).into_iter().next()?;
+        (fields.field("name") == Some(name)).then(|| format_fact(&fields, cx.lang).1)
+    })?;
+    Some(format!("{}.", capitalize_sentence(&clause, cx.lang)))
+}
+
+/// A sentence for the headline about the latest disruption of a pod that is still stopping, or whose workload still
+/// lacks a ready pod.
+pub(super) fn describe_latest_disruption(cx: &ViewContext<'_>) -> Option<String> {
+    let model = &cx.seen.model;
+    let has_effect = |pod: &Pod| {
+        let name = workload_name(&pod.metadata);
+        let current = model.get(Kind::Pod, &pod.metadata.key());
+        current.is_some_and(|current| current.meta().is_terminating())
+            || workloads_with_replica_counts(cx).any(|(workload, [_, desired])| {
+                display_key(&workload.key()) == name
+                    && model.count_pods_of(workload, |_, is_ready| is_ready) < Some(desired)
+            })
+    };
+    let mut recent = facts_before(cx, end_of_facts(cx))
+        .take_while(|(_, fact)| cx.run.now().since(fact.at) <= DISRUPTION_AGE_MAX)
+        .filter_map(|(id, fact)| Some((id, disrupted_pod(fact)?)))
+        .take(DISRUPTIONS_MAX);
+    let (id, (pod, reason)) = recent.find(|(_, (pod, _))| has_effect(pod))?;
+    Some(format!("{}.", capitalize_sentence(&describe_pod(cx, id, pod, reason)?, cx.lang)))
+}
