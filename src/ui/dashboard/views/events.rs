@@ -36,7 +36,7 @@ pub(super) const VIEW: View =
 
 /// Builds a headline from the latest entry in the cluster map's event log.
 fn build_headline(cx: &ViewContext<'_>) -> Headline {
-    let Some(last) = super::map::recent_events::latest_event_entries(cx, 1).pop() else {
+    let Some(last) = super::map::recent_events::latest_event(cx) else {
         return super::headline::new(ViewHeadline::Quiet.text(cx.lang), "");
     };
     let fact = if let Target::Fact(id) = last.target { cx.seen.facts.get(id) } else { None };

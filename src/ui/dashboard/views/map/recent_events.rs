@@ -39,6 +39,15 @@ pub(in crate::dashboard::views) fn latest_event_entries(
     cx: &ViewContext<'_>,
     max: usize,
 ) -> Vec<RecentEvent> {
+    find_entries(cx, max).into_iter().map(|(id, entry)| with_wait(cx, id, entry)).collect()
+}
+
+/// The latest event without the timeout that triggered it, which a headline has no room for.
+pub(in crate::dashboard::views) fn latest_event(cx: &ViewContext<'_>) -> Option<RecentEvent> {
+    find_entries(cx, 1).pop().map(|(_, entry)| entry)
+}
+
+fn find_entries(cx: &ViewContext<'_>, max: usize) -> Vec<(FactId, RecentEvent)> {
     let (mut entries, mut scanned) = (Vec::new(), 0);
     for (id, fact) in facts_before(cx, end_of_facts(cx)) {
         if entries.len() == max || scanned == SCANNED_FACTS_MAX {
@@ -48,7 +57,7 @@ pub(in crate::dashboard::views) fn latest_event_entries(
         scanned += usize::from(lost_request(fact).is_none());
         if let Some(text) = entry_text(cx, id, fact) {
             let at = number_format::format_timestamp(cx.lang, fact.at);
-            entries.push(with_wait(cx, id, RecentEvent { target: Target::Fact(id), at, text }));
+            entries.push((id, RecentEvent { target: Target::Fact(id), at, text }));
         }
     }
     entries.reverse();
