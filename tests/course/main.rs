@@ -1,6 +1,7 @@
 //! The course: exercises, quizzes, the book, its search, and the language of all texts.
 
 mod accidents;
+mod addresses;
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod appeals;

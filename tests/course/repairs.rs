@@ -125,7 +125,7 @@ fn a_caller_follows_its_variable_to_another_service_or_an_invalid_port() {
         ("second:8080", 1, "which service/second does not offer"),
         ("third:81", 1, "NXDOMAIN"),
         ("api.example.com:81", 7, "its new address is not simulated"),
-        ("api.default.cluster.local:8080", 7, "its new address is not simulated"),
+        ("api.default.cluster.local:8080", 1, "NXDOMAIN"),
         ("10.96.0.99:8080", 7, "its new address is not simulated"),
         ("api:http", 1, "the port in the variable API"),
     ] {
@@ -149,7 +149,7 @@ fn an_unknown_address_leaves_open_only_the_requests_that_it_could_decide() {
         (&[outside, "delete service api web"], 1),
         (&["set env deployment/web API-"], 7),
         (&["set env deployment/web API- BACKEND=api:8080"], 0),
-        (&["set env deployment/web API=nobody.api.default.svc:8080"], 7),
+        (&["set env deployment/web API=nobody.api.default.svc:8080"], 1),
     ];
     for (changes, expected) in rows {
         let (code, printed) = run_with_changes(api, env, client, changes);
@@ -314,7 +314,7 @@ fn a_repair_may_not_point_an_address_outside_the_cluster() {
         repair: "kubectl set env ${workload} DEBUG=none",
         rules: [(name: "fixed", tr: "a", that: has(of: "${ref}", path: "pod.containers[0].env", is: "none"))],
         almost: [(fails: "changes", do: "kubectl set env ${workload} DEBUG=none MOVED=shop.example.com"),
-            (fails: "changes", do: "kubectl set env ${workload} DEBUG=none MOVED=${name}.${ns}.cluster.local"),
+            (fails: "changes", do: "kubectl set env ${workload} DEBUG=none MOVED=${name}.${ns}.svc.cluster.locl"),
             (fails: "changes", do: "kubectl set env ${workload} DEBUG=none 'MOVED=$(NONE_SERVICE_HOST).example.com'")],
         symptom: (tr: "a"), why: (tr: "a"), real: (tr: "a"), hints: [(tr: "a"), (tr: "b"), (tr: "c"), (tr: "d")])"#;
         let dir = test_dir(&format!("repairs-address-{moved}"));

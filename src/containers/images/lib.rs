@@ -14,10 +14,13 @@
 //! | `models` | behavior written in Rust, such as nginx's configuration; enabled by [`ProgramModel`] |
 //! | `servers` | what known servers answer and log |
 //! | `commands` | the behavior of a container's command, and of the programs that a script starts |
+//! | `addresses` | the parts of an address, and the Service that its host resolves to |
 //! | `crash` | modeled crashes and their reasons |
 //! | `sidecar_injectors` | the conventions of common sidecar injectors |
 //! | `container_index` `probe_outcome` | a container's index in its pod; probe outcomes |
 
+#[doc(hidden)]
+pub mod addresses;
 #[doc(hidden)]
 pub mod aliases;
 mod built_in_catalog_files;

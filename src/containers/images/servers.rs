@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use crate::Catalog;
 use crate::api::{Container, Pod, Time};
-use crate::commands::is_private_lookalike;
+use crate::commands::{expand_references, is_private_lookalike};
 use crate::kernel::{SimTime, Span};
 use crate::models::nginx::uri::decode_path;
 use crate::reference;
@@ -382,15 +382,9 @@ impl<'a> ServerProcess<'a> {
             let rest = argument.strip_prefix('-')?.trim_start_matches('-').strip_prefix(name)?;
             if rest.is_empty() { Some(next) } else { rest.strip_prefix('=') }
         })?;
-        let mut parts = value.split("$(");
-        let mut text = parts.next()?.to_owned();
-        for part in parts {
-            let expanded = part.split_once(')').and_then(|(name, rest)| {
-                Some(self.placeholder(&format!("env:{name}"), &HttpRequest::default())? + rest)
-            });
-            text += &expanded.unwrap_or_else(|| format!("$({part}"));
-        }
-        Some(text)
+        expand_references(value, &|name| {
+            self.placeholder(&format!("env:{name}"), &HttpRequest::default()).map(Some)
+        })
     }
 }
 

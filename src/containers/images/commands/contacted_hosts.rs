@@ -2,6 +2,8 @@
 
 use prova_shell::{NetworkRequest, RequiredRequest};
 
+use crate::addresses::{Address, Resolution, SearchList};
+
 use super::ServiceDependency;
 use super::command_duration_models::{Argument, contains_word};
 use super::process_model::Process;
@@ -36,10 +38,6 @@ const DATABASE_CLIENTS: [(&str, &str, &str, u16, i32); 5] = [
     ("redis-benchmark redis-cli valkey-cli", "-h", "-p", 6379, 1),
 ];
 const POSTGRES_PORT: u16 = 5432;
-/// Top-level domains that resolve outside the cluster.
-const PUBLIC_TLDS: &str = "ai app at au be biz br ca cc ch cloud cn co com cz de dev dk edu es eu fi fm fr \
-    gg gov gr in info int io it jp kr local me mil net nl no nz online org pl pt ru se sh site so \
-    tech to tr tv uk us xyz";
 
 /// The arguments that are neither options nor option values. Unknown arguments are `None`.
 fn positional_args<'a>(arguments: &'a [Argument], value_options: &str) -> Vec<Option<&'a str>> {
@@ -176,17 +174,10 @@ fn database_address(
     default: DefaultServer,
 ) -> Option<(String, u16)> {
     let arguments = process.arguments;
-    if let Some((_, rest)) = arguments.iter().flatten().find_map(|word| word.split_once("://")) {
-        let authority = rest
-            .rsplit('@')
-            .next()?
-            .split(['/', '?'])
-            .next()
-            .filter(|hosts| !hosts.contains(','))?;
-        let (host, port) = authority
-            .split_once(':')
-            .map_or((authority, Some(default_port)), |(host, port)| (host, port.parse().ok()));
-        return Some((host.to_owned(), port?)).filter(|_| !host.is_empty());
+    if let Some(url) = arguments.iter().flatten().find(|word| word.contains("://")) {
+        let Address { host, port, suffix, .. } = Address::parse(url);
+        let port = port.map_or(Some(default_port), |port| port.parse().ok())?;
+        return (!host.is_empty() && !suffix.starts_with(',')).then(|| (host.to_owned(), port));
     }
     let is_postgres = default_port == POSTGRES_PORT;
     let variable =
@@ -229,42 +220,18 @@ fn database_address(
     (!is_unknown).then(|| (if is_socket { super::LOCALHOST } else { host }.to_owned(), port))
 }
 
-#[doc(hidden)]
-pub fn classify_url(url: &str) -> Option<ServiceDependency> {
-    let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
-    let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
-    let authority = authority.rsplit('@').next().unwrap_or_default();
-    let (host, port) = authority.split_once(':').unwrap_or((authority, ""));
-    let default_port = match scheme {
-        "http" => Some(80),
-        "https" => Some(443),
-        _ => None,
-    };
-    classify_host(host, port.parse().ok().or(default_port), true)
-}
-
-/// Parses a cluster DNS name of a Service (`db`, `db.prod`, `db.prod.svc.cluster.local`) or of one of its
-/// pods (`db-0.db.prod.svc`). A two-label name could be either.
-///
-/// Source: kubernetes/dns:docs/specification.md.
+/// The Service or pod that a host would resolve to, for a caller that does not see the cluster. In a name of two
+/// labels, such as `db-0.db`, the second is returned as the namespace.
 pub fn classify_host(host: &str, port: Option<i32>, answers: bool) -> Option<ServiceDependency> {
-    let labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
-    let is_name = labels[0].starts_with(|ch: char| ch.is_ascii_lowercase());
-    let last = labels.last().copied().unwrap_or_default();
-    let svc_index = labels.iter().position(|label| *label == "svc");
-    let (pod, service, namespace) = match (svc_index, labels.as_slice()) {
-        _ if !is_name && host != "127.0.0.1" => return None,
-        (_, _) if host == "127.0.0.1" => (None, super::LOCALHOST, None),
-        (None | Some(0), [service]) => (None, *service, None),
-        (None, [service, namespace]) if !contains_word(PUBLIC_TLDS, last) => {
-            (None, *service, Some(*namespace))
-        }
-        (Some(2), [service, namespace, ..]) => (None, *service, Some(*namespace)),
-        (Some(3), [pod, service, namespace, ..]) => (Some(*pod), *service, Some(*namespace)),
-        _ => return None,
-    };
-    let [pod, namespace] = [pod, namespace].map(|label| label.map(str::to_owned));
-    Some(ServiceDependency { pod, service: service.to_owned(), namespace, port, answers })
+    if [super::LOCALHOST, "127.0.0.1"].contains(&host) {
+        let service = super::LOCALHOST.to_owned();
+        return Some(ServiceDependency { pod: None, service, namespace: None, port, answers });
+    }
+    let resolution = SearchList::of_namespace("").resolve(host, &|_| false, &|_| false);
+    let Resolution::Missing(name) = resolution else { return None };
+    let service = name.service.name.to_string();
+    let namespace = Some(name.service.namespace.to_string()).filter(|name| !name.is_empty());
+    Some(ServiceDependency { pod: name.pod, service, namespace, port, answers })
 }
 
 #[cfg(test)]

@@ -4,6 +4,8 @@
 //! pkg/fieldpath/fieldpath.go `ExtractFieldPathAsString`,
 //! third_party/forked/golang/expansion/expand.go.
 
+use std::borrow::Cow;
+
 use crate::Catalog;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::{Container, ObjectMeta, PodSpec, Str};
@@ -66,39 +68,13 @@ impl Environment {
         words.iter().map(|word| self.expand_references(word, word.contains([' ', '\n']))).collect()
     }
 
-    /// Expands `$(NAME)` references. `$$` is a literal dollar sign, and undefined names are left unchanged.
     fn expand_references(&self, text: &str, is_script: bool) -> Argument {
-        let mut rest = text;
-        let mut expanded = String::new();
-        while let Some(index) = rest.find('$') {
-            expanded.push_str(&rest[..index]);
-            rest = &rest[index + 1..];
-            if let Some(after) = rest.strip_prefix('$') {
-                expanded.push('$');
-                rest = after;
-                continue;
-            }
-            // Stop at the next `$`, to avoid quadratic time on repeated `$(`.
-            let name = rest.strip_prefix('(').and_then(|inner| {
-                let (name, after) = inner.split_at(inner.find([')', '$'])?);
-                Some((name, after.strip_prefix(')')?))
-            });
-            let Some((name, after)) = name.filter(|(name, _)| self.may_define(name)) else {
-                expanded.push('$');
-                continue;
-            };
-            match self.variables.get(name).cloned().flatten() {
-                Some(value) => expanded.push_str(&value),
-                None if is_script => expanded.push_str(&format!("${{{name}}}")),
-                None => return None,
-            }
-            rest = after;
-            if expanded.len() > MAX_VALUE_BYTES {
-                return None;
-            }
-        }
-        expanded.push_str(rest);
-        Some(expanded)
+        expand_references(text, &|name| {
+            self.may_define(name).then(|| {
+                let value = self.variables.get(name).cloned().flatten();
+                value.or_else(|| is_script.then(|| format!("${{{name}}}")))
+            })
+        })
     }
 
     fn may_define(&self, name: &str) -> bool {
@@ -106,6 +82,59 @@ impl Environment {
         let may_be_imported = self.has_more && !name.is_empty() && name.chars().all(is_name_char);
         self.variables.contains_key(name) || may_be_imported
     }
+}
+
+/// Expands `$(NAME)` references. `$$` is a literal dollar sign. `lookup` returns `None` for an undefined name,
+/// which is left unchanged, and `Some(None)` for an unknown value, which makes the result unknown.
+pub fn expand_references(text: &str, lookup: &dyn Fn(&str) -> Option<Argument>) -> Argument {
+    let mut rest = text;
+    let mut expanded = String::new();
+    while let Some(index) = rest.find('$') {
+        expanded.push_str(&rest[..index]);
+        rest = &rest[index + 1..];
+        if let Some(after) = rest.strip_prefix('$') {
+            expanded.push('$');
+            rest = after;
+            continue;
+        }
+        // Stop at the next `$`, to avoid quadratic time on repeated `$(`.
+        let reference = rest.strip_prefix('(').and_then(|inner| {
+            let (name, after) = inner.split_at(inner.find([')', '$'])?);
+            Some((after.strip_prefix(')')?, lookup(name)?))
+        });
+        let Some((after, value)) = reference else {
+            expanded.push('$');
+            continue;
+        };
+        expanded.push_str(&value?);
+        rest = after;
+        if expanded.len() > MAX_VALUE_BYTES {
+            return None;
+        }
+    }
+    expanded.push_str(rest);
+    Some(expanded)
+}
+
+/// The value that a container of `pod` gets for a variable of its `env`. Returns `None` if there is no such
+/// variable, or if its value depends on something outside the pod's spec, such as a Service's variables.
+pub fn variable_value<'c>(
+    pod: &crate::api::Pod,
+    container: &'c Container,
+    name: &str,
+) -> Option<Cow<'c, str>> {
+    let variable = container.env.iter().rfind(|variable| variable.name == name)?;
+    // This runs for every request of a client, and few values have a reference.
+    if variable.value_from.is_none() && !variable.value.contains('$') {
+        return Some(Cow::Borrowed(variable.value.as_str()));
+    }
+    let spec: &PodSpec = &pod.spec;
+    let env =
+        Environment::for_container(Catalog::built_in(), container, (&pod.metadata, spec), None);
+    let value = env.variables.get(name)?.clone()?;
+    let mut references = value.split("$(").skip(1);
+    let needs_link = references.any(service_env_vars::may_be_service_variable);
+    (!needs_link).then_some(Cow::Owned(value))
 }
 
 /// The pod's hostname, if known.

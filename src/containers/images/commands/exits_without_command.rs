@@ -5,7 +5,8 @@ use crate::ProgramModel;
 use crate::api::Container;
 use crate::crash::{Crash, CrashCertainty, CrashKind};
 use crate::kernel::Span;
-use crate::reference::{official_name, tag};
+use crate::reference::{LATEST, official_name, tag};
+use crate::version_range::database_version;
 
 use super::command_duration_models::{Argument, contains_word};
 use super::environment::Environment;
@@ -77,8 +78,8 @@ pub(super) fn default_command_exit(fs: ContainerFs<'_>, env: &Environment) -> Op
         let certainty = if env.has_more { CrashCertainty::Likely } else { CrashCertainty::Certain };
         return Some(Crash { certainty, ..crash });
     }
-    if program.is(ProgramModel::PostgresImage)
-        && mounts_legacy_postgres_dir(container)
+    if program.is(ProgramModel::PostgresSettings)
+        && mounts_legacy_postgres_dir(container, program.is(ProgramModel::PostgresImage))
         && !is_set("PGDATA")
     {
         let reason = CrashKind::OldDataDirectory
@@ -113,12 +114,12 @@ fn is_ghost_database_missing(container: &Container, is_set: &dyn Fn(&str) -> boo
 /// PostgreSQL 18 moved its data directory, and exits if a volume is mounted at the old path.
 ///
 /// Source: docker-library/postgres:docker-entrypoint.sh `docker_error_old_databases`.
-fn mounts_legacy_postgres_dir(container: &Container) -> bool {
+fn mounts_legacy_postgres_dir(container: &Container, is_official: bool) -> bool {
     let tag = tag(&container.image);
-    let version = tag.split(['.', '-']).next().unwrap_or_default().parse::<u32>();
-    // A digest-only reference is assumed to be the latest version.
-    let is_newest = || ["latest", "alpine"].contains(&tag) || tag.contains(':');
-    let is_new = version.map_or_else(|_| is_newest(), |version| version >= 18);
+    let version = database_version(tag);
+    // A digest-only reference is assumed to be the latest version. A derived image may lag behind it.
+    let is_newest = is_official && (["latest", "alpine"].contains(&tag) || tag.contains(':'));
+    let is_new = if version == LATEST { is_newest } else { version >= (18, 0) };
     let mut mounts = container.volume_mounts.iter();
     is_new && mounts.any(|mount| mount.mount_path.trim_end_matches('/') == LEGACY_POSTGRES_DIR)
 }

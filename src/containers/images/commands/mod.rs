@@ -53,8 +53,10 @@ use crate::kernel::Span;
 #[doc(hidden)]
 pub use busybox_httpd::httpd_response;
 #[doc(hidden)]
-pub use contacted_hosts::{classify_host, classify_url};
+pub use contacted_hosts::classify_host;
 use environment::Environment;
+#[doc(hidden)]
+pub use environment::{expand_references, variable_value};
 pub use failures::failures_after_startup::runtime_probe_failure;
 #[doc(hidden)]
 pub use file_effects::allow_unknown_files;

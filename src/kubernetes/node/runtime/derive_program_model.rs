@@ -19,10 +19,11 @@ use super::Runtime;
 use super::config::lookup_by_image;
 use super::container_process::{CommandMode, PlannedExit};
 use super::dump_readiness::ReplicaInputs;
-use super::network::dns_resolver::{LAME_DUCK, is_cluster_dns};
+use super::network::dns_resolver::{LAME_DUCK, is_cluster_dns, resolve_by_rules};
 use super::network::endpoint_selection::EndpointSelection;
 use super::program_model_cache::{DerivedProgram, ServiceLookupLog};
 use super::sandbox::Sandbox;
+use crate::images::addresses::{Resolution, SearchList};
 use crate::images::commands::{self, CommandBehavior, ServiceDependency, SigtermResponse};
 use crate::images::crash::{CrashKind, CrashReason};
 use crate::images::rules::extra_startup_time;
@@ -306,7 +307,12 @@ impl Runtime {
     pub(super) fn can_reach(&self, need: &ServiceDependency, pod: &Pod) -> Option<bool> {
         let namespace = &pod.metadata.namespace;
         let service = dependency_key(need, namespace);
-        if need.service == commands::LOCALHOST {
+        let labels = [need.pod.as_deref(), Some(need.service.as_str()), need.namespace.as_deref()];
+        let host = labels.into_iter().flatten().collect::<Vec<_>>().join(".");
+        let list = SearchList::of_namespace(namespace);
+        let resolution = resolve_by_rules(&self.rules, &list, namespace, &host);
+        // A dependency that has a namespace was already found to be inside the cluster.
+        if resolution == Resolution::Outside && need.namespace.is_none() {
             return None;
         }
         if self.rules.policies().is_some_and(|policies| policies.bars_names(pod).is_some()) {
@@ -323,13 +329,8 @@ impl Runtime {
             return (!need.answers || !opens || self.is_allowed_by_policies(pod, &server))
                 .then_some(opens);
         }
-        let rules = self.rules.get(&service).map(|rules| (rules, need.pod.as_deref()));
-        // A name such as `db-0.db` refers to a pod of a Service in the same namespace, unless it matches a
-        // Service in another namespace.
-        let headless = need.namespace.as_deref().filter(|_| rules.is_none() && need.pod.is_none());
-        let headless = headless.and_then(|name| self.rules.get(&ObjectKey::new(namespace, name)));
-        let headless = headless.map(|rules| (rules, Some(need.service.as_str())));
-        let Some((rules, pod_name)) = rules.or(headless) else { return Some(false) };
+        let Resolution::Found(name) = resolution else { return Some(false) };
+        let (rules, pod_name) = (self.rules.get(&name.service)?, name.pod.as_deref());
         if rules.service.spec.kind == ServiceType::ExternalName {
             return (!need.answers).then_some(true);
         }

@@ -8,6 +8,7 @@ use crate::api::{
     HorizontalPodAutoscaler, Kind, LabelSelector, Labels, Object, Operator, PodDisruptionBudget,
     Resource, Service, base64, json_deserializer,
 };
+use crate::images::addresses::{Address, SearchList, ServiceName};
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::object_fields::{ObjectFields, PathSegments, parse_path};
@@ -93,14 +94,17 @@ fn find_service<'o>(
     namespace: &str,
     objects: &'o [ObjectFields],
 ) -> Option<&'o ObjectFields> {
-    let find = |host: &str| -> Option<&'o ObjectFields> {
-        let host = host.trim_end_matches('.').trim_end_matches(".svc.cluster.local");
-        let host = host.trim_end_matches(".svc");
-        let (name, namespace) = host.split_once('.').unwrap_or((host, namespace));
-        find_named(objects, Kind::Service, namespace, name)
+    let named = |name: &ServiceName| {
+        let found = find_named(objects, Kind::Service, &name.service.namespace, &name.service.name);
+        // The name of one pod does not lead to all the pods of its Service.
+        found.filter(|_| name.pod.is_none())
     };
+    let list = SearchList::of_namespace(namespace);
+    let find = |host: &str| named(&list.find_service(host, &|name| named(name).is_some())?);
     let service = find(host)?;
-    text_at(service, "spec.externalName").map_or(Some(service), find)
+    // The target of an alias is fully qualified, even without a final dot.
+    let Some(target) = text_at(service, "spec.externalName") else { return Some(service) };
+    find(&format!("{}.", target.trim_end_matches('.')))
 }
 
 pub(super) fn ingress_backends(object: &ObjectFields) -> impl Iterator<Item = &Value> {
@@ -124,13 +128,8 @@ pub(super) fn leads_to(
 impl Variable<'_> {
     /// The scheme with any credentials, the host, the port and the path. A missing part is empty.
     pub(super) fn address_parts(&self) -> [&str; 4] {
-        let text = self.text.as_str();
-        let start = text.find("://").map_or(0, |index| index + "://".len());
-        let end = text[start..].find(['/', '?']).map_or(text.len(), |index| start + index);
-        let credentials = text[start..end].rfind('@').filter(|_| text.contains(':'));
-        let start = start + credentials.map_or(0, |index| index + 1);
-        let (host, port) = text[start..end].split_once(':').unwrap_or((&text[start..end], ""));
-        [&text[..start], host, port, &text[end..]]
+        let Address { prefix, host, port, suffix, .. } = Address::parse(&self.text);
+        [prefix, host, port.unwrap_or_default(), suffix]
     }
 
     /// The Service that the value names, as in `db`, `db.shop:5432` or `http://db/path`.

@@ -2,6 +2,7 @@
 
 use crate::Catalog;
 use crate::ProgramModel;
+use crate::addresses::Address;
 use crate::api::Container;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_probes::Probe;
@@ -11,7 +12,7 @@ use crate::kernel::Span;
 use crate::probe_outcome::ProbeOutcome;
 use crate::word_list::ContainsName as _;
 
-use crate::commands::contacted_hosts::classify_url;
+use crate::commands::contacted_hosts::classify_host;
 use crate::commands::{ServiceDependency, ServiceLookup};
 
 /// How long a program keeps trying to connect to its database before it exits.
@@ -52,18 +53,18 @@ fn unreachable_dependency(
     // If the port is unknown (0), only check that the name resolves.
     let custom_port = value(&server.port_variable).map(|var| var.value.parse::<i32>().unwrap_or(0));
     let default_port = custom_port.unwrap_or(server.port.into());
-    let address = host.trim_matches(['[', ']', '"', '\'']);
-    let address = address.split_once("://").map_or(address, |(_, rest)| rest);
-    let address = address.split(['/', '?']).next().unwrap_or_default();
-    let address = address.rsplit('@').next().unwrap_or_default();
-    let port = if address.contains(':') { String::new() } else { format!(":{default_port}") };
-    let need = classify_url(&format!("tcp://{address}{port}"))?;
-    let need = if default_port == 0 {
-        ServiceDependency { port: None, answers: false, ..need }
-    } else {
-        need
-    };
-    let address = if default_port == 0 { address.to_owned() } else { format!("{address}{port}") };
+    let Address { host, port, .. } = Address::parse(host.trim_matches(['[', ']', '"', '\'']));
+    // Of a JSON list, the first item keeps its closing quote.
+    let (host, port) = (host.trim_end_matches('"'), port.map(|port| port.trim_end_matches('"')));
+    let answers = default_port != 0;
+    let number = port.map_or(Some(default_port), |port| port.parse().ok()).filter(|_| answers);
+    let need = classify_host(host, number, answers).or_else(|| {
+        // Only the cluster knows whether the `dev` of `db.dev` is a namespace.
+        let service = (host.matches('.').count() == 1).then(|| host.to_owned())?;
+        Some(ServiceDependency { pod: None, service, namespace: None, port: number, answers })
+    })?;
+    let port = port.map(str::to_owned).or(number.map(|number| number.to_string()));
+    let address = port.map_or(host.to_owned(), |port| format!("{host}:{port}"));
     (lookup(&need) == Some(false)).then(|| {
         CrashKind::UnreachableServer.about(address).with_value(source.unwrap_or(&container.image))
     })

@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use crate::api::service::{ServicePort, ServiceType};
 use crate::api::{Container, ObjectKey, Pod, Service, Str};
-use crate::images::commands::classify_url;
+use crate::images::addresses::{Address, Resolution, SearchList};
+use crate::images::commands::variable_value;
 use crate::kernel::SimTime;
 use crate::runtime::Runtime;
 use crate::runtime::dump_readiness::workload_key;
-use crate::wire::node_machine_messages::{DialRequest, EntryPoint};
+use crate::wire::node_machine_messages::{DialRequest, EntryPoint, ProxyRules};
 
-use super::dns_resolver::resolve_service;
+use super::dns_resolver::{resolve_by_rules, resolve_service};
 use super::service_routing::uses_dns;
 
 /// The port of a [`DialRequest`] whose address the Service does not offer over TCP, or is invalid.
@@ -20,7 +21,7 @@ pub(super) const CLOSED_PORT: i32 = -1;
 const HTTP_PORT: i32 = 80;
 /// A variable whose name ends with one of these words, such as `API_HOST`, may have its port in `API_PORT`.
 const HOST_WORDS: [&str; 4] = ["ADDR", "ADDRESS", "HOST", "HOSTNAME"];
-/// In a variable whose name ends with one of these words, `api:2` is an image with its tag, and not an address.
+/// In a variable whose last word is one of these, `api:2` is an image with its tag, and not an address.
 const IMAGE_WORDS: [&str; 3] = ["IMAGE", "TAG", "VERSION"];
 
 /// The address at which one client calls one Service.
@@ -88,61 +89,59 @@ pub fn is_bare_word(name: &str, value: &str) -> bool {
     !HOST_WORDS.iter().any(|word| name.ends_with(word)) && !value.contains([':', '.'])
 }
 
-fn read_address(container: &Container, namespace: &str, name: &str) -> Option<VariableAddress> {
-    let value = |name: &str| {
-        let entry = container.env.iter().rfind(|entry| entry.name == name)?;
-        let Some(source) = &entry.value_from else { return Some(entry.value.as_str()) };
-        (source.field_ref.as_ref()?.field_path == "metadata.namespace").then_some(namespace)
+fn holds_image(name: &str, value: &str) -> bool {
+    let last_word = name.trim_end_matches("_NAME").rsplit(['_', '-', '.']).next();
+    last_word.is_some_and(|word| IMAGE_WORDS.contains(&word)) && !value.contains("://")
+}
+
+fn read_address(
+    rules: &ProxyRules,
+    pod: &Pod,
+    container: &Container,
+    name: &str,
+) -> Option<VariableAddress> {
+    let text = variable_value(pod, container, name)?;
+    let (address, list) = (Address::parse(&text), SearchList::of_pod(pod));
+    let named = match resolve_by_rules(rules, &list, &pod.metadata.namespace, address.host) {
+        Resolution::Found(named) | Resolution::Missing(named) => named,
+        Resolution::Outside => return None,
     };
-    let mut text = value(name)?.to_string();
-    for (name, _) in value(name)?.split("$(").skip(1).filter_map(|rest| rest.split_once(')')) {
-        text = text.replacen(&format!("$({name})"), value(name)?, 1);
-    }
-    let (scheme, rest) = text.split_once("://").unwrap_or(("", &text));
-    let authority = rest.split(['/', '?', '#']).next()?.rsplit('@').next()?;
-    // Of a list of addresses, the first is called.
-    let first = authority.split([',', ';']).next()?;
-    let first = first
-        .split_once(' ')
-        .filter(|(_, next)| !next.is_empty())
-        .map_or(first, |(first, _)| first);
-    let (host, port) =
-        first.split_once(':').map_or((first, None), |(host, port)| (host, Some(port)));
-    let named = classify_url(&format!("{scheme}://{host}"))?;
     let prefix = HOST_WORDS.iter().find_map(|word| name.strip_suffix(word));
+    let separate =
+        prefix.and_then(|prefix| variable_value(pod, container, &format!("{prefix}PORT")));
     Some(VariableAddress {
-        service: ObjectKey::new(named.namespace.as_deref().unwrap_or(namespace), named.service),
+        service: named.service,
         pod_name: named.pod,
-        written_port: port.map(|port| port.parse().unwrap_or(CLOSED_PORT)),
-        separate_port: prefix.and_then(|prefix| value(&format!("{prefix}PORT"))?.parse().ok()),
-        scheme_port: named.port,
-        has_other_scheme: !scheme.is_empty() && named.port.is_none(),
+        written_port: address.port.map(|port| port.parse().unwrap_or(CLOSED_PORT)),
+        separate_port: separate.and_then(|port| port.parse().ok()),
+        scheme_port: address.scheme_port(),
+        has_other_scheme: !address.scheme.is_empty() && address.scheme_port().is_none(),
         is_bare_word: is_bare_word(name, &text),
     })
 }
 
-/// The variables of a pod that name a Service.
+/// The variables of a pod that name a Service. `followed` is known to hold an address.
 fn variables_naming<'p>(
+    rules: &'p ProxyRules,
     pod: &'p Pod,
     service: &'p ObjectKey,
+    followed: Option<&'p Str>,
 ) -> impl Iterator<Item = (&'p Str, VariableAddress)> {
     pod.spec.containers.iter().flat_map(move |container| {
-        let mentions = container.env.iter().filter(|entry| {
-            (entry.value.contains(service.name.as_str()) || entry.value.contains("$("))
-                && !IMAGE_WORDS
-                    .iter()
-                    .any(|word| entry.name.trim_end_matches("_NAME").ends_with(word))
+        let mentions = container.env.iter().filter(move |entry| {
+            followed == Some(&entry.name)
+                || (entry.value.contains(service.name.as_str()) || entry.value.contains("$("))
+                    && !holds_image(&entry.name, &entry.value)
         });
         mentions.filter_map(move |entry| {
-            let found = read_address(container, &pod.metadata.namespace, &entry.name)?;
+            let found = read_address(rules, pod, container, &entry.name)?;
             (found.service == *service).then_some((&entry.name, found))
         })
     })
 }
 
-fn read_variable(pod: &Pod, name: &str) -> Option<VariableAddress> {
-    let mut containers = pod.spec.containers.iter();
-    containers.find_map(|container| read_address(container, &pod.metadata.namespace, name))
+fn read_variable(rules: &ProxyRules, pod: &Pod, name: &str) -> Option<VariableAddress> {
+    pod.spec.containers.iter().find_map(|container| read_address(rules, pod, container, name))
 }
 
 /// An older pod of a rollout, or a pod of another workload, may never have had the first caller's variables.
@@ -154,13 +153,18 @@ fn is_successor(first: &Pod, pod: &Pod) -> bool {
 impl ClientAddress {
     /// A second variable that named `service`, and now holds neither its old address nor the one that is called.
     /// The program may read that variable instead.
-    fn diverging_variable(&self, pod: &Pod, service: &ObjectKey) -> Option<Str> {
+    fn diverging_variable(
+        &self,
+        rules: &ProxyRules,
+        pod: &Pod,
+        service: &ObjectKey,
+    ) -> Option<Str> {
         let (followed, first) = (self.variable.as_ref()?, self.first_caller.as_ref()?);
         let target = |pod: &Pod, name: &str| {
-            let found = read_variable(pod, name)?;
+            let found = read_variable(rules, pod, name)?;
             Some((found.service, found.written_port.or(found.scheme_port).or(found.separate_port)))
         };
-        let (name, _) = variables_naming(first, service).find(|(name, found)| {
+        let (name, _) = variables_naming(rules, first, service, None).find(|(name, found)| {
             *name != followed
                 && !found.is_bare_word
                 && ![target(first, name), target(pod, followed)].contains(&target(pod, name))
@@ -182,7 +186,8 @@ impl Runtime {
     #[doc(hidden)]
     pub fn apply_address(&self, now: SimTime, dial: &mut DialRequest, address: &mut ClientAddress) {
         let caller = address.variable.as_ref().and_then(|_| self.calling_pod(dial));
-        let diverging = caller.and_then(|pod| address.diverging_variable(pod, &dial.service));
+        let diverging =
+            caller.and_then(|pod| address.diverging_variable(&self.rules, pod, &dial.service));
         let configured = self.configured_service(dial, address);
         if let Some(Ok(service)) = &configured {
             dial.service = service.clone();
@@ -219,17 +224,14 @@ impl Runtime {
         address: &ClientAddress,
     ) -> Option<Result<ObjectKey, Str>> {
         let (name, pod) = (address.variable.as_ref()?, self.calling_pod(dial)?);
-        let read = |pod: &Pod| read_variable(pod, name);
+        let read = |pod: &Pod| read_variable(&self.rules, pod, name);
         let first = address.first_caller.as_ref()?;
         let Some(VariableAddress { service, pod_name, .. }) = read(pod) else {
             return is_successor(first, pod).then(|| Err(name.clone()));
         };
         let spec = |key: &ObjectKey| self.rules.get(key).map(|rules| &rules.service.spec);
-        // A name such as `db-0.db` means a pod of a headless Service, and not a Service in another namespace.
-        let parent = spec(&ObjectKey::new(&pod.metadata.namespace, &service.namespace));
-        let is_other_pod = spec(&service).is_none()
-            && parent.is_some_and(|spec| spec.is_headless())
-            || pod_name.is_some() && pod_name != read(first).and_then(|found| found.pod_name);
+        let is_other_pod =
+            pod_name.is_some() && pod_name != read(first).and_then(|found| found.pod_name);
         let is_alias = service != dial.service
             && spec(&service).is_some_and(|spec| spec.kind == ServiceType::ExternalName);
         Some(if is_other_pod || is_alias { Err(name.clone()) } else { Ok(service) })
@@ -298,7 +300,9 @@ impl Runtime {
             found.written_port.or(separate).or(found.scheme_port)
         };
         // Of several variables, prefer the one used before, then one with an open port, then one without a port.
-        let (is_known, name, port, found) = variables_naming(pod, &dial.service)
+        let followed = address.variable.clone();
+        let naming = variables_naming(&self.rules, pod, &dial.service, followed.as_ref());
+        let (is_known, name, port, found) = naming
             .map(|(name, found)| {
                 (address.variable.as_ref() == Some(name), name, port_of(&found), found)
             })

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use crate::api::service::dns_service_key;
 use crate::api::{ObjectKey, Pod, well_known_constants};
+use crate::images::addresses::{Resolution, SearchList, ServiceName};
 use crate::kernel::{OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::wire::Cx;
 use crate::wire::dns::{DnsAnswer, DnsLookupResult, DnsQuery};
@@ -207,6 +208,30 @@ pub(crate) fn is_cluster_dns(pod: &Pod) -> bool {
 
 fn dns_answer(rules: &ProxyRules, name: &ObjectKey) -> DnsAnswer {
     resolve_service(rules, name).cloned().map_or(DnsAnswer::NoName, DnsAnswer::Found)
+}
+
+/// Resolves a host by the Services in `rules`, for a caller in `namespace`.
+///
+/// Simplified: a namespace is known only if it is the caller's or has a Service.
+pub(crate) fn resolve_by_rules(
+    rules: &ProxyRules,
+    list: &SearchList<'_>,
+    namespace: &str,
+    host: &str,
+) -> Resolution {
+    let exists = |name: &ServiceName| {
+        let Some(entry) = rules.get(&name.service) else { return false };
+        let Some(pod) = &name.pod else { return true };
+        entry.service.spec.is_headless()
+            || (EndpointSelection::for_port(entry, 0).targets())
+                .any(|target| target.pod.name == pod.as_str())
+    };
+    let is_known = |label: &str| {
+        label == namespace
+            || rules.get(&ObjectKey::new(namespace, label)).is_some()
+            || rules.services().any(|entry| entry.service.metadata.namespace == label)
+    };
+    list.resolve(host, &exists, &is_known)
 }
 
 /// The Service for a name, following ExternalName aliases.

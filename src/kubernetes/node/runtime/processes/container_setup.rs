@@ -10,6 +10,7 @@ use crate::api::service::dns_service_key;
 use crate::api::{Container, Kind, Pod, Service};
 use crate::images::commands::{
     ContainerImage, MainProgram, ProgramHistory, ProgramRole, allow_unknown_files,
+    expand_references,
 };
 use crate::kernel::{Shared, SimTime};
 use crate::runtime::Runtime;
@@ -320,13 +321,7 @@ impl Runtime {
             let mut volume = self.open_volume(pod, &sandbox.pod, position, mtime);
             let sub_path = match image.field(&format!("volumeMounts/{number}/subPathExpr")).as_str()
             {
-                Some(text) => spawn.env.iter().fold(text.to_owned(), |text, (name, value)| {
-                    if text.len() > prova_shell::limits::MAX_PATH_BYTES {
-                        text
-                    } else {
-                        text.replace(&format!("$({name})"), value)
-                    }
-                }),
+                Some(text) => expand_sub_path(text, &spawn.env),
                 None => mount.sub_path.to_string(),
             };
             let sub_path = absolute_path("/", &sub_path).trim_matches('/').to_owned();
@@ -367,6 +362,15 @@ impl Runtime {
 
 /// The container that is being set up.
 type Target<'a> = (&'a Sandbox, ContainerIndex, ContainerImage<'a>);
+
+/// Expands a `subPathExpr`. It stays as written if the result would be too long for a path.
+fn expand_sub_path(text: &str, env: &[(String, String)]) -> String {
+    let expanded = expand_references(text, &|name| {
+        env.iter().rfind(|(other, _)| other == name).map(|(_, value)| Some(value.clone()))
+    });
+    let path = expanded.filter(|path| path.len() <= prova_shell::limits::MAX_PATH_BYTES);
+    path.unwrap_or_else(|| text.to_owned())
+}
 
 /// Creates a missing `subPath` as a directory with the permissions of the volume's root.
 fn create_sub_path(volume: &mut Volume, path: &str) {

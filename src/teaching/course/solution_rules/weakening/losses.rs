@@ -4,6 +4,8 @@ use serde_json::Value;
 
 use crate::api::ingress::{IngressRules, PathRule, PathType};
 use crate::api::{Kind, Object, ObjectKey, Service};
+use crate::images::commands::expand_references;
+use crate::kernel::OrderedMap;
 use crate::runner::{Run, is_bare_word};
 use crate::simulation_texts::Key as _;
 
@@ -27,15 +29,20 @@ fn service_link(service: &ObjectFields, part: &str) -> String {
 /// Expands the `$(NAME)` references in a variable. Returns `None` if one has a value that only a pod knows:
 /// that of a field of the pod, or of a Service link.
 fn expand<'o>(variable: &Variable<'o>, all: &[Variable<'o>]) -> Option<Variable<'o>> {
-    let mut text = variable.text.clone();
-    for other in all.iter().filter(|other| other.name != variable.name) {
-        let reference = format!("$({})", other.name);
-        if text.contains(&reference) {
-            // Replacing only the first reference keeps nested ones from growing exponentially.
-            let value = Some(&other.text).filter(|value| !value.is_empty())?;
-            text = text.replacen(&reference, value, 1);
+    let value_of = |variable: &Variable<'_>, values: &OrderedMap<&str, Option<String>>| {
+        // The kubelet expands no value that comes from a ConfigMap or a Secret.
+        if matches!(variable.source.kind, Kind::ConfigMap | Kind::Secret) {
+            return Some(variable.text.clone());
         }
+        expand_references(&variable.text, &|name| values.get(name).cloned())
+    };
+    // A variable refers only to those that are defined before it, which `all` lists after it.
+    let mut values = OrderedMap::new();
+    for earlier in all.iter().rev().take_while(|other| !std::ptr::eq(*other, variable)) {
+        let value = value_of(earlier, &values).filter(|value| !value.is_empty());
+        values.insert(earlier.name.as_str(), value);
     }
+    let text = value_of(variable, &values)?;
     (!text.contains("_SERVICE_")).then(|| Variable {
         name: variable.name.clone(),
         text,

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{Kind, Object, ObjectKey, Pod, Service};
+use crate::images::addresses::{SearchList, ServiceName, has_own_resolver, is_internal};
 use crate::runtime::Runtime;
 use crate::wire::dns;
 use crate::wire::ingress_routing_table::controller_for_image;
@@ -28,8 +29,7 @@ fn items(list: Option<&Value>) -> impl Iterator<Item = &Value> {
 }
 
 fn service_of(name: &str) -> Option<ObjectKey> {
-    let mut labels = name.strip_suffix(ZONE)?.rsplit('.');
-    Some(ObjectKey::new(labels.next()?, labels.next()?))
+    Some(ServiceName::parse(name)?.service)
 }
 
 fn service_records(
@@ -68,12 +68,6 @@ fn uses_cluster_dns(pod: &Pod) -> bool {
         None | Some("ClusterFirst") => !pod.spec.host_network,
         Some(policy) => policy == "ClusterFirstWithHostNet",
     }
-}
-
-/// Whether the pod has `dnsPolicy: None` and sets its own nameservers in `dnsConfig`.
-fn has_own_resolver(pod: &Pod) -> bool {
-    pod.spec.rest.get("dnsPolicy").and_then(Value::as_str) == Some("None")
-        && pod.spec.rest.at("/dnsConfig/nameservers/0").is_some()
 }
 
 impl<'a> Router<'a, '_> {
@@ -146,7 +140,9 @@ impl<'a> Router<'a, '_> {
                 service.ingress().next().unwrap_or(host).to_owned(),
                 Some(service.metadata.key()),
             )),
-            None if is_routed || self.is_internal(host) => Err(NetworkReply::NoName),
+            None if is_routed || is_internal(host, &|label| self.is_namespace(label)) => {
+                Err(NetworkReply::NoName)
+            }
             None => Err(self.not_simulated()),
         }
     }
@@ -195,10 +191,12 @@ impl<'a> Router<'a, '_> {
         } else {
             None
         };
-        let last = name.rsplit('.').next().unwrap_or_default();
-        let is_peer = local.rules(&ObjectKey::new(pod.metadata.namespace.clone(), last)).is_some();
+        let is_known = |label: &str| {
+            let peer = ObjectKey::new(pod.metadata.namespace.clone(), label);
+            local.rules(&peer).is_some() || self.is_namespace(label)
+        };
         records.ok_or_else(|| {
-            if is_peer || self.is_internal(name) {
+            if is_internal(name, &is_known) {
                 NetworkReply::NoName
             } else {
                 self.external_host_reply()
@@ -230,14 +228,8 @@ impl<'a> Router<'a, '_> {
                 .iter()
                 .find_map(|service| Some(vec![reverse_lookup(rules, &service.key(), name)?]));
         }
-        let namespace = format!("{}{ZONE}", pod.metadata.namespace);
-        let added = items(pod.spec.rest.at("/dnsConfig/searches")).filter_map(Value::as_str);
-        let usual = [namespace.as_str(), "svc.cluster.local", "cluster.local"].into_iter();
-        let domains = usual.filter(|_| !has_own_resolver(pod)).chain(added);
-        let searched =
-            domains.filter(|_| !name.ends_with('.')).map(|domain| format!("{name}.{domain}"));
-        let mut candidates = searched.chain([name.trim_end_matches('.').to_owned()]);
-        let mut records = candidates.find_map(|candidate| lookup(rules, &candidate))?;
+        let candidates = SearchList::of_pod(pod).candidates(name);
+        let mut records = candidates.iter().find_map(|candidate| lookup(rules, candidate))?;
         for _ in 0..MAX_CNAME_CHAIN {
             let alias = records.last().filter(|record| record.kind == "CNAME");
             let Some(more) =
@@ -284,12 +276,7 @@ impl<'a> Router<'a, '_> {
         is_assumed.then_some(rules)
     }
 
-    /// Whether a DNS name is internal to the cluster, so that it can refer only to a Service or a pod.
-    fn is_internal(&self, name: &str) -> bool {
-        let name = name.trim_end_matches('.');
-        let Some((_, last)) = name.rsplit_once('.') else { return !name.contains(':') };
-        name.ends_with(".cluster.local")
-            || last == "svc"
-            || self.cluster.find(Kind::Namespace, &ObjectKey::new("", last)).is_some()
+    fn is_namespace(&self, name: &str) -> bool {
+        self.cluster.find(Kind::Namespace, &ObjectKey::new("", name)).is_some()
     }
 }
