@@ -16,6 +16,7 @@
 //! | `managed_fields` | server-side apply and field owners |
 //! | `jsonpath` | JSONPath in client-go's dialect |
 //! | `kubectl_rules` | the mutations and checks of kubectl commands |
+//! | `pod_warnings` | the warnings about pods, pod templates and claims |
 //! | `secret_tokens` | the long-lived ServiceAccount tokens in Secrets |
 //! | `json_field_access` | field access by dotted path |
 //! | `yaml` | YAML as kubectl prints it |
@@ -33,6 +34,7 @@ pub mod message;
 pub mod normal_form;
 pub mod openapi;
 pub mod openapi_v2;
+pub mod pod_warnings;
 pub mod protobuf;
 pub mod schema;
 pub mod secret_tokens;

@@ -362,6 +362,17 @@ super::codes! {
               "The suffix `m` means one thousandth for every resource: `400m` of memory is 0.4 bytes. The API server \
                accepts the value with a warning, but a container with such a memory limit never starts.";
     }
+    API_WARNING = "P0346" {
+        "API sunucusu bu nesneyi bir uyarıyla kabul eder: {warning}",
+        "the API server accepts this object with a warning: {warning}";
+        help: "uyarının gösterdiği alanı düzeltin", "correct the field that the warning names";
+        page: "API sunucusu geçerli olan, ama büyük olasılıkla istenen etkiyi göstermeyen alanlar için uyarı verir: \
+               seçicisi olmayan bir dağılım kısıtı, kullanımdan kalkmış bir düğüm etiketi ya da iki kez tanımlanmış \
+               bir değişken gibi. `kubectl apply` da aynı uyarıyı yazar. Uyarı, koşunun sonucunu değiştirmez.",
+              "The API server warns about fields that are valid but probably do not have the intended effect, such as \
+               a spread constraint without a selector, a deprecated node label or a variable that is defined twice. \
+               `kubectl apply` prints the same warning. It does not change the verdict.";
+    }
     SECRET_NEWLINE = "P0345" {
         "{name} değişkeninin bir Secret'tan aldığı değer satır sonu karakteriyle bitiyor",
         "the variable {name} gets a value from a Secret that ends in a newline";

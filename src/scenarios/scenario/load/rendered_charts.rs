@@ -17,6 +17,7 @@ use crate::settings;
 use crate::simulation_texts::diagnostics::charts;
 
 const HOOK_ANNOTATION: &str = "helm.sh/hook";
+const HOOK_WEIGHT_ANNOTATION: &str = "helm.sh/hook-weight";
 /// The Helm hooks that run neither on install nor on upgrade. `test-failure` is from Helm 2.
 ///
 /// Source: helm/helm:pkg/releaseutil/manifest_sorter.go `events`.
@@ -131,10 +132,11 @@ impl ScenarioLoader<'_> {
         }
     }
 
-    /// Warns about a `pre-install` hook whose pod refers to an ordinary object of the chart. Helm creates such
-    /// objects only after the hook has completed.
+    /// Warns about a `pre-install` hook whose pod refers to an ordinary object of the chart, or to a hook of a
+    /// higher weight. Helm creates such objects only after the hook has completed.
     ///
-    /// Source: helm/helm-www:content/en/docs/topics/charts_hooks.md.
+    /// Simplified: hooks of the same weight are taken to be created in an order that works.
+    /// Source: helm/helm-www:content/en/docs/topics/charts_hooks.md, helm/helm:pkg/action/hooks.go `execHook`.
     fn report_early_hooks(&mut self, manifests: &[Manifest]) {
         let items = || manifests.iter().flat_map(|manifest| &manifest.objects);
         let is_early = |object: &Object| {
@@ -142,12 +144,16 @@ impl ScenarioLoader<'_> {
             events
                 .is_some_and(|events| events.split(',').any(|event| event.trim() == "pre-install"))
         };
+        let weight = |object: &Object| {
+            let text = object.meta().annotations.get(HOOK_WEIGHT_ANNOTATION);
+            text.and_then(|text| text.parse::<i64>().ok()).unwrap_or(0)
+        };
         for hook in items().filter(|item| is_early(&item.object)) {
             let Some(spec) = hook.object.pod_spec() else { continue };
             let pod = Pod { spec: spec.clone().into(), ..Pod::default() };
             let later = items().map(|item| &item.object).filter(|object| {
                 let meta = object.meta();
-                !is_early(object)
+                (!is_early(object) || weight(object) > weight(&hook.object))
                     && meta.namespace == hook.object.meta().namespace
                     && pod.uses(object.kind(), &meta.name)
             });

@@ -27,6 +27,7 @@ pub(crate) fn check_cross_object_rules(manifests: &[&Manifest], diagnostics: &mu
         // Invalid documents yield no objects, so references to them would appear dangling.
         check_namespaces(manifests, diagnostics);
         check_references(manifests, diagnostics);
+        super::validation_errors::report_api_warnings(manifests, diagnostics);
     }
 }
 

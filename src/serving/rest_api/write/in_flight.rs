@@ -193,7 +193,7 @@ impl InFlight {
         if let RestWriteOutcome::Created(object) | RestWriteOutcome::Updated(object) = &outcome
             && route.subresource.is_empty()
         {
-            warnings.extend(super::pod_warnings::find(object, *generation));
+            warnings.extend(prova_apimachinery::pod_warnings::find(object, *generation));
         }
         CompletedWrite::new(route.clone(), outcome, warnings, sim.now())
     }

@@ -11,7 +11,6 @@
 //! | `client_times` | the timestamps in a request |
 //! | `object_checks` `status_updates` `certificate_requests` | the rules that only external clients can break |
 //! | `json_patches` | JSON patches |
-//! | `pod_warnings` | warnings about pods, pod templates and claims |
 //! | `enum_errors` | errors for unsupported enum values |
 //! | `create` `update` `delete` | the API calls for each verb |
 //! | `subresources` | eviction, binding and token |
@@ -29,7 +28,6 @@ mod in_flight;
 mod json_patches;
 mod managed_endpoints;
 mod object_checks;
-mod pod_warnings;
 mod request_body;
 mod request_checks;
 mod response;

@@ -5,11 +5,13 @@
 //!
 //! | File | Contents |
 //! |---|---|
+//! | `api_warnings` | warnings about objects that the API server accepts |
 //! | `enum_values` | invalid enum values |
 //! | `custom_resources` | violations of a CustomResourceDefinition |
 //! | `locate_field_path` | resolves `spec.containers[0].name` to a node of the syntax tree |
 //! | `messages_by_rule` | dedicated messages for particular rules |
 
+mod api_warnings;
 mod custom_resources;
 mod enum_values;
 mod locate_field_path;
@@ -29,6 +31,7 @@ use crate::simulation_texts::diagnostics::{api_validation, schema_mismatch};
 use crate::source::SourceLocation;
 use crate::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
+pub(super) use api_warnings::report_api_warnings;
 pub(crate) use custom_resources::check_custom_resources;
 use locate_field_path::FieldLocation;
 

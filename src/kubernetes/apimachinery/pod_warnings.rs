@@ -13,7 +13,7 @@ const MAX_WARNINGS: usize = 50;
 
 /// Returns the warnings for a created or updated object. An update produces warnings only if it changes a
 /// workload's spec.
-pub(super) fn find(object: &Object, previous_generation: Option<i64>) -> Vec<String> {
+pub fn find(object: &Object, previous_generation: Option<i64>) -> Vec<String> {
     if object.kind() == Kind::PersistentVolumeClaim {
         return fractional_byte_warnings(&object.to_json()["spec"], "spec", "storage");
     }
