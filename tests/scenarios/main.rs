@@ -24,6 +24,7 @@ mod skip_inspection;
 mod steps;
 mod test_size;
 mod timeline;
+mod verdict_tables;
 
 use std::sync::{Arc, LazyLock};
 

@@ -18,6 +18,7 @@ use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::etcd::{EtcdReply, EtcdRequest, EtcdResponse, ResponseOp, Revision};
 use crate::wire::{Msg, Note};
 
+use super::taint_evictions::TaintEvictions;
 use super::{CommittedState, EtcdctlHistory, ObjectChange};
 
 type ObjectId = (Kind, ObjectKey);
@@ -67,6 +68,7 @@ pub struct ObjectOutcomes {
     pub cron_jobs: Shared<OrderedMap<Uid, CronJobHistory>>,
     /// The top-level workloads that last ended at a deadline or by replacement, with the Job or pod that did.
     pub timed_out: Shared<OrderedMap<ObjectId, Uid>>,
+    pub taint_evictions: TaintEvictions,
     /// The unanswered calls of steps: a deletion with its target, or a creation. The slot is where the
     /// response will appear.
     calls: OrderedMap<(Slot, CallId), Option<ObjectId>>,
@@ -209,6 +211,7 @@ impl ObjectOutcomes {
         model: &CommittedState,
         history: &EtcdctlHistory,
     ) {
+        self.taint_evictions.record(change, model);
         if let Some(object) = change.new.as_ref().filter(|new| !new.meta().is_terminating()) {
             if is_restore {
                 self.record_restored(at, object, change.old.as_ref());

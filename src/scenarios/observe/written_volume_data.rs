@@ -37,11 +37,21 @@ pub struct WrittenFileStore {
     files: OrderedMap<(StorageLocation, String), Str>,
     /// The number of orders in each database.
     orders: OrderedMap<(StorageLocation, String), u64>,
-    /// The `VOLUME`s of the images of the pods that wrote a file.
+    /// The `VOLUME`s of the images of the pods that wrote a file or stored an order.
     image_volumes: ImageVolumes,
 }
 
 impl WrittenFileStore {
+    fn record_image_volumes(&mut self, world: &Cluster, pod: &Pod) {
+        for Container { image, .. } in pod.spec.containers.iter() {
+            if !self.image_volumes.contains_key(image)
+                && let Some(runtime) = world.runtime(&pod.spec.node_name)
+            {
+                self.image_volumes.insert(image.clone(), runtime.image_volumes(image));
+            }
+        }
+    }
+
     /// Records a file written by a container.
     pub(super) fn record_file_write(
         &mut self,
@@ -52,11 +62,7 @@ impl WrittenFileStore {
         text: &Str,
     ) {
         let Some(pod) = model.get(Kind::Pod, pod).and_then(Pod::of) else { return };
-        if let Some(runtime) = world.runtime(&pod.spec.node_name) {
-            let images = pod.spec.containers.iter().map(|spec| &spec.image);
-            self.image_volumes
-                .extend(images.map(|image| (image.clone(), runtime.image_volumes(image))));
-        }
+        self.record_image_volumes(world, pod);
         if let Some(location) =
             resolve_location(model, &self.image_volumes, pod, Some(container), path)
         {
@@ -66,12 +72,16 @@ impl WrittenFileStore {
 
     /// Records a customer order in the database container's data volume. In scenarios without Kubernetes this
     /// is a host volume, as in the course notes.
-    pub(super) fn record_order(&mut self, model: &CommittedState, pod: &ObjectKey) {
+    pub(super) fn record_order(
+        &mut self,
+        (world, model): (&Cluster, &CommittedState),
+        pod: &ObjectKey,
+    ) {
         let location = match model.get(Kind::Pod, pod).and_then(Pod::of) {
             Some(stored) => {
-                let mount =
-                    stored.spec.containers.first().and_then(|spec| spec.volume_mounts.first());
-                let folder = mount.map_or("", |mount| mount.mount_path.trim_end_matches('/'));
+                self.record_image_volumes(world, stored);
+                let container = stored.spec.containers.first();
+                let folder = container.map_or("", |spec| data_directory(spec, &self.image_volumes));
                 resolve_location(
                     model,
                     &self.image_volumes,
@@ -115,6 +125,27 @@ impl WrittenFileStore {
             path,
         )?)
     }
+}
+
+/// The directory in which a database keeps its orders. It is the container's first mount, unless a volume is
+/// mounted above the image's `VOLUME`, and neither a variable nor an argument moves the data into that volume.
+fn data_directory<'c>(container: &'c Container, image_volumes: &'c ImageVolumes) -> &'c str {
+    let mounts =
+        || container.volume_mounts.iter().map(|mount| mount.mount_path.trim_end_matches('/'));
+    let is_within = |path: &str, directory: &str| {
+        path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+    };
+    let declared = || image_volumes.get(&container.image).into_iter().flatten().map(String::as_str);
+    let is_mounted = declared().any(|volume| mounts().any(|mount| is_within(mount, volume)));
+    let above = declared()
+        .find_map(|volume| Some((volume, mounts().find(|mount| is_within(volume, mount))?)));
+    let Some((volume, mount)) = above.filter(|_| !is_mounted) else {
+        return mounts().next().unwrap_or_default();
+    };
+    let values = container.env.iter().map(|variable| &variable.value);
+    let texts = values.chain(&container.command).chain(&container.args);
+    let mut words = texts.flat_map(|text| text.split(['=', ' ']));
+    words.find(|word| is_within(word, mount)).unwrap_or(volume)
 }
 
 /// Resolves a container path to its storage location. Returns `None` if it is not writable.

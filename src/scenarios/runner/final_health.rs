@@ -3,6 +3,7 @@
 //! Every object must be healthy and stable. A crash-looping container is unhealthy even while it briefly
 //! runs; work that is still in progress at the end is not a failure.
 
+mod autoscalers;
 pub(crate) mod broken_routes;
 pub(crate) mod clients;
 pub(crate) mod dump_baseline;
@@ -17,17 +18,14 @@ pub(crate) mod pod_faults;
 #[doc(hidden)]
 pub(crate) mod ports;
 pub(crate) mod services;
-mod stale_status;
+pub(crate) mod stale_status;
 pub(crate) mod unbound_claims;
 
 use crate::api::gateway::HTTP_ROUTE;
 use crate::api::pod_status::{ContainerState, ContainerStatus};
 use crate::api::{
-    ConditionStatus, HorizontalPodAutoscaler, IntOrString, Kind, Object, ObjectKey, ObjectMeta,
-    Pod, PodPhase, Str, prometheus_operator, well_known_constants,
-};
-use crate::controllers::hpa::desired_replicas::{
-    ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
+    IntOrString, Kind, Object, ObjectKey, ObjectMeta, Pod, PodPhase, Str, prometheus_operator,
+    well_known_constants,
 };
 use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
 use crate::kernel::{OrderedMap, SimTime, Span};
@@ -166,7 +164,7 @@ pub(super) struct FinalHealth {
     pub(super) unhealthy: OrderedMap<ObjectId, UnhealthyReason>,
     /// The objects that are exempt, because they were already unhealthy in the initial cluster dump.
     pub(super) exempt: Vec<ObjectId>,
-    /// The built-in DaemonSets that lack only the pods on nodes that a step took down.
+    /// The DaemonSets that lack only the pods on nodes that a step took down.
     pub(super) down_with_node: Vec<ObjectKey>,
     pub(super) past_failures: Vec<(ObjectId, past_failures::PastFailure)>,
     pub(super) uncertain_ports: Vec<UncertainPort>,
@@ -353,7 +351,7 @@ fn check_object<'m>(
         return check_cron_job(run, object, index);
     }
     if let Object::HorizontalPodAutoscaler(scaler) = object {
-        return check_autoscaler(scaler, object, model);
+        return autoscalers::check_autoscaler(run, scaler, object, model);
     }
     if prometheus_operator::KINDS.contains(&object.kind()) {
         return check_operator_workload(object, index);
@@ -410,40 +408,4 @@ fn check_operator_workload(
     let replicas = set.and_then(Object::replicas).unwrap_or(0);
     let ready = set.and_then(Object::progress).map_or(0, |progress| progress.ready);
     (replicas < desired).then_some(UnhealthyReason::TooFew { ready, wanted: desired })
-}
-
-/// Finds why an autoscaler does not scale. Missing metrics or requests may be temporary; an unscalable or
-/// shared target is permanent.
-fn check_autoscaler(
-    scaler: &HorizontalPodAutoscaler,
-    object: &Object,
-    model: &CommittedState,
-) -> Option<UnhealthyReason> {
-    let target = &scaler.spec.scale_target_ref;
-    let missing = || MissingReference::find(object, target.kind, &target.name, model);
-    if let Some(mut missing) = (!target.is_of_no_kind()).then(missing).flatten() {
-        // If a workload of another kind has that name, the reference has the wrong kind.
-        let key = ObjectKey::new(object.meta().namespace.clone(), target.name.clone());
-        let workloads =
-            [Kind::DaemonSet, Kind::Deployment, Kind::ReplicationController, Kind::StatefulSet];
-        missing.alone &= !workloads.contains(&target.kind)
-            || workloads.into_iter().all(|kind| model.get(kind, &key).is_none());
-        return Some(UnhealthyReason::NoTarget(missing));
-    }
-    let conditions = &scaler.status.conditions;
-    let fails = |kind: &Str| {
-        conditions.get(kind).filter(|condition| condition.status == ConditionStatus::False)
-    };
-    if let Some(able) = fails(&ABLE_TO_SCALE) {
-        return Some(UnhealthyReason::NeverScaling(able.message.clone()));
-    }
-    let active =
-        fails(&SCALING_ACTIVE).filter(|condition| condition.reason != "ScalingDisabled")?;
-    let reason = active.message.clone();
-    let is_shared = active.reason == AMBIGUOUS_SELECTOR;
-    Some(if is_shared {
-        UnhealthyReason::NeverScaling(reason)
-    } else {
-        UnhealthyReason::NotScaling(reason)
-    })
 }

@@ -2,12 +2,14 @@
 //!
 //! All front ends show the verdict computed here. If a run has expectations, they decide it. Otherwise every
 //! command must succeed and every applied object must be healthy at the end, or have ended as intended.
+//! The folder `verdict/tables` has a small input and its verdict for each rule.
 
 mod assumptions;
 mod caller_addresses;
 pub(crate) mod counterfactuals;
 mod diagnosed_problems;
 pub(crate) mod empty_expectations;
+mod eviction_loops;
 pub(crate) mod expectation_subject;
 mod lost_services;
 mod lost_sources;
@@ -101,7 +103,7 @@ pub enum VerdictCause {
     /// An object failed or was lost, although the final state does not show it.
     #[doc(hidden)]
     Past(Kind, ObjectKey, PastFailure),
-    /// Built-in DaemonSets lack their pods on the nodes that a step took down.
+    /// DaemonSets lack their pods on the nodes that a step took down.
     #[doc(hidden)]
     DownWithNode(Vec<ObjectKey>),
 }
@@ -312,6 +314,7 @@ impl Verdict {
         if run.plan().by_hand.is_none() {
             self.check_clients(run, caveats, &exempt);
             self.add_unproven_problems(run);
+            self.add_eviction_loops(run);
         }
         self.add_unfinished_workloads(run);
     }

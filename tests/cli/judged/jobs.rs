@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::guesses::{assert_run, object, workload};
-use super::outcomes::{apply, cron_job, job, named, server, steps};
+use super::guesses::{object, workload};
+use super::outcomes::{cron_job, job, named, server};
 use super::{FAILED, INCONCLUSIVE, PASSED, dir_with_file, process_exit_code, prova, stdout_text};
 
 fn quota(hard: &Value) -> Value {
@@ -35,27 +35,6 @@ fn run_manifests(verb: &str, objects: &[Value], options: &[&str]) -> (i32, Strin
 }
 
 #[test]
-fn young_job_in_trouble_is_inconclusive_until_it_has_stalled() {
-    let mut unmounted = job_with(
-        "true",
-        json!({}),
-        "volumes",
-        json!([{"name": "v", "secret": {"secretName": "absent"}}]),
-    );
-    unmounted["spec"]["template"]["spec"]["containers"][0]["volumeMounts"] =
-        json!([{"name": "v", "mountPath": "/v"}]);
-    for (pods, job, part) in
-        [("0", job("true", json!({})), "has refused"), ("9", unmounted, "cannot start")]
-    {
-        let objects = [quota(&json!({"pods": pods}))];
-        let output =
-            assert_run("jobs-young", &objects, &steps(60, &[&apply(&job)]), INCONCLUSIVE, part);
-        assert!(output.contains("--until"), "{output}");
-        assert_run("jobs-young", &objects, &steps(130, &[&apply(&job)]), FAILED, "job/a");
-    }
-}
-
-#[test]
 fn job_that_makes_progress_is_no_failure_in_the_verdict_or_the_diagnosis() {
     let in_init = |script| job_with("true", json!({}), "initContainers", init_containers(script));
     let parallel = job("sleep 40", json!({"parallelism": 5, "completions": 50}));
@@ -83,42 +62,6 @@ fn job_that_makes_progress_is_no_failure_in_the_verdict_or_the_diagnosis() {
             run_manifests("explain", &objects, &["job/a", "--until", "170s", "--at", "170s"]);
         let is_held_up = code == FAILED || part == "cannot start";
         assert_eq!(diagnosis.contains("problem: job/a"), is_held_up, "{diagnosis}");
-    }
-}
-
-#[test]
-fn liveness_probe_that_has_only_failed_is_inconclusive() {
-    for (port, code, part) in [(81, INCONCLUSIVE, "failing its liveness probe"), (80, PASSED, "")] {
-        let mut pod = server();
-        pod["containers"][0]["livenessProbe"] =
-            json!({"tcpSocket": {"port": port}, "failureThreshold": 30});
-        assert_run("jobs-liveness", &[workload("Deployment", pod)], "", code, part);
-    }
-}
-
-#[test]
-fn earlier_success_does_not_cover_for_a_cron_job() {
-    let objects = [quota(&json!({"count/jobs.batch": "1"})), cron_job("true", json!({}))];
-    assert_run("jobs-cover", &objects, &steps(150, &[]), INCONCLUSIVE, "has refused");
-    let forbid = || json!({"concurrencyPolicy": "Forbid"});
-    let stuck = "case $HOSTNAME in a-*1-*) exit 0;; esac; until false; do sleep 5; done";
-    assert_run(
-        "jobs-cover",
-        &[cron_job(stuck, forbid())],
-        &steps(300, &[]),
-        INCONCLUSIVE,
-        "in a loop",
-    );
-    let counts = "i=0; while [ $i -lt 4 ]; do sleep 10; i=$((i+1)); done";
-    assert_run("jobs-cover", &[cron_job(counts, forbid())], &steps(205, &[]), PASSED, "");
-}
-
-#[test]
-fn job_that_outlasts_the_interval_of_replace_is_no_pass() {
-    for (script, code) in [("sleep 2000; sleep 2000", INCONCLUSIVE), ("sleep 2000", PASSED)] {
-        let hourly =
-            cron_job(script, json!({"schedule": "0 * * * *", "concurrencyPolicy": "Replace"}));
-        assert_run("jobs-replace", &[hourly], "", code, "");
     }
 }
 

@@ -1,4 +1,4 @@
-//! The verdict uses the actual final state, even if the cluster reports a stale one.
+//! Outages of etcd and of the control plane.
 
 use super::ExpectedOutcome::{self, Failed, Passed, Refused};
 use super::{exit_code_mismatch, pod_manifest};
@@ -15,20 +15,6 @@ fn assert_outcomes(folder: &str, planes: u32, rows: &[(ExpectedOutcome, &[(u32, 
         );
         assert_eq!(exit_code_mismatch(folder, "s.ron", &text, *expected), None);
     }
-}
-
-#[test]
-fn pod_with_a_stale_ready_status_fails_the_run() {
-    let (plane, node) = ((60, "crash(control_plane(1))"), r#"crash(node("n1"))"#);
-    let unnoticed = Failed("failed: pod/p…on n1; Kubernetes still");
-    let rows: [(ExpectedOutcome, &[_]); 5] = [
-        (Passed, &[plane]),
-        (unnoticed, &[plane, (70, node)]),
-        (unnoticed, &[plane, (70, r#"hang(of: "pod/p")"#)]),
-        (unnoticed, &[(170, node)]),
-        (unnoticed, &[(150, r#"pause(kubelet("n1"))"#), (151, r#"hang(of: "pod/p")"#)]),
-    ];
-    assert_outcomes("judged-unnoticed", 1, &rows);
 }
 
 #[test]
@@ -61,24 +47,6 @@ fn snapshot_restore_needs_a_majority_of_members() {
         1,
         &[(Failed("etcdctl snapshot save: no snapshot"), &unsaved)],
     );
-}
-
-#[test]
-fn health_check_detects_missing_replicas_while_controller_manager_is_down() {
-    let set = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {replicas: 2, selector: \
-        {matchLabels: {app: p}}, template: {metadata: {labels: {app: p}}, spec: {containers: [{name: c, image: nginx}]}}}}";
-    let rows = [
-        (Passed, r#"cordon("n1")"#),
-        (Failed("deployment/a: 0 ready of 2"), r#"delete("pod/a-*")"#),
-        (Failed("deployment/a: no controller"), r#"restart("deployment/a")"#),
-    ];
-    for (expected, step) in rows {
-        let text = format!(
-            r##"(title: "t", until: "2m", apply: [inline(r#"{set}"#)],
-            steps: [(at: "60s", do: crash(controller_manager(1))), (at: "70s", do: {step})])"##
-        );
-        assert_eq!(exit_code_mismatch("judged-unattended", "s.ron", &text, expected), None);
-    }
 }
 
 #[test]

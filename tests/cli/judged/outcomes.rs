@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
 
-use super::guesses::{assert_run, object, run_objects, workload};
+use super::guesses::{assert_run, object, run_objects};
 use super::{
     FAILED, Failed, INCONCLUSIVE, PASSED, assert_exit_codes, dir_with_file, prova, stdout_text,
 };
@@ -49,33 +49,8 @@ pub(super) fn steps(seconds: u32, actions: &[&str]) -> String {
     format!(r#"until: "{seconds}s", steps: [{}],"#, steps.join(", "))
 }
 
-pub(super) fn apply(object: &Value) -> String {
+fn apply(object: &Value) -> String {
     format!("apply(inline(r##\"{object}\"##))")
-}
-
-#[test]
-fn bare_pod_may_be_gone_only_if_a_step_deleted_it() {
-    let (taint, again) =
-        (r#"taint(node: "n1", key: "k", effect: NoExecute)"#, apply(&pod_on("n2")));
-    let (delete, on_n1) = (r#"delete("pod/a")"#, apply(&pod_on("n1")));
-    for (actions, code, part) in [
-        (&[taint][..], FAILED, "pod/a was lost at 40"),
-        (&[r#"crash(node("n1"), for: "7m")"#], FAILED, "NoExecute taint"),
-        (&[r#"crash(node("n1"))"#], FAILED, "pod/a: its deletion does not end · Not counted"),
-        (&[r#"kubectl("delete node n1")"#], FAILED, "node no longer exists"),
-        (&[r#"kubectl("delete pod a --dry-run=server")"#, taint], FAILED, "was lost at 70"),
-        (&[delete, &on_n1, taint], FAILED, "was lost at 100"),
-        (&[r#"etcdctl("watch del --for=80s")"#, taint], FAILED, "was lost at 70"),
-        (&[r#"etcdctl("del /registry/pods/default/ --prefix")"#], PASSED, ""),
-        (&[taint, &again], PASSED, ""),
-        (&[delete], PASSED, ""),
-        (&[r#"kubectl("delete pods --all --force")"#], PASSED, ""),
-        (&[r#"kubectl("drain n1 --force --ignore-daemonsets")"#], PASSED, ""),
-        (&[r#"etcdctl("del /registry/pods/default/a")"#], PASSED, ""),
-    ] {
-        assert_run("outcome-pod", &[pod_on("n1")], &steps(600, actions), code, part);
-    }
-    assert_run("outcome-pod", &[pod_on("absent")], &steps(200, &[]), FAILED, "pod/a was lost");
 }
 
 #[test]
@@ -96,93 +71,12 @@ fn etcd_transaction_excuses_only_the_deletions_of_the_branch_that_ran() {
 }
 
 #[test]
-fn removed_job_counts_by_how_it_ended() {
-    let namespace = object("v1", "Namespace", json!({}));
-    let in_namespace = |script, ttl: u32| {
-        let mut job = job(script, json!({"ttlSecondsAfterFinished": ttl}));
-        job["metadata"]["namespace"] = "a".into();
-        job
-    };
-    let repaired = apply(&in_namespace("true", 0));
-    for (script, ttl, actions, code, part) in [
-        ("exit 1", 0, &[][..], FAILED, "(BackoffLimitExceeded), and was deleted"),
-        ("true", 0, &[], PASSED, ""),
-        ("exit 1", 60, &[r#"kubectl("delete job a -n a")"#], PASSED, ""),
-        ("exit 1", 0, &[r#"kubectl("delete job a -n a --ignore-not-found")"#], PASSED, ""),
-        ("exit 1", 0, &[r#"kubectl("delete namespace a")"#], PASSED, ""),
-        ("exit 1", 0, &[&repaired], PASSED, ""),
-    ] {
-        let objects = [namespace.clone(), in_namespace(script, ttl)];
-        assert_run("outcome-job", &objects, &steps(150, actions), code, part);
-    }
-}
-
-#[test]
-fn restored_snapshot_loses_what_was_applied_after_it() {
-    let (save, restore) =
-        (r#"snapshot_save("s")"#, r#"snapshot_restore(name: "s", bump_revision: 1000000000)"#);
-    let create = r#"kubectl("create configmap late")"#;
-    let delete = r#"kubectl("delete configmap late")"#;
-    for (actions, code, part) in [
-        (&[save, create, restore][..], FAILED, "configmap/late was lost at 10"),
-        (&[create, save, restore], PASSED, ""),
-        (&[create, save, delete, restore], PASSED, ""),
-        (&[create, save, delete, create, restore], FAILED, "configmap/late was lost at 16"),
-        (&[save, create, delete, restore], PASSED, ""),
-    ] {
-        assert_run("outcome-restore", &[pod_on("n1")], &steps(300, actions), code, part);
-    }
-}
-
-#[test]
 fn cron_job_counts_by_what_its_jobs_did() {
-    let policy = |name: &str| json!({"concurrencyPolicy": name});
     let forgetful = cron_job("exit 1", json!({"failedJobsHistoryLimit": 0}));
-    let mut blocked = cron_job("/app/run", policy("Replace"));
-    blocked["spec"]["jobTemplate"]["spec"]["template"]["spec"]["volumes"] =
-        json!([{"name": "v", "configMap": {"name": "absent"}}]);
-    blocked["spec"]["jobTemplate"]["spec"]["template"]["spec"]["containers"][0]["volumeMounts"] =
-        json!([{"name": "v", "mountPath": "/v"}]);
-    let quota = object("v1", "ResourceQuota", json!({"spec": {"hard": {"count/jobs.batch": "0"}}}));
-    let untried = "no Job was started during the run: cronjob/a";
-    for (objects, code, part) in [
-        (vec![forgetful.clone()], FAILED, "(BackoffLimitExceeded), and was deleted"),
-        (vec![cron_job("sleep 100", policy("Replace"))], FAILED, "2 Jobs were replaced"),
-        (vec![blocked], FAILED, "2 Jobs were replaced"),
-        (
-            vec![cron_job("sleep 59; /app/run", policy("Replace"))],
-            INCONCLUSIVE,
-            "concurrencyPolicy (",
-        ),
-        (vec![quota, cron_job("true", json!({}))], FAILED, "no Job completed (Error creating job"),
-        (
-            vec![cron_job("exit 1", json!({"jobTemplate": {"spec": {"suspend": true}}}))],
-            INCONCLUSIVE,
-            "cronjob/a: because of spec.jobTemplate.spec.suspend",
-        ),
-        (vec![cron_job("sleep 1000", policy("Forbid"))], PASSED, ""),
-        (vec![cron_job("exit 1", json!({"suspend": true}))], PASSED, untried),
-        (vec![cron_job("exit 1", json!({"schedule": "0 2 * * *"}))], PASSED, untried),
-    ] {
-        assert_run("outcome-cron", &objects, &steps(220, &[]), code, part);
-    }
     assert_exit_codes("outcome-cron", &[(Failed("and was deleted"), forgetful.to_string())]);
     let recovers = cron_job("sleep 20", json!({"successfulJobsHistoryLimit": 0}));
     let crash = steps(220, &[r#"kubectl("get pods")"#, r#"container_crash("pod/a-*")"#]);
     assert_run("outcome-cron", &[recovers], &crash, PASSED, "BackoffLimitExceeded");
-}
-
-#[test]
-fn cron_job_fails_while_its_history_fills_a_quota() {
-    let quota = object("v1", "ResourceQuota", json!({"spec": {"hard": {"count/jobs.batch": "1"}}}));
-    let objects = [quota, cron_job("true", json!({}))];
-    assert_run("outcome-quota", &objects, &steps(220, &[]), FAILED, "refused since 120");
-    // The first run ends before the controller retries, and the second after two schedules were refused.
-    for (at, until, code) in [(165, 200, INCONCLUSIVE), (210, 400, PASSED)] {
-        let fields =
-            format!(r#"until: "{until}s", steps: [(at: "{at}s", do: kubectl("delete quota a"))],"#);
-        assert_run("outcome-quota", &objects, &fields, code, "");
-    }
 }
 
 #[test]
@@ -210,53 +104,6 @@ fn explain_names_the_removed_object_that_failed_the_run() {
 }
 
 #[test]
-fn deletion_excuses_only_the_jobs_that_it_names() {
-    let breaks = cron_job("case $HOSTNAME in a-*1-*) exit 0;; esac; exit 1", json!({}));
-    let ttl = json!({"jobTemplate": {"spec": {"ttlSecondsAfterFinished": 0}}});
-    let (orphaned, slow) =
-        (cron_job("sleep 30; exit 1", ttl), cron_job("sleep 40; exit 1", json!({})));
-    for (object, at, target, code, part) in [
-        (&breaks, 255, "job a-29453764", FAILED, "job/a-29453763 failed"),
-        (&breaks, 255, "jobs --all", PASSED, ""),
-        (&breaks, 255, "jobs -l !other", PASSED, ""),
-        (&breaks, 255, "jobs -l job-name=a-29453764", FAILED, "job/a-29453763 failed"),
-        (&slow, 235, "jobs --all", FAILED, "no Job completed"),
-        (&orphaned, 70, "cronjob a --cascade=orphan", FAILED, "job/a-29453761 failed"),
-    ] {
-        let fields =
-            format!(r#"until: "265s", steps: [(at: "{at}s", do: kubectl("delete {target}"))],"#);
-        assert_run("outcome-deletion", std::slice::from_ref(object), &fields, code, part);
-    }
-}
-
-#[test]
-fn deletion_in_a_pod_is_deliberate_only_if_a_step_runs_it() {
-    let role =
-        json!({"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "edit"});
-    let subjects = json!([{"kind": "ServiceAccount", "name": "default", "namespace": "default"}]);
-    let binding = object(
-        "rbac.authorization.k8s.io/v1",
-        "RoleBinding",
-        json!({"roleRef": role, "subjects": subjects}),
-    );
-    for (script, step, code, part) in [
-        ("sleep 999", "exec tool -- kubectl delete pod a", PASSED, ""),
-        (
-            "sleep 40; kubectl delete pod a; sleep 999",
-            "exec tool -- sleep 50",
-            FAILED,
-            "pod/a was lost",
-        ),
-    ] {
-        let container =
-            json!({"name": "c", "image": "alpine/k8s:1.31.1", "command": ["sh", "-c", script]});
-        let tool = named("tool", object("v1", "Pod", json!({"spec": {"containers": [container]}})));
-        let fields = steps(120, &[&format!("kubectl({step:?})")]);
-        assert_run("outcome-exec", &[binding.clone(), pod_on("n1"), tool], &fields, code, part);
-    }
-}
-
-#[test]
 fn explain_does_not_blame_a_removed_job_that_is_inconclusive() {
     let late = job("/app/run", json!({"activeDeadlineSeconds": 20, "ttlSecondsAfterFinished": 0}));
     let text = format!("{late}\n---\n{}", named("broken", job("exit 3", json!({}))));
@@ -266,59 +113,16 @@ fn explain_does_not_blame_a_removed_job_that_is_inconclusive() {
 }
 
 #[test]
-fn adopted_pod_counts_with_its_workload() {
-    let (mut pod, replica_set) = (pod_on("n1"), workload("ReplicaSet", server()));
-    pod["metadata"]["labels"] = replica_set["spec"]["selector"]["matchLabels"].clone();
-    let fields = steps(150, &[&apply(&replica_set), r#"kubectl("scale rs a --replicas=0")"#]);
-    assert_run("outcome-adopted", &[pod], &fields, PASSED, "");
-}
-
-#[test]
-fn only_built_in_daemon_sets_may_be_down_with_their_node() {
-    let crash = steps(500, &[r#"crash(node("n2"))"#]);
-    let remark = "a step took down are affected: daemonset/kube-system/kindnet";
-    assert_run("outcome-node", &[workload("Deployment", server())], &crash, PASSED, remark);
-    let mut agent = workload("DaemonSet", server());
-    agent["metadata"]["namespace"] = "kube-system".into();
-    assert_run("outcome-node", &[agent], &crash, FAILED, "daemonset/kube-system/a: pod/");
-}
-
-#[test]
-fn restart_is_excused_only_by_a_step_that_caused_it() {
-    let mut looping = server();
-    looping["containers"][0]["livenessProbe"] =
-        json!({"httpGet": {"port": 81}, "initialDelaySeconds": 60});
-    let objects = [workload("Deployment", looping), named("other", pod_on("n1"))];
-    for step in [r#"kubectl("get pods")"#, r#"container_crash("pod/other")"#, r#"cordon("n2")"#] {
-        assert_run("outcome-restart", &objects, &steps(150, &[step]), FAILED, "deployment/a: pod/");
-    }
-    for step in [
-        r#"container_crash("pod/a")"#,
-        r#"crash(node("n1"), for: "5s")"#,
-        r#"kubectl("set image pod/a c=nginx:1.28")"#,
-        &apply(&pod_on("n1")).replace("1.27", "1.28"),
-    ] {
-        assert_run("outcome-restart", &[pod_on("n1")], &steps(70, &[step]), PASSED, "");
-    }
-}
-
-#[test]
 fn guess_softens_only_the_deadline_that_it_decides() {
     let within = |seconds: u32, script| job(script, json!({"activeDeadlineSeconds": seconds}));
     let guessed = || named("guessed", within(20, "/app/run"));
     let service = json!({"spec": {"selector": {"app": "absent"}, "ports": [{"port": 80}]}});
     for (objects, code, part) in [
-        (vec![within(4, "true")], INCONCLUSIVE, "faster image pull"),
-        (vec![within(30, "sleep 26")], INCONCLUSIVE, "faster image pull"),
-        (vec![within(4, "sleep 60")], FAILED, "DeadlineExceeded"),
-        (vec![within(4, "exit 1")], FAILED, "DeadlineExceeded"),
         (vec![guessed(), within(90, "/app/run; exit 3")], FAILED, "BackoffLimitExceeded"),
         (vec![guessed(), object("v1", "Service", service)], FAILED, "service/a"),
     ] {
         assert_run("outcome-deadline", &objects, "", code, part);
     }
-    let given = r#"cluster: (images: {"shop/tool:v1": (pull: "9s")}),"#;
-    assert_run("outcome-deadline", &[within(4, "true")], given, FAILED, "DeadlineExceeded");
     let output = assert_run("outcome-deadline", &[guessed()], "", INCONCLUSIVE, "takes as long as");
     assert!(!output.contains("exits with 0"), "{output}");
 }

@@ -54,6 +54,8 @@ use super::informers::InformerEvent;
 pub use config::Config;
 use desired_replicas::{ABLE_TO_SCALE, ScaleDecision, ScalingHistory, TargetState};
 use replica_calculator::{CalculatorContext, Tolerances};
+#[doc(hidden)]
+pub use replicas_from_resource_metrics::missing_request;
 use scale_target::{TargetScale, get_scale};
 use scaling_behavior::BehaviorRules;
 use stabilization::Recommendation;

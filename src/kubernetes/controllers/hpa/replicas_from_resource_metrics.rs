@@ -3,15 +3,18 @@
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go `computeReplicasForMetric`
 //! `computeStatusForResourceMetricGeneric`, metrics/client.go `GetResourceMetric`.
 
+use std::sync::Arc;
+
 use serde_json::{Value, json};
 
 use crate::api::horizontal_pod_autoscaler::{MetricSpec, MetricTarget};
 use crate::api::quantity::QuantityFormat;
 use crate::api::well_known_constants::{CPU, MEMORY};
-use crate::api::{ObjectKey, Quantity, Str};
+use crate::api::{HorizontalPodAutoscaler, ObjectKey, Pod, Quantity, Str};
 
 use super::desired_replicas::TargetState;
 use super::replica_calculator::{self, PodMetric, PodMetricMap, ReplicaProposal};
+use super::resource_requests::calculate_requests;
 
 /// A CPU or memory metric for whole pods or for a single container.
 #[derive(Clone, Copy, Debug)]
@@ -39,6 +42,15 @@ pub(super) struct MetricError {
     pub(super) message: Str,
     /// The message prefixed with the metric name.
     pub(super) full_message: String,
+}
+
+/// The error of the first utilization target that `pods` can never be measured against, whatever their usage,
+/// because they lack the request or the container.
+pub fn missing_request(scaler: &HorizontalPodAutoscaler, pods: &[Arc<Pod>]) -> Option<Str> {
+    let sources = scaler.spec.metrics.iter().filter_map(ResourceMetricSource::from_spec);
+    sources
+        .filter(|source| source.target.average_value.is_none())
+        .find_map(|source| calculate_requests(pods, (source.resource, source.container)).err())
 }
 
 impl<'a> ResourceMetricSource<'a> {

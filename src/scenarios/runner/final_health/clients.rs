@@ -35,3 +35,12 @@ pub fn client_losses(run: &Run, client: &Str) -> Option<ClientLosses> {
     let period = if lost == 0 { RECENT_LOSS } else { RECENT_LOSS_OF_SLOW_CLIENT };
     (run.now().since(last) <= period).then_some(ClientLosses::Some)
 }
+
+/// Whether a client stopped in the middle of an outage, so that nothing shows that it would be served again.
+pub(crate) fn has_stopped_unserved(run: &Run, client: &Str) -> bool {
+    let counts = run.seen().and_then(|observation| observation.metrics.clients.get(client));
+    let losses = counts.and_then(|counts| counts.consecutive_losses);
+    let mut clients = run.sim().world().clients().iter();
+    losses.is_some_and(|(_, count)| count >= MIN_CONSECUTIVE_LOSSES)
+        && !clients.any(|traffic| traffic.client().name == *client && traffic.rate() > 0)
+}

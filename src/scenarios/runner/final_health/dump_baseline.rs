@@ -75,6 +75,12 @@ fn shows_fault(run: &Run, dump: &InitialSnapshot, old: &Object, reason: &Unhealt
         (UnhealthyReason::NotServed(_), _) => {
             dump.objects.iter().filter(|object| object.kind() == GATEWAY).all(is_same)
         }
+        (UnhealthyReason::NeverScaling(_), Object::HorizontalPodAutoscaler(scaler)) => {
+            let target = &scaler.spec.scale_target_ref;
+            find(target.kind, &ObjectKey::new(meta.namespace.clone(), &target.name))
+                .is_none_or(is_same)
+                || !scaler.status.conditions.is_true("ScalingActive")
+        }
         (UnhealthyReason::Nobody, Object::Service(service)) => {
             // A Service of a workload that is scaled to zero is idle, and not broken.
             let is_idle = |workload: &Object| {

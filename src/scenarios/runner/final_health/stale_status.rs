@@ -11,7 +11,7 @@ use crate::runtime::PodActivity;
 use crate::wire::etcd::AlarmType;
 
 use super::pod_faults::{degradation, has_recent_restart, is_left_on_removed_node, node_of};
-use super::{ObjectId, UnhealthyReason};
+use super::{ObjectId, UnhealthyReason, is_blocked};
 
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,39 +88,41 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
     (unresponsive, degraded)
 }
 
-/// Removes and returns the built-in DaemonSets, and those of a dump in `kube-system`, whose only unhealthy pods
-/// are on nodes that a step took down.
+/// Whether a DaemonSet's only unhealthy pods are on nodes that a step took down, and worked until then.
+pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
+    let is_judged = *kind == Kind::DaemonSet && run.plan().is_bare;
+    let Some(observation) = run.seen().filter(|_| is_judged) else { return false };
+    let (model, sim) = (&observation.model, run.sim());
+    let is_node_down = |pod: &Pod| {
+        let runtime = sim.world().runtime_of(&pod.spec.node_name);
+        runtime.is_some_and(|slot| sim.state(slot) != ActorState::Running)
+            || node_of(pod, model).is_some_and(|node| !node.status.conditions.is_true(&READY))
+            || is_left_on_removed_node(pod, model)
+    };
+    let (down, up): (Vec<&Pod>, Vec<&Pod>) =
+        model.pods_of(*kind, key).into_iter().partition(|pod| is_node_down(pod));
+    let progress = model.get(*kind, key).and_then(Object::progress);
+    let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
+    // The statuses of the containers stay as the kubelet last reported them.
+    let has_worked = |pod: &&Pod| {
+        let statuses = &pod.status.container_statuses;
+        is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)
+    };
+    !down.is_empty()
+        && (!up.is_empty() || down.iter().all(has_worked))
+        && desired <= Some(down.len() + up.len())
+        && !down.iter().any(|pod| is_blocked(pod))
+        && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))
+        && observation.facts.first_fault().is_some()
+}
+
+/// Removes and returns the DaemonSets that are [down with a node](is_down_with_node).
 pub(super) fn remove_daemon_sets_of_down_nodes(
     run: &Run,
     unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,
 ) -> Vec<ObjectKey> {
-    let Some(observation) = run.seen().filter(|_| run.plan().is_bare) else { return Vec::new() };
-    let (model, plan, sim) = (&observation.model, run.plan(), run.sim());
-    let is_node_down = |pod: &Pod| {
-        let runtime = sim.world().runtime_of(&pod.spec.node_name);
-        runtime.is_some_and(|slot| sim.state(slot) != ActorState::Running)
-            || node_of(pod, model).is_none_or(|node| !node.status.conditions.is_true(&READY))
-    };
-    let is_excused = |id: &&ObjectId| {
-        let dumped = plan.cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-        let is_built_in = !observation.outcomes.applied.contains_key(*id)
-            && !dumped
-                .chain(&plan.objects)
-                .any(|object| object.kind() == id.0 && object.key() == id.1);
-        let is_from_dump = id.1.namespace == NS_KUBE_SYSTEM
-            && model.get(id.0, &id.1).is_some_and(|set| super::is_unchanged_since_dump(run, set));
-        let (down, up): (Vec<&Pod>, Vec<&Pod>) =
-            model.pods_of(id.0, &id.1).into_iter().partition(|pod| is_node_down(pod));
-        let progress = model.get(id.0, &id.1).and_then(Object::progress);
-        let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
-        (is_built_in || is_from_dump)
-            && !down.is_empty()
-            && desired <= Some(down.len() + up.len())
-            && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))
-            && observation.facts.first_fault().is_some()
-    };
-    let sets = unhealthy.keys().filter(|(kind, _)| *kind == Kind::DaemonSet);
-    let excused: Vec<ObjectKey> = sets.filter(is_excused).map(|(_, key)| key.clone()).collect();
+    let sets = unhealthy.keys().filter(|id| is_down_with_node(run, id));
+    let excused: Vec<ObjectKey> = sets.map(|(_, key)| key.clone()).collect();
     unhealthy.retain(|(kind, key), _| *kind != Kind::DaemonSet || !excused.contains(key));
     excused
 }

@@ -2,6 +2,7 @@
 
 use crate::api::Object;
 use crate::final_health::jobs::{JobState, job_state};
+use crate::final_health::stale_status::is_down_with_node;
 use crate::judge::{ExpectationEvaluator, ExpectationOutcome};
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -64,6 +65,10 @@ impl Run {
                 && !matches!(job_state(self, job), JobState::Failed(_))
             {
                 // No predicate can tell whether a Job without a ready pod is making progress.
+                *outcome = ExpectationOutcome::Held(None);
+            } else if outcome.is_broken()
+                && subject_of(&expectation.value).is_some_and(|id| is_down_with_node(self, &id))
+            {
                 *outcome = ExpectationOutcome::Held(None);
             }
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use prova_apimachinery::message::Request;
 use prova_rest_api::{CompletedWrite, InFlight, RestContext};
 
-use crate::api::{Object, Str};
+use crate::api::{Kind, Object, Str};
 use crate::kernel::{EventId, Slot};
 use crate::scenario::steps::Action;
 use crate::wire::Note;
@@ -60,7 +60,7 @@ impl Run {
         responses.find(|(number, _)| *number == action).map(|(_, answer)| answer.as_ref())
     }
 
-    /// Starts a `request` or `kubectl` step. Ignores other steps.
+    /// Starts a `request` or `kubectl` step. Of a `delete` step, only records which removed Jobs it covers.
     pub(super) fn begin_request(&mut self, step: (&Action, &[Object]), action: Option<usize>) {
         if let (Action::Kubectl(kubectl), manifest) = step {
             let text = Str::from(kubectl.line());
@@ -79,6 +79,14 @@ impl Run {
                 }
                 Err(answer) => self.finish_request(&text, action, answer),
             }
+        } else if let (Action::Delete(delete), Some(observation)) = (step.0, &mut self.observation)
+        {
+            let selected = observation
+                .outcomes
+                .removed_jobs()
+                .map(Object::meta)
+                .filter(|meta| delete.of.value.matches(Kind::Job, &meta.namespace, &meta.name));
+            observation.outcomes.selected_jobs = selected.map(|meta| meta.uid).collect();
         }
     }
 

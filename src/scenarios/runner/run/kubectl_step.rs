@@ -8,7 +8,7 @@ use prova_rest_api::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
-use crate::api::{Object, ObjectKey, Pod, Str};
+use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
 use crate::kernel::{EventId, OrderedSet, SimTime, Span};
 use crate::kubectl_session::{REQUEST_TIMEOUT, kubeconfig_users, timeout_response, unix_nanos};
 use crate::runtime::ExternalProgram;
@@ -93,7 +93,8 @@ impl KubectlStep {
         run: &mut Run,
     ) -> KubectlStep {
         // Only a write that has a cause counts as a step's.
-        let cause = if program.is_in_session { run.sim.last_event() } else { EventId::NONE };
+        let is_of_step = program.is_in_session || is_started_by_command(&program.pod, run);
+        let cause = if is_of_step { run.sim.last_event() } else { EventId::NONE };
         let waits_for = StepWaitState::Time(schedule_wakeup(run, START_TIME), IoReply::Start);
         KubectlStep {
             pod: Some(program.pod.clone()),
@@ -256,6 +257,21 @@ impl KubectlStep {
             },
         }
     }
+}
+
+/// Whether `kubectl run` or `kubectl create job` started the pod, so that its command is a part of that step. The
+/// pods of a manifest or a dump act on their own.
+fn is_started_by_command(pod: &Pod, run: &Run) -> bool {
+    let is_created = |meta: &ObjectMeta| {
+        meta.controller().is_none()
+            && meta.annotations.get(&ANNOTATION_LAST_APPLIED).is_none()
+            && meta.creation_timestamp.is_some_and(|time| !time.is_past())
+    };
+    let Some(owner) = pod.metadata.controller().filter(|owner| owner.kind == Kind::Job) else {
+        return is_created(&pod.metadata);
+    };
+    let key = ObjectKey::new(pod.metadata.namespace.clone(), owner.name.clone());
+    run.sim.world().find(Kind::Job, &key).is_some_and(|job| is_created(job.meta()))
 }
 
 /// The target pod of an eviction request.

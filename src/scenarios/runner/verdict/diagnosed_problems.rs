@@ -4,6 +4,7 @@
 use crate::api::ingress::IngressRules;
 use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::{Kind, Object, ObjectKey, Pod};
+use crate::final_health::clients::has_stopped_unserved;
 use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump};
 use crate::kernel::OrderedMap;
@@ -48,7 +49,7 @@ impl Verdict {
     }
 
     /// Fails the run for each client that loses all its requests, unless an uncertain Service may explain that.
-    /// A client that stopped without ever being served has shown nothing.
+    /// A client that stopped without being served again has shown nothing.
     pub(super) fn check_clients(
         &mut self,
         run: &Run,
@@ -70,7 +71,9 @@ impl Verdict {
                     .flat_map(|client| client.through.iter().chain([&client.service]))
                     .any(|service| exempt.contains(&(Kind::Service, service.clone())));
             let loses_all = client_losses(run, name) == Some(ClientLosses::All);
-            if !loses_all && counts.is_some_and(|counts| counts.served > 0) {
+            let is_served =
+                counts.is_some_and(|counts| counts.served > 0) && !has_stopped_unserved(run, name);
+            if !loses_all && is_served {
                 self.remarks.push(VerdictCause::Host(failure));
             } else if caveats.may_block(&build_requests_expectation(name))
                 || is_uncertain
