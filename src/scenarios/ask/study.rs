@@ -240,17 +240,22 @@ impl ClusterDumpStudy {
         self.start_trial(self.load_plan(&script)?, script, Some(self.settled_trial(1)?))
     }
 
+    pub(super) fn start_run(&self, plan: Arc<Plan>, seed: u64) -> Result<Run, AskError> {
+        let run = Run::new(plan, runner::RunOptions { seed: Some(seed), observe: true });
+        let mut run = run.map_err(|error| {
+            AskError::CannotSimulate(localize!(self.lang, CliMessage::CannotBuild, reason = error))
+        })?;
+        run.skip_causes();
+        Ok(run)
+    }
+
     fn start_trial(
         &self,
         plan: Arc<Plan>,
         script: ScenarioScript,
         baseline: Option<&AskTrial>,
     ) -> Result<AskTrial, AskError> {
-        let run = Run::new(plan, runner::RunOptions { seed: Some(script.seed), observe: true });
-        let mut run = run.map_err(|error| {
-            AskError::CannotSimulate(localize!(self.lang, CliMessage::CannotBuild, reason = error))
-        })?;
-        run.skip_causes();
+        let run = self.start_run(plan, script.seed)?;
         let dead = self.nodes().filter(|node| !survey::is_ready(node));
         let mut watch = WorkloadWatch::default();
         watch.dead_nodes = dead.map(|node| node.metadata.name.clone()).collect();

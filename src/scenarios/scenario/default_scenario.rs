@@ -54,6 +54,13 @@ fn generated_step_time(manifests: &[Manifest], index: usize) -> TimeSpan {
 /// Events predicted after this time are ignored.
 const MAX_PREDICTED_TIME: TimeSpan = TimeSpan::mins(24 * 60);
 
+/// How long manifests run without a scenario.
+#[doc(hidden)]
+pub fn default_duration(catalog: &Catalog, objects: &mut dyn Iterator<Item = &Object>) -> TimeSpan {
+    let predicted = objects.filter_map(|object| last_predicted_event(catalog, object)).max();
+    DEFAULT_DURATION.max(predicted.map(|span| span + SETTLE_TIME).unwrap_or_default())
+}
+
 /// The implicit scenario: a default cluster on which everything must become ready.
 pub(crate) fn default_scenario(
     catalog: &Catalog,
@@ -61,10 +68,8 @@ pub(crate) fn default_scenario(
     manifests: &[Manifest],
 ) -> Scenario {
     let objects = manifests.iter().flat_map(|manifest| &manifest.objects);
-    let predicted =
-        objects.clone().filter_map(|item| last_predicted_event(catalog, &item.object)).max();
-    let late = predicted.map(|span| span + SETTLE_TIME);
-    let until = Spanned::bare(Duration(DEFAULT_DURATION.max(late.unwrap_or_default())));
+    let duration = default_duration(catalog, &mut objects.clone().map(|item| &item.object));
+    let until = Spanned::bare(Duration(duration));
     // Deduplicate objects.
     let mut keys = OrderedSet::new();
     let unique = objects.filter(|item| keys.insert((item.object.kind(), item.object.key())));

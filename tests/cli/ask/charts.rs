@@ -24,6 +24,23 @@ fn fits_names_the_hooks_and_subfolders_that_it_leaves_out() {
 }
 
 #[test]
+fn fits_does_not_say_yes_to_what_fails_later_in_a_run() {
+    let dir = dir_with_dump("final-health", &two_node_cluster());
+    let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: late, namespace: shop}\nspec: {containers: [{name: a, \
+               image: nginx, livenessProbe: {tcpSocket: {port: PORT}, initialDelaySeconds: 200}}]}";
+    std::fs::write(dir.join("pod.yaml"), pod.replace("PORT", "80")).unwrap();
+    ask_and_verify("fits pod.yaml", "passed", &dir);
+    std::fs::write(dir.join("pod.yaml"), pod.replace("PORT", "81")).unwrap();
+    let answer = ask_and_verify("fits pod.yaml", "failed", &dir);
+    assert_contains(&answer["first_break"]["cause"], "pod/shop/late");
+    // The dump lists the Secrets, so it shows that this one is missing.
+    let probe = "livenessProbe: {tcpSocket: {port: PORT}, initialDelaySeconds: 200}";
+    std::fs::write(dir.join("pod.yaml"), pod.replace(probe, "envFrom: [{secretRef: {name: a}}]"))
+        .unwrap();
+    ask_and_verify("fits pod.yaml", "failed", &dir);
+}
+
+#[test]
 fn fits_is_inconclusive_only_where_a_custom_resource_matters() {
     let dir = dir_with_dump("custom", &two_node_cluster());
     let scaler = "scaleTargetRef: {name: new}, minReplicas: 5";

@@ -89,7 +89,7 @@ fn assert_contains(text: &Value, part: &str) {
 fn write_deployment(dir: &std::path::Path, (replicas, cpu): (u32, &str), more: &str) {
     let labels = json!({"app": "new"});
     let mut spec = pod_spec("new", cpu);
-    spec["containers"][0]["envFrom"] = json!([{"secretRef": {"name": "not-in-the-dump"}}]);
+    spec["containers"][0]["envFrom"] = json!([{"configMapRef": {"name": "not-in-the-dump"}}]);
     if more.contains("PriorityClass") {
         spec["priorityClassName"] = "high".into();
     }
@@ -433,6 +433,7 @@ fn fits_query_fails_when_a_job_is_rejected_or_never_scheduled() {
     let job = |cpu| {
         let mut spec = pod_spec("report", cpu);
         spec["restartPolicy"] = "Never".into();
+        spec["containers"][0]["command"] = json!(["sh", "-c", "true"]);
         json!({"activeDeadlineSeconds": 10, "ttlSecondsAfterFinished": 0, "template": {"spec": spec}})
     };
     let write = |dir: &PathBuf, kind: &str, spec: Value| {
@@ -458,7 +459,7 @@ fn fits_query_fails_when_a_job_is_rejected_or_never_scheduled() {
 }
 
 #[test]
-fn fits_query_ignores_existing_crash_loop_in_unchanged_workload() {
+fn fits_query_agrees_with_run_on_an_existing_crash_loop() {
     let mut dump = two_node_cluster();
     let mut spec = pod_spec("bad", "500m");
     spec["containers"][0]
@@ -469,12 +470,12 @@ fn fits_query_ignores_existing_crash_loop_in_unchanged_workload() {
     dump.set_crash_looping("bad-h-0");
     let dir = dir_with_dump("unchanged", &dump);
     let labels = json!({"app": "bad"});
-    for (replicas, status) in [(1, "passed"), (30, "failed")] {
+    for replicas in [1, 30] {
         let deployment = json!({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "bad", "namespace": "shop"},
             "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": spec}}});
         std::fs::write(dir.join("bad.json"), deployment.to_string()).unwrap();
-        let output = run_in_english("ask dump.json fits bad.json --seeds 1 --json", &dir);
-        let report: Value = serde_json::from_str(&stdout_text(&output)).unwrap();
-        assert_eq!(report["status"], status, "{report:#}");
+        let [fits, run] = ["ask dump.json fits bad.json --seeds 1", "run dump.json bad.json -q"]
+            .map(|line| process_exit_code(&run_in_english(line, &dir)));
+        assert!(fits == run && (fits == 1 || replicas == 1), "{replicas}: {fits} and {run}");
     }
 }

@@ -93,6 +93,14 @@ crate::texts! {
         },
         Refused { tr: "API sunucusu bildirim dosyalarını reddediyor.", en: "The API server refuses it." },
         NotPlaced { tr: "Şunların bazı podları başlamıyor: {names}.", en: "Not all pods of {names} come up." },
+        EndsUnhealthy {
+            tr: "Podlar yerleşiyor, ama koşu bittiğinde küme sağlıklı değil.",
+            en: "The pods are scheduled, but the cluster is not healthy at the end of the run.",
+        },
+        EndsUndecided {
+            tr: "Podlar yerleşiyor, ama kümenin sağlıklı kalıp kalmayacağı belli değil.",
+            en: "The pods are scheduled, but it is unknown whether the cluster stays healthy.",
+        },
         Displaces {
             tr: "Kendi podları yerleşiyor, ama şunlara yer kalmıyor: {names}.",
             en: "Its pods are scheduled, but leave too little room for {names}.",
@@ -191,6 +199,7 @@ crate::texts! {
         DrainHangs { tr: "boşaltılamıyor: komut bitmiyor", en: "cannot be drained: the command does not end" },
         PodsStay { tr: "şu podlar düğümde kalıyor: {pods}", en: "these pods do not go away: {pods}" },
         Moves { tr: "{count} pod: {from} → {to}", en: "{count} pod(s): {from} → {to}" },
+        LeavesUnhealthy { tr: "uygulandıktan sonra bir sorun kalıyor", en: "leaves a problem once it is applied" },
         RolloutStops { tr: "güncellemesi tamamlanmıyor", en: "does not finish its rollout" },
         StrategyWaits {
             tr: "güncelleme stratejisi ({strategy}) bütün podları kendiliğinden yenilemiyor",

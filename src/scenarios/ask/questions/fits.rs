@@ -1,6 +1,7 @@
 //! `fits FILE`: whether manifests can be scheduled, what a quota rejects, which pods are preempted, and how
 //! many more replicas would fit.
 
+mod final_health;
 mod headroom;
 mod manifests;
 
@@ -119,6 +120,10 @@ impl FitExperiment {
         trial.run_until_done_or_idle((MAX_WAIT, Span::mins(5)), &mut |trial| {
             trial.command_results(skip, APPLY).count() >= count
         });
+        if self.objects.iter().any(|object| object.kind() == Kind::CronJob) {
+            // A Job may need the other workloads.
+            trial.run_until_settled();
+        }
         for object in self.objects.iter().filter(|object| object.kind() == Kind::CronJob) {
             // Unlike `create_job`, this step sets the Job's name, so expectations can refer to it.
             let ObjectKey { namespace, name } = object.key();
@@ -387,8 +392,11 @@ impl Experiment for FitExperiment {
                 localize!(lang, AnswerSummaryText::Preempts, names = format_names(victims, lang))
             );
         }
-        summary.extend(study.inputs.skipped_folders.iter().map(|note| format!(" {note}")));
         outcome.summary = summary;
+        if outcome.status == VerdictStatus::Passed {
+            self.check_final_health(study, &trial, &mut outcome)?;
+        }
+        outcome.summary.extend(study.inputs.skipped_folders.iter().map(|note| format!(" {note}")));
         if outcome.status != VerdictStatus::Failed && failed.is_empty() && trial.script.seed == 1 {
             let is_scalable = |workload: &&SurveyedWorkload| SCALABLE.contains(&workload.owner.0);
             let measured: Vec<&SurveyedWorkload> =

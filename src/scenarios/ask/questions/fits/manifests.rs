@@ -70,7 +70,10 @@ fn loader_remarks(study: &ClusterDumpStudy) -> Vec<String> {
 
 /// Builds empty ConfigMaps, Secrets and ServiceAccounts, and CRDs for undefined custom kinds.
 fn build_stubs(study: &ClusterDumpStudy, objects: &[Object]) -> Vec<(String, Value)> {
-    let empty = study.dump().placeholders_for(objects).into_iter().map(|object| {
+    let mut placeholders = study.dump().placeholders_for(objects);
+    // If the dump lists a kind, it shows that the object is missing.
+    placeholders.retain(|object| !study.snapshot().dumped_kinds.contains(&object.kind()));
+    let empty = placeholders.into_iter().map(|object| {
         let (kind, key) = (object.kind(), object.key());
         let metadata = json!({"name": key.name.as_str(), "namespace": key.namespace.as_str()});
         let mut json = json!({"apiVersion": "v1", "kind": kind.name(), "metadata": metadata});

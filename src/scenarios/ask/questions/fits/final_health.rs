@@ -1,0 +1,63 @@
+//! Judges manifests that fit as `prova run` does: by the health of the cluster at the end of a longer run.
+
+use crate::ask::localize;
+use crate::ask::manifest_values::redact_values;
+use crate::ask::outcome::ExperimentOutcome;
+use crate::ask::script::ScenarioScript;
+use crate::ask::study::{AskError, ClusterDumpStudy};
+use crate::ask::trial::AskTrial;
+use crate::narration::verdict::describe_cause;
+use crate::runner::{VerdictCause, VerdictReason, VerdictStatus};
+use crate::scenario::default_scenario::default_duration;
+use crate::ui_texts::ask::{AnswerSummaryText, ProblemText};
+
+use super::FitExperiment;
+
+impl FitExperiment {
+    /// Runs the steps of a passed trial again as a scenario without expectations. If that does not pass, it
+    /// becomes the outcome, so that a kept scenario has the verdict of its answer.
+    pub(super) fn check_final_health(
+        &self,
+        study: &ClusterDumpStudy,
+        trial: &AskTrial,
+        outcome: &mut ExperimentOutcome,
+    ) -> Result<(), AskError> {
+        let catalog = &trial.run.plan().cluster.catalog;
+        let until = trial.start + default_duration(catalog, &mut self.objects.iter());
+        // The base steps take the dump's unhealthy nodes down, for which the manifests are not to blame.
+        let steps = trial.script.steps.iter().skip(study.base.steps.len()).cloned().collect();
+        let script = ScenarioScript {
+            until: Some(until.max(trial.now())),
+            steps,
+            expect: Vec::new(),
+            ..trial.script.clone()
+        };
+        let mut run = study.start_run(study.load_plan(&script)?, script.seed)?;
+        let (report, lang) = (run.finish(), study.lang);
+        let reasons = || report.verdict.reasons.iter().filter(|reason| !is_ignored(study, reason));
+        // The trial has already weighed what is not simulated, so a caveat only explains another reason.
+        let deciding = reasons().filter(|reason| !matches!(reason.cause, VerdictCause::Caveat(_)));
+        let Some(status) = deciding.map(|reason| reason.status).max() else { return Ok(()) };
+        let describe = |reason: &VerdictReason| {
+            redact_values(&describe_cause(&reason.cause, &run, &report, lang), &self.objects)
+        };
+        let lines: Vec<String> =
+            reasons().filter(|reason| reason.status == status).map(describe).collect();
+        (outcome.status, outcome.script) = (status, script);
+        outcome.found_a_bug = report.verdict.found_a_bug();
+        if status == VerdictStatus::Failed {
+            outcome.summary = localize!(lang, AnswerSummaryText::EndsUnhealthy);
+            let text = localize!(lang, ProblemText::LeavesUnhealthy);
+            outcome.record_failure(trial, trial.start, self.name.clone(), text, lines.join("; "));
+        } else {
+            outcome.summary = localize!(lang, AnswerSummaryText::EndsUndecided);
+            outcome.caveats.extend(lines);
+        }
+        Ok(())
+    }
+}
+
+fn is_ignored(study: &ClusterDumpStudy, reason: &VerdictReason) -> bool {
+    matches!(&reason.cause, VerdictCause::Object(_, key, _) | VerdictCause::Past(_, key, _)
+        if study.is_ignored(key))
+}
