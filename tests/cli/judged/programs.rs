@@ -237,7 +237,8 @@ fn run_passes_with_unused_objects_and_fails_with_dangling_references() {
     let deployment = |name: &str| {
         format!(
             "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: {name}}}, spec: {{selector: {{matchLabels: {{app: d}}}}, \
-             template: {{metadata: {{labels: {{app: d}}}}, spec: {{containers: [{{name: c, image: nginx}}]}}}}}}}}"
+             template: {{metadata: {{labels: {{app: d}}}}, spec: {{containers: [{{name: c, image: nginx, \
+             resources: {{requests: {{cpu: 100m}}}}}}]}}}}}}}}"
         )
     };
     let service = |name: &str| {
@@ -280,7 +281,8 @@ fn autoscaler_that_can_never_scale_fails() {
     let workload = |kind: &str| {
         format!(
             "{{apiVersion: apps/v1, kind: {kind}, metadata: {{name: web}}, spec: {{selector: {{matchLabels: {{app: {kind}}}}}, \
-             template: {{metadata: {{labels: {{app: {kind}}}}}, spec: {{containers: [{{name: c, image: nginx}}]}}}}}}}}"
+             template: {{metadata: {{labels: {{app: {kind}}}}}, spec: {{containers: [{{name: c, image: nginx, \
+             resources: {{requests: {{cpu: 100m}}}}}}]}}}}}}}}"
         )
     };
     let hpa = |name: &str, target: &str| {
