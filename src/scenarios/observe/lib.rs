@@ -12,7 +12,6 @@
 //! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
 //! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
 //! | `object_outcomes` | how applied objects ended, and what the Jobs of CronJobs did |
-//! | `taint_evictions` | pods that were put back under the taint that evicted their predecessor |
 //! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | matching of API requests and responses |
 //! | `service_requests_per_second` | requests per second, and recent requests by machine |
@@ -83,7 +82,6 @@ mod raft_log_terms;
 mod reason_log;
 mod request_network_paths;
 mod service_requests_per_second;
-mod taint_evictions;
 mod timer_names;
 mod unsettled_workloads;
 mod written_volume_data;

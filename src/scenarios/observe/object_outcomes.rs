@@ -3,6 +3,8 @@
 //!
 //! Invariant: memory grows with the number of applied objects and of steps, not with the number of Jobs.
 
+mod taint_evictions;
+
 use std::sync::Arc;
 
 use crate::api::job::COMPLETE;
@@ -18,8 +20,8 @@ use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::etcd::{EtcdReply, EtcdRequest, EtcdResponse, ResponseOp, Revision};
 use crate::wire::{Msg, Note};
 
-use super::taint_evictions::TaintEvictions;
 use super::{CommittedState, EtcdctlHistory, ObjectChange};
+use taint_evictions::TaintEvictions;
 
 type ObjectId = (Kind, ObjectKey);
 

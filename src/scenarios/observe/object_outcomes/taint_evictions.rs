@@ -4,8 +4,7 @@
 use crate::api::well_known_constants::DISRUPTION_TARGET;
 use crate::api::{Kind, Node, Object, ObjectKey, Pod, Resource as _, Str, TaintEffect, Uid};
 use crate::kernel::{OrderedSet, Shared};
-
-use super::{CommittedState, ObjectChange};
+use crate::{CommittedState, ObjectChange};
 
 const DELETION_BY_TAINT_MANAGER: &str = "DeletionByTaintManager";
 
