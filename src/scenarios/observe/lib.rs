@@ -390,7 +390,7 @@ impl Observation {
                 self.metrics.record_node_local_request(request);
             }
             if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {
-                self.disks.record_order(&self.model, pod);
+                self.disks.record_order((world, &self.model), pod);
             }
         }
         if let Note::Wrote { pod, container, path, text } = &record.note {
