@@ -23,6 +23,26 @@ fn pasted_unicode_character_gives_exactly_one_diagnostic() {
 }
 
 #[test]
+fn missing_space_after_a_colon_is_reported_at_that_colon() {
+    for (valid, invalid, diagnostic) in [
+        ("replicas: 2", "replicas:2", "P0101 8:11"),
+        ("replicas: 2", "replicas:2  # a: b\n\n  # c", "P0101 8:11"),
+        ("kind: ", "kind:", "P0101 2:5"),
+        ("- name: ", "- name:", "P0101 18:15"),
+        ("image: ", "image:", "P0101 19:16"),
+    ] {
+        let result = check_manifest(&WEB.replace(valid, invalid));
+        assert_eq!(result.diagnostics, [diagnostic], "{invalid:?}\n{}", result.rendered);
+        assert!(result.rendered.contains("a space is missing after"), "{}", result.rendered);
+    }
+    let only_line = check_manifest(&WEB.replace("app: web", "app:web")).rendered;
+    assert_eq!(only_line.matches("write a space between").count(), 2, "{only_line}");
+    let other =
+        check_manifest(&format!("{WEB}          args:\n            - a:b\n         x: y\n"));
+    assert!(!other.is_accepted && !other.rendered.contains("space is"), "{}", other.rendered);
+}
+
+#[test]
 fn unicode_in_string_values_is_accepted_and_does_not_mask_other_errors() {
     let prose = WEB.replace("\"Mağaza önü\"", "Note\u{a0}:\u{a0}il dit “oui” – 5\u{a0}€");
     assert_eq!(check_manifest(&prose).diagnostics, [""; 0]);

@@ -13,6 +13,7 @@ use crate::did_you_mean::find_similar_words;
 use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::simulation_texts::diagnostics::{CodeText, api_validation, ron_syntax};
 use crate::source::Span;
+use crate::yaml::missing_space::{TEXT_FOR_MAPPING, key_without_space};
 
 #[derive(Debug)]
 pub(super) enum DeserializeError {
@@ -190,7 +191,12 @@ pub(super) fn report_type_mismatch(
             .arg("kind", node.type_word())
             .arg("found", source)
     } else {
-        Diagnostic::error(&schema_mismatch::WRONG_TYPE, location)
+        let lacks_space = cx.yaml
+            && expected == PlaceholderValue::from(ValueTypeName::Map)
+            && matches!(node.value, Value::Str(_))
+            && key_without_space(&source).is_some();
+        let code = if lacks_space { &TEXT_FOR_MAPPING } else { &schema_mismatch::WRONG_TYPE };
+        Diagnostic::error(code, location)
             .arg("path", path.to_string())
             .arg("expected", expected)
             .arg("found", node.type_word())

@@ -6,6 +6,7 @@ use super::{CollectionFrame, ParseOutcome, TreeBuilder};
 use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::{SecondaryLabel, yaml_syntax};
 use crate::source::Span;
+use crate::yaml::missing_space::{MISSING_SPACE, find_missing_space};
 use crate::yaml::rewrite_lenient_syntax::SyntaxFixups;
 use crate::yaml::{syntax_error_codes, text_prescan};
 
@@ -36,8 +37,22 @@ impl TreeBuilder<'_> {
             .find(|(span, _)| (span.start..span.end).contains(&offset));
         let (offset, diagnostic) = first
             .map_or((offset, diagnostic), |(span, diagnostic)| (span.start, diagnostic.clone()));
+        let diagnostic = self.missing_space_diagnostic(offset, &diagnostic).unwrap_or(diagnostic);
         self.diagnostics.push(diagnostic);
         ParseOutcome::ErrorAt(offset)
+    }
+
+    /// Replaces a diagnostic about the structure if its cause is a `key:value` without a space.
+    fn missing_space_diagnostic(&self, offset: usize, found: &Diagnostic) -> Option<Diagnostic> {
+        let vague =
+            [&yaml_syntax::YAML_SYNTAX, &yaml_syntax::YAML_INDENT, &yaml_syntax::YAML_VALUE_HERE];
+        if !vague.iter().any(|code| std::ptr::eq(found.code, *code)) {
+            return None;
+        }
+        let (start, text) = (self.part.start, &self.file.text[self.part.start..self.part.end]);
+        let (colon, key) = find_missing_space(text, offset.checked_sub(start)?)?;
+        let location = self.location(self.char_span(start + colon));
+        Some(Diagnostic::error(&MISSING_SPACE, location).arg("key", key))
     }
 
     fn innermost_flow_collection(&self) -> Option<&CollectionFrame> {
