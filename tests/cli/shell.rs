@@ -158,6 +158,12 @@ fn endless_commands_do_not_hang_a_script() {
 }
 
 #[test]
+fn a_mistyped_program_is_answered_with_its_name() {
+    let (_, _, stderr) = run("shell --lang en", "kubeclt get pods", &empty_folder("mistyped"));
+    assert!(stderr.contains("Did you mean kubectl?") && !stderr.contains("simulated"), "{stderr}");
+}
+
+#[test]
 fn refusals_are_translated_and_name_a_way_on() {
     let script = "kubectl plugin list\ndocker ps 2>/dev/null || echo guessed";
     let (code, stdout, stderr) = run("shell --lang tr", script, &empty_folder("refusals"));

@@ -19,6 +19,7 @@ crate::texts! {
         },
         Usage { tr: "kullanım: {example}", en: "usage: {example}" },
         NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
+        Mistyped { tr: "Burada `{what}` diye bir komut yok. Bunu mu demek istediniz: {name}", en: "There is no command `{what}` here. Did you mean {name}?" },
         UseHelp { tr: "Buradaki komutlar için: help", en: "For the commands here, type: help" },
         UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
         UseEtcdctlHelp { tr: "Buradaki komutlar ve seçenekler için: etcdctl --help", en: "For the commands and options here, type: etcdctl --help" },

@@ -2,6 +2,8 @@
 
 use prova_shell::NotSimulated;
 
+use crate::programs::PROGRAMS;
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -29,10 +31,21 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
             "etcdutl" => ShellText::UseRestoreStep,
             "less" | "more" => ShellText::UseHead,
             word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
-            _ => ShellText::UseHelp,
+            word => match find_similar_program(word) {
+                Some(name) => {
+                    return ShellText::Mistyped.fill(lang, &[("what", word), ("name", &name)]);
+                }
+                None => ShellText::UseHelp,
+            },
         },
     };
     ShellText::NotSimulated.fill(lang, &[("what", subject.as_str()), ("advice", advice.text(lang))])
+}
+
+/// The program that `word` may be a typo of. Short names are left out, because many real commands resemble them.
+fn find_similar_program(word: &str) -> Option<String> {
+    let names = PROGRAMS.into_iter().filter(|name| name.len() > 4);
+    find_similar_words(word, names).into_iter().next()
 }
 
 /// What to use instead, if `output` has a container's refusal of one of etcd's tools.
