@@ -57,13 +57,12 @@ async function readRaftChapters(visitor, base) {
   await page.locator("#says", { hasText: /^etcd-2 lider/ }).waitFor();
   await rest(page);
   // The page's own commands start no playback.
-  const notice = page.locator("#note", { hasText: "önce durdu" });
   await page.click("#play");
-  await notice.waitFor();
   await rest(page);
   assert.match(await page.innerText("#says"), /^etcd-2 lider/);
+  assert.equal(await page.locator("#note", { hasText: "önce durdu" }).count(), 0);
   await checkFigure(page, "below the shell");
-  console.log("  moved the leader, and the clock stopped before the scripted crash");
+  console.log("  moved the leader, and no scripted crash followed");
   await page.context().close();
 }
 

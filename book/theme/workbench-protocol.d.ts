@@ -112,8 +112,11 @@ declare namespace Workbench {
     shows?: { conditions: string; view?: string; since: number | string };
     /** A figure's own steps. */
     actions?: [number, string][];
-    /** What becomes of the scenario's own steps. The user's first fault takes the place of replaceable ones. */
-    script?: "kept" | "removed" | "replaceable";
+    /**
+     * What becomes of the scenario's own steps. The user's first fault takes the place of replaceable ones.
+     * "cut" removes those after `at`. Stored work keeps the steps that it was stored with.
+     */
+    script?: "kept" | "removed" | "replaceable" | "cut";
     /** The chapter's manifests, for the shell and the editor. The student's changes to them are kept. */
     files?: Record<string, string>;
   }

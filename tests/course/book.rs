@@ -222,6 +222,24 @@ fn invalid_book_example_is_reported_with_line_number_and_actual_output() {
 }
 
 #[test]
+fn a_built_in_block_is_checked_without_later_steps_unless_it_has_the_mark() {
+    let mut sources = BookSources::read(root());
+    let block = |mark: &str| {
+        format!(
+            "{{{{#kubectl first-cluster \"58s\"{mark}}}}}\nsleep 60\nkubectl get node n2\n\
+             # shows: NotReady\n{{{{/kubectl}}}}\n"
+        )
+    };
+    let mut pages = sources.appendices.iter_mut();
+    let page = pages.find(|page| page.file.ends_with("ek-kubectl.md")).expect("the page");
+    page.text = block(" script") + &block("");
+    sources.select(&["ek-kubectl".to_owned()]).expect("the page");
+    sources.play();
+    let faults: Vec<String> = sources.faults.iter().map(ToString::to_string).collect();
+    assert!(faults.len() == 1 && faults[0].contains("ek-kubectl.md:8: "), "{faults:?}");
+}
+
+#[test]
 fn english_book_passes_translation_consistency_check() {
     let faults = BOOK.english().faults;
     assert!(faults.is_empty(), "{faults:#?}");

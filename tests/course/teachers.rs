@@ -143,3 +143,14 @@ fn sweep_shrink_reduces_failing_scenario_to_minimal_steps() {
     let needed = json!([r#"(at: "1m40s", do: scale("deployment/frontend", 6))"#]);
     assert_eq!((code, &sweep["shrunk"]["steps"]), (1, &needed));
 }
+
+#[test]
+fn a_teachers_block_keeps_the_later_steps_of_its_scenario() {
+    let dir = test_dir("script");
+    let chapter = "<!-- ders (id: \"30-x\", title: \"X\", minutes: 1) -->\n# X\n\
+                   {{#kubectl first-cluster \"58s\"}}\nsleep 5\n{{/kubectl}}\n";
+    write_file(&dir, "course/book/src/30-x.md", chapter);
+    let line = "frame --course course --lesson 30 --lang en --keys enter";
+    let (code, printed) = run_prova(line, &[], &dir);
+    assert!(code == 0 && printed.contains("the scenario ran its own step at 60 s"), "{printed}");
+}

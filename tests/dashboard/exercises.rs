@@ -357,7 +357,7 @@ fn invalid_file_shows_its_error_line_and_can_be_fixed() {
     let text = plain_text(&mut app);
     assert!(text.contains("dosya geçersiz") && text.contains("untl"), "{text}");
     assert!(text.contains("Kaydedilen dosya geçersiz: satır 3: "), "{text}");
-    assert_eq!(app.screen().headline.says, "Kaydettiğiniz dosya çalıştırılamadı.");
+    assert_eq!(app.screen().top.letters(), "✖ Kaydettiğiniz dosya çalıştırılamadı.");
     keys(&mut app, "g w f h esc");
     let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
         .expect("a start");

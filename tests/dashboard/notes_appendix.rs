@@ -104,3 +104,11 @@ fn every_chapter_ends_with_its_recap() {
     keys(&mut app, "g end enter");
     assert!(screen_text(&mut app).contains("Copying a database is not enough"));
 }
+
+#[test]
+fn the_appendix_opens_at_its_beginning_on_a_small_screen() {
+    let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
+    app.resume_course(Some(NOTES_APPENDIX));
+    let text = screen_text(&mut app);
+    assert!(text.contains("Türkçe notlardan doğdu") && !text.contains("↑\n"), "{text}");
+}

@@ -151,7 +151,7 @@ fn a_small_terminal_shows_the_outcome_and_the_whole_cause() {
         );
         let screen = crate::stage::screen_text(&mut app);
         assert!(letters(&screen).contains(&letters(&exercise.debrief.why.tr)), "{screen}");
-        assert_eq!(app.screen().headline.says.starts_with("Çözüldü"), is_solved, "{screen}");
+        assert_eq!(app.screen().top.letters().contains("Çözüldü"), is_solved, "{screen}");
         if !is_solved {
             keys(&mut app, "esc w");
             let why = prova::dashboard::screen_model::Focus::Why;

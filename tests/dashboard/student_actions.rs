@@ -178,7 +178,7 @@ fn wait_for_pause(app: &mut App) -> u64 {
 }
 
 #[test]
-fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
+fn clock_plays_only_after_an_own_change() {
     let (mut app, chapter) =
         (App::new(English::options(), LearnerProgress::default()), "01-orkestra-sefi");
     app.resume_course(Some(chapter));
@@ -197,28 +197,38 @@ fn clock_plays_only_after_an_own_change_and_stops_before_a_scripted_fault() {
     assert!(screen_text(&mut app).contains("· playing"));
     let settled = wait_for_pause(&mut app);
     assert!(settled < 45 && screen_text(&mut app).contains("the clock played for"), "{settled}");
-    enter_command(&mut app, &format!("sleep {}", 58 - settled));
-    enter_command(&mut app, "kubectl scale deploy sef --replicas=8");
-    assert_eq!(wait_for_pause(&mut app), 59);
-    assert!(screen_text(&mut app).contains("before the scenario's own step at 60 s"));
-    enter_command(&mut app, "kubectl scale deploy sef --replicas=9");
-    assert_eq!(wait_for_pause(&mut app), 59);
+}
+
+#[test]
+fn clock_stops_before_a_step_of_a_block_that_keeps_its_script() {
+    let (mut app, chapter) =
+        (App::new(English::options(), LearnerProgress::default()), "14-ariza-gunu");
+    app.resume_course(Some(chapter));
+    keys(&mut app, &keys_to_command(chapter, "aceleci.yaml"));
+    enter_command(&mut app, "sleep 8");
+    for replicas in [4, 5] {
+        enter_command(&mut app, &format!("kubectl scale deploy frontend --replicas={replicas}"));
+        assert_eq!(wait_for_pause(&mut app), 59);
+        assert!(screen_text(&mut app).contains("before the scenario's own step at 60 s"));
+    }
     enter_command(&mut app, "sleep 5");
     assert_eq!(wait_for_pause(&mut app), 64);
-    assert!(screen_text(&mut app).contains("Meanwhile, the scenario ran its own step at 60 s"));
+    let text = screen_text(&mut app);
+    assert!(text.contains("Meanwhile, the scenario ran its own step at 60 s"), "{text}");
+    assert!(!text.contains("node(\""), "{text}");
 }
 
 #[test]
 fn stop_before_a_fault_is_announced_after_a_sleep_and_loses_no_line() {
-    let chapter = "01-orkestra-sefi";
-    let keys = closing_prompt(chapter, Lang::En).0;
+    let chapter = "14-ariza-gunu";
+    let keys = keys_to_command(chapter, "aceleci.yaml");
     let blocked = "kubectl run b --image=busybox:1.36 -- sleep 3600\nkubectl delete pod b";
     for (lines, result) in [
-        ("sleep 29\nkubectl run a --image=nginx:1.27", "own step at 60 s"),
+        ("sleep 7\nkubectl run a --image=nginx:1.27", "own step at 60 s"),
         (&format!("{blocked}\nkubectl create ns late\nkubectl get ns late"), "late Active"),
     ] {
-        let input = format!("{keys}\nenter\nenter\nenter\n{lines}");
-        let screen = lesson_screens(chapter, Lang::En, &input).pop().expect("a screen");
+        let screen = lesson_screens(chapter, Lang::En, &format!("{keys}\n{lines}"));
+        let screen = screen.last().expect("a screen");
         assert!(screen.contains(result), "{screen}");
     }
 }
@@ -262,7 +272,7 @@ fn passing_state_outlasts_an_own_command() {
             "12-uzlasma-lider-secimi",
             "create configmap",
             "kubectl create ns mine\nenter",
-            "election has ended",
+            "output differs from the book",
         ),
         (
             "12-uzlasma-lider-secimi",

@@ -57,6 +57,8 @@ pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 pub use grader::{grading_seeds, grading_texts};
 #[doc(hidden)]
 pub use lessons::lesson_positions::former_bookmarks;
+#[doc(hidden)]
+pub use lessons::{block_commands, script_end};
 pub use lessons::{chapter, quiz};
 #[doc(hidden)]
 pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};

@@ -7,6 +7,7 @@ mod error_excerpt;
 mod verdict;
 
 use crate::course::exercise_attempt::MORE_SEEDS;
+use crate::course::exercise_revision::workspace_path;
 use crate::course::grading::CheckResult;
 use crate::course::{Exercise, ExerciseAttempt, ExerciseRecord, ExerciseState, embedded_assets};
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -151,9 +152,14 @@ impl TaskPanel<'_> {
         if text.first().is_some_and(|first| first.letters().replace('`', "") == exercise.title) {
             text.remove(0);
         }
-        text.extend(exercise.incident.is_none().then(|| Text::new(Role::Faint, file())));
+        // Questions are answered in the panel, so their file is no concern of the learner's.
+        let is_edited = exercise.incident.is_none() && !exercise.kind.answers();
+        text.extend(is_edited.then(|| Text::new(Role::Faint, file())));
         let handouts = exercise.starter_files().into_iter().skip(exercise.learner_paths().len());
-        let handouts = handouts.map(|(name, _)| name).collect::<Vec<_>>().join(", ");
+        // The path of the learner's own file already names the folder.
+        let folder = if is_edited { workspace_path(exercise, "") } else { String::new() };
+        let handouts = handouts.map(|(path, _)| path.replacen(&folder, "", 1));
+        let handouts = handouts.collect::<Vec<_>>().join(", ");
         if !handouts.is_empty() {
             text.push(Text::new(
                 Role::Faint,

@@ -210,6 +210,11 @@ impl TimelineStrip {
     }
 }
 
+/// Drops the digits after the tenths of a second. In Turkish, `145,826 s` is easily read as thousands.
+pub(crate) fn floor_to_tenth(at: SimTime) -> SimTime {
+    SimTime::from_nanos(at.as_nanos() / 100_000_000 * 100_000_000)
+}
+
 /// A mark on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimelineMark {

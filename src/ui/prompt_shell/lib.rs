@@ -13,6 +13,7 @@
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `etcdctl` | etcdctl as a process |
 //! | `network` | requests to the cluster and to forwarded ports |
+//! | `output` | what a command prints |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
 //! | `settings` | saving and restoring the user's shell settings |
@@ -35,6 +36,7 @@ mod host_effect;
 mod kubectl;
 mod minikube;
 mod network;
+mod output;
 mod programs;
 mod refusals;
 mod settings;
@@ -56,6 +58,7 @@ pub use command_line::{join_words, quote_word, with_kubectl};
 use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
 pub use kubectl::separate_exec;
+pub use output::{Output, screen_text};
 use programs::{Job, PROGRAMS, Program};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::LineEditor;
@@ -74,24 +77,6 @@ const MAX_ROUNDS: u32 = 200;
 
 /// The front end's result for a [`HostEffect`]: file names with their contents, or an error message.
 pub type HostFiles = Result<Vec<(String, Vec<u8>)>, String>;
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Output {
-    Stdout(Vec<u8>),
-    Stderr(Vec<u8>),
-    /// A message from Prova itself. It is not affected by shell redirections.
-    Note(String),
-    /// Erase the screen.
-    Clear,
-    /// Erase the output of the running command.
-    Redraw,
-}
-
-/// Converts output to text. Removes the carriage returns of CRLF line endings, as in HTTP headers, and the
-/// escape sequence that `clear` prints in a pod.
-pub fn screen_text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).replace("\r\n", "\n").replace("\x1b[H\x1b[J", "")
-}
 
 /// The state of the workstation, which tells the front end what to do next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -210,6 +195,11 @@ impl Workstation {
 
     pub fn status(&self) -> Status {
         self.status
+    }
+
+    /// The exit code of the last command line, or `None` while it runs.
+    pub fn last_exit_code(&self) -> Option<i32> {
+        self.table.last_status(self.shell).filter(|_| self.status == Status::Ready)
     }
 
     /// Whether no command is running, including background jobs.

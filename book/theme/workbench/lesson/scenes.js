@@ -82,6 +82,7 @@ function describe(node) {
   const scene = view ? { scenario, shows, kind: BROWSER_VIEWS.get(view) ?? view } : { scenario, shows, kind, layer, keys };
   if (shows && node.matches(".an")) return { ...scene, seed, until: at, pace: MARKED_PACE };
   const after = momentSpans.has(node) ? 0 : (EFFECT_MILLIS.get(scene.kind) ?? 6000);
+  if (node.dataset.script === "cut") return { ...scene, at, script: "cut" };
   if (!a) return node.matches(".an") ? { ...scene, seed, until: at, after, pace: MOMENT_PACE, ...momentSpans.get(node) } : { ...scene, at };
   const length = Number(adim) * Number(son);
   return { ...scene, at: +a, from: +a, until: +a + length, pace: Math.ceil(length / STAGE_SECONDS) };

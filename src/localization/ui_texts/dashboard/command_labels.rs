@@ -56,7 +56,7 @@ commands! {
     HINT { "ipucu" "Bu ekranda ne var, ne denenebilir?", "hint" "What this screen shows, what to try" },
     EXERCISES { "alıştırmalar" "Alıştırmaları listeler; Enter birini açar", "exercises" "Lists the exercises; Enter opens one" },
     EDIT { "düzenle" "Alıştırmada: dosyanızı düzenleyicide açar", "edit" "In an exercise: opens your file in an editor" },
-    AGAIN { "baştan başla" "Alıştırmada: başlangıç dosyasına döner, sizinkini saklar", "begin again" "In an exercise: restores the starting file; yours is kept" },
+    AGAIN { "baştan başla" "kubectl adımını yeniden açar; alıştırmada ilk dosyaya döner, sizinkini saklar", "begin again" "Restarts a kubectl step, or restores an exercise's file; yours is kept" },
     SOLUTION { "çözüm" "Alıştırmada: bitince çözümü gösterir", "solution" "In an exercise: shows the solution when it is done" },
     SKIP { "atla" "Alıştırmayı ya da dersin bu adımını atlar", "skip" "Skips the exercise, or this step of the lesson" },
     HELP { "yardım" "Bütün tuşlar ve komutlar; yazınca arar, Enter çalıştırır", "help" "All keys and commands; typing searches, Enter runs" },

@@ -58,6 +58,8 @@ crate::texts! {
         HintHow { tr: "{key_hint}: ipucu ({rung}/{all})", en: "{key_hint}: hint ({rung}/{all})" },
         HintTitle { tr: "İpucu", en: "Hint" },
         HintLast { tr: "Başka ipucu yok; {key_exercises} ile başka bir alıştırmaya geçebilir, {key_begin_again} ile baştan başlayabilirsiniz.", en: "There is no further hint; {key_exercises} goes to another exercise, {key_begin_again} begins again." },
+        FileName { tr: "Dosyanız: {file} ({key_edit} ile açılır).", en: "Your file: {file} ({key_edit} opens it)." },
+        OpenRun { tr: "Koşuyu görmek için: {key}", en: "To see the run: {key}" },
         RunTitle { tr: "Koşu", en: "Run" },
         NoRunYet { tr: "Koşu, dosyanız okununca burada açılır.", en: "The run opens here when your file can be read." },
         WantsNumber { tr: "Yanıt bir sayı ya da süre olmalı: 12 · 7,5 dk · 1m30s", en: "This question needs a number or a time: 12 · 7.5 min · 1m30s" },

@@ -110,6 +110,10 @@ crate::texts! {
             tr: "Lider seçimi bu arada bitti; çıktı metindekinden farklı olabilir. Aynı çıktıyı görmek için bu adıma baştan başlayın.",
             en: "The leader election has ended meanwhile, so the output may differ from the text. To see that output, start this step over.",
         },
+        OutputDiffers {
+            tr: "Çıktı kitaptakinden farklı. Adıma baştan başlamak için: Esc, sonra {key_begin_again}",
+            en: "The output differs from the book's. To start this step again: Esc, then {key_begin_again}",
+        },
         EditsEndWithStep { tr: "Dosyalardaki değişiklikleriniz bu adımdan çıkınca silinir.", en: "Your edits to files are discarded when you leave this step." },
         PromptDone { tr: "Enter: derse devam", en: "Enter: continue the lesson" },
         PromptClosed { tr: "Komutlarınızın ardından küme böyle görünüyor.", en: "This is the cluster after your commands." },

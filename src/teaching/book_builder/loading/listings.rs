@@ -1,5 +1,6 @@
 //! Parses the listings of a page: its `manifest` and `kubectl` directives.
 
+use crate::course::block_commands::{BlockCommand, parse_block_commands};
 use crate::course::scene_marks::SceneMarks;
 use crate::ui_texts::book_listings::ListingText;
 use crate::ui_texts::{Key as _, Lang};
@@ -31,19 +32,6 @@ pub(crate) struct KubectlBlock {
     pub(crate) at: String,
     pub(crate) commands: Vec<BlockCommand>,
     pub(crate) marks: SceneMarks,
-    pub(crate) line: usize,
-}
-
-/// One command of a block, with its expected result.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct BlockCommand {
-    /// The command as displayed.
-    pub(crate) text: String,
-    /// The strings that the output must contain.
-    pub(crate) expected_output: Vec<String>,
-    /// The strings that the output must not contain.
-    pub(crate) absent_output: Vec<String>,
-    pub(crate) must_fail: bool,
     pub(crate) line: usize,
 }
 
@@ -116,28 +104,9 @@ fn parse_block(
     let Ok([scenario, at]) = <[String; 2]>::try_from(args) else {
         return Err((directive.line, ListingText::KubectlUsage.text(lang).to_owned()));
     };
-    let mut commands: Vec<BlockCommand> = Vec::new();
-    let mut lines = (first_line..).zip(directive.body.unwrap_or_default().lines());
-    while let Some((line, text)) = lines.next() {
-        let mut text = text.trim().to_owned();
-        while text.ends_with('\\')
-            && let Some((_, next)) = lines.next()
-        {
-            text = format!("{text}\n{}", next.trim_end());
-        }
-        let bad = || (line, ListingText::BadLine.fill(lang, &[("line", &text)]));
-        let (shows, fails) = (text.strip_prefix("# shows:"), text.strip_prefix("# fails:"));
-        if let Some(expected) = shows.or(fails).map(str::trim) {
-            let last = commands.last_mut().filter(|_| !expected.is_empty()).ok_or_else(bad)?;
-            last.expected_output.push(expected.to_owned());
-            last.must_fail |= fails.is_some();
-        } else if let Some(absent) = text.strip_prefix("# lacks:") {
-            commands.last_mut().ok_or_else(bad)?.absent_output.push(absent.trim().to_owned());
-        } else if text.starts_with('#') {
-            return Err(bad());
-        } else if !text.is_empty() {
-            commands.push(BlockCommand { text, line, ..BlockCommand::default() });
-        }
+    let (commands, invalid) = parse_block_commands(directive.body.unwrap_or_default(), first_line);
+    if let Some((line, text)) = invalid.first() {
+        return Err((*line, ListingText::BadLine.fill(lang, &[("line", text)])));
     }
     if commands.is_empty() {
         return Err((directive.line, ListingText::NoCommand.text(lang).to_owned()));

@@ -110,7 +110,7 @@ pub(crate) fn expand_in_file(text: &str, file: &str, book: &BookSources) -> Stri
             ChapterPart::Text(text) => out.push_str(text),
             ChapterPart::Directive(directive) => {
                 let html = render_directive_html(&directive, file, book);
-                out.push_str(&super::workbench_attributes::annotate(html, &directive, book));
+                out.push_str(&super::workbench_attributes::annotate(html, &directive, file, book));
             }
         }
     }

@@ -4,13 +4,19 @@ use crate::course::former_bookmarks;
 use crate::course::notes_appendix::passage_anchor;
 use crate::course::quiz::QuizKind;
 use crate::course::scene_marks::SceneMarks;
+use crate::course::script_end::ends_script;
 
 use super::directive_expansion::escape;
 use crate::loading::directive_parser::Directive;
 use crate::loading::source_loader::BookSources;
 
 /// Adds the attributes that the workbench needs to open or grade a directive to that directive's HTML.
-pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookSources) -> String {
+pub(super) fn annotate(
+    mut html: String,
+    directive: &Directive<'_>,
+    file: &str,
+    book: &BookSources,
+) -> String {
     let (args, marks) = SceneMarks::parse(directive).unwrap_or_default();
     let arg = |index: usize| args.get(index).map_or("", String::as_str);
     let view = ("data-view", marks.view.as_deref().unwrap_or_default());
@@ -20,7 +26,9 @@ pub(super) fn annotate(mut html: String, directive: &Directive<'_>, book: &BookS
     let attributes = match directive.word {
         "an" | "kubectl" => {
             let at = marks.after.as_deref().unwrap_or(arg(1));
-            vec![("data-run", arg(0)), ("data-at", at), ("data-seed", &seed), view, shows]
+            let is_cut = directive.word == "kubectl" && ends_script(file, &marks);
+            let script = ("data-script", if is_cut { "cut" } else { "" });
+            vec![("data-run", arg(0)), ("data-at", at), ("data-seed", &seed), view, shows, script]
         }
         "sahne" => vec![("data-at", arg(1)), view, shows],
         "alistirma" => vec![("id", id.as_str())],

@@ -1,15 +1,17 @@
 //! Runs the pages' `kubectl` blocks and records their output.
 //!
-//! All blocks that use the same scenario share one simulation. Each block runs on a copy of that simulation,
-//! taken at the time that the block specifies.
+//! Each block gets the run that the student gets. The blocks that lose no step of their scenario share one
+//! simulation, and run on a copy that is taken at the block's time.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use crate::course::block_commands::{BlockCommand, Mismatch};
+use crate::course::script_end::{cut_script, ends_script};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::scene_frames::find_first_frame;
 use crate::kernel::{SimTime, Span};
-use crate::prompt_shell::{Output, Status, Workstation, screen_text};
+use crate::prompt_shell::{Output, Status, Workstation};
 use crate::runner::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
 use crate::ui_texts::book_listings::ListingText;
@@ -17,9 +19,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::scenario_measurements::{load_plan, to_sim_time};
 use crate::BookError;
-use crate::loading::listings::{
-    BlockCommand, KubectlBlock, Listings, ManifestListing, PageProblem,
-};
+use crate::loading::listings::{KubectlBlock, Listings, ManifestListing, PageProblem};
 use crate::loading::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
 
 /// The timeout of one command, in simulated time.
@@ -113,25 +113,43 @@ fn run_kubectl_block(
         let args = [("scenario", scenario), ("at", at), ("all", &names)];
         return (transcript, Some((*line, ListingText::NoMoment.fill(lang, &args))));
     };
-    match find_first_frame(shared, time, marks, lang) {
-        Ok(time) => shared.seek(time),
+    let fork = find_first_frame(shared, time, marks, lang).and_then(|at| fork_at(job, shared, at));
+    let mut fork = match fork {
+        Ok(fork) => fork,
         Err(message) => return (transcript, Some((*line, message))),
-    }
-    let mut fork = shared.clone();
+    };
     // Use English in both editions, because the real tools print English.
     let mut shell = Workstation::new(Lang::En, None, true);
     for manifest in job.manifests {
         shell.add_file(&manifest.name, &format!("{}\n", manifest.yaml));
     }
     for command in commands {
-        let (exit, output) = run_command(&command.text, &mut shell, &mut fork);
-        let problem = check_command_result(command, exit, &output, lang);
+        let output = run_line(&command.on_one_line(), &mut shell, &mut fork);
+        let problem = check_command_result(command, shell.last_exit_code(), &output, lang);
         transcript.commands.push((command.text.clone(), output));
         if let Some(message) = problem {
             return (transcript, Some((command.line, message)));
         }
     }
     (transcript, None)
+}
+
+/// The run in which a block's commands begin at `at`.
+fn fork_at(
+    job: &KubectlBlockJob<'_>,
+    shared: &mut Timeline,
+    at: SimTime,
+) -> Result<Timeline, String> {
+    if ends_script(job.file, &job.block.marks)
+        && let Some(cut) = cut_script(shared.run().plan(), None, at)
+    {
+        let mut timeline = Timeline::new(Arc::new(cut.plan), RunOptions::default())
+            .map_err(|error| error.to_string())?;
+        timeline.seek(at);
+        return Ok(timeline);
+    }
+    shared.seek(at);
+    Ok(shared.clone())
 }
 
 /// Resolves a bookmark name or a time literal. Returns `None` if it is after `end`.
@@ -150,24 +168,7 @@ fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTi
     }
 }
 
-/// Runs a command in the same shell that lessons use. Returns the exit code (`None` if the command is still
-/// running) and the output.
-fn run_command(
-    text: &str,
-    shell: &mut Workstation,
-    timeline: &mut Timeline,
-) -> (Option<i32>, String) {
-    let line = text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" ");
-    let output = run_line(&line, shell, timeline);
-    if shell.status() != Status::Ready {
-        return (None, output);
-    }
-    // Print the exit code in a subshell that exits with the same code, so the next command sees the same
-    // `$?`.
-    let code = run_line("(code=$?; echo $code; exit $code)", shell, timeline);
-    (code.lines().find_map(|line| line.parse().ok()), output)
-}
-
+/// Runs a command in the same shell that lessons use, and returns its output.
 fn run_line(line: &str, shell: &mut Workstation, timeline: &mut Timeline) -> String {
     shell.enter_line(line);
     let mut deadline = timeline.run().now() + COMMAND_TIMEOUT;
@@ -196,12 +197,7 @@ fn run_line(line: &str, shell: &mut Workstation, timeline: &mut Timeline) -> Str
             | Status::Waiting(_) => break,
         }
     }
-    let text = |output| match output {
-        Output::Stdout(bytes) | Output::Stderr(bytes) => screen_text(&bytes),
-        Output::Note(note) => note + "\n",
-        Output::Clear | Output::Redraw => String::new(),
-    };
-    shell.take_output().into_iter().map(text).collect()
+    shell.take_output().iter().map(Output::text).collect()
 }
 
 /// Runs kubectl without a shell. Returns its exit code (`None` if it is still waiting after
@@ -239,25 +235,27 @@ pub(crate) fn run_kubectl(
     }
 }
 
-/// Returns an error message if the exit code or output is not as expected.
+/// Returns an error message if the exit code or output is not as expected. A command that is still running has no
+/// exit code.
 fn check_command_result(
     command: &BlockCommand,
     exit: Option<i32>,
     output: &str,
     lang: Lang,
 ) -> Option<String> {
-    let missing = command.expected_output.iter().find(|text| !output.contains(text.as_str()));
-    let unwanted = command.absent_output.iter().find(|text| output.contains(text.as_str()));
-    let (output, limit) = (indent_output(output), COMMAND_TIMEOUT.to_string());
-    let (text, extra) = match (exit.map(|code| code != 0), command.must_fail) {
-        (None, _) => (ListingText::NeverEnds, Some(("limit", &limit))),
-        (Some(true), false) => (ListingText::Failed, None),
-        (Some(false), true) => (ListingText::DidNotFail, None),
-        (Some(_), _) if missing.is_none() => (ListingText::Shown, Some(("text", unwanted?))),
-        (Some(_), _) => (ListingText::NotShown, Some(("text", missing?))),
+    let limit = COMMAND_TIMEOUT.to_string();
+    let (text, extra) = match exit {
+        None => (ListingText::NeverEnds, Some(("limit", limit.as_str()))),
+        Some(code) => match command.check.find_mismatch(code, output)? {
+            Mismatch::Failed => (ListingText::Failed, None),
+            Mismatch::DidNotFail => (ListingText::DidNotFail, None),
+            Mismatch::Missing(text) => (ListingText::NotShown, Some(("text", text))),
+            Mismatch::Unwanted(text) => (ListingText::Shown, Some(("text", text))),
+        },
     };
-    let args = [("command", &command.text), ("output", &output)].into_iter().chain(extra);
-    Some(text.fill(lang, &args.collect::<Vec<_>>()))
+    let output = indent_output(output);
+    let args = [("command", command.text.as_str()), ("output", output.as_str())];
+    Some(text.fill(lang, &args.into_iter().chain(extra).collect::<Vec<_>>()))
 }
 
 /// Indents output for use in an error message.

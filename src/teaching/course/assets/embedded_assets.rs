@@ -69,6 +69,12 @@ pub(crate) fn is_by_teacher(path: &str) -> bool {
     is_custom(path) && !is_checkout()
 }
 
+/// Whether a page belongs to Prova's own book, and no teacher has replaced it.
+#[doc(hidden)]
+pub fn is_built_in_page(path: &str) -> bool {
+    embedded_text(path).is_some() && !is_by_teacher(path)
+}
+
 /// The number of the chapter that a page, quiz, scene definition (`book/stages`) or exercise belongs to.
 fn chapter_number(path: &str) -> Option<u32> {
     let name = match path.strip_prefix("scenarios/exercises/") {

@@ -3,6 +3,7 @@
 
 use crate::simulation_texts::Lang;
 
+use super::block_commands::{BlockCommand, parse_block_commands};
 use super::chapter::{ChapterPassage, PassageKind, ScenarioBookmark};
 use super::directive_parser::{ChapterPart, Directive, split_chapter, subslice_line_number};
 use super::lesson_figures::figure_markdown;
@@ -108,7 +109,7 @@ impl<'t> ChapterReader<'t> {
         if directive.args.contains("{{") {
             return Err(None);
         }
-        let (args, marks) = SceneMarks::parse(directive)?;
+        let (args, mut marks) = SceneMarks::parse(directive)?;
         let (name, bookmark) = args.split_first().ok_or(None)?;
         let moment = ScenarioBookmark { scenario: name.clone(), bookmark: bookmark.join(" ") };
         match directive.word {
@@ -122,9 +123,10 @@ impl<'t> ChapterReader<'t> {
                 let introduction = self.take_introduction();
                 self.begin(PassageKind::Commands(moment));
                 self.add_blocks(introduction.as_slice());
-                self.add_blocks(&[TextBlock::Code(parse_commands(
-                    directive.body.unwrap_or_default(),
-                ))]);
+                let (commands, _) = parse_block_commands(directive.body.unwrap_or_default(), 0);
+                let lines = commands.iter().map(BlockCommand::on_one_line).collect();
+                self.add_blocks(&[TextBlock::Code(lines)]);
+                marks.checks = commands.into_iter().map(|command| command.check).collect();
             }
         }
         self.open.marks =
@@ -219,13 +221,4 @@ fn scene_text_length(blocks: &[TextBlock]) -> usize {
         Some(_) if prose > 1 => prose - 1,
         Some(_) => prose + blocks[prose..].iter().take_while(is_item).count(),
     }
-}
-
-/// Extracts the commands from a code block. Comments are skipped, because they contain checks that run when
-/// the book is built.
-fn parse_commands(text: &str) -> Vec<String> {
-    let text = text.replace("\r\n", "\n");
-    let joined = text.split("\\\n").map(str::trim).collect::<Vec<_>>().join(" ");
-    let lines = joined.lines().map(str::trim);
-    lines.filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect()
 }

@@ -6,10 +6,13 @@
 //! | `directive_parser` `scene_marks` | the directives of a chapter, also for the site; the marks of a scene |
 //! | `chapter_reader` `lesson_steps` | reads a chapter into passages; the lesson step of each passage |
 //! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
+//! | `block_commands` `script_end` | the commands and checks of a `kubectl` block; the run that it gets |
 //! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
 //! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
 //! | `option_order` | the order in which options are shown |
 
+#[doc(hidden)]
+pub mod block_commands;
 pub mod chapter;
 mod chapter_reader;
 #[doc(hidden)]
@@ -27,3 +30,5 @@ pub mod quiz;
 pub mod quiz_gift;
 #[doc(hidden)]
 pub mod scene_marks;
+#[doc(hidden)]
+pub mod script_end;

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use super::block_commands::OutputCheck;
 use super::directive_parser::{Directive, split_args};
 
 /// The kinds of items in a picture. The dashboard's `scene_items` lists the words that describe each kind.
@@ -21,6 +22,11 @@ pub struct SceneMarks {
     /// The bookmark at which the search for the frame starts, if the scene has a name of its own instead.
     /// Only the `{{#an}}` directive accepts this option.
     pub after: Option<String>,
+    /// Whether a block of commands keeps the later steps of its scenario. Only the `{{#kubectl}}` directive
+    /// accepts this option.
+    pub keeps_script: bool,
+    /// The check of each command of a block, in order. The chapter reader fills it from the block's body.
+    pub checks: Vec<OutputCheck>,
     /// The line of the directive in its file.
     pub line: usize,
 }
@@ -47,6 +53,9 @@ impl SceneMarks {
                 }
                 None if arg == "rewind" && (index > 1 || directive.word == "sahne") => {
                     marks.rewinds = true;
+                }
+                None if arg == "script" && index > 1 && directive.word == "kubectl" => {
+                    marks.keeps_script = true;
                 }
                 // A bookmark may contain an equals sign, and is not required to be quoted.
                 _ if index < 2 || index == args.len() && !arg.contains('=') => args.push(arg),

@@ -206,7 +206,7 @@ impl UiState {
     }
 
     /// Whether the screen is too narrow to show the text and the diagram side by side.
-    fn is_screen_narrow(&self) -> bool {
+    pub(super) fn is_screen_narrow(&self) -> bool {
         tier_for_screen_size(self.display.size) < SizeTier::Wide
     }
 

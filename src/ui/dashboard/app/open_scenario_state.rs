@@ -126,6 +126,8 @@ pub(super) struct OpenScenario {
     pub(super) has_open_questions: bool,
     /// Whether the run belongs to an exercise or incident that is not solved yet.
     pub(super) is_unsolved: bool,
+    /// Whether the learner has opened an exercise's run, which then stays visible beside or around the task.
+    pub(super) is_run_open: bool,
     /// The bookmarks for which a prediction was already requested.
     pub(super) prompted: OrderedSet<String>,
     pub(super) on_pause: PauseAction,
@@ -209,6 +211,7 @@ impl OpenScenario {
             predictions: OrderedMap::new(),
             has_open_questions: false,
             is_unsolved: false,
+            is_run_open: false,
             prompted: OrderedSet::new(),
             on_pause: PauseAction::default(),
             election: None,
@@ -348,6 +351,11 @@ impl OpenScenario {
         let current = panels.iter().position(|(focus, _)| *focus == self.focus).unwrap_or(0);
         let mut next = panels.iter().cycle().skip(current + 1).take(panels.len());
         next.find(|(_, is_visible)| *is_visible).map_or(Focus::Main, |(focus, _)| *focus)
+    }
+
+    /// Whether an exercise's task is shown without the run.
+    pub(super) fn shows_task_alone(&self) -> bool {
+        self.focus == Focus::Task && !self.is_run_open
     }
 
     /// Whether the scenario has a lesson or notes.

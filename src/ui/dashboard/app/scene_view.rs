@@ -106,6 +106,20 @@ impl OpenScenario {
         page.into_iter().for_each(|page| self.panes[view].open_detail_page(page));
     }
 
+    /// Removes the scenario's steps after `at`. The map infers its layer from the whole script, so that layer is
+    /// opened if the remaining steps suggest another.
+    pub(super) fn end_script_keeping_layer(&mut self, at: SimTime) {
+        let layer_of = |session: &OpenScenario| {
+            crate::dashboard::views::infer_topic(session.timeline().run().plan())
+        };
+        let layer = layer_of(self);
+        self.end_script_at(at);
+        let is_inferred = self.view == 0 && self.panes[0].open_targets.is_empty();
+        if is_inferred && layer != layer_of(self) {
+            self.panes[0].open_detail_page(layer.selection_target());
+        }
+    }
+
     /// Resolves a time or a bookmark, simulating as far as needed.
     pub(super) fn explore_to_time(&mut self, name: Option<&str>) -> SimTime {
         loop {
@@ -208,6 +222,11 @@ impl OpenScenario {
         let bookmarks =
             marks.iter().filter(|mark| mark.kind == MarkKind::Bookmark && !is_replaced(mark));
         let bookmarks = bookmarks.map(|mark| mark.at);
+        // Without a passage about this run, as in an exercise, nothing would explain a pause during startup.
+        let mut passages = self.lesson.iter().flat_map(|lesson| &lesson.passages);
+        let is_narrated = passages.any(|passage| self.scene_name(passage).is_some());
+        let first_step = self.timeline().run().plan().steps.first().map(|step| step.at);
+        let bookmarks = bookmarks.filter(|at| is_narrated || Some(*at) >= first_step);
         // Do not pause at bookmarks between a scene's bookmark and its frame.
         let bookmarks =
             bookmarks.filter(|at| !scenes.iter().any(|(from, frame, _)| from <= at && at <= frame));

@@ -9,6 +9,7 @@ use crate::dashboard::screen_model::Focus;
 use crate::dashboard::selectable_lines::LineSelection;
 
 use super::page_to_lines::LayoutOptions;
+use super::paging::scroll_offset;
 use super::styled_line::{StyledLine, display_width};
 use super::{ClickableRegion, HitTarget, ScreenRenderer, page_to_lines, side_panel_layout};
 
@@ -34,17 +35,8 @@ impl ScreenRenderer<'_> {
         let marked = selected.filter(|_| active);
         self.draw_rows(top, above, marked, focus);
         let height = usize::from(area.height);
-        let selected_row =
-            selected.and_then(|stop| lines.iter().position(|line| line.has_selection_target(stop)));
         let max = lines.len().saturating_sub(height);
-        // Scroll only when needed, keeping some lines visible below the selection. Prose keeps more, so that
-        // a paragraph is not cut off.
-        let is_prose = selected_row.is_some_and(|selected_row| {
-            lines[selected_row].is_prose
-                || lines.get(selected_row + 1).is_some_and(|next| next.is_prose)
-        });
-        let above = if is_prose { height / 3 } else { height * 2 / 3 };
-        let offset = selected_row.unwrap_or(0).saturating_sub(above).min(max);
+        let offset = selected.map_or(0, |stop| scroll_offset(lines, stop, height, focus));
         self.draw_rows(&lines[offset..], area, marked, focus);
         self.draw_sticky_headers(lines, offset, area);
         self.draw_scroll_indicators(area, offset > 0, offset < max);

@@ -1,14 +1,54 @@
-//! Estimates how much of a task fits on the screen, for PageUp and PageDown.
+//! Decides how far a page is scrolled, and estimates how much of it fits on the screen.
 
 use crate::dashboard::page_model::{Page, SizeTier};
-use crate::dashboard::screen_model::tier_for_screen_size;
-use crate::dashboard::selectable_lines::LineSelection;
+use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
+use crate::dashboard::selectable_lines::{LineSelection, default_selection};
 
 use super::page_to_lines::{LayoutOptions, layout_page};
 use super::styled_line::StyledLine;
 
 /// The maximum combined height of the headline, timeline and bars.
 const FRAME_ROWS: u16 = 9;
+/// The height of the top bar, the title and the key bar around a page that has no run.
+const PLAIN_FRAME_ROWS: u16 = 3;
+/// The rows at the bottom of a task that the notice of a save may cover.
+const NOTICE_ROWS: usize = 2;
+
+/// The number of lines to scroll out of view, so that the selection is visible in `height` rows.
+pub(super) fn scroll_offset(
+    lines: &[StyledLine],
+    selected: &LineSelection,
+    height: usize,
+    focus: Focus,
+) -> usize {
+    let is_selected = |line: &StyledLine| line.has_selection_target(selected);
+    let Some(first) = lines.iter().position(is_selected) else { return 0 };
+    // Scroll only when needed, keeping some lines visible below the selection. Prose keeps more, so that a
+    // paragraph is not cut off.
+    let is_prose = lines[first..].iter().take(2).any(|line| line.is_prose);
+    let mut offset = first.saturating_sub(if is_prose { height / 3 } else { height * 2 / 3 });
+    if focus == Focus::Task {
+        // The rows of a failed check end with what was seen.
+        let end = lines.iter().rposition(is_selected).unwrap_or(first) + 1;
+        offset = offset.max((end + NOTICE_ROWS).saturating_sub(height)).min(first);
+    }
+    offset.min(lines.len().saturating_sub(height))
+}
+
+/// Whether the default selection would scroll the beginning of a page without a run out of view.
+pub(crate) fn opens_scrolled(page: &Page, size: (u16, u16)) -> bool {
+    let layout = LayoutOptions {
+        width: usize::from(size.0.saturating_sub(2)),
+        tier: tier_for_screen_size(size),
+        boxed: false,
+        ascii: false,
+        is_spaced: false,
+    };
+    let height = usize::from(size.1.saturating_sub(PLAIN_FRAME_ROWS));
+    default_selection(page).is_some_and(|selected| {
+        scroll_offset(&layout_page(page, layout), &selected, height, Focus::Main) > 0
+    })
+}
 
 /// Returns a page's lines and a lower bound on how many are visible at once.
 fn estimate_layout(page: &Page, size: (u16, u16)) -> (Vec<StyledLine>, usize) {

@@ -74,6 +74,7 @@ pub use branch_outcomes::branch_comparison_page;
 pub(crate) use branch_outcomes::{TypedCommands, comparison_with_commands, describe_differences};
 pub use card::whole_chain;
 pub use compare::build_comparison_page;
+pub(crate) use map::infer_topic;
 pub(crate) use map::last_step_sentence::capitalize_sentence;
 #[doc(hidden)]
 pub use map::pod_interior;

@@ -87,6 +87,8 @@ struct Activity {
     given_steps: Vec<Step>,
     /// Whether the scenario's own steps were removed.
     is_unscripted: bool,
+    /// The time after which the scenario's own steps were removed.
+    script_end: Option<SimTime>,
     /// The pod whose containers are shown in the cluster diagram.
     opened_pod: Option<prova_dashboard::page_model::Target>,
     /// The steps that the player has reacted to.

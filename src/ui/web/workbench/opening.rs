@@ -96,9 +96,7 @@ impl Workbench {
         }
         self.load_files();
         if !self.restore_work() {
-            if script == Script::Removed {
-                self.remove_script();
-            }
+            self.apply_script(script, at);
             self.replace_steps(&self.open.given_steps.clone(), end)?;
             self.open.spec.whole_chart = whole.and_then(|period| self.whole_chart(period));
             self.open.is_playing = at.is_none() && !self.host.app.look().still;
@@ -110,6 +108,15 @@ impl Workbench {
             self.greet();
         }
         Ok(())
+    }
+
+    /// Removes the scenario's own steps that a scene without stored work does not run.
+    fn apply_script(&mut self, script: Script, at: Option<SimTime>) {
+        match (script, at) {
+            (Script::Removed, _) => self.remove_script(),
+            (Script::Cut, Some(at)) => self.end_script_at(at),
+            (Script::Cut, None) | (Script::Kept | Script::Replaceable, _) => {}
+        }
     }
 
     /// Builds a chart that covers both the open scene and `start..end`, the time range of the longer scene

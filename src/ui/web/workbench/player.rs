@@ -247,6 +247,11 @@ impl Workbench {
         self.open.is_unscripted = true;
     }
 
+    pub(super) fn end_script_at(&mut self, at: SimTime) {
+        self.host.app.end_script_at(at);
+        self.open.script_end = Some(at);
+    }
+
     /// Whether injecting this fault removes the scenario's scripted steps. Once the script has begun, only a
     /// node fault removes it. A recovery, or a fault on a pod that the script created, would make no sense
     /// without the script's effects.

@@ -112,4 +112,6 @@ pub(super) enum Script {
     Removed,
     /// The steps are removed when the user injects the first fault.
     Replaceable,
+    /// The steps after the scene's `at` are removed.
+    Cut,
 }

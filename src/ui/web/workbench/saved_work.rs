@@ -39,6 +39,10 @@ pub(super) struct SavedWork {
     shell_settings: Vec<String>,
     /// Whether the scenario's own steps were removed.
     is_unscripted: bool,
+    /// The time after which the scenario's own steps were removed. Work that was stored without it keeps the whole
+    /// script, because the names of its pods depend on those steps.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    script_end_nanos: Option<u64>,
 }
 
 pub(super) fn storage_name(kind: &str, id: &str) -> String {
@@ -57,6 +61,9 @@ impl Workbench {
             let end = SimTime::from_nanos(work.end_nanos).min(END_MAX);
             if work.is_unscripted {
                 self.remove_script();
+            }
+            if let Some(nanos) = work.script_end_nanos {
+                self.end_script_at(SimTime::from_nanos(nanos));
             }
             if let Err(error) = self.replace_steps(&work.steps, end) {
                 self.host.warn(error);
@@ -96,6 +103,7 @@ impl Workbench {
         work.transcript = recent.map(|(role, line)| (style_of(*role), line.clone())).collect();
         work.transcript.reverse();
         work.is_unscripted = self.open.is_unscripted;
+        work.script_end_nanos = self.open.script_end.map(SimTime::as_nanos);
         if let Some(settings) = self.host.app.shell_mut().and_then(|shell| shell.settings()) {
             (work.kubeconfig, work.shell_settings) = settings;
         }

@@ -160,6 +160,6 @@ crate::texts! {
         Added { tr: "Senaryo, sizinkine kendi arızasını ekledi ({at}): {fault}", en: "The scenario added its own fault to yours at {at}: {fault}" },
         StoppedBefore { tr: "Saat, senaryonun kendi adımından ({at}) önce durdu: {step}", en: "The clock stopped before the scenario's own step at {at}: {step}" },
         Meanwhile { tr: "Bu arada senaryo kendi adımını uyguladı ({at}): {step}", en: "Meanwhile, the scenario ran its own step at {at}: {step}" },
-        Ends { tr: "arıza sona erer ({fault})", en: "a fault ends ({fault})" },
+        Ends { tr: "“{fault}” durumu sona erer", en: "the fault “{fault}” ends" },
     }
 }

@@ -51,7 +51,11 @@ impl Exercises {
         } else if first_passed && seeds.broken.as_ref().is_none_or(|(before, _)| seed < *before) {
             seeds.broken = Some((seed, lines));
         }
-        if let Some((seed, _)) = &seeds.broken {
+        if let Some((seed, lines)) = &seeds.broken {
+            if let Some(session) = &mut ui.session {
+                let failed = lines.iter().position(|line| !line.held).map(TaskItem::Seed);
+                session.task_pane.selected = failed.map(|item| LineSelection::On(item.target()));
+            }
             let record = self.progress.exercises.get(&exercise_session.exercise.id);
             exercise_session.revision =
                 exercise_session.revision.refine_after_failure(record, &exercise_session.text);

@@ -8,6 +8,7 @@ mod incident_review;
 mod jump_to_violation;
 mod open_exercise;
 mod open_incident;
+mod status_line;
 mod task_keys;
 
 use crate::course::practice::ReachedChapter;

@@ -27,6 +27,7 @@ use crate::dashboard::exercise_panel::{
     GradingStatus, SeedResults, TaskItem, TaskPanel, is_diagnostic, next_exercise,
 };
 use crate::dashboard::page_model::{Block, Page, Role, Text};
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
 use crate::runner::UserAction;
 use crate::scenario::insert_source_entry::{append_list_entries, is_valid_ron, with_field};
@@ -181,6 +182,7 @@ impl Exercises {
                 exercise_session.seeds = SeedResults::default();
                 ui.notify(Role::Bad, message);
                 ui.close_hint(true);
+                self.select_file_error(ui);
             }
             GradingUpdate::Judged { text, mut attempt, saved } => {
                 let mut revision = exercise_session
@@ -205,6 +207,15 @@ impl Exercises {
                 }
             }
             GradingUpdate::Seed { seed, lines } => self.record_seed_result(ui, seed, lines),
+        }
+    }
+
+    /// Scrolls the task to the error in the learner's file, which is the last block before the hints.
+    fn select_file_error(&mut self, ui: &mut UiState) {
+        let block = self.task_page(ui).blocks.len().saturating_sub(3);
+        let session_pane = ui.session.as_mut().map(|session| &mut session.task_pane);
+        if let Some(pane) = session_pane.or(self.task_pane_mut()) {
+            pane.selected = Some(LineSelection::Line(block, 0));
         }
     }
 

@@ -141,8 +141,11 @@ impl Exercises {
         Some(Headline { says: says.trim_end().to_owned(), ..Headline::default() })
     }
 
-    /// The cause of a practice incident, if it fits into the two rows of the headline.
+    /// The cause of a practice incident, if the headline is shown and its two rows have room for it.
     pub(super) fn cause_for_headline(&self, ui: &UiState) -> Option<String> {
+        if ui.session.as_ref()?.shows_task_alone() {
+            return None;
+        }
         let exercise = self.exercise().filter(|exercise| exercise.chapter.is_empty())?;
         let cause = exercise.debrief.why.text(ui.display.lang).replace('`', "");
         let columns = usize::from(ui.display.size.0);

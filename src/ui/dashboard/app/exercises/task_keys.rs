@@ -112,6 +112,7 @@ impl Exercises {
             (session.timeline().end().as_secs() * 100 / PLAYBACK_SECONDS).max(100),
         );
         session.play();
+        session.is_run_open = true;
         ui.focus_run_if_narrow();
         true
     }

@@ -52,11 +52,13 @@ impl App {
         Arc::make_mut(&mut opened.plan).until = until;
         let field = format!("\"{}\"", until.since(SimTime::ZERO));
         opened.text = opened.text.and_then(|text| with_field(&text, &["until"], &field));
-        // Reuse the previous run if it is an unmodified run of this scenario. The scenes of a chapter often
-        // share a scenario, and this avoids simulating it again.
+        // Reuse the previous run if it is an unmodified run of this scenario's whole script. The scenes of a
+        // chapter often share a scenario, and this avoids simulating it again.
         let previous = self.ui.session.take_if(|session| {
+            let run = session.timeline().run();
             let is_same = session.name == opened.name
-                && session.timeline().run().sim().seed() == opened.plan.seed;
+                && run.sim().seed() == opened.plan.seed
+                && run.plan().steps.len() == opened.plan.steps.len();
             session.is_scratch && is_same && !session.is_changed()
         });
         // The caller seeks to its scene. Open at time zero, because seeking back from a later time would

@@ -2,6 +2,7 @@
 
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::Role;
+use crate::dashboard::screen_model::Focus;
 use crate::dashboard::theme::Theme;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -42,7 +43,7 @@ impl App {
             Command::Hint => self.show_screen_hint(),
             Command::Exercises => self.exercises.open_exercise_list(&mut self.ui),
             Command::Edit => self.exercises.edit_exercise_file(&mut self.ui, &mut self.kubectl),
-            Command::Again => self.exercises.confirm_reset(&mut self.ui),
+            Command::Again => self.begin_again(),
             Command::Solution => self.exercises.show_solution(&mut self.ui),
             Command::Skip => self.exercises.skip_exercise(&mut self.ui, &mut self.kubectl),
             Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
@@ -81,7 +82,7 @@ impl App {
             | Command::Seeds
             | Command::Kubectl
             | Command::Serve
-            | Command::Save => self.execute_session_command(command),
+            | Command::Save => self.execute_run_command(command),
         }
     }
 
@@ -97,7 +98,15 @@ impl App {
         } else if command == Command::Out {
             self.leave_task();
         } else {
-            self.execute_session_command(command);
+            self.execute_run_command(command);
+        }
+    }
+
+    /// Starts the open kubectl step or exercise again.
+    fn begin_again(&mut self) {
+        match self.lessons.kubectl_step_index() {
+            Some(step) => self.with_lessons(|lessons, cx| lessons.open_step(cx, step)),
+            None => self.exercises.confirm_reset(&mut self.ui),
         }
     }
 
@@ -141,7 +150,20 @@ impl App {
         self.tell(Role::Accent, message.text(self.ui.display.lang));
     }
 
-    /// Executes a command that needs an open scenario.
+    /// Executes a command that needs an open scenario. In an exercise it also opens the run, so that its effect
+    /// is visible. On a narrow screen, returning to the task closes the run.
+    fn execute_run_command(&mut self, command: Command) {
+        let was_in_task = self.exercises.is_task_focused(&self.ui);
+        self.execute_session_command(command);
+        let is_closed = !was_in_task && self.ui.is_screen_narrow();
+        // The prompt covers the task, and has its own clock.
+        if let Some(session) = &mut self.ui.session
+            && command != Command::Kubectl
+        {
+            session.is_run_open = session.focus != Focus::Task || !is_closed;
+        }
+    }
+
     fn execute_session_command(&mut self, command: Command) {
         let lang = self.ui.display.lang;
         let in_exercise = self.exercises.is_open();

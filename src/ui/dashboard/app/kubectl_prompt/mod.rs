@@ -6,9 +6,9 @@ use crate::course::Exercise;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{Console, KeyHint};
+use crate::dashboard::screen_model::{Console, KeyHint, floor_to_tenth};
 use crate::kernel::{SimTime, Span};
-use crate::narration::number_format::compact_duration;
+use crate::narration::number_format::{compact_duration, compact_timestamp};
 use crate::prompt_shell::{HostFiles, LineEditor, Output, Status, Workstation, screen_text};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -25,6 +25,8 @@ mod terminal_access;
 
 /// The length of the command prefix used as a branch name.
 const BRANCH_NAME_CHARS: usize = 40;
+/// How much of a command's output is kept for comparison with the book's.
+const CAPTURED_BYTES_MAX: usize = 1 << 20;
 /// The dashboard commands whose keys still work on an empty input line while a kubectl command is waiting.
 /// Keys that could begin a shell command, such as `.`, and all other keys are typed into the input line.
 const COMMANDS_WHILE_WAITING: [Command; 8] = [
@@ -53,6 +55,8 @@ pub(super) struct KubectlPrompt {
     /// The input lines that have not been run yet.
     queued: VecDeque<String>,
     command_line: String,
+    /// What that command has printed, up to `CAPTURED_BYTES_MAX`.
+    captured: String,
     /// The time of that command's first write.
     first_write: Option<SimTime>,
     /// The count of opened scenarios and the timeline position at the last poll.
@@ -145,6 +149,10 @@ impl KubectlPrompt {
         self.output.write(Role::Plain, text);
     }
 
+    pub(super) fn is_open(&self) -> bool {
+        self.is_open
+    }
+
     /// Whether the kubectl prompt has keyboard focus.
     pub(super) fn has_keyboard_focus(&self, ui: &UiState) -> bool {
         self.is_open && ui.session.is_some() && ui.overlay.is_none()
@@ -184,9 +192,15 @@ impl KubectlPrompt {
         let line = shell.enter_line(line);
         if label != "> " {
             (self.command_line, self.first_write) = (line.clone(), None);
+            self.captured.clear();
             self.output.begin_command();
         }
         self.print(Role::Strong, &format!("{label}{line}"));
+    }
+
+    /// The exit code and the output of the last command, or `None` while it runs.
+    pub(super) fn last_result(&self) -> Option<(i32, &str)> {
+        Some((self.shell.as_ref()?.last_exit_code()?, &self.captured))
     }
 
     pub(super) fn provide_files(&mut self, files: HostFiles) {
@@ -281,6 +295,9 @@ impl KubectlPrompt {
         ui.effects.extend(shell.take_effect());
         let outputs = shell.take_output();
         for output in &outputs {
+            if self.captured.len() < CAPTURED_BYTES_MAX {
+                self.captured.push_str(&output.text());
+            }
             match output {
                 Output::Stdout(bytes) => self.output.write(Role::Plain, &screen_text(bytes)),
                 Output::Stderr(bytes) => self.output.write(Role::Warning, &screen_text(bytes)),
@@ -383,6 +400,7 @@ impl KubectlPrompt {
         ui: &UiState,
         height: usize,
         placeholder: Option<String>,
+        is_in_lesson: bool,
     ) -> Option<Console> {
         let lang = ui.display.lang;
         let session = ui.session.as_ref().filter(|_| self.is_open)?;
@@ -394,10 +412,13 @@ impl KubectlPrompt {
         } else {
             (DashboardText::StateStands, KubectlPromptText::WaitsPaused)
         };
-        let args = [
-            ("at", ui.format_current_time()),
-            ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned()),
-        ];
+        let at = if is_in_lesson {
+            compact_timestamp(lang, floor_to_tenth(session.now()))
+        } else {
+            ui.format_current_time()
+        };
+        let args =
+            [("at", at), ("state", state.text(lang).trim_end_matches([' ', '·']).to_owned())];
         let mut title = KubectlPromptText::Title.fill(lang, &args);
         let KubectlPrompt { editor, output, shell, .. } = &*self;
         let printable = |text: &str| escape_unprintable(text).replace('\t', " ");

@@ -6,8 +6,11 @@
 //!
 //! Invariant: a suggested command starts no playback, because its output was checked at a fixed time.
 
+use std::collections::VecDeque;
+
 use crate::api::{Kind, Str};
 use crate::cluster::ElectionGroup;
+use crate::course::block_commands::OutputCheck;
 use crate::dashboard::app::App;
 use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
@@ -38,6 +41,10 @@ type WriteTimes = OrderedMap<(Kind, Str), Vec<SimTime>>;
 pub(super) struct ChangePlayback {
     /// The lesson's commands that have not been run yet.
     pub(super) suggestions: Vec<String>,
+    /// The book's check of each of `suggestions`. It is empty in the browser, whose page shows the book's output.
+    checks: VecDeque<OutputCheck>,
+    /// The check of the suggested command that is running.
+    running_check: Option<OutputCheck>,
     /// The run before the student's own commands that no playback has followed yet.
     baseline: Option<Run>,
     /// While a command runs, the time up to which the scenario's steps were reported.
@@ -58,8 +65,8 @@ struct Playback {
 }
 
 impl ChangePlayback {
-    pub(super) fn new(suggestions: Vec<String>) -> ChangePlayback {
-        ChangePlayback { suggestions, ..ChangePlayback::default() }
+    pub(super) fn new(suggestions: Vec<String>, checks: Vec<OutputCheck>) -> ChangePlayback {
+        ChangePlayback { suggestions, checks: checks.into(), ..ChangePlayback::default() }
     }
 
     fn until(&self) -> Option<SimTime> {
@@ -75,11 +82,31 @@ impl ChangePlayback {
             words.skip_while(|word| ["kubectl", "k"].contains(word)).map(str::to_owned).collect()
         };
         let is_next = self.suggestions.first().is_some_and(|next| words(next) == words(line));
-        self.suggestions.drain(..usize::from(is_next));
+        if is_next {
+            self.suggestions.remove(0);
+            self.running_check = self.checks.pop_front();
+        }
         is_next
     }
 
+    /// Says so if a suggested command has ended with another result than in the book. Returns whether it did.
+    pub(super) fn report_different_output(
+        &mut self,
+        ui: &UiState,
+        kubectl: &mut KubectlPrompt,
+    ) -> bool {
+        let Some((exit_code, output)) = kubectl.last_result() else { return false };
+        let Some(check) = self.running_check.take() else { return false };
+        if check.is_empty() || check.find_mismatch(exit_code, output).is_none() {
+            return false;
+        }
+        let text = ui.words().text(GuidedPathText::OutputDiffers);
+        kubectl.print_wrapped(Role::Warning, &text, ui.display.size.0);
+        true
+    }
+
     fn enter_line(&mut self, ui: &mut UiState, kubectl: &mut KubectlPrompt, line: &str) {
+        self.report_different_output(ui, kubectl);
         self.report_steps(ui, kubectl);
         self.skip_playback(ui, kubectl);
         let is_suggested = self.take_suggestion(line);
@@ -91,7 +118,9 @@ impl ChangePlayback {
             moment.is_some_and(|(at, count)| actions == Some(count) && kubectl.return_to(ui, at));
         kubectl.enter_line(line);
         let Some(run) = ui.session.as_ref().map(|session| session.timeline().run()) else { return };
-        if has_returned || moment.is_some() && !is_electing(run) {
+        // A check tells afterwards whether the output did differ, so the command needs no warning.
+        let may_differ = moment.is_some() && !is_electing(run) && self.running_check.is_none();
+        if has_returned || may_differ {
             let text =
                 if has_returned { GuidedPathText::Returned } else { GuidedPathText::ElectionOver };
             let text = text.fill(ui.display.lang, &[("at", ui.format_current_time())]);
@@ -323,7 +352,7 @@ impl App {
     /// Gives the prompt of the open run a lesson's clock, and the commands that the lesson suggests.
     #[doc(hidden)]
     pub fn suggest_commands(&mut self, commands: Vec<String>) {
-        self.lessons.change_playback = Some(ChangePlayback::new(commands));
+        self.lessons.change_playback = Some(ChangePlayback::new(commands, Vec::new()));
     }
 
     /// Counts the next suggestion as run if `line` is that command.

@@ -42,6 +42,12 @@ impl LessonNavigator {
         if let LessonStep::Kubectl(commands) = step { Some(commands) } else { None }
     }
 
+    /// The index of the open step, if it is a kubectl step.
+    pub(crate) fn kubectl_step_index(&self) -> Option<usize> {
+        self.step_commands()?;
+        Some(self.guide.as_ref()?.step)
+    }
+
     /// Whether the prompt of a kubectl step has keyboard focus.
     pub(super) fn is_in_kubectl_step(&self, ui: &UiState, kubectl: &KubectlPrompt) -> bool {
         self.step_commands().is_some() && kubectl.has_keyboard_focus(ui)
@@ -70,7 +76,8 @@ impl LessonNavigator {
         kubectl: &mut KubectlPrompt,
         commands: &CommandsStep,
     ) {
-        self.change_playback = Some(ChangePlayback::new(commands.lines.clone()));
+        let checks = commands.marks.checks.clone();
+        self.change_playback = Some(ChangePlayback::new(commands.lines.clone(), checks));
         self.open_step_scenario(ui, &commands.moment.scenario, RUN_EXTENSION);
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return };
         // This is a scratch run, so writes don't need a new branch.
@@ -176,6 +183,9 @@ impl LessonNavigator {
         kubectl: &mut KubectlPrompt,
     ) -> bool {
         self.provide_manifests(ui, kubectl);
+        let playback = self.change_playback.as_mut();
+        let differs =
+            playback.is_some_and(|playback| playback.report_different_output(ui, kubectl));
         let (is_waiting, is_seeking) = (kubectl.needs_clock(), self.is_seeking(ui));
         let is_active = !is_seeking && self.step_commands().is_some();
         let has_run_all = !self.has_suggestion() && !kubectl.has_running_command();
@@ -189,7 +199,7 @@ impl LessonNavigator {
             session.stop();
             session.stop_at = None;
         }
-        is_over && self.print_next_commentary(ui, kubectl) || has_changed
+        is_over && self.print_next_commentary(ui, kubectl) || has_changed || differs
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::course::chapter::chapter_source;
 use crate::course::lesson_progress::AnswerOutcome;
 use crate::course::lesson_steps::{LessonStep, WatchStep};
+use crate::course::script_end::ends_script;
 use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::open_scenario_state::{
     LoadedScenario, OpenScenario, load_builtin_scenario, short_name,
@@ -248,11 +249,14 @@ impl GuidedPath {
         if !marks.shows.is_empty() && original.frontier().at < bookmark && original.explore(steps) {
             return WatchPhase::Finding { plays };
         }
+        let (page, ..) = chapter_source(&lesson.front_matter.id, lang).unwrap_or_default();
         let to = session.find_frame(bookmark, marks, lang).unwrap_or_else(|message| {
-            let source = chapter_source(&lesson.front_matter.id, lang);
-            self.error = source.map(|(path, ..)| format!("{path}:{}: {message}", marks.line));
+            self.error = Some(format!("{page}:{}: {message}", marks.line));
             bookmark
         });
+        if matches!(step, Some(LessonStep::Kubectl(_))) && ends_script(&page, marks) {
+            session.end_script_keeping_layer(to);
+        }
         let now = session.now();
         let lead_in = if to > bookmark + SHORT_LEAD_IN { SHORT_LEAD_IN } else { LEAD_IN };
         let first = from.filter(|from| *from < to);

@@ -10,8 +10,10 @@ use crate::course::scenario_translations::{ScenarioTranslations, bookmark_names}
 use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::load_builtin_scenario;
 use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::cells::paging::opens_scrolled;
 use crate::dashboard::lesson_prose::{blocks_to_paragraphs, highlight_inline_code};
 use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -109,7 +111,10 @@ impl App {
         let Some(path) = parse_path(target) else { return };
         let [section, replay] = path[..] else {
             self.ui.home.open_detail_page(target.clone());
-            self.ui.home.selected = None;
+            // A page opens at its first link, unless that would hide the start of its text.
+            let size = self.ui.display.size;
+            let is_long = notes_page(&self.ui).is_some_and(|page| opens_scrolled(&page, size));
+            self.ui.home.selected = is_long.then_some(LineSelection::Line(0, 0));
             return;
         };
         let section = notes_sections(self.ui.display.lang).get(section);

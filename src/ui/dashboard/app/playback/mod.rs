@@ -6,7 +6,7 @@
 //! | `incremental_seek` `seek_to_fact` | incremental seeking; jumping to a notable or matching event |
 //! | `goto_parser` | parsing of a typed position in time |
 //! | `election_playback` | playback of an election |
-//! | `scripted_faults` | warnings about the scenario's steps that follow the user's |
+//! | `scripted_faults` | removal of the scenario's later steps, and warnings about those that stay |
 //! | `traffic_animation` | animation of requests and heartbeats in the cluster diagram |
 
 pub(super) mod election_playback;

@@ -1,12 +1,18 @@
-//! Announces the scenario's own steps once the user has changed the run, because the two add up.
+//! Removes the scenario's later steps from a lesson's run. Where they stay, announces them once the user has
+//! changed the run, because the two add up.
 
+use std::sync::Arc;
+
+use crate::course::script_end::cut_script;
 use crate::dashboard::app::App;
 use crate::dashboard::app::host::workbench_access::is_etcdctl_read;
 use crate::dashboard::app::menus::action_menu::is_fault;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::page_model::Role;
 use crate::kernel::{SimTime, Span, StableSort as _};
+use crate::narration::fact_sentence::describe_target;
 use crate::narration::number_format::compact_timestamp;
+use crate::runner::{RunOptions, Timeline};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::{StepEffect, action_label};
 use crate::ui_texts::dashboard::views::election::ScriptedFaultText;
@@ -15,13 +21,18 @@ use crate::ui_texts::{Key as _, Lang};
 /// How long before a scripted step the clock stops. The margin leaves time for a few requests.
 const STOP_MARGIN: Span = Span::millis(500);
 
-fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> String {
+/// A step's note or, if it has none, its action and target in plain words.
+fn step_name(step: &PlannedStep, lang: Lang) -> String {
+    if !step.note.is_empty() {
+        return step.note.clone();
+    }
     let action = &step.action.value;
-    let fault = match step.note.is_empty() {
-        true => format!("{} {}", action_label(action.word(), lang), action.whom()),
-        false => step.note.clone(),
-    };
-    key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", fault)])
+    let target = describe_target(&action.whom(), lang);
+    format!("{} {target}", action_label(action.word(), lang)).trim_end().to_owned()
+}
+
+fn describe_fault(key: ScriptedFaultText, step: &PlannedStep, lang: Lang) -> String {
+    key.fill(lang, &[("at", compact_timestamp(lang, step.at)), ("fault", step_name(step, lang))])
 }
 
 /// A step of the scenario or, if `at` is later than that step, the end of its fault.
@@ -32,18 +43,27 @@ struct ScriptedStep<'plan> {
 
 impl ScriptedStep<'_> {
     fn describe(&self, key: ScriptedFaultText, lang: Lang) -> String {
-        let (action, note) = (&self.step.action.value, &self.step.note);
-        let name = format!("{} {}", action_label(action.word(), lang), action.whom());
-        let step = match (name.trim_end(), self.at > self.step.at) {
-            (name, true) => ScriptedFaultText::Ends.fill(lang, &[("fault", name)]),
-            (name, false) if note.is_empty() => name.to_owned(),
-            (name, false) => format!("{note} ({name})"),
-        };
+        let mut step = step_name(self.step, lang);
+        if self.at > self.step.at {
+            step = ScriptedFaultText::Ends.fill(lang, &[("fault", step)]);
+        }
         key.fill(lang, &[("at", compact_timestamp(lang, self.at)), ("step", step)])
     }
 }
 
 impl OpenScenario {
+    /// Removes the scenario's steps after `at`. If there are any, the run starts again at time zero.
+    pub(in crate::app) fn end_script_at(&mut self, at: SimTime) {
+        let branch = &mut self.branches[self.current];
+        let Some(cut) = cut_script(branch.timeline.run().plan(), branch.text.as_deref(), at) else {
+            return;
+        };
+        // Cannot fail: this cluster has been built before.
+        let Ok(timeline) = Timeline::new(Arc::new(cut.plan), RunOptions::default()) else { return };
+        (branch.timeline, branch.text, self.snapshot) = (timeline, cut.text, None);
+        self.stop();
+    }
+
     /// The scenario's changes and recoveries after `after`, including the end of each fault that has a duration.
     /// An unsolved exercise keeps them secret.
     fn scripted_steps(&self, after: SimTime) -> Vec<ScriptedStep<'_>> {
@@ -92,6 +112,14 @@ impl OpenScenario {
 }
 
 impl App {
+    /// Removes the scenario's steps after `at` from a run that the user has not changed yet.
+    #[doc(hidden)]
+    pub fn end_script_at(&mut self, at: SimTime) {
+        if let Some(session) = &mut self.ui.session {
+            session.end_script_at(at);
+        }
+    }
+
     /// Names the latest fault that the scenario has added to the user's, or else the next one.
     #[doc(hidden)]
     pub fn scripted_fault_notice(&self) -> Option<String> {

@@ -14,7 +14,7 @@ use crate::dashboard::view_context::{TextFilter, ViewContext};
 use crate::dashboard::views::{
     VIEWS, build_comparison_page, election_page, raft_page, side_panel_blocks,
 };
-use crate::kernel::{SimTime, StableSort as _};
+use crate::kernel::SimTime;
 use crate::narration::explanation::Subject;
 use crate::narration::number_format;
 use crate::runner::compare;
@@ -23,7 +23,6 @@ use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText as Exercise;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::views;
 
-use super::screen_frame::build_timeline_strip;
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
@@ -93,6 +92,7 @@ impl App {
             &self.ui,
             self.output_row_count(),
             self.lessons.input_placeholder(&self.ui),
+            self.lessons.is_active(),
         );
         let status = self
             .exercises
@@ -110,14 +110,7 @@ impl App {
             motion: self.ui.animation_state(),
             tabs: self.build_view_tabs(),
             panels,
-            strip: self.ui.session.as_ref().filter(|_| !self.exercises.are_views_locked()).map(
-                |session| {
-                    let mut strip = build_timeline_strip(session, options.lang);
-                    strip.marks.extend(self.exercises.violation_markers(&self.ui));
-                    strip.marks.stable_sort_by_key(|mark| mark.at);
-                    strip
-                },
-            ),
+            strip: self.timeline_strip(),
             bar: self.key_hints(),
             more: self.help_hint(),
             overlay,
@@ -162,7 +155,7 @@ impl App {
             .session
             .as_ref()
             .map(|session| session.focus)
-            .filter(|_| !self.exercises.are_views_locked());
+            .filter(|_| !self.exercises.are_views_locked() && !self.is_run_hidden());
         let in_exercise = self.exercises.is_open();
         let Some(focus) = focus else {
             let default = if in_exercise { Focus::Task } else { Focus::Main };

@@ -58,6 +58,9 @@ impl App {
 
     /// Returns the headline for `panels`. An override also replaces the headlines inside their diagrams.
     pub(in crate::app) fn headline(&mut self, panels: &mut [Panel]) -> Headline {
+        if self.is_run_hidden() {
+            return Headline::default();
+        }
         let Some(text) = self.headline_override(panels) else {
             return self.build_view_headline(panels);
         };

@@ -3,6 +3,7 @@
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip};
 use crate::dashboard::views::{VIEWS, View};
+use crate::kernel::StableSort as _;
 use crate::narration::number_format;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
@@ -12,7 +13,28 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::goto_parser::mark_name;
 
 impl App {
+    /// Whether an exercise fills the screen, without its run's headline, timeline and tabs.
+    pub(super) fn is_run_hidden(&self) -> bool {
+        self.ui.session.as_ref().is_some_and(|session| session.shows_task_alone())
+            && self.exercises.is_open()
+            && !self.exercises.are_views_locked()
+            && !self.kubectl.is_open()
+    }
+
+    pub(super) fn timeline_strip(&self) -> Option<TimelineStrip> {
+        if self.exercises.are_views_locked() || self.is_run_hidden() {
+            return None;
+        }
+        let mut strip = build_timeline_strip(self.ui.session.as_ref()?, self.ui.display.lang);
+        strip.marks.extend(self.exercises.violation_markers(&self.ui));
+        strip.marks.stable_sort_by_key(|mark| mark.at);
+        Some(strip)
+    }
+
     pub(super) fn top_bar_text(&self) -> Text {
+        if self.is_run_hidden() {
+            return self.exercises.status_line(&self.ui);
+        }
         let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else {
             let title = if self.exercises.is_open() {
@@ -92,6 +114,10 @@ impl App {
 
     pub(super) fn build_view_tabs(&self) -> Vec<Tab> {
         let Some(session) = &self.ui.session else { return Vec::new() };
+        // A guided step chooses its own view. The keys of the others still work.
+        if self.is_run_hidden() || self.lessons.is_active() && !self.exercises.is_open() {
+            return Vec::new();
+        }
         let tab = |(index, view): (usize, &View)| Tab {
             key: view.key,
             view: index,
@@ -112,7 +138,7 @@ pub(in crate::app) fn format_speed(hundredths: u64, lang: Lang) -> String {
     }
 }
 
-pub(super) fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
+fn build_timeline_strip(session: &OpenScenario, lang: Lang) -> TimelineStrip {
     let marks = session.visible_marks().into_iter().map(|mark| TimelineMark {
         at: mark.at,
         kind: mark.kind,

@@ -5,9 +5,9 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::cells::{ClickableRegion, HitTarget};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::page_model::{Block, Text};
-use crate::dashboard::picture::{ClusterPicture, RecentEvent};
-use crate::dashboard::screen_model::{Screen, TimelineStrip};
-use crate::kernel::{SimTime, Span};
+use crate::dashboard::picture::{ClusterPicture, Picture, RecentEvent};
+use crate::dashboard::screen_model::{Screen, TimelineStrip, floor_to_tenth};
+use crate::kernel::SimTime;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::{Key as _, Lang, wrap_words};
 
@@ -62,10 +62,13 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
         (false, _) => "❚❚ ",
     };
     let time = canvas.draw_text(2, 0, sign, Tint::Quiet);
-    // Milliseconds are unreadable during playback.
-    let tenth = strip.now.as_nanos() / 100_000_000 * 100_000_000;
+    // Milliseconds are unreadable during playback, and a lesson needs them only for Raft.
+    let mut pictures = screen.panels.iter().filter_map(|panel| panel.page.picture());
+    let needs_millis = screen.lesson.is_none()
+        || canvas.motion.stepped
+        || pictures.any(|picture| matches!(picture, Picture::Ballot(_)));
     let display_time =
-        if canvas.motion.plays { SimTime::ZERO + Span::nanos(tenth) } else { strip.now };
+        if needs_millis && !canvas.motion.plays { strip.now } else { floor_to_tenth(strip.now) };
     let time = canvas.draw_text(time, 0, &format_clock(canvas.lang, display_time), Tint::Loud);
     let indent = INDENT.max(time + 2);
     let available_width = canvas.width().saturating_sub(indent + 2);
@@ -301,6 +304,7 @@ pub(super) fn draw_client_summary(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kernel::Span;
 
     #[test]
     fn text_truncates_at_clause_boundary_and_clock_omits_extra_zeros() {

@@ -54,6 +54,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 pub(super) use captions::describe_recent_losses;
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
+pub(crate) use layers::scenario_subject::infer_topic;
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
 use super::{View, cluster_map_list};

@@ -17,7 +17,11 @@ fn open_block(chapter: &str, command: &str) -> (Bench, Vec<String>, Value) {
         blocks.find(|(_, block)| block.lines.concat().contains(command)).expect(command);
     let files: serde_json::Map<_, _> =
         lesson.manifests.iter().map(|(name, text)| (name.clone(), json!(text))).collect();
-    let request = json!({"do": "scene", "id": "a", "scenario": scenario, "at": at, "files": files, "commands": block.lines});
+    let script = if block.marks.keeps_script { "kept" } else { "cut" };
+    let request = json!({
+        "do": "scene", "id": "a", "scenario": scenario, "at": at, "files": files, "commands": block.lines,
+        "script": script,
+    });
     (Bench::open(request.clone()), block.lines.clone(), request)
 }
 
@@ -64,7 +68,9 @@ fn a_slow_retry_after_the_repair_succeeds() {
 
 #[test]
 fn no_own_change_plays_through_a_scripted_change_and_a_sleep_names_it() {
-    let (mut bench, lines, _) = open_block("05-istenen-ve-gozlenen", "--replicas=4");
+    let (_, lines, mut request) = open_block("05-istenen-ve-gozlenen", "--replicas=4");
+    request["script"] = json!("kept");
+    let mut bench = Bench::open(request);
     run_slowly(&mut bench, &lines);
     for count in [2, 1] {
         let scale = format!("kubectl scale rs web --replicas={count}");
@@ -81,7 +87,7 @@ fn no_own_change_plays_through_a_scripted_change_and_a_sleep_names_it() {
 fn the_clock_stops_before_a_recovery_and_before_the_end_of_a_fault() {
     for (scenario, at, expected) in [
         ("watch-gap", "88s", "at 90 s: The controller manager"),
-        ("pod-life", "118s", "at 120 s: a fault ends"),
+        ("pod-life", "118s", "at 120 s: the fault “"),
     ] {
         let mut bench =
             Bench::open(json!({"do": "scene", "id": "a", "scenario": scenario, "at": at}));

@@ -6,6 +6,7 @@ mod course;
 mod generated;
 mod lesson_clock;
 mod scenes;
+mod script_end;
 mod shell;
 mod stored_0_3_0;
 mod stored_0_4_0;

@@ -15,7 +15,7 @@ mod configuration;
 mod containers;
 mod ingresses;
 mod pod_startup;
-mod scenario_subject;
+pub(super) mod scenario_subject;
 mod services;
 mod volumes;
 

@@ -70,7 +70,7 @@ fn lookup_topic<T: PartialEq>(table: &[(LayerKind, &[T])], key: &T) -> Option<La
     table.iter().find(|(_, keys)| keys.contains(key)).map(|(topic, _)| *topic)
 }
 
-pub(super) fn infer_topic(plan: &Plan) -> LayerKind {
+pub(crate) fn infer_topic(plan: &Plan) -> LayerKind {
     let mut votes = vec![(LayerKind::Machines, 1)];
     votes.extend(plan.steps.iter().filter_map(weighted_topic_for_step));
     let mut pending: Vec<&Predicate> = plan
