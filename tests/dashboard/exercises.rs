@@ -460,8 +460,7 @@ fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     app.news(GradingUpdate::Judged { text: exercise.start_text(), attempt, saved: false });
     wait_for_seek(&mut app);
     let text = screen_text(&mut app);
-    let is_scrolled = text.lines().any(|row| row.ends_with('↑'));
-    assert!(!is_scrolled && text.lines().any(|row| row.ends_with('↓')), "{text}");
+    assert!(!text.contains("↑┃") && text.contains("↓┃"), "{text}");
 }
 
 #[test]
