@@ -357,7 +357,7 @@ fn invalid_file_shows_its_error_line_and_can_be_fixed() {
     let text = plain_text(&mut app);
     assert!(text.contains("dosya geçersiz") && text.contains("untl"), "{text}");
     assert!(text.contains("Kaydedilen dosya geçersiz: satır 3: "), "{text}");
-    assert_eq!(app.screen().headline.says, "Kaydettiğiniz dosya çalıştırılamadı.");
+    assert_eq!(app.screen().top.letters(), "✖ Kaydettiğiniz dosya çalıştırılamadı.");
     keys(&mut app, "g w f h esc");
     let start = embedded_assets::text(&embedded_assets::exercise_file_path(id, "start.ron"))
         .expect("a start");
@@ -460,8 +460,7 @@ fn unattempted_repair_exercise_opens_scrolled_to_the_top() {
     app.news(GradingUpdate::Judged { text: exercise.start_text(), attempt, saved: false });
     wait_for_seek(&mut app);
     let text = screen_text(&mut app);
-    let is_scrolled = text.lines().any(|row| row.ends_with('↑'));
-    assert!(!is_scrolled && text.lines().any(|row| row.ends_with('↓')), "{text}");
+    assert!(!text.contains("↑┃") && text.contains("↓┃"), "{text}");
 }
 
 #[test]
