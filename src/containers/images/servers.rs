@@ -365,7 +365,8 @@ impl<'a> ServerProcess<'a> {
             ("path", "") => request.target,
             ("header", name) => request.header(name).unwrap_or("-"),
             ("env", name) => {
-                self.container.env.iter().rfind(|variable| variable.name == name)?.value.as_str()
+                let variable = self.container.env.iter().rfind(|variable| variable.name == name)?;
+                return Some(crate::api::omitted_values::shown_text(&variable.value));
             }
             ("option", name) => return self.option(name),
             ("text", text) => text,

@@ -14,6 +14,7 @@
 //! | `cel` | CEL expressions |
 //! | `json_deserializer` `omitempty_numbers` | JSON deserialization · `omitempty` numeric fields |
 //! | `unsimulated_fields` `unstructured` | fields and objects that are stored but not simulated |
+//! | `omitted_values` | the marker for values that a cluster dump omits |
 //! | `custom_resources` | schema validation of custom resources |
 //! | `defaulting` `service_defaults` `validation` | API server defaulting and validation |
 //! | `meta` | object metadata |
@@ -71,6 +72,8 @@ mod nodes;
 pub mod object;
 #[doc(hidden)]
 pub mod omitempty_numbers;
+#[doc(hidden)]
+pub mod omitted_values;
 pub mod pod_security;
 mod pods;
 pub mod printer_columns;

@@ -15,6 +15,5 @@ use prova_wire::setting;
 
 mod aliases;
 pub mod kubelet;
-mod omitted_values;
 pub mod proxy;
 pub mod runtime;

@@ -21,6 +21,7 @@ use crate::runner::{
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::diagnosis::ProgramAssumption;
+use crate::simulation_texts::diagnostics::cluster_dump::DumpAssumption;
 use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
@@ -281,6 +282,14 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         Assumption::LostServicesAreUnused(keys) => {
             let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
             VerdictStatusText::LostServicesAssumed.fill(lang, &[("names", names)])
+        }
+        Assumption::PoliciesBlockNoCall(keys) => {
+            let names = list_objects(keys.iter().map(|key| (Kind::NetworkPolicy, key)), lang);
+            DumpAssumption::PoliciesBlockNoCall.fill(lang, &[("names", names)])
+        }
+        Assumption::NoFieldIsRemoved(objects) => {
+            let names = list_objects(objects.iter().map(|(kind, key)| (*kind, key)), lang);
+            DumpAssumption::NoFieldIsRemoved.fill(lang, &[("names", names)])
         }
         Assumption::ServicesAreCalled(keys) => {
             let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);

@@ -51,7 +51,7 @@ pub fn audit_event_to_json(at: SimTime, event: &AuditEvent) -> Value {
     if let Some(object) = &event.response {
         line["responseObject"] = object.to_json();
     }
-    line
+    crate::api::omitted_values::shown_json(line)
 }
 
 fn object_ref(event: &AuditEvent) -> Value {

@@ -5,12 +5,15 @@
 
 mod assumptions;
 mod caller_addresses;
+mod changed_policies;
 pub(crate) mod counterfactuals;
 mod diagnosed_problems;
+mod dump_changes;
 pub(crate) mod empty_expectations;
 pub(crate) mod expectation_subject;
 mod lost_services;
 mod lost_sources;
+mod omitted_kinds;
 mod open_questions;
 mod pending_requests;
 mod program_findings;
@@ -213,9 +216,7 @@ impl Verdict {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NotObserved);
         }
         verdict.remarks.extend(control_plane_outage(run).map(VerdictCause::ControlPlane));
-        failed_commands(run).for_each(|failure| {
-            verdict.add_reason(VerdictStatus::Failed, VerdictCause::Command(failure))
-        });
+        failed_commands(run).for_each(|failure| verdict.add_failed_command(run, failure));
         verdict.check_drains(run);
         if run.plan().is_bare {
             verdict.check_final_health(run, outcomes, &mut caveats);
@@ -227,8 +228,7 @@ impl Verdict {
         counterfactuals::doubt_pull_times(&mut verdict, run);
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict.doubt_caller_addresses(run);
-        verdict.doubt_lost_sources(run);
-        verdict.doubt_lost_services(run);
+        verdict.doubt_changes_since_dump(run);
         verdict
     }
 

@@ -13,17 +13,18 @@ mod read_source_files;
 mod redacted_diagnostics;
 mod rendered_charts;
 mod value_suggestions;
+mod values_for_dump;
 
 use crate::caveats::{Caveat, CaveatKind};
 use crate::check::{NameInventory, ScenarioChecker};
 use crate::diagnostic::{Diagnostic, Diagnostics, Severity};
-use crate::dump::ClusterDump;
+use crate::dump::{ClusterDump, ManifestValues};
 use crate::expect::Expectation;
 use crate::format_version::NewerFormatVersion;
 use crate::images::Catalog;
 use crate::kernel::OrderedMap;
 use crate::manifest::Manifest;
-use crate::plan::{Plan, step_manifest};
+use crate::plan::Plan;
 use crate::schema::{LANGUAGE_VERSION, Scenario, Step};
 use crate::simulation_texts::diagnostics::{unknown_names, unreadable_files as file_texts};
 use crate::source::{FileId, ReadError, SourceFiles, SourceLocation, Sources, Span};
@@ -185,6 +186,8 @@ struct ScenarioLoader<'s> {
     extras: ScenarioExtras<'s>,
     /// The imported cluster dump and its file names.
     dump: Option<(ClusterDump, Vec<String>)>,
+    /// The values that the dump keeps, because the manifests have them too.
+    manifest_values: ManifestValues,
     /// Files that were read for dump detection but are not parsed yet.
     cached_texts: OrderedMap<String, String>,
     /// The setting `service-node-port-range`, if it is given.
@@ -203,6 +206,7 @@ impl<'s> ScenarioLoader<'s> {
             has_adapted_charts: false,
             extras,
             dump,
+            manifest_values: ManifestValues::default(),
             cached_texts: OrderedMap::new(),
             node_port_range: None,
         }
@@ -267,7 +271,7 @@ impl<'s> ScenarioLoader<'s> {
 
     /// Loads manifests with the default cluster and expectations.
     fn load_without_scenario(&mut self, names: &[&str], overrides: &Overrides) -> Option<Plan> {
-        let others = self.extract_dump(names);
+        let others = self.extract_dump(names, None);
         let manifests = self.load_manifests(&others, overrides);
         let catalog = self.load_catalog(None);
         let mut scenario = default_scenario::default_scenario(&catalog, names, &manifests);
@@ -329,9 +333,12 @@ impl<'s> ScenarioLoader<'s> {
         scenario.expect.extend(self.extras.expect.iter().cloned().map(Spanned::bare));
         let from = (name, id);
         let catalog = self.load_catalog(Some((from, &scenario.programs)));
-        let more =
-            if scenario.cluster.from.is_some() { more.to_vec() } else { self.extract_dump(more) };
-        self.load_scenario_dump(from, &scenario.cluster);
+        let more = if scenario.cluster.from.is_some() {
+            more.to_vec()
+        } else {
+            self.extract_dump(more, Some((&scenario, from)))
+        };
+        self.load_scenario_dump((&scenario, from), &more);
         self.apply_dump_defaults(&mut scenario.cluster);
         self.node_port_range =
             rendered_charts::setting_value(NODE_PORT_SETTING, Some(&scenario.cluster), overrides);
@@ -343,8 +350,7 @@ impl<'s> ScenarioLoader<'s> {
         manifests.extend(self.load_arguments(&more, &overrides.folders, scenario.apply.len()));
         let mut later = OrderedMap::new();
         for (number, step) in scenario.steps.iter().enumerate() {
-            if let Some(apply) = step_manifest(&step.action.value) {
-                let manifests = self.load_apply_entry(from, apply);
+            if let Some(manifests) = self.load_step_manifests(from, step) {
                 if matches!(step.action.value, Action::PutManifest(_)) {
                     manifest::check_static_pods(&manifests, &mut self.diagnostics);
                 }

@@ -148,37 +148,12 @@ fn a_dump_cannot_tell_whether_an_omitted_variable_names_a_lost_service() {
         assert_routes_agree(
             &dir,
             &[change, "delete pod -l app=api"],
-            Some("deployment/api needs service/store"),
+            Some("service/store was deleted"),
         );
     }
     assert_routes_agree(&dir, &["delete pod -l app=api"], None);
     let unused = answers(&dir, true, &["delete service store", "delete pod -l app=site"]);
-    assert!(
-        unused.status == "passed" && unused.report.contains("former addresses"),
-        "{}",
-        unused.report
-    );
-}
-
-#[test]
-fn any_part_of_an_address_may_be_omitted_in_a_command_or_a_probe() {
-    let dir = folder("one-answer-address-parts");
-    let env = r#"env: [{name: DB_PORT, value: "5432"}, {name: NS, value: default}, {name: REPORT_HOST, value: store}]"#;
-    let restart = ["delete service store", "delete pod -l app=api"];
-    for (fields, changes) in [
-        ("command: [sh, -c, 'nc -z store $DB_PORT && sleep 9999']", &restart[..]),
-        ("command: [sh, -c, 'nc -z store.$NS.svc 5432 && sleep 9999']", &restart),
-        (
-            "command: [sleep, '9999'], startupProbe: {exec: {command: [sh, -c, 'nc -z $REPORT_HOST 5432']}}",
-            &restart,
-        ),
-        ("command: [sh, -c, 'while nc -z store 5432; do sleep 5; done; exit 1']", &restart[..1]),
-    ] {
-        let container =
-            format!(r#"containers: [{{name: api, image: "busybox:1.37", {env}, {fields}}}]"#);
-        write_dump(&dir, &application_with_api(&container));
-        assert_routes_agree(&dir, changes, Some("deployment/api needs service/store"));
-    }
+    assert_eq!(unused.status, "inconclusive", "{}", unused.report);
 }
 
 #[test]
@@ -187,12 +162,13 @@ fn a_job_that_is_running_in_a_dump_may_still_need_a_deleted_service() {
     let script = r#"[sh, -c, "sleep 120; until nc -z store 5432; do sleep 2; done"]"#;
     let application = application_with_api(r#"containers: [{name: api, image: "nginx:1.27"}]"#);
     write_dump(&dir, &application.replace(r#"[sleep, "900"]"#, script));
-    assert_routes_agree(&dir, &["delete service store"], Some("job/export needs service/store"));
+    assert_routes_agree(&dir, &["delete service store"], Some("service/store was deleted"));
 }
 
-/// Runs commands on the dump, 20 s apart, in a scenario with further `fields`, and asserts the exit code.
+/// Runs commands on the dump, 20 s apart, in a scenario with further `fields`, asserts the exit code, and
+/// returns the output.
 #[track_caller]
-fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) {
+fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) -> String {
     let steps = commands.iter().zip([5, 25, 45]);
     let steps: Vec<_> =
         steps.map(|(command, at)| format!(r#"(at: "{at}s", do: kubectl({command:?}))"#)).collect();
@@ -205,18 +181,19 @@ fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) {
     let printed = stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(output.status.code(), Some(code), "{printed}");
     assert_eq!(printed.contains("the dump does not show"), code == 7, "{printed}");
+    printed
 }
 
 #[test]
-fn a_lost_service_leaves_open_only_the_expectations_about_its_possible_callers() {
+fn beside_expectations_a_lost_service_or_a_new_policy_is_an_assumption() {
     let dir = folder("one-answer-expected-callers");
-    let fields = r#"containers: [{name: api, image: "nginx:1.27"}], initContainers: [{name: wait, image: "busybox:1.37",
-   env: [{name: DB, value: store}], command: [sh, -c, 'until nc -z $DB 5432; do sleep 2; done']}]"#;
-    write_dump(&dir, &application_with_api(fields));
-    for (name, code) in [("api", 7), ("site", 0)] {
-        let expect = format!(r#"expect: [always(that: ready("deployment/{name}"), from: "100s")]"#);
-        assert_exit_code(&dir, &expect, &["delete service store", "delete pod -l app=api"], code);
-    }
+    write_dump(&dir, &application_with_api(r#"containers: [{name: api, image: "nginx:1.27"}]"#));
+    let policy = "{kind: NetworkPolicy, apiVersion: networking.k8s.io/v1, metadata: {name: none}, spec: {podSelector: {}}}";
+    std::fs::write(dir.join("policy.yaml"), policy).unwrap();
+    let expect = r#"expect: [always(that: ready("deployment/api"))]"#;
+    let printed =
+        assert_exit_code(&dir, expect, &["delete service store", "apply -f policy.yaml"], 0);
+    assert!(printed.contains("former addresses") && printed.contains("block no call"), "{printed}");
 }
 
 const API_SERVICE: &str = "\n---\n{kind: Service, apiVersion: v1, metadata: {name: api}, spec: {selector: {app: api}, ports: [{port: 80}]}}";
@@ -231,9 +208,9 @@ fn a_dump_does_not_show_which_variable_holds_a_callers_address() {
     let rows: [(&[&str], i32); 10] = [
         (&["set env deploy/api TARGET=stie"], 7),
         (&["set env deploy/api METRICS_URL=http://site TARGET=http://stie"], 7),
-        (&["set env deploy/api LOG_LEVEL=debug"], 0),
-        (&["set env deploy/api TARGET=http://site.default"], 0),
-        (&["set env deploy/api TARGET=http://site:81"], 1),
+        (&["set env deploy/api LOG_LEVEL=debug"], 7),
+        (&["set env deploy/api TARGET=http://site.default"], 7),
+        (&["set env deploy/api TARGET=http://site:81"], 7),
         (&["delete service site"], 1),
         (&["set env deploy/api TARGET=http://stie"], 7),
         (&["set env deploy/api TARGET-"], 7),
@@ -258,6 +235,21 @@ fn a_dump_does_not_show_which_variable_holds_a_callers_address() {
         &corrected,
         7,
     );
+}
+
+#[test]
+fn a_caller_whose_address_a_manifest_spells_out_is_judged_as_without_a_dump() {
+    let dir = folder("one-answer-known-callers");
+    let fields = r#"containers: [{name: api, image: "nginx:1.27",
+   env: [{name: TARGET, value: "http://site"}, {name: TOKEN, value: hidden}]}]"#;
+    let application = application_with_api(fields);
+    write_dump(&dir, &format!("{application}{API_SERVICE}"));
+    let caller = application.rsplit("---").next().unwrap();
+    let other = caller.replace("api", "other").replace("otherVersion", "apiVersion");
+    std::fs::write(dir.join("other.yaml"), other.replace("hidden", "open")).unwrap();
+    let fields = format!(r#"{TRAFFIC}, apply: ["other.yaml"]"#);
+    assert_exit_code(&dir, &fields, &["set env deploy/api TOKEN=new"], 0);
+    assert_exit_code(&dir, &fields, &["set env deploy/api TARGET=http://site:81"], 1);
 }
 
 #[test]

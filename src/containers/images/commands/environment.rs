@@ -5,7 +5,7 @@
 //! third_party/forked/golang/expansion/expand.go.
 
 use crate::Catalog;
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::{Container, ObjectMeta, PodSpec, Str};
 use crate::kernel::OrderedMap;
 
@@ -48,7 +48,7 @@ impl Environment {
         }
         for variable in &container.env {
             let value = match &variable.value_from {
-                None if variable.value == REDACTED_VALUE => None,
+                None if variable.value == OMITTED_VALUE => None,
                 None => env.expand_references(&variable.value, false),
                 Some(source) => {
                     let field =

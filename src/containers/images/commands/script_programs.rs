@@ -13,7 +13,8 @@ use prova_shell::{
     Spawn, Wrapper, is_unknown,
 };
 
-use crate::api::pod_env::{EnvVar, REDACTED_VALUE};
+use crate::api::omitted_values::OMITTED_VALUE;
+use crate::api::pod_env::EnvVar;
 use crate::api::{Container, PodSpec, Str};
 use crate::crash::{Crash, CrashKind};
 use crate::kernel::{SimTime, Span};
@@ -222,7 +223,7 @@ impl ScriptPrograms<'_> {
         };
         let env = call.env.iter().filter(is_relevant).map(|(name, value)| EnvVar {
             name: name.into(),
-            value: escape(value.as_deref().unwrap_or(REDACTED_VALUE)),
+            value: escape(value.as_deref().unwrap_or(OMITTED_VALUE)),
             value_from: None,
         });
         let words: Vec<Str> = argv.iter().map(|word| escape(word)).collect();

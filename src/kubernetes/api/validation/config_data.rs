@@ -4,6 +4,7 @@
 //! `ValidateSecret`, and the same with `Update`.
 
 use crate::api::name_syntax::config_key_errors;
+use crate::api::omitted_values::is_placeholder;
 use crate::api::pods::env_var_resolution::secret_value;
 use crate::api::{ConfigMap, Labels, ObjectMeta, Secret};
 
@@ -123,7 +124,8 @@ pub(crate) fn check_secret(secret: &Secret, errors: &mut Vec<FieldError>) {
 /// Validates a Secret update, rejecting a change of type and changes to an immutable Secret.
 pub(crate) fn check_secret_update(new: &Secret, old: &Secret, errors: &mut Vec<FieldError>) {
     check_secret(new, errors);
-    if new.kind != old.kind {
+    // The type of a Secret that a cluster dump omits is unknown.
+    if new.kind != old.kind && !is_placeholder(&old.metadata) {
         errors.push(FieldError::invalid_text("type", &new.kind, "field is immutable"));
     }
     check_immutable((&new.metadata, &old.metadata), &[("data", new.data != old.data)], errors);

@@ -187,6 +187,7 @@ pub(super) fn finish_update(
     restore_system_fields(next.meta_mut(), current.meta());
     if part == ObjectPart::Main {
         next.prepare_for_update(current);
+        crate::api::omitted_values::replace_placeholder(&mut next, current);
         next.complete();
     }
     if next == *current {

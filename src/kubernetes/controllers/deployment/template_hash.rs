@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use prova_apimachinery::normal_form::is_same_revision_data;
 
+use crate::api::omitted_values;
 use crate::api::well_known_constants::LABEL_POD_TEMPLATE_HASH;
 use crate::api::{ControllerRevision, Deployment, PodTemplateSpec, ReplicaSet, Str};
 use crate::kernel::fnv;
@@ -42,7 +43,9 @@ pub fn compute_hash(template: &PodTemplateSpec, collisions: Option<i32>) -> Str 
 
 /// Hashes a template's JSON and encodes the result for use in names.
 pub fn hash_template_json(json: &[u8], collisions: Option<i32>) -> Str {
-    let mut hash = fnv::hash_32(json);
+    // Saved sessions refer to pod names that were computed with the shown form of an omitted value.
+    let shown = str::from_utf8(json).ok().map(omitted_values::shown_text);
+    let mut hash = fnv::hash_32(shown.as_ref().map_or(json, String::as_bytes));
     if let Some(count) = collisions {
         let mut bytes = [0u8; 8];
         bytes[..4].copy_from_slice(&count.to_le_bytes());

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use prova_shell::GuessKind;
 
+use crate::api::pod::RestartPolicy;
 use crate::api::{Container, Pod, Str};
 use crate::kernel::{Shared, Span, TimerToken};
 use crate::wire::Cx;
@@ -158,9 +159,16 @@ impl Runtime {
             self.dump_evidence(id, (&pod, index), original.unwrap_or(spec));
         let derived =
             (!overrides_command).then(|| self.derive_model(&pod, index, &spec.image, inputs));
-        // A replica's script is not run, and its predicted failure may be due to a variable that the dump omits.
-        let is_disproved = |(model, _): &DerivedProgram| {
-            lacks_variables && inputs == Some(ReplicaInputs::Unchanged) && model.exit_code != 0
+        // A replica's script is not run. Its predicted failure may be due to a variable that the dump omits, and a
+        // server that was ready in the dump did not exit where the prediction only guessed so.
+        let was_server = is_healthy
+            && (pod.spec.restart_policy == RestartPolicy::Always || spec.restart_policy.is_some());
+        let is_disproved = |(model, behavior): &DerivedProgram| {
+            let is_guessed = behavior.as_ref().is_some_and(|behavior| {
+                !behavior.is_sure && matches!(behavior.end, commands::ProcessEnd::Exits(_, 0))
+            });
+            inputs == Some(ReplicaInputs::Unchanged)
+                && (lacks_variables && model.exit_code != 0 || was_server && is_guessed)
         };
         let (model, behavior) = (derived.filter(|program| !is_disproved(program)))
             .unwrap_or_else(|| (self.model_without_command(&pod, index), None));

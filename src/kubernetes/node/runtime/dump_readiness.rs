@@ -5,12 +5,12 @@
 use std::cell::Cell;
 use std::sync::Arc;
 
+use crate::api::omitted_values::omitted_sources;
 use crate::api::pod_env::EnvFromSource;
 use crate::api::{
     Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Service, Str, Uid,
 };
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::omitted_values::omitted_sources;
 use crate::wire::cri::{ContainerIndex, SandboxId};
 use crate::wire::process_messages::referenced_objects;
 

@@ -66,8 +66,6 @@ use crate::wire::node_machine_messages::{
     AppModel, ProxyRules, RuntimeIn, RuntimeTimer, ServiceRules,
 };
 
-#[doc(hidden)]
-pub use crate::omitted_values::{PLACEHOLDER_ANNOTATION, omitted_sources};
 pub use crate::wire::pod_network_routes::PodNetworkRoutes;
 pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};

@@ -3,6 +3,7 @@
 use serde_json::Value as Json;
 
 use crate::kernel::fnv;
+use prova_api::omitted_values::shown_json;
 use prova_api::{Kind, Object};
 
 use super::kv::{KeyValue, Value};
@@ -33,7 +34,7 @@ pub fn format_stored_value(pair: &KeyValue) -> String {
             if object.kind() == Kind::Secret {
                 decode_secret_data(object, &mut json);
             }
-            collect_strings(&json, &mut texts);
+            collect_strings(&shown_json(json), &mut texts);
             texts.join("·")
         }
     }

@@ -8,13 +8,15 @@ super::codes! {
         "ortam değişkenlerinin değerleri okunmadı ({count}): aralarında parola olabilir; `args` ve ConfigMap içerikleri korunur",
         "the values of environment variables were not read ({count}): passwords may be among them; `args` and the data of ConfigMaps are kept";
         page: "Bir küme dökümü her konteynerin `env` listesini de içerir; bu listelerde çoğu zaman parola \
-               bulunur. Prova bu değerleri, Secret'ların içeriğini ve `kubectl apply` komutunun nesnelere \
-               iliştirdiği kopyaları daha okurken atar. Hiçbir çıktıda, kayıtta ya da ekranda görünmezler. \
+               bulunur. Prova bu değerleri ve Secret'ların içeriğini, `kubectl apply` komutunun nesnelere \
+               iliştirdiği kopyalardakilerle birlikte daha okurken atar. Hiçbir çıktıda, kayıtta ya da ekranda \
+               görünmezler. Yalnızca koşunun bildirim dosyalarında aynı ad alanı ve adla yazan değerler korunur. \
                Değişkenlerin adları kalır. Konteynerlerin `command` ve `args` alanları ile ConfigMap içerikleri \
                de kalır: orada parola varsa kaydı paylaşmayın.",
               "A dump of a cluster carries the `env` list of each container, and these often contain passwords. \
-               Prova drops these values while reading, and with them the contents of Secrets and the copies \
-               that `kubectl apply` attaches to objects. No output, recording or screen shows them. The names \
+               Prova drops these values and the contents of Secrets while reading, also in the copies that \
+               `kubectl apply` attaches to objects. No output, recording or screen shows them. A value is kept \
+               only if a manifest of the run has it too, in the same namespace and under the same name. The names \
                of the variables stay. So do `command` and `args` of containers and the data of ConfigMaps: if \
                they contain a password, do not share the recording.";
     }
@@ -41,8 +43,8 @@ super::codes! {
     NOT_A_DUMP = "P0604" {
         "`{file}` bir küme dökümü değil: içinde kayıtlı düğüm yok",
         "`{file}` is not a cluster dump: it holds no registered node";
-        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > kume.yaml`",
-              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > cluster.yaml`";
+        help: "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > kume.yaml`",
+              "`kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml > cluster.yaml`";
         page: "`cluster: (from: …)` alanına, bir kümenin `kubectl get … -o yaml` ile alınmış dökümü verilir. \
                Makineler dökümdeki düğümlerden kurulur; düğümü olmayan bir dosya bildirim dosyasıdır ve `apply` \
                listesine yazılır.",
@@ -111,6 +113,22 @@ crate::texts! {
         CustomWorkload {
             tr: "{object}: podlarını yaratacak denetleyici benzetilmiyor",
             en: "{object}: the controller that would create its pods is not simulated",
+        },
+    }
+}
+
+crate::texts! {
+    /// What a verdict assumes because a dump does not show it.
+    #[doc(hidden)]
+    #[non_exhaustive]
+    pub enum DumpAssumption {
+        PoliciesBlockNoCall {
+            tr: "Şu ağ politikalarının, dökümde görünmeyen hiçbir çağrıyı engellemediği varsayıldı: {names}",
+            en: "These NetworkPolicies are assumed to block no call that the dump does not show: {names}",
+        },
+        NoFieldIsRemoved {
+            tr: "Dökümde şu nesnelerin son uygulanan yapılandırması yok; bu yüzden bildirim dosyalarının onlardan alan silmediği varsayıldı (Helm ve sunucu tarafında uygulama siler): {names}",
+            en: "The dump has no last-applied configuration of these objects, so the manifests are assumed to remove none of their fields, as Helm or server-side apply might: {names}",
         },
     }
 }

@@ -51,6 +51,12 @@ pub enum Assumption {
     /// These Services of a cluster dump may no longer answer. What the dump omits is assumed not to name them.
     #[doc(hidden)]
     LostServicesAreUnused(Vec<crate::api::ObjectKey>),
+    /// These NetworkPolicies have changed since a cluster dump, and are assumed to block no call that it omits.
+    #[doc(hidden)]
+    PoliciesBlockNoCall(Vec<crate::api::ObjectKey>),
+    /// These applied objects have no last-applied annotation in the cluster dump, so no field of theirs was removed.
+    #[doc(hidden)]
+    NoFieldIsRemoved(Vec<(Kind, crate::api::ObjectKey)>),
     /// These Services are called because `through` lists them. Which variable holds their address is unknown.
     #[doc(hidden)]
     ServicesAreCalled(Vec<crate::api::ObjectKey>),
@@ -64,6 +70,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
         .chain((!untried.is_empty()).then_some(Assumption::CronJobsWork(untried)))
+        .chain(super::dump_changes::removed_field_assumption(run))
         .chain(sidecar_assumption(run))
         .chain(custom_kind_assumption(run))
         .chain(super::program_findings::assumptions(run))

@@ -1,16 +1,16 @@
 //! Makes a verdict inconclusive if a client's requests may not have gone where a calling pod's variables point.
 
 use crate::HostFailure;
-use crate::api::pod_env::{EnvFromSource, EnvVar, REDACTED_VALUE};
+use crate::api::omitted_values::{OMITTED_VALUE, omitted_sources};
+use crate::api::pod_env::{EnvFromSource, EnvVar};
 use crate::api::{Container, Kind, Object, ObjectKey, Pod, Resource as _, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::run::Run;
-use crate::runtime::{ClientAddress, omitted_sources};
+use crate::runtime::ClientAddress;
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::LocalizedText;
 
-use super::lost_services::restart_count;
 use super::open_questions::object_name;
 use super::program_findings::top_owner;
 use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
@@ -23,104 +23,76 @@ const UNFOLLOWED_ADDRESS: LocalizedText = LocalizedText {
     en: "{client}: the variable {variable} was removed or its new address is not simulated, so the requests still went to {service}. Set it to the name and port of a Service that has pods",
 };
 const OMITTED_ADDRESS: LocalizedText = LocalizedText {
-    tr: "{client}: çağıran podun değişkenleri değişmiş olabilir; {service} servisinin adresini hangisinin tuttuğu dökümden anlaşılmıyor. Bu değişikliği `cluster.from` olmadan, uygulamanın bildirim dosyalarıyla deneyin",
-    en: "{client}: the caller's variables may have changed, and the dump does not show which one held the address of {service}. Try this change on the application's manifests, without `cluster.from`",
+    tr: "{client}: çağıran podun değişkenleri değişti; {service} servisinin adresini hangisinin tuttuğu dökümden anlaşılmıyor. Bu değişikliği `cluster.from` olmadan, uygulamanın bildirim dosyalarıyla deneyin",
+    en: "{client}: the caller's variables have changed, and the dump does not show which one held the address of {service}. Try this change on the application's manifests, without `cluster.from`",
 };
 
 fn containers(workload: &Object) -> impl Iterator<Item = &Container> {
     workload.pod_spec().into_iter().flat_map(|spec| &*spec.containers)
 }
 
-/// The environment of a workload's containers.
-#[derive(Default)]
-struct Environment {
-    variables: Vec<EnvVar>,
-    /// The `envFrom` sources whose content the dump omits.
-    omitted_sources: Vec<EnvFromSource>,
+/// The variables of a workload's containers, and the `envFrom` sources whose content the dump omits. `find` looks up
+/// ConfigMaps and Secrets.
+fn environment<'o>(
+    workload: &Object,
+    find: &dyn Fn(Kind, ObjectKey) -> Option<&'o Object>,
+) -> (Vec<EnvVar>, Vec<EnvFromSource>) {
+    let find =
+        |kind: Kind, name: &Str| find(kind, ObjectKey::new(&workload.meta().namespace, name));
+    let variables = containers(workload).flat_map(|container| container.with_values(&find).env);
+    let sources = containers(workload).flat_map(|container| omitted_sources(container, &find));
+    (variables.collect(), sources.collect())
 }
 
-impl Environment {
-    /// `find` looks up ConfigMaps and Secrets.
-    fn of<'o>(workload: &Object, find: &dyn Fn(Kind, ObjectKey) -> Option<&'o Object>) -> Self {
-        let find =
-            |kind: Kind, name: &Str| find(kind, ObjectKey::new(&workload.meta().namespace, name));
-        let mut environment = Environment::default();
-        for container in containers(workload) {
-            environment.variables.extend(container.with_values(&find).env);
-            environment.omitted_sources.extend(omitted_sources(container, &find));
-        }
-        environment
-    }
-
-    fn get(&self, name: &Str) -> Option<&EnvVar> {
-        self.variables.iter().rfind(|variable| variable.name == *name)
-    }
-
-    fn is_complete(&self) -> bool {
-        let is_omitted = |variable: &EnvVar| {
-            variable.value == REDACTED_VALUE
-                || variable.value_from.as_ref().is_some_and(|from| from.field_ref.is_none())
-        };
-        self.omitted_sources.is_empty() && !self.variables.iter().any(is_omitted)
-    }
-
-    /// Whether setting `name` may replace a variable, or complete one as `API_PORT` completes `API_HOST`.
-    fn may_be_affected_by(&self, name: &Str) -> bool {
-        let has_prefix =
-            |prefix: &str| self.variables.iter().any(|variable| variable.name.starts_with(prefix));
-        self.get(name).is_some()
-            || !self.omitted_sources.is_empty()
-            || name.strip_suffix("PORT").is_some_and(has_prefix)
-    }
-}
-
-/// Whether the address may have changed in a dumped workload behind `caller`. The dump does not show the values
-/// that its pods had, so any variable may have held the address, whatever its name.
-fn may_have_moved(run: &Run, caller: &ObjectKey, address: &ClientAddress) -> bool {
-    let Some(seen) = run.plan().cluster.snapshot.as_ref().and(run.seen()) else { return false };
-    let (model, followed) = (&seen.model, address.variable.as_ref());
-    let pods = model.pods_of(Kind::Service, caller);
-    let is_started = |pod: &&Pod| {
-        let old = dumped(run, &(Kind::Pod, pod.metadata.key())).and_then(Pod::of);
-        old.is_none_or(|old| {
-            old.metadata.uid != pod.metadata.uid || restart_count(old) != restart_count(pod)
-        })
+/// The dumped workloads behind `caller` whose pods may hold the address in a value that the run has not seen. The
+/// pods of a dump never read their ConfigMaps and Secrets in the run, so those values are unseen too.
+fn callers_with_unknown_address<'r>(
+    run: &'r Run,
+    caller: &ObjectKey,
+    address: &ClientAddress,
+) -> Vec<&'r Object> {
+    let Some(seen) = run.plan().cluster.snapshot.as_ref().and(run.seen()) else {
+        return Vec::new();
     };
-    let has_started_pod = pods.iter().any(is_started);
-    let workloads: OrderedSet<_> = pods
-        .iter()
-        .map(|pod| top_owner(run, &top_owner(run, &(Kind::Pod, pod.metadata.key()))))
-        .collect();
-    let mut workloads =
-        workloads.iter().filter_map(|id| dumped(run, id).zip(model.get(id.0, &id.1)));
-    workloads.any(|(old, current)| {
-        let before = Environment::of(old, &|kind, key| dumped(run, &(kind, key)));
-        // A change that was undone is still in its ReplicaSet, and matters to expectations about that time.
-        let revisions = model.all(Kind::ReplicaSet).filter(|set| {
-            !run.plan().is_bare
-                && set.meta().controller().is_some_and(|owner| owner.uid == old.meta().uid)
-                && dumped(run, &(Kind::ReplicaSet, set.key())).is_none()
+    let pods = seen.model.pods_of(Kind::Service, caller);
+    let owners = pods.iter().map(|pod| top_owner(run, &(Kind::Pod, pod.metadata.key())));
+    let workloads: OrderedSet<_> = owners.map(|owner| top_owner(run, &owner)).collect();
+    let is_unknown = |workload: &&Object| {
+        let variables = || containers(workload).flat_map(|container| &container.env);
+        let is_known = variables().any(|variable| {
+            address.variable.as_ref() == Some(&variable.name)
+                && variable.value_from.is_none()
+                && variable.value != OMITTED_VALUE
         });
-        // An added variable may name the Service for another purpose, such as metrics.
-        let added = followed.filter(|name| before.get(name).is_none());
-        let latest = Environment::of(current, &|kind, key| model.get(kind, &key));
-        has_started_pod.then_some(current).into_iter().chain(revisions).any(|new| {
-            let after = Environment::of(new, &|kind, key| model.get(kind, &key));
-            let mut changed = after.variables.iter().chain(&before.variables).filter(|variable| {
-                before.variables.contains(variable) != after.variables.contains(variable)
-                    && followed != Some(&variable.name)
-                    && before.may_be_affected_by(&variable.name)
-            });
-            // The run may have found the variable only once a wrong value was corrected.
-            let was_corrected = followed.is_some_and(|name| {
-                ![before.get(name), latest.get(name)].contains(&after.get(name))
-            });
-            was_corrected
-                || added.is_some() && address.missing.is_some() && !after.is_complete()
-                || changed.next().is_some()
-                || !before.omitted_sources.iter().all(|from| after.omitted_sources.contains(from))
+        let has_unseen_values = containers(workload).any(Container::reads_sources)
+            || variables().any(|variable| variable.value == OMITTED_VALUE);
+        !is_known && has_unseen_values
+    };
+    workloads.iter().filter_map(|id| dumped(run, id)).filter(is_unknown).collect()
+}
+
+/// Whether a dumped workload has started a container with other variables than it has in the dump.
+fn has_changed_variables(run: &Run, old: &Object) -> bool {
+    let Some(model) = run.seen().map(|seen| &seen.model) else { return false };
+    let restarts = |pod: &Pod| -> i64 {
+        pod.status.container_statuses.iter().map(|status| i64::from(status.restart_count)).sum()
+    };
+    let has_started_container = model.pods_of(old.kind(), &old.key()).iter().any(|pod| {
+        let before = dumped(run, &(Kind::Pod, pod.metadata.key())).and_then(Pod::of);
+        before.is_none_or(|before| {
+            before.metadata.uid != pod.metadata.uid || restarts(before) != restarts(pod)
         })
-    })
+    });
+    let current = model.get(old.kind(), &old.key()).filter(|_| has_started_container);
+    // A change that was undone is still in its ReplicaSet, and matters to expectations about that time.
+    let revisions = model.all(Kind::ReplicaSet).filter(|set| {
+        !run.plan().is_bare
+            && set.meta().controller().is_some_and(|owner| owner.uid == old.meta().uid)
+            && dumped(run, &(Kind::ReplicaSet, set.key())).is_none()
+    });
+    let before = environment(old, &|kind, key| dumped(run, &(kind, key)));
+    let mut templates = current.into_iter().chain(revisions);
+    templates.any(|new| environment(new, &|kind, key| model.get(kind, &key)) != before)
 }
 
 /// Whether a pod behind `caller` has any environment variable, and so may read an address from one.
@@ -138,14 +110,14 @@ impl Verdict {
                 [&client.service].into_iter().chain(client.through.iter()).collect();
             for (caller, service) in hops.iter().zip(client.through.iter()) {
                 let Some(address) = world.client_address(&client.name, service) else { continue };
+                let unknown = callers_with_unknown_address(run, caller, address);
                 let (code, text, variable, until) =
                     if let Some((variable, last)) = &address.unfollowed {
                         ("address-not-simulated", UNFOLLOWED_ADDRESS, variable.clone(), *last)
-                    } else if may_have_moved(run, caller, address) {
+                    } else if unknown.iter().any(|workload| has_changed_variables(run, workload)) {
                         ("not-in-dump", OMITTED_ADDRESS, Str::default(), run.now())
                     } else {
-                        let is_unknown =
-                            address.variable.is_none() || run.plan().cluster.snapshot.is_some();
+                        let is_unknown = address.variable.is_none() || !unknown.is_empty();
                         if is_unknown && has_variables(run, caller) {
                             assumed.insert(service.clone());
                         }

@@ -2,7 +2,7 @@
 //! data, blocked deletions, ignored Ingresses, and references to objects that a cluster dump omits.
 
 use crate::api::ingress::IngressRules;
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump};
@@ -145,7 +145,7 @@ impl Verdict {
             let new = references(observation.model.get(workload.0, &workload.1));
             let unknown = new.iter().filter(|(id, _)| dump_omits(run, id.0)).find(|(id, keys)| {
                 if let Some(object) = observation.model.get(id.0, &id.1) {
-                    return object.texts().iter().all(|text| text == REDACTED_VALUE)
+                    return is_content_omitted(object)
                         && keys.iter().any(|key| object.text_of(key).is_none());
                 }
                 // Otherwise a step deleted the object, or the dump shows that it is missing.

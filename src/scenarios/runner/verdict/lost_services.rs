@@ -1,25 +1,20 @@
 //! Makes a verdict inconclusive if a Service of a cluster dump is lost, and the dump does not show who needs it.
 
 use crate::api::service::{EndpointSlice, SERVICE_NAME_LABEL, ServicePort};
-use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _, Service, Str};
+use crate::api::{Kind, ObjectKey, Resource as _, Service};
 use crate::final_health::dump_baseline::{had_endpoints, is_serving};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::OrderedSet;
 use crate::run::Run;
-use crate::runtime::WorkloadId;
-use crate::scenario::caveats::{Caveat, CaveatKind};
-use crate::scenario::dump::needed_service;
 use crate::simulation_texts::LocalizedText;
 
-use super::open_questions::object_name;
-use super::program_findings::top_owner;
-use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
+use super::{Assumption, Verdict};
 
-const OMITTED_ADDRESS: LocalizedText = LocalizedText {
-    tr: "{service} silindi, değişti ya da hazır podu kalmadı; {object} iş yükünün ona gerek duyup duymadığı dökümden anlaşılmıyor. Bu iş yükünü bildirim dosyalarıyla koşun",
-    en: "the dump does not show whether {object} needs {service}, which was deleted, changed or left without a ready pod. Run that workload from its manifests",
+const SERVICE_LOST: LocalizedText = LocalizedText {
+    tr: "{object} silindi, bir portunu yitirdi ya da hazır podu kalmadı; onu hangi programların çağırdığı dökümden anlaşılmıyor. Hiçbiri çağırmıyorsa senaryoya bir beklenti yazın",
+    en: "{object} was deleted, lost a port or was left without a ready pod, and the dump does not show which programs call it. If none does, write an expectation",
 };
 
-/// The Services of the cluster dump that have since been deleted, had a port changed, or lost all ready pods.
+/// The Services of the cluster dump that have since been deleted, lost a port, or lost all ready pods.
 fn lost_services(run: &Run) -> Vec<ObjectKey> {
     let (Some(dump), Some(seen)) = (&run.plan().cluster.snapshot, run.seen()) else {
         return Vec::new();
@@ -40,9 +35,10 @@ fn lost_services(run: &Run) -> Vec<ObjectKey> {
             return true;
         };
         let is_kept = |old: &ServicePort| {
-            new.spec.ports.iter().any(|new| {
-                (new.port, &new.protocol, &new.target_port)
-                    == (old.port, &old.protocol, &old.target_port)
+            // Only the callers of a headless Service connect to the target port themselves.
+            new.spec.ports.iter().any(|port| {
+                (port.port, &port.protocol) == (old.port, &old.protocol)
+                    && (port.target_port == old.target_port || !new.spec.is_headless())
             })
         };
         !old.spec.ports.iter().all(is_kept)
@@ -55,71 +51,16 @@ fn lost_services(run: &Run) -> Vec<ObjectKey> {
     lost.map(|service| service.metadata.key()).collect()
 }
 
-pub(super) fn restart_count(pod: &Pod) -> i64 {
-    pod.status.container_statuses.iter().map(|status| i64::from(status.restart_count)).sum()
-}
-
-/// Each workload that may need a lost Service, with that Service.
-fn possible_callers<'l>(run: &Run, lost: &'l [ObjectKey]) -> OrderedMap<WorkloadId, &'l ObjectKey> {
-    let dumped = || run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-    let stored = |kind: Kind| run.seen().into_iter().flat_map(move |seen| seen.model.all(kind));
-    let restarts: OrderedMap<_, _> =
-        dumped().filter_map(Pod::of).map(|pod| (pod.metadata.uid, restart_count(pod))).collect();
-    let pods = stored(Kind::Pod).filter_map(|object| {
-        let pod = Pod::of(object)?;
-        let was_started = restarts.get(&pod.metadata.uid) != Some(&restart_count(pod));
-        (was_started || !pod.is_terminal()).then_some((object, was_started))
-    });
-    // The pods of Jobs may be gone by the end, so their templates are tried too.
-    let jobs =
-        dumped().filter(|object| matches!(object, Object::Job(job) if job.status.active > 0));
-    let cron_jobs = stored(Kind::CronJob)
-        .filter(|object| matches!(object, Object::CronJob(cron) if !cron.spec.suspend));
-    let all = pods.chain(jobs.map(|job| (job, false))).chain(cron_jobs.map(|cron| (cron, true)));
-    let mut tried = OrderedSet::new();
-    all.filter_map(|(object, was_started)| {
-        let owner = top_owner(run, &(object.kind(), object.key()));
-        tried.insert((owner.clone(), object.kind(), was_started)).then_some(())?;
-        let find = |kind: Kind, name: &Str| {
-            run.seen()?.model.get(kind, &ObjectKey::new(&owner.1.namespace, name))
-        };
-        let service =
-            needed_service(&run.plan().cluster.catalog, &find, (object, was_started), lost)?;
-        Some((top_owner(run, &owner), service))
-    })
-    .collect()
-}
-
-/// Whether a failure of the workload could change the verdict.
-pub(super) fn is_judged(run: &Run, workload: &WorkloadId) -> bool {
-    // The first kind affects expectations about the workload, and the second those about requests.
-    let caveats =
-        [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(workload, "", kind));
-    let mut expectations = run.plan().expect.iter();
-    run.plan().is_bare
-        || expectations
-            .any(|expected| caveats.iter().any(|caveat| caveat.turns(&expected.value, false)))
-}
-
 impl Verdict {
-    /// In a run that would pass, reports each workload that may need a Service that was lost since the cluster dump.
+    /// Reports the Services that were lost since the cluster dump. They make a pass without expectations
+    /// inconclusive, and are an assumption of any other pass.
     pub(super) fn doubt_lost_services(&mut self, run: &Run) {
-        let lost =
-            if self.status == VerdictStatus::Passed { lost_services(run) } else { Vec::new() };
-        if lost.is_empty() {
-            return;
-        }
-        for (workload, service) in possible_callers(run, &lost) {
-            if is_judged(run, &workload) {
-                let args = [
-                    ("object", object_name(workload.0, &workload.1)),
-                    ("service", object_name(Kind::Service, service)),
-                ];
-                let found = Untested::new("not-in-dump", |lang| OMITTED_ADDRESS.fill(lang, &args));
-                self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+        let lost = lost_services(run);
+        if run.plan().is_bare {
+            for service in &lost {
+                self.add_question("not-in-dump", SERVICE_LOST, (Kind::Service, service));
             }
-        }
-        if self.status == VerdictStatus::Passed {
+        } else if !lost.is_empty() {
             self.assumptions.insert(0, Assumption::LostServicesAreUnused(lost));
         }
     }

@@ -1,15 +1,15 @@
 //! Makes a verdict inconclusive if a dumped container loses an `envFrom` source but keeps another. The dump has the
 //! values of neither, so it is unknown which of them held the variables that the program needs.
 
+use crate::api::omitted_values::omitted_sources;
 use crate::api::pod_env::EnvFromSource;
 use crate::api::{Container, Kind, ObjectKey, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::run::Run;
-use crate::runtime::omitted_sources;
 use crate::simulation_texts::LocalizedText;
 
-use super::lost_services::is_judged;
-use super::{Verdict, VerdictStatus};
+use super::Verdict;
+use super::dump_changes::DumpedWorkload;
 
 const SOURCE_LOST: LocalizedText = LocalizedText {
     tr: "{object} bir konteynerin envFrom listesinden çıkarıldı ya da yeniden yazıldı; programın bu kaynaktaki eski değişkenlere gerek duyup duymadığı dökümden anlaşılmıyor. Listedeki öteki kaynakları bildirim dosyalarına ekleyin",
@@ -41,23 +41,12 @@ fn lost_sources(run: &Run, namespace: &Str, [old, new]: [&Container; 2]) -> Vec<
 }
 
 impl Verdict {
-    /// Unless the run has failed, reports each lost source that the verdict may depend on.
-    pub(super) fn doubt_lost_sources(&mut self, run: &Run) {
-        let Some(seen) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
-            return;
-        };
-        let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-        for workload in dump.filter(|object| object.meta().controller().is_none()) {
-            let id = (workload.kind(), workload.key());
-            let current = seen.model.get(id.0, &id.1).and_then(|object| object.pod_spec());
-            let Some((before, after)) = workload.pod_spec().zip(current) else { continue };
-            for old in before.init_containers.iter().chain(&*before.containers) {
-                let mut later = after.init_containers.iter().chain(&*after.containers);
-                let Some(new) = later.find(|new| new.name == old.name) else { continue };
-                let lost = lost_sources(run, &id.1.namespace, [old, new]);
-                for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &id)) {
-                    self.add_question("not-in-dump", SOURCE_LOST, (kind, &key));
-                }
+    /// Reports each source that a container of the workload has lost.
+    pub(super) fn doubt_lost_sources(&mut self, run: &Run, workload: &DumpedWorkload<'_>) {
+        for containers in workload.containers() {
+            let lost = lost_sources(run, &workload.id.1.namespace, containers);
+            for (kind, key) in lost.into_iter().filter(|_| workload.is_judged(run)) {
+                self.add_question("not-in-dump", SOURCE_LOST, (kind, &key));
             }
         }
     }

@@ -5,7 +5,7 @@ use prova_shell::{Guess, GuessKind};
 
 use crate::HostFailure;
 use crate::api::ingress::IngressRules;
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
@@ -135,7 +135,7 @@ fn omitted_file<'r>(run: &'r Run, workload: &WorkloadId) -> Option<(&'r Str, &'r
     let words = |container: &'r Container| container.command.iter().chain(&container.args);
     let is_omitted = |(kind, name): (Kind, &Str)| {
         last_state(run, &(kind, ObjectKey::new(workload.1.namespace.clone(), name)))
-            .is_some_and(|object| object.texts().iter().all(|text| text == REDACTED_VALUE))
+            .is_some_and(is_content_omitted)
     };
     containers(new).find_map(|container| {
         let mounts = container.volume_mounts.iter().filter(|mount| {

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `read_objects` `packed_tree` | streaming parsing and compact storage of objects |
 //! | `redact_secrets` | redacts environment values and Secrets |
+//! | `manifest_values` | the values that are kept, because the run's manifests have them too |
 //! | `shift_timestamps` | shifts past timestamps to before the run, preserving their order |
 //! | `nodes_to_machines` | converts Nodes to machines |
 //! | `fill_missing_fields` | fields that old servers do not write, or that were stripped |
@@ -17,7 +18,6 @@
 //! | `reconstruct_owners` | controllers that the dump omits |
 //! | `usage_from_hpa` | CPU and memory that autoscalers have measured |
 //! | `placeholder_objects` | placeholders for referenced objects that the dump omits |
-//! | `omitted_addresses` | predicts which containers may need a Service |
 //! | `link_replica_sets` | links reconstructed ReplicaSets to their Deployments |
 //! | `syntax_tree_to_json` | converts syntax trees to JSON |
 //! | `share_pod_parts` | deduplicates equal pod fields |
@@ -28,9 +28,9 @@ mod fill_missing_fields;
 mod infer_admission;
 mod inferred_container_behavior;
 mod link_replica_sets;
+mod manifest_values;
 mod missing_volumes;
 mod nodes_to_machines;
-mod omitted_addresses;
 mod packed_tree;
 pub(super) mod placeholder_objects;
 mod pod_template_diff;
@@ -62,10 +62,10 @@ use inferred_container_behavior::BehaviorCollector;
 use shift_timestamps::TimestampShift;
 use syntax_tree_to_json::RawObject;
 
-pub use omitted_addresses::needed_service;
+pub(crate) use manifest_values::ManifestValues;
 #[doc(hidden)]
 pub use placeholder_objects::collect_config_refs;
-pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file as veiled};
+pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file};
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_dump::*;
@@ -155,11 +155,12 @@ pub(crate) struct DumpImport {
     pub(crate) files_to_apply: Vec<FileId>,
 }
 
-/// Reads the files of a dump, redacting secrets first.
+/// Reads the files of a dump, redacting all secrets but the `kept` values first.
 ///
 /// `progress` receives the completed and total units of work.
 pub(crate) fn read_dump(
     (files, ids): (&mut SourceFiles, &[FileId]),
+    kept: &ManifestValues,
     diagnostics: &mut Diagnostics,
     progress: &dyn Fn(u64, u64),
 ) -> DumpImport {
@@ -175,7 +176,7 @@ pub(crate) fn read_dump(
         let is_rewritten = documents.is_some();
         documents.into_iter().for_each(|text| files.replace(*id, text));
         let (mut objects, redaction) =
-            read_objects::read_dump_objects((files, *id), diagnostics, &read);
+            read_objects::read_dump_objects((files, *id), kept, diagnostics, &read);
         done += size(files, *id);
         redacted += redaction.count;
         redacted_files.extend((is_rewritten || redaction.count > 0).then_some(*id));

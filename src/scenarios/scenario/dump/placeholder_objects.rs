@@ -3,19 +3,18 @@
 
 use serde_json::{Value as Json, json};
 
+use crate::api::omitted_values::{
+    OMITTED_BASE64, OMITTED_VALUE, PLACEHOLDER_ANNOTATION, is_placeholder, looks_omitted,
+};
 use crate::api::persistent_volume_claim::BIND_COMPLETED;
-use crate::api::pod_env::REDACTED_VALUE;
 use crate::api::pod_volumes::KeyToPath;
 use crate::api::service_account::DEFAULT_SERVICE_ACCOUNT;
 use crate::api::well_known_constants::{NS_DEFAULT, NS_KUBE_NODE_LEASE, NS_KUBE_SYSTEM};
 use crate::api::{Kind, Object, ObjectKey, Pod, PodSpec, Resource as _, Str, Uid};
 use crate::kernel::{OrderedMap, OrderedSet, fnv};
-use crate::runtime::PLACEHOLDER_ANNOTATION;
 
 /// The ConfigMap that exists in every namespace.
 const ROOT_CA: &str = "kube-root-ca.crt";
-/// [`REDACTED_VALUE`], encoded as in a Secret.
-const REDACTED_BASE64: &str = "Lg==";
 /// The waiting reason of a container whose ConfigMap or Secret is missing.
 const CONFIG_ERROR_REASON: &str = "CreateContainerConfigError";
 
@@ -67,14 +66,27 @@ pub(crate) fn add_placeholders(objects: &mut Vec<Object>) -> Vec<String> {
         object.complete();
     }
     objects.append(&mut generated);
-    // An empty value would make a program fail for lack of its password.
-    for object in objects {
-        if let Object::Secret(secret) = object {
-            let data = secret.data.iter().map(|(key, _)| (key.clone(), REDACTED_BASE64)).collect();
-            std::sync::Arc::make_mut(secret).data = data;
-        }
-    }
+    objects.iter_mut().for_each(mark_omitted_data);
     names
+}
+
+/// Gives the marker to the values of a Secret or ConfigMap that the dump omits.
+fn mark_omitted_data(object: &mut Object) {
+    if let Object::Secret(secret) = object {
+        // Redaction left these values empty, which would make a program fail for lack of its password.
+        let marked =
+            |value: &Str| if value.is_empty() { OMITTED_BASE64.into() } else { value.clone() };
+        let data = secret.data.iter().map(|(key, value)| (key.clone(), marked(value))).collect();
+        std::sync::Arc::make_mut(secret).data = data;
+    } else if let Object::ConfigMap(map) = object
+        && is_placeholder(&map.metadata)
+    {
+        // A dump of a run that started from a dump has its placeholders, with `.` as their values.
+        let marked =
+            |value: &Str| if looks_omitted(value) { OMITTED_VALUE.into() } else { value.clone() };
+        let data = map.data.iter().map(|(key, value)| (key.clone(), marked(value))).collect();
+        std::sync::Arc::make_mut(map).data = data;
+    }
 }
 
 fn placeholder_json(
@@ -86,8 +98,9 @@ fn placeholder_json(
     let mut json = json!({"metadata": {
         "name": key.name.as_str(), "namespace": key.namespace.as_str(), "uid": uid.to_string(),
     }});
+    let marker = if kind == Kind::Secret { OMITTED_BASE64 } else { OMITTED_VALUE };
     let data: serde_json::Map<String, Json> =
-        keys.iter().map(|key| (key.to_string(), Json::from(REDACTED_VALUE))).collect();
+        keys.iter().map(|key| (key.to_string(), Json::from(marker))).collect();
     let rest = if matches!(kind, Kind::ConfigMap | Kind::Secret) {
         json["metadata"]["annotations"] = json!({ PLACEHOLDER_ANNOTATION: "true" });
         json!({ "data": data })

@@ -1,11 +1,15 @@
 //! Redacts passwords in a dump: environment values, Secrets, and the copies that `kubectl apply`
 //! and others keep in annotations. The source text is redacted too while it is read, since it
 //! appears in diagnostics and recordings.
+//!
+//! Invariant: reading the redacted source with the same manifests gives the same objects, so a recording replays.
 
-use crate::api::pod_env::REDACTED_VALUE;
+use super::ManifestValues;
+use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::diagnostic::{Diagnostic, Diagnostics};
-use crate::source::{FileId, SourceFiles, Span};
+use crate::kernel::OrderedMap;
+use crate::source::{FileId, SourceFile, SourceFiles, Span};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
 use crate::yaml::{self, YamlDocument};
 
@@ -15,9 +19,17 @@ const GZIP_BASE64_PREFIX: &str = "H4sI";
 /// A list whose items are Secrets but have no `kind` field.
 pub(super) const SECRET_LIST: &str = "SecretList";
 
-/// The source span of a secret value and whether a program reads the value. Values that a program reads are
-/// replaced with a non-empty placeholder.
-pub(super) type SecretSpan = (Span, bool);
+/// A field whose value may be a password.
+#[derive(Clone, Copy)]
+pub(super) struct SecretField<'n> {
+    pub(super) namespace: &'n str,
+    /// The name of the variable, header, key or annotation.
+    pub(super) name: &'n str,
+    /// Whether the value is a variable or a probe's header, which must not become empty.
+    is_variable: bool,
+}
+
+type SecretVisitor<'v> = &'v mut dyn FnMut(SecretField<'_>, &mut SyntaxNode);
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct RedactionResult {
@@ -27,46 +39,129 @@ pub(crate) struct RedactionResult {
     pub(crate) is_broken: bool,
 }
 
-/// Reads an exported file and replaces its source with a redacted copy.
+/// Redacts syntax trees, and then the source text that they came from.
+pub(super) struct Redactor<'k> {
+    kept: &'k ManifestValues,
+    /// Whether the last-applied annotation is redacted like an object, instead of being removed.
+    keeps_last_applied: bool,
+    /// The span of each redacted value, and the short text that replaces it.
+    blanked: Vec<(Span, &'static str)>,
+    /// The redacted last-applied annotations, by their span.
+    annotations: OrderedMap<Span, String>,
+}
+
+/// Replaces the source of a manifest that was exported from a cluster with a redacted copy. Offsets are preserved.
 pub(crate) fn redact_exported_file(
     files: &mut SourceFiles,
     id: FileId,
+    kept: &ManifestValues,
     diagnostics: &mut Diagnostics,
 ) -> RedactionResult {
-    read_documents(files, id, diagnostics).1
+    Redactor::for_manifest(kept).read_documents(files, id, diagnostics).1
 }
 
-/// Like `read`, but also returns the documents.
-///
-/// Secrets cannot be located in a file with syntax errors, so all of it is blanked.
-pub(super) fn read_documents(
-    files: &mut SourceFiles,
-    id: FileId,
-    diagnostics: &mut Diagnostics,
-) -> (Vec<YamlDocument>, RedactionResult) {
-    let Some(file) = files.get(id).cloned() else { return Default::default() };
-    let mut local = Diagnostics::new();
-    let mut documents = yaml::parse_yaml_documents(&file, (id, file.whole()), &mut local);
-    if local.has_errors() {
-        files.replace(id, blank_all(&file.text));
-        diagnostics.extend(local.iter().cloned().map(strip_source_text));
-        return (Vec::new(), RedactionResult { count: 0, is_broken: true });
+impl<'k> Redactor<'k> {
+    pub(super) fn for_dump(kept: &'k ManifestValues) -> Self {
+        Redactor { keeps_last_applied: true, ..Redactor::for_manifest(kept) }
     }
-    diagnostics.extend(local.iter().cloned());
-    let mut secrets = Vec::new();
-    documents.iter_mut().for_each(|document| redact_tree(&mut document.root, &mut secrets));
-    (documents, redact_source(files, id, &secrets))
-}
 
-pub(super) fn redact_source(
-    files: &mut SourceFiles,
-    id: FileId,
-    secrets: &[SecretSpan],
-) -> RedactionResult {
-    if let Some(file) = files.get(id).filter(|_| !secrets.is_empty()) {
-        files.replace(id, blank_spans(&file.text, secrets));
+    fn for_manifest(kept: &'k ManifestValues) -> Self {
+        let (blanked, annotations) = (Vec::new(), OrderedMap::new());
+        Redactor { kept, keeps_last_applied: false, blanked, annotations }
     }
-    RedactionResult { count: secrets.len(), is_broken: false }
+
+    /// Parses a file, and redacts its documents and its source.
+    ///
+    /// Secrets cannot be located in a file with syntax errors, so all of it is blanked.
+    pub(super) fn read_documents(
+        mut self,
+        files: &mut SourceFiles,
+        id: FileId,
+        diagnostics: &mut Diagnostics,
+    ) -> (Vec<YamlDocument>, RedactionResult) {
+        let Some(file) = files.get(id).cloned() else { return Default::default() };
+        let mut local = Diagnostics::new();
+        let mut documents = yaml::parse_yaml_documents(&file, (id, file.whole()), &mut local);
+        if local.has_errors() {
+            files.replace(id, blank_all(&file.text));
+            diagnostics.extend(local.iter().cloned().map(strip_source_text));
+            return (Vec::new(), RedactionResult { count: 0, is_broken: true });
+        }
+        documents.iter_mut().for_each(|document| self.redact_tree(&mut document.root));
+        let result = self.redact_source(files, id);
+        // A rewritten annotation has moved the text that the parser's warnings point at.
+        let has_moved = !self.annotations.is_empty() && local.iter().next().is_some();
+        if let Some(file) = files.get(id).filter(|_| has_moved) {
+            yaml::parse_yaml_documents(file, (id, file.whole()), diagnostics);
+        } else {
+            diagnostics.extend(local.iter().cloned());
+        }
+        (documents, result)
+    }
+
+    /// Applies the redactions so far to the source text. Line numbers are preserved.
+    pub(super) fn redact_source(&self, files: &mut SourceFiles, id: FileId) -> RedactionResult {
+        if let Some(file) = files.get(id).filter(|_| !self.blanked.is_empty()) {
+            let text = blank_spans(&file.text, &self.blanked);
+            files.replace(id, write_annotations(text, &self.annotations));
+        }
+        RedactionResult { count: self.blanked.len(), is_broken: false }
+    }
+
+    pub(super) fn redact_tree(&mut self, node: &mut SyntaxNode) {
+        visit_secrets(node, None, &mut |field, value| self.redact_value(field, value));
+    }
+
+    /// Items of a `SecretList` are treated as Secrets even without a `kind`.
+    pub(super) fn redact_list_item(&mut self, list: &str, item: &mut SyntaxNode) {
+        let is_secret = list == SECRET_LIST;
+        visit_fields(item, None, is_secret, &mut |field, value| self.redact_value(field, value));
+    }
+
+    fn redact_value(&mut self, field: SecretField<'_>, node: &mut SyntaxNode) {
+        let is_kept = |text: &str| text.is_empty() || self.kept.contains(field, text);
+        if node.value == Value::Null || node.text().is_some_and(is_kept) {
+            return;
+        }
+        if field.is_variable {
+            if node.text() != Some(self.kept.filler()) {
+                self.blanked.push((node.span, self.kept.filler()));
+            }
+            node.value = Value::Str(OMITTED_VALUE.to_owned());
+            return;
+        }
+        let is_last_applied = self.keeps_last_applied && field.name == ANNOTATION_LAST_APPLIED;
+        let applied = node.text().filter(|_| is_last_applied);
+        let Some(text) = applied.and_then(|text| self.redact_last_applied(text, field.namespace))
+        else {
+            self.blanked.push((node.span, ""));
+            node.value = Value::Str(String::new());
+            return;
+        };
+        let source = text.replace(OMITTED_VALUE, self.kept.filler());
+        if node.text() != Some(source.as_str()) {
+            self.blanked.push((node.span, ""));
+            self.annotations.insert(node.span, source);
+        }
+        node.value = Value::Str(text);
+    }
+
+    /// Returns `None` unless the annotation holds an object with a kind, which decides where its secrets are.
+    fn redact_last_applied(&self, text: &str, namespace: &str) -> Option<String> {
+        let (file, mut diagnostics) = (SourceFile::new("", text), Diagnostics::new());
+        let part = (FileId::default(), file.whole());
+        let mut documents = yaml::parse_yaml_documents(&file, part, &mut diagnostics);
+        let [YamlDocument { root }] = documents.as_mut_slice() else { return None };
+        if diagnostics.iter().next().is_some() || root.get("kind").is_none() {
+            return None;
+        }
+        let mut inner = Redactor::for_manifest(self.kept);
+        visit_secrets(root, Some(namespace), &mut |field, value| inner.redact_value(field, value));
+        let redacted = root.json().to_string();
+        // kubectl compares the annotation as text, so one without secrets keeps its spelling.
+        let is_unchanged = inner.blanked.is_empty() && !redacted.contains(OMITTED_VALUE);
+        Some(if is_unchanged { text.to_owned() } else { redacted })
+    }
 }
 
 /// Replaces everything except line breaks with spaces.
@@ -113,99 +208,98 @@ pub(crate) fn has_server_metadata(text: &str) -> bool {
     text.contains("uid") && text.split("resourceVersion").skip(1).any(is_number)
 }
 
-/// Redacts the secrets in a tree and records their spans.
-pub(super) fn redact_tree(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
+/// Calls `visit` for each value in a tree that may be a password. `namespace` is that of the enclosing object.
+pub(super) fn visit_secrets(
+    node: &mut SyntaxNode,
+    namespace: Option<&str>,
+    visit: SecretVisitor<'_>,
+) {
+    visit_fields(node, namespace, false, visit);
+}
+
+fn visit_fields(
+    node: &mut SyntaxNode,
+    namespace: Option<&str>,
+    is_secret: bool,
+    visit: SecretVisitor<'_>,
+) {
     if let Value::Seq(items) = &mut node.value {
-        items.iter_mut().for_each(|item| redact_tree(item, spans));
+        items.iter_mut().for_each(|item| visit_fields(item, namespace, is_secret, visit));
     }
+    let kind = node.get("kind").and_then(SyntaxNode::text);
+    let (is_secret, has_secrets) = (is_secret || kind == Some("Secret"), kind == Some(SECRET_LIST));
+    let stated = namespace.is_none().then(|| node.at(&["metadata", "namespace"])?.text());
+    let stated = stated.flatten().filter(|name| !name.is_empty()).map(str::to_owned);
+    let namespace = namespace.or(stated.as_deref());
+    let data =
+        SecretField { namespace: namespace.unwrap_or_default(), name: "", is_variable: false };
     let Value::Map(entries) = &mut node.value else { return };
-    let kind = entries.iter().find(|entry| matches!(entry.key.as_bytes(), b"kind"));
-    let kind = kind.and_then(|entry| entry.value.text());
-    let (secret, secrets) = (kind == Some("Secret"), kind == Some(SECRET_LIST));
     for MapEntry { key, value, .. } in entries {
         match key.as_str() {
             // A probe's headers may contain an auth token.
-            "env" | "httpHeaders" => redact_env(value, spans),
-            "annotations" => redact_annotations(value, spans),
-            "data" | "stringData" if secret => redact_values(value, (false, &mut *spans)),
-            "items" if secrets => redact_secret_list(value, spans),
+            "env" | "httpHeaders" => {
+                visit_variables(value, SecretField { is_variable: true, ..data }, visit)
+            }
+            "annotations" => visit_object_copies(value, data, visit),
+            "data" | "stringData" if is_secret => visit_entries(value, None, data, visit),
+            "items" if has_secrets => visit_fields(value, namespace, true, visit),
             // A container's termination message.
-            "terminated" => redact_field(value, "message", (false, &mut *spans)),
-            _ => redact_tree(value, spans),
+            "terminated" => visit_entries(value, Some("message"), data, visit),
+            _ => visit_fields(value, namespace, false, visit),
         }
     }
 }
 
-fn redact_secret_list(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
+/// The variables can be a list or, in some custom resources, a map.
+fn visit_variables(node: &mut SyntaxNode, field: SecretField<'_>, visit: SecretVisitor<'_>) {
+    visit_entries(node, None, field, visit);
     let Value::Seq(items) = &mut node.value else { return };
-    items.iter_mut().for_each(|item| redact_list_item(SECRET_LIST, item, spans));
-}
-
-/// Items of a `SecretList` are treated as Secrets even without a `kind`.
-pub(super) fn redact_list_item(list: &str, item: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
-    redact_tree(item, spans);
-    let (SECRET_LIST, Value::Map(entries)) = (list, &mut item.value) else { return };
-    for entry in entries.iter_mut().filter(|entry| entry.key == "data") {
-        redact_values(&mut entry.value, (false, &mut *spans));
+    for item in items {
+        let name = item.get("name").and_then(SyntaxNode::text).unwrap_or_default().to_owned();
+        visit_entries(item, Some("value"), field, &mut |_, value| {
+            visit(SecretField { name: &name, ..field }, value)
+        });
     }
 }
 
-/// Redacts environment variable values. The variables can be a list or, in some custom resources, a map.
-fn redact_env(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
-    if let Value::Map(_) = &node.value {
-        return redact_values(node, (true, &mut *spans));
-    }
-    let Value::Seq(items) = &mut node.value else { return };
-    items.iter_mut().for_each(|item| redact_field(item, "value", (true, &mut *spans)));
-}
-
-/// Removes annotations that are redundant copies of the whole object.
-fn redact_annotations(node: &mut SyntaxNode, spans: &mut Vec<SecretSpan>) {
+/// Visits the annotations that are copies of the whole object, and removes those that are empty afterwards.
+fn visit_object_copies(node: &mut SyntaxNode, field: SecretField<'_>, visit: SecretVisitor<'_>) {
     let Value::Map(entries) = &mut node.value else { return };
     entries.retain_mut(|entry| {
         let text = entry.value.text().unwrap_or_default();
-        let copy = entry.key == ANNOTATION_LAST_APPLIED.as_str()
+        let is_copy = entry.key == ANNOTATION_LAST_APPLIED.as_str()
             || text.starts_with(GZIP_BASE64_PREFIX)
             || text.starts_with('{') && text.contains("\"spec\"");
-        if copy {
-            redact_value(&mut entry.value, (false, &mut *spans));
+        if is_copy {
+            visit(SecretField { name: &entry.key, ..field }, &mut entry.value);
         }
-        !copy
+        !is_copy || entry.value.text().is_some_and(|text| !text.is_empty())
     });
 }
 
-fn redact_values(node: &mut SyntaxNode, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
+/// Visits the values of a map, or only the one with the key `only`.
+fn visit_entries(
+    node: &mut SyntaxNode,
+    only: Option<&str>,
+    field: SecretField<'_>,
+    visit: SecretVisitor<'_>,
+) {
     let Value::Map(entries) = &mut node.value else { return };
-    entries.iter_mut().for_each(|entry| redact_value(&mut entry.value, (is_read, &mut *spans)));
-}
-
-fn redact_field(node: &mut SyntaxNode, name: &str, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
-    let Value::Map(entries) = &mut node.value else { return };
-    for entry in entries.iter_mut().filter(|entry| entry.key == name) {
-        redact_value(&mut entry.value, (is_read, &mut *spans));
+    for entry in entries.iter_mut().filter(|entry| only.is_none_or(|key| entry.key == key)) {
+        visit(SecretField { name: &entry.key, ..field }, &mut entry.value);
     }
 }
 
-fn redact_value(node: &mut SyntaxNode, (is_read, spans): (bool, &mut Vec<SecretSpan>)) {
-    if !matches!(&node.value, Value::Null) && !matches!(node.text(), Some("" | REDACTED_VALUE)) {
-        spans.push((node.span, is_read));
-        node.value = Value::Str(if is_read { REDACTED_VALUE } else { "" }.to_owned());
-    }
-}
-
-/// Replaces each span with an empty value or a placeholder, preserving all offsets.
-fn blank_spans(text: &str, spans: &[SecretSpan]) -> String {
+/// Replaces each span with a text of at most one character, preserving all offsets.
+fn blank_spans(text: &str, spans: &[(Span, &str)]) -> String {
     let mut bytes = text.as_bytes().to_vec();
-    for (span, is_read) in spans {
+    for (span, filler) in spans {
         let Some(part) = bytes.get_mut(span.start..span.end) else { continue };
         // A block scalar's first line holds only its indicator.
-        let short = part.iter().take(3).take_while(|byte| !matches!(byte, b'\n' | b'\r')).count();
-        let replacement = match (is_read, short) {
-            (true, 3..) => "\".\"",
-            (true, _) => REDACTED_VALUE,
-            (false, 2..) => "\"\"",
-            (false, _) => "~",
-        };
+        let room = part.iter().take(3).take_while(|byte| !matches!(byte, b'\n' | b'\r')).count();
+        let quoted = format!("\"{filler}\"");
+        let plain = if filler.is_empty() { "~" } else { *filler };
+        let replacement = if quoted.len() <= room { quoted.as_str() } else { plain };
         for (at, byte) in part.iter_mut().enumerate() {
             if !matches!(*byte, b'\n' | b'\r') {
                 *byte = replacement.as_bytes().get(at).copied().unwrap_or(b' ');
@@ -213,6 +307,22 @@ fn blank_spans(text: &str, spans: &[SecretSpan]) -> String {
         }
     }
     String::from_utf8(bytes).unwrap_or_default()
+}
+
+/// Writes each annotation over the first line of its blanked span, as a string that is valid in YAML and JSON.
+fn write_annotations(blanked: String, annotations: &OrderedMap<Span, String>) -> String {
+    if annotations.is_empty() {
+        return blanked;
+    }
+    let (mut text, mut copied) = (String::with_capacity(blanked.len()), 0);
+    for (span, annotation) in annotations.iter() {
+        let parts = blanked.get(copied..span.start).zip(blanked.get(span.start..span.end));
+        let Some((before, old)) = parts else { continue };
+        text.push_str(before);
+        text.push_str(&serde_json::Value::from(annotation.as_str()).to_string());
+        copied = span.start + old.find(['\n', '\r']).unwrap_or(old.len());
+    }
+    text + &blanked[copied..]
 }
 
 #[cfg(test)]
@@ -223,7 +333,8 @@ mod tests {
     fn redact(text: &str) -> (String, usize) {
         let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("dump.yaml", text);
-        let result = redact_exported_file(&mut files, id, &mut diagnostics);
+        let result =
+            redact_exported_file(&mut files, id, &ManifestValues::default(), &mut diagnostics);
         assert!(!diagnostics.has_errors(), "{text}");
         (files.get(id).map(|file| file.text.clone()).unwrap_or_default(), result.count)
     }
@@ -269,7 +380,8 @@ mod tests {
             let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
             let id = files.add("dump.yaml", text);
             assert!(
-                redact_exported_file(&mut files, id, &mut diagnostics).is_broken
+                redact_exported_file(&mut files, id, &ManifestValues::default(), &mut diagnostics)
+                    .is_broken
                     && diagnostics.has_errors(),
                 "{text}"
             );

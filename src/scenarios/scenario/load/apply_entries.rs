@@ -6,7 +6,7 @@ use crate::schema::ManifestSource;
 use crate::simulation_texts::diagnostics::{contradictions, input};
 use crate::source::{FileId, SourceLocation, Span, resolve_relative_path};
 use crate::syntax_tree::spanned::Spanned;
-use crate::{limits, manifest};
+use crate::{dump, limits, manifest};
 
 use super::{ScenarioLoader, read_error_diagnostic, verbatim_span};
 
@@ -22,12 +22,14 @@ impl ScenarioLoader<'_> {
         {
             // The text appears verbatim in the scenario, so diagnostics can point into it.
             let part = Span::new(apply.span.start + part.start, apply.span.start + part.end);
-            return vec![manifest::parse_for_cluster(
+            let mut manifest = manifest::parse_for_cluster(
                 &self.files,
                 (from.1, Some(part)),
                 self.node_port_range.as_deref(),
                 &mut self.diagnostics,
-            )];
+            );
+            self.mark_omitted_values(&mut manifest, dump::has_server_metadata(text));
+            return vec![manifest];
         }
         let ManifestSource::Many(many) = &apply.value else {
             let Some((name, text)) = self.read_manifest_source(from, apply) else {

@@ -1,5 +1,6 @@
 //! Loads a scenario that starts from a cluster dump.
 
+use super::values_for_dump::ScenarioInFile;
 use super::{ScenarioLoader, common_mistake_hints};
 use crate::caveats::{custom_resources, dump_controllers, unreadable_dump_objects};
 use crate::diagnostic::Diagnostic;
@@ -31,7 +32,11 @@ impl ScenarioLoader<'_> {
     }
 
     /// Imports the files that form a cluster dump, and returns the remaining names.
-    pub(super) fn extract_dump<'n>(&mut self, names: &[&'n str]) -> Vec<&'n str> {
+    pub(super) fn extract_dump<'n>(
+        &mut self,
+        names: &[&'n str],
+        scenario: Option<ScenarioInFile<'_>>,
+    ) -> Vec<&'n str> {
         let texts: Vec<Option<String>> =
             names.iter().map(|name| self.read_source_text(name).ok()).collect();
         let is_valid =
@@ -48,6 +53,7 @@ impl ScenarioLoader<'_> {
             all.partition(|(_, text)| dump::has_server_metadata(text) || dump::is_dump(text));
         let dump_names: Vec<&str> = dumps.iter().map(|(name, _)| *name).collect();
         let others: Vec<&str> = others.into_iter().map(|(name, _)| name).collect();
+        self.read_manifest_values(&others, scenario);
         let changes = self
             .import_dump(dumps.into_iter().map(|(name, text)| (name.to_owned(), text)).collect());
         let changed =
@@ -61,7 +67,12 @@ impl ScenarioLoader<'_> {
         let add = |(name, text): (String, String)| self.files.add(name, text);
         let ids: Vec<FileId> = texts.into_iter().map(add).collect();
         let progress = |done, total| self.sources.progress(done, total);
-        let import = dump::read_dump((&mut self.files, &ids), &mut self.diagnostics, &progress);
+        let import = dump::read_dump(
+            (&mut self.files, &ids),
+            &self.manifest_values,
+            &mut self.diagnostics,
+            &progress,
+        );
         import.redacted_files.into_iter().for_each(|id| self.store_redacted(id));
         let name = |id: FileId| self.files.get(id).map(|file| file.name.clone());
         let changes: Vec<String> = import.files_to_apply.into_iter().filter_map(name).collect();
@@ -79,8 +90,12 @@ impl ScenarioLoader<'_> {
 
     /// Manifests exported from a cluster are redacted first.
     pub(super) fn parse_manifest(&mut self, id: FileId) -> Manifest {
-        if self.files.get(id).is_some_and(|file| dump::has_server_metadata(&file.text)) {
-            let redaction = dump::veiled(&mut self.files, id, &mut self.diagnostics);
+        let is_exported =
+            self.files.get(id).is_some_and(|file| dump::has_server_metadata(&file.text));
+        if is_exported {
+            let kept = &self.manifest_values;
+            let redaction =
+                dump::redact_exported_file(&mut self.files, id, kept, &mut self.diagnostics);
             if redaction.is_broken {
                 return Manifest::default();
             }
@@ -91,12 +106,21 @@ impl ScenarioLoader<'_> {
             }
         }
         let range = self.node_port_range.as_deref();
-        manifest::parse_for_cluster(&self.files, (id, None), range, &mut self.diagnostics)
+        let mut manifest =
+            manifest::parse_for_cluster(&self.files, (id, None), range, &mut self.diagnostics);
+        self.mark_omitted_values(&mut manifest, is_exported);
+        manifest
     }
 
-    /// Imports the dump named in `cluster.from`.
-    pub(super) fn load_scenario_dump(&mut self, from: (&str, FileId), cluster: &Cluster) {
-        let Some(dump) = cluster.from.as_ref().filter(|_| self.dump.is_none()) else { return };
+    /// Imports the dump named in `cluster.from`. `more` names the manifests on the command line.
+    pub(super) fn load_scenario_dump(
+        &mut self,
+        (scenario, from): ScenarioInFile<'_>,
+        more: &[&str],
+    ) {
+        let Some(dump) = scenario.cluster.from.as_ref().filter(|_| self.dump.is_none()) else {
+            return;
+        };
         let location = SourceLocation { file: from.1, span: dump.span };
         let files =
             dump.value.0.iter().map(|source| Spanned { value: source.clone(), span: dump.span });
@@ -106,6 +130,7 @@ impl ScenarioLoader<'_> {
             return;
         }
         if texts.iter().any(|(_, text)| dump::is_dump(text)) {
+            self.read_manifest_values(more, Some((scenario, from)));
             self.import_dump(texts);
             return;
         }

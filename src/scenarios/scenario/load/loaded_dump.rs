@@ -5,7 +5,7 @@ use crate::api::{Kind, Object};
 use crate::caveats::{Caveat, unreadable_dump_objects};
 use crate::cluster::InitialSnapshot;
 use crate::diagnostic::Diagnostic;
-use crate::dump::{self, ClusterDump, placeholder_objects};
+use crate::dump::{self, ClusterDump, ManifestValues, placeholder_objects};
 use crate::plan::Plan;
 use crate::simulation_texts::diagnostics::cluster_dump::NOT_A_DUMP;
 use crate::source::{SourceLocation, Sources};
@@ -17,11 +17,16 @@ pub struct LoadedDump {
     dump: ClusterDump,
     names: Vec<String>,
     caveats: Vec<Caveat>,
+    manifest_values: ManifestValues,
 }
 
 impl LoadedDump {
-    /// Reads the named files, as `cluster: (from: …)` does.
-    pub fn read(names: &[&str], sources: &dyn Sources) -> LoadOutcome<LoadedDump> {
+    /// Reads the named files, as `cluster: (from: …)` does in a scenario that applies `manifests`.
+    pub fn read(
+        names: &[&str],
+        manifests: &[&str],
+        sources: &dyn Sources,
+    ) -> LoadOutcome<LoadedDump> {
         let mut loader = ScenarioLoader::new(sources);
         let fetch = |name: &&str| Some(((*name).to_owned(), loader.read_or_report(name)?));
         let Some(texts) = names.iter().map(fetch).collect::<Option<Vec<_>>>() else {
@@ -36,10 +41,16 @@ impl LoadedDump {
             loader.diagnostics.push(Diagnostic::error(&NOT_A_DUMP, location).arg("file", name));
             return loader.finish(None);
         }
+        loader.read_manifest_values(manifests, None);
         loader.import_dump(texts);
         let caveats = unreadable_dump_objects::skipped_object_caveats(&loader.diagnostics);
-        let read = loader.dump.take();
-        loader.finish(read.map(|(dump, names)| LoadedDump { dump, names, caveats }))
+        let (read, manifest_values) = (loader.dump.take(), loader.manifest_values.clone());
+        loader.finish(read.map(|(dump, names)| LoadedDump {
+            dump,
+            names,
+            caveats,
+            manifest_values,
+        }))
     }
 
     /// Loads a scenario whose `cluster.from` names this dump, without reading the dump again.
@@ -50,7 +61,8 @@ impl LoadedDump {
         sources: &dyn Sources,
     ) -> LoadOutcome<Plan> {
         let dump = Some((self.dump.clone(), self.names.clone()));
-        let mut loader = ScenarioLoader { dump, ..ScenarioLoader::new(sources) };
+        let manifest_values = self.manifest_values.clone();
+        let mut loader = ScenarioLoader { dump, manifest_values, ..ScenarioLoader::new(sources) };
         let mut plan = loader.load_scenario(name, &[], flags);
         plan.iter_mut().for_each(|plan| plan.doubts.extend(self.caveats.iter().cloned()));
         loader.finish(plan)

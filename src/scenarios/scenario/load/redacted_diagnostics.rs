@@ -18,7 +18,10 @@ impl<T> LoadOutcome<T> {
             if !manifests.contains(&file.name) {
                 continue;
             }
-            let is_broken = dump::veiled(&mut self.files, id, &mut Diagnostics::new()).is_broken;
+            let kept = dump::ManifestValues::default();
+            let is_broken =
+                dump::redact_exported_file(&mut self.files, id, &kept, &mut Diagnostics::new())
+                    .is_broken;
             let Some(redacted) = self.files.get(id).cloned() else { continue };
             let is_secret = |span: Span| is_broken || redacted.slice(span) != file.slice(span);
             let cover = |byte| if matches!(byte, b'\n' | b'\r') { byte } else { b' ' };

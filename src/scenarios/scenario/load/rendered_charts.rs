@@ -44,10 +44,10 @@ impl ScenarioLoader<'_> {
     ) {
         let cluster = scenario.map(|scenario| &scenario.cluster);
         // Do not adapt the manifests of a recorded step, which must apply the same objects as in the live
-        // session. A recorded step is recognized by its time, which is not a whole number of microseconds.
+        // session.
         let is_planned = |index: usize| {
             let step = scenario.and_then(|scenario| scenario.steps.get(index));
-            step.is_some_and(|step| step.at.value.0.as_nanos().is_multiple_of(1_000))
+            step.is_some_and(|step| !super::values_for_dump::is_recorded(step))
         };
         let planned = later.iter_mut().filter(|(index, _)| is_planned(**index));
         let mut all: Vec<&mut Manifest> =

@@ -49,7 +49,7 @@ pub(crate) fn to_response_json(
         normalize_status(&resource.schema, &mut json);
         status_managers::add_entry(resource, &mut json);
     }
-    json
+    prova_api::omitted_values::shown_json(json)
 }
 
 fn canonicalize_timestamp(text: &mut String, is_micro_time: bool) {

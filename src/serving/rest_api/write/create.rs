@@ -1,6 +1,7 @@
 //! Creates an object, and records its first field manager.
 
-use prova_api::Object;
+use prova_api::omitted_values::restore_markers;
+use prova_api::{Kind, Object};
 use prova_apimachinery::managed_fields::{self, Manager};
 use prova_apimachinery::message::Response;
 use prova_apimachinery::time;
@@ -27,6 +28,14 @@ pub(super) fn create(
             request_body::decode_error_message(route, &reason),
         ))
     })?;
+    // `kubectl create job --from` copies a CronJob's template, and `kubectl debug --copy-to` a pod.
+    restore_markers(&mut json, &|| {
+        let original =
+            if route.resource.kind == Kind::Job { Kind::CronJob } else { route.resource.kind };
+        let mut originals = env.sim.world().stored(original);
+        originals.retain(|object| object.meta().namespace == route.namespace.as_str());
+        originals
+    });
     let mut object = super::client_times::to_recorded_object(route, json, None).map_err(refuse)?;
     let mut defaulted = defaulted_object_json(route, &object);
     managed_fields::update_field_ownership(

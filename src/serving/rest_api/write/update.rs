@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use prova_api::omitted_values::{PLACEHOLDER_ANNOTATION, restore_markers};
 use prova_api::{Kind, Object};
 use prova_apimachinery::managed_fields::{self, ApplyError};
 use prova_apimachinery::message::{JSON, Request, Response};
@@ -217,6 +218,9 @@ impl UpdatedObject for ObjectUpdateRequest {
         let legacy = self.legacy_desired_object(current, &live, now);
         let is_legacy = legacy.is_some();
         let (mut desired, _) = legacy.map_or_else(|| self.desired_object(&live, now), Ok)?;
+        restore_markers(&mut desired, &|| {
+            self.revisions.iter().chain([current]).cloned().collect()
+        });
         convert::align_defaults(&mut desired, current, &self.revisions, is_legacy);
         let mut object = to_recorded_object(route, desired, Some(current))?;
         if self.legacy_templates && object.template().is_some() {
@@ -363,7 +367,11 @@ impl ObjectUpdateRequest {
     }
 
     fn apply(&self, live: Option<&Value>, applied: &Value, now: SimTime) -> Result<Value, Status> {
-        let force = self.route.query.flag("force") == Some(true);
+        // Nobody owns the fields that were only assumed for an object which a cluster dump omits.
+        let is_placeholder = live.is_some_and(|live| {
+            live["metadata"]["annotations"][PLACEHOLDER_ANNOTATION].is_string()
+        });
+        let force = is_placeholder || self.route.query.flag("force") == Some(true);
         let (schema, manager) = (&self.route.resource.schema, field_manager(&self.route, now));
         managed_fields::apply(schema, live, applied, &manager, force).map_err(|error| match error {
             ApplyError::Conflict { message, causes } => {

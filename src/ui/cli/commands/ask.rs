@@ -38,7 +38,7 @@ pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "ask", alias: "sor", define: arguments::build_ask_command, run };
 
 /// The command that `--how` prints, without the file name.
-const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml >";
+const DUMP_COMMAND: &str = "kubectl get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,pdb,hpa,pc,sc,pvc,pv,quota,limits,rc,sa,csinodes,csidrivers,csistoragecapacities,runtimeclasses,mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies,validatingadmissionpolicybindings -A -o yaml >";
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     if matches.get_flag("how") {

@@ -3,7 +3,7 @@
 use crate::Catalog;
 use crate::ProgramModel;
 use crate::api::Container;
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::pod_probes::Probe;
 use crate::catalog_rule_types::Dependency;
 use crate::crash::{Crash, CrashKind, CrashReason};
@@ -46,7 +46,7 @@ fn unreachable_dependency(
     }
     let source = host.map(|var| var.name.as_str()).or(server.variables.first().map(String::as_str));
     let host = host.map_or(server.host.as_str(), |var| var.value.as_str());
-    if host.is_empty() || host == REDACTED_VALUE || host.contains("$(") {
+    if host.is_empty() || host == OMITTED_VALUE || host.contains("$(") {
         return None;
     }
     // If the port is unknown (0), only check that the name resolves.

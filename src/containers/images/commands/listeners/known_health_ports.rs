@@ -5,7 +5,7 @@ use super::server_arguments::words_outside_script;
 use crate::Catalog;
 use crate::ProgramModel;
 use crate::api::Container;
-use crate::api::pod_env::REDACTED_VALUE;
+use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::pod_probes::HttpGetAction;
 use crate::reference::{parse_tag_version, tag};
 
@@ -184,7 +184,7 @@ pub(crate) fn setting_value<'a>(container: &'a Container, name: &str) -> Option<
         // If an environment variable is defined more than once, the last definition is used.
         let var = container.env.iter().rev().find(|var| var.name == name)?;
         let is_known =
-            var.value_from.is_none() && var.value != REDACTED_VALUE && !var.value.contains("$(");
+            var.value_from.is_none() && var.value != OMITTED_VALUE && !var.value.contains("$(");
         return Some(if is_known { var.value.as_str() } else { "" });
     }
     let all = words_outside_script(container);

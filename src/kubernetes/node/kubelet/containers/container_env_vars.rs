@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
+use crate::api::omitted_values::omitted_sources;
 use crate::api::pod_env::KeySelector;
 use crate::api::{Container, Kind, Str};
 use crate::client::EventDetails;
-use crate::omitted_values::omitted_sources;
 use crate::wire::Cx;
 use crate::wire::cri::ContainerIndex;
 

@@ -7,9 +7,9 @@ use prova_shell::Volume;
 use prova_shell::files::{Content, Inode};
 use serde_json::Value;
 
-use crate::api::pod_env::{REDACTED_VALUE, ResourceFieldSelector};
+use crate::api::omitted_values::{OMITTED_VALUE, is_placeholder};
+use crate::api::pod_env::ResourceFieldSelector;
 use crate::api::{Container, Kind, Labels, Object, ObjectKey, Pod, PodSpec, Str, base64};
-use crate::omitted_values::is_placeholder;
 use crate::runtime::{MachineSpec, Runtime};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, SandboxId};
@@ -72,9 +72,9 @@ impl Projection<'_> {
         Inode { mtime: self.mtime, ..Inode::new(content, mode) }
     }
 
-    /// Creates a file's inode. The content is marked as unknown if `bytes` is `None` or redacted.
+    /// Creates a file's inode. The content is marked as unknown if `bytes` is `None` or omitted.
     fn file(&self, bytes: Option<Vec<u8>>, mode: Option<u64>) -> Inode {
-        let bytes = bytes.filter(|bytes| bytes != REDACTED_VALUE.as_bytes());
+        let bytes = bytes.filter(|bytes| bytes != OMITTED_VALUE.as_bytes());
         let content = bytes.map_or(Content::ImageFile, |bytes| Content::File(bytes.into()));
         self.inode(content, mode.and_then(|mode| u32::try_from(mode).ok()).unwrap_or(0o644))
     }
@@ -153,11 +153,11 @@ impl Projection<'_> {
             volume.insert(&path, self.file(bytes, item["mode"].as_u64().or(mode)));
         }
         // An object from a cluster dump without values may be a placeholder, which has only the keys in use.
-        let is_known =
-            |bytes: &Option<Vec<u8>>| bytes.as_deref() != Some(REDACTED_VALUE.as_bytes());
+        let is_known = |bytes: &Option<Vec<u8>>| bytes.as_deref() != Some(OMITTED_VALUE.as_bytes());
         let is_complete = data.is_empty() || data.iter().any(|(_, bytes)| is_known(bytes));
         let kind = if kind == "secret" { Kind::Secret } else { Kind::ConfigMap };
-        (is_complete && !self.object(kind, source).is_some_and(is_placeholder)).then_some(())
+        let object = self.object(kind, source);
+        (is_complete && !object.is_some_and(|object| is_placeholder(object.meta()))).then_some(())
     }
 
     /// The ConfigMap or Secret that a volume source names.

@@ -3,6 +3,7 @@
 
 use serde_json::{Value, json};
 
+use crate::api::omitted_values::{PLACEHOLDER_ANNOTATION, shown_json};
 use crate::api::{Kind, Object, ObjectKey};
 use crate::ask::script::{ScenarioScript, ScriptAction, ScriptStep};
 use crate::ask::study::{AskError, ClusterDumpStudy};
@@ -75,7 +76,8 @@ fn build_stubs(study: &ClusterDumpStudy, objects: &[Object]) -> Vec<(String, Val
         let metadata = json!({"name": key.name.as_str(), "namespace": key.namespace.as_str()});
         let mut json = json!({"apiVersion": "v1", "kind": kind.name(), "metadata": metadata});
         if let Some(data) = object.to_json().get("data") {
-            json["data"] = data.clone();
+            json["data"] = shown_json(data.clone());
+            json["metadata"]["annotations"] = json!({ PLACEHOLDER_ANNOTATION: "true" });
         }
         (survey::workload_name(&(kind, key)), json)
     });

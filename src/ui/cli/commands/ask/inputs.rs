@@ -61,7 +61,9 @@ pub(super) fn load_inputs(
     screen.is_json = args.format == AskFormat::Json;
     let loading = progress::ProgressIndicator::start(CliMessage::Loading, screen);
     sources.progress = loading.line.clone();
-    let loaded = LoadedDump::read(&names.iter().map(String::as_str).collect::<Vec<_>>(), &sources);
+    let [dumps, manifests] =
+        [&names, &inputs.manifests].map(|all| all.iter().map(String::as_str).collect::<Vec<_>>());
+    let loaded = LoadedDump::read(&dumps, &manifests, &sources);
     drop(loading);
     let Some(dump) = loaded.value else {
         show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);

@@ -273,7 +273,8 @@ fn event_blocks(cx: &ViewContext<'_>, kind: Kind, key: &ObjectKey) -> Vec<Block>
 
 /// Renders the object as YAML, one paragraph per line.
 fn yaml_blocks(cx: &ViewContext<'_>, object: &Object) -> Vec<Block> {
-    let yaml = prova_apimachinery::yaml::to_string(&object.to_json());
+    let json = crate::api::omitted_values::shown_json(object.to_json());
+    let yaml = prova_apimachinery::yaml::to_string(&json);
     let lines = yaml.lines().map(|line| Text::new(Role::Plain, line)).collect();
     vec![
         Block::Heading(Text::new(Role::Title, ObjectViewText::Raw.text(cx.lang))),
