@@ -1,13 +1,14 @@
-//! Follows the tutorial: writes its files, runs its commands and compares their output.
+//! Follows the pages that are tutorials: writes their files, runs their commands and compares the output.
 
 use std::path::Path;
 
 use super::read_page;
 use crate::{folder, process_exit_code, stderr_text, stdout_text};
 
-/// Runs the command of a `console` block. A line `…` in the block matches any lines.
+/// Runs the command of a `console` block. A line `…` in the block matches any lines, and `> FILE` saves the output.
 fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
     let (command, expected) = block.split_once('\n').unwrap();
+    let (command, file) = command.split_once(" > ").unwrap_or((command, ""));
     let args = command.strip_prefix("$ prova ").unwrap().split(' ');
     let mut program = crate::program::command();
     program.args(args).current_dir(directory).env("PROVA_LANG", "en");
@@ -20,6 +21,9 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
         stderr_text(&output)
     );
 
+    if !file.is_empty() {
+        return std::fs::write(directory.join(file), stdout).unwrap();
+    }
     let mut actual_lines = stdout.lines();
     let mut may_skip = false;
     for line in expected.lines() {
@@ -32,15 +36,15 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
     assert!(may_skip || actual_lines.next().is_none(), "{command} prints more:\n{stdout}");
 }
 
-#[test]
-fn tutorial_transcripts_match_actual_cli_output() {
-    let directory = folder("tutorial");
-    let manifest = directory.join("web.yaml");
-    let page = read_page("book/manual/tutorial.md");
-    assert!(page.contains("```console failed\n"), "the tutorial has no failing run");
+/// Follows a page. Its `yaml` blocks are saved under the names in `manifests`, and a `diff` block edits the first.
+fn follow_page(name: &str, manifests: &[&str]) {
+    let directory = folder(name);
+    let (manifest, mut names) = (directory.join(manifests[0]), manifests.iter());
+    let page = read_page(format!("book/manual/{name}.md"));
+    assert!(page.contains("```console failed\n"), "{name} has no failing run");
     for block in page.split("```").skip(1).step_by(2) {
         match block.split_once('\n').unwrap() {
-            ("yaml", text) => std::fs::write(&manifest, text).unwrap(),
+            ("yaml", text) => std::fs::write(directory.join(names.next().unwrap()), text).unwrap(),
             ("ron", text) => std::fs::write(directory.join("crash.ron"), text).unwrap(),
             ("diff", text) => {
                 let (old, new) = text.strip_prefix('-').unwrap().split_once("\n+").unwrap();
@@ -49,7 +53,20 @@ fn tutorial_transcripts_match_actual_cli_output() {
             }
             ("console", text) => assert_transcript(text, 0, &directory),
             ("console failed", text) => assert_transcript(text, 1, &directory),
+            ("console inconclusive", text) => assert_transcript(text, 7, &directory),
+            // This one needs a real cluster.
+            ("sh", text) if text.starts_with("kubectl get ") => {}
             (info, _) => panic!("a `{info}` block would not be checked"),
         }
     }
+}
+
+#[test]
+fn tutorial_transcripts_match_actual_cli_output() {
+    follow_page("tutorial", &["web.yaml"]);
+}
+
+#[test]
+fn own_cluster_transcripts_match_actual_cli_output() {
+    follow_page("your-own-cluster", &["web.yaml", "deny.yaml"]);
 }
