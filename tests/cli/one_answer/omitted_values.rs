@@ -180,7 +180,7 @@ fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) -
     let output = prova(&["run", "app.ron", "--lang", "en"], dir);
     let printed = stdout_text(&output).split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(output.status.code(), Some(code), "{printed}");
-    assert_eq!(printed.contains("the dump does not show"), code == 7, "{printed}");
+    assert_eq!(printed.contains("and the dump does not show"), code == 7, "{printed}");
     printed
 }
 
