@@ -164,10 +164,24 @@ impl CronJobSync {
         results: &[CallResult],
     ) -> CronJobPlan {
         let (deletions, rest) = results.split_at(self.to_delete.len().min(results.len()));
+        let missing = std::mem::take(&mut self.missing);
+        let reread = rest.get(missing.len());
+        let fresh = reread.and_then(response_object).and_then(Object::as_kind::<CronJob>);
+        // The cache was stale if the API server lists a Job that the cached copy does not. This is decided
+        // before the sync removes Jobs from its copy, because the API server still lists those.
+        if let Some(fresh) = fresh {
+            let is_newly_listed = |job: &Arc<Job>| {
+                has_active_job(fresh, job.metadata.uid)
+                    && !has_active_job(&self.cached, job.metadata.uid)
+            };
+            if self.jobs.iter().any(is_newly_listed) {
+                self.cached = fresh.clone();
+                self.cron = CronJob::clone(fresh);
+            }
+        }
         self.on_jobs_deleted(deletions);
         // A failure to delete old Jobs does not block the new Job.
         self.failed = false;
-        let missing = std::mem::take(&mut self.missing);
         for (job, result) in missing.iter().zip(rest) {
             match result {
                 Err(status) if status.reason == StatusReason::NotFound => {
@@ -178,16 +192,8 @@ impl CronJobSync {
                 Ok(_) => {}
             }
         }
-        let fresh = rest.get(missing.len());
-        if let Some(fresh) = fresh {
-            let fresh = response_object(fresh).and_then(Object::as_kind::<CronJob>);
-            let Some(fresh) = fresh else { return ReconcilePlan::retry().saying(self.events.said) };
-            let active = fresh.status.active.clone();
-            if active.iter().any(|job| !has_active_job(&self.cron, job.uid)) {
-                // The cache was stale.
-                self.cached = fresh.clone();
-                self.cron = CronJob::clone(fresh);
-            }
+        if reread.is_some() && fresh.is_none() {
+            return ReconcilePlan::retry().saying(self.events.said);
         }
         self.sync_active_jobs(view)
     }

@@ -122,3 +122,24 @@ fn failed_jobs_have_a_separate_history_limit() {
     }
     assert_eq!(list_jobs(&harness).len(), 1);
 }
+
+#[test]
+fn deleted_job_leaves_the_active_list_while_a_manual_job_runs() {
+    let mut harness = harness_with_cron_job("*/10 * * * *", |cron| {
+        cron.spec.concurrency_policy = ConcurrencyPolicy::Forbid
+    });
+    harness.advance_clock(Span::mins(5));
+    let mut manual = Job::clone(&list_jobs(&harness)[0]);
+    let owner_references = manual.metadata.owner_references.clone();
+    manual.metadata = crate::api::ObjectMeta {
+        owner_references,
+        ..crate::api::ObjectMeta::named("default", "manual")
+    };
+    harness.create(manual);
+    harness.run_until_idle();
+    harness.remove(crate::api::Kind::Job, &default_namespace_key("nightly-29453780"));
+    harness.advance_clock(Span::mins(10));
+    let cron = harness.get::<CronJob>(&default_namespace_key("nightly")).unwrap();
+    let active: Vec<&str> = cron.status.active.iter().map(|job| job.name.as_str()).collect();
+    assert_eq!(active, ["nightly-29453790"]);
+}
