@@ -4,6 +4,7 @@ use super::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
 mod controllers;
 mod kubectl;
+mod kubelet;
 mod stored_fields;
 
 const POD_SPEC: &str = "{containers: [{name: c, image: 'app:1'}]}";

@@ -2,7 +2,8 @@
 //! server.
 //!
 //! The kubelet creates a mirror pod in the API server and writes the status there. Deleting the mirror does
-//! not stop the pod; the mirror is recreated immediately. The file is the source of truth.
+//! not stop the pod; the mirror is recreated immediately, unless the Node was deleted. The file is the source
+//! of truth.
 //!
 //! Simplified: before 1.34, a static pod that references API objects was not rejected. It waited forever,
 //! because the node may not read those objects.
@@ -242,6 +243,11 @@ impl WorkerContext {
     ) -> Option<Uid> {
         let uid = worker.uid();
         let Some(state) = worker.mirror_mut() else { return Some(uid) };
+        // Without its Node, the garbage collector would delete a new mirror at once.
+        if state.uid.is_none() && self.node.is_deleted {
+            self.schedule_status_retry(cx);
+            return None;
+        }
         if state.uid.is_some() || std::mem::replace(&mut state.creating, true) {
             return state.uid;
         }

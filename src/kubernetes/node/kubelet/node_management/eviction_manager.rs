@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use crate::api::pod_status::QosClass;
 use crate::api::well_known_constants::TAINT_MEMORY_PRESSURE;
-use crate::api::{Pod, Str, Uid};
+use crate::api::{Pod, Str, Taint, TaintEffect, Uid};
 use crate::client::EventDetails;
 use crate::kernel::{SimTime, Span, TimerToken};
 use crate::wire::Cx;
@@ -221,10 +221,9 @@ impl WorkerContext {
     ) -> Result<(), AdmissionRejection> {
         let [memory, disk, pids] = self.pressure_conditions(now);
         let tolerates = || {
-            let mut tolerations = pod.spec.tolerations.iter();
-            tolerations.any(|toleration| {
-                toleration.key.is_empty() || toleration.key == TAINT_MEMORY_PRESSURE
-            })
+            let effect = TaintEffect::NoSchedule;
+            let taint = Taint { key: TAINT_MEMORY_PRESSURE, effect, ..Taint::default() };
+            pod.spec.tolerations.iter().any(|toleration| toleration.tolerates(&taint, false))
         };
         let has_requests = pod.spec.qos_class() != QosClass::BestEffort;
         if pod.is_critical() || !disk && !pids && (!memory || has_requests || tolerates()) {

@@ -36,6 +36,8 @@ pub(crate) enum NodeRequestTag {
 pub(crate) struct NodeReporter {
     /// The latest Node received from the API server.
     pub(crate) node: Option<Arc<Node>>,
+    /// Whether the Node has been deleted or is being deleted. `node` is then its last known state.
+    pub(crate) is_deleted: bool,
     /// Whether this process has attempted to register.
     pub(crate) started: bool,
     register: Timer,

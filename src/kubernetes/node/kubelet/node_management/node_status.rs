@@ -156,6 +156,7 @@ impl WorkerContext {
 
     /// Handles a watch event for this kubelet's Node.
     pub(crate) fn on_node_update(&mut self, cx: &mut Cx<'_>, delta: &Delta<Node>) {
+        self.node.is_deleted = delta.new.as_ref().is_none_or(|node| node.metadata.is_terminating());
         let Some(node) = &delta.new else { return };
         let version = |node: &Node| node.metadata.resource_version;
         if self.node.node.as_deref().is_some_and(|cached| version(cached) > version(node)) {

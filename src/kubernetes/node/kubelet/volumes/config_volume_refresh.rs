@@ -44,12 +44,13 @@ struct MountedObject {
     version: Option<u64>,
 }
 
-fn has_downward_api(pod: &Pod) -> bool {
+fn has_volume_source(pod: &Pod, source: &str) -> bool {
     let volumes = pod.spec.rest.get("volumes").and_then(serde_json::Value::as_array);
-    volumes
-        .into_iter()
-        .flatten()
-        .any(|volume| volume.get("downwardAPI").or(volume.get("projected")).is_some())
+    volumes.into_iter().flatten().any(|volume| volume.get(source).is_some())
+}
+
+fn has_downward_api(pod: &Pod) -> bool {
+    has_volume_source(pod, "downwardAPI") || has_volume_source(pod, "projected")
 }
 
 /// Whether a pod's update changes its downward API files, which the kubelet rewrites at once.
@@ -97,10 +98,13 @@ impl WorkerContext {
         }
     }
 
-    /// The API objects from which a pod's volumes are built, or `None` if no volume needs any.
+    /// The API objects from which a pod's volumes are built, or `None` if no volume needs any and none
+    /// is an NFS share, whose files the runtime must fetch.
     pub(crate) fn volume_sources(&self, pod: &Arc<Pod>) -> Option<Arc<VolumeSources>> {
         if pod.spec.volumes.is_empty()
-            || !pod.spec.volumes.iter().any(needs_api_objects) && !has_downward_api(pod)
+            || !pod.spec.volumes.iter().any(needs_api_objects)
+                && !has_downward_api(pod)
+                && !has_volume_source(pod, "nfs")
         {
             return None;
         }

@@ -289,7 +289,7 @@ impl Runtime {
             self.wake_probes(cx, id);
             self.run_pod(cx, id, false);
         }
-        self.attach_storage(&sources.objects);
+        self.attach_storage(&sources.pod, &sources.objects);
     }
 
     /// The API objects that are needed to build a container's files but that the kubelet has not fetched.

@@ -1,8 +1,9 @@
-//! Writable volumes (`emptyDir`, `hostPath` and PVCs), including possible writes by programs that are not
-//! simulated.
+//! Writable volumes (`emptyDir`, `hostPath`, `nfs` and PVCs), including possible writes by programs that are
+//! not simulated.
 //!
-//! A volume that outlives its pod has a storage name: `host:PATH` on this machine, or `pv:UID` anywhere.
-//! Simplified: two `hostPath` volumes share files only if their paths are identical.
+//! A volume that outlives its pod has a storage name: `host:PATH` on this machine, or `pv:UID` and
+//! `nfs:SERVER:PATH` anywhere.
+//! Simplified: two `hostPath` or `nfs` volumes share files only if their paths are identical.
 
 use prova_shell::files::{Content, FileError, Inode, absolute_path};
 use prova_shell::limits::{MAX_FILE_BYTES, MAX_VOLUME_BYTES, MAX_VOLUME_FILES};
@@ -47,6 +48,13 @@ fn network_storage_name(volume: &PersistentVolume) -> Str {
     arcstr::format!("pv:{}", volume.metadata.uid)
 }
 
+/// The storage name of the pod's volume at `position`, if that is an `nfs` volume.
+fn nfs_storage_name(pod: &Pod, position: usize) -> Option<Str> {
+    let source = pod.spec.rest.at(&format!("/volumes/{position}/nfs"))?;
+    let path = absolute_path("/", source["path"].as_str()?);
+    Some(arcstr::format!("nfs:{}:{path}", source["server"].as_str()?))
+}
+
 /// The key under which a pod's `emptyDir` is saved while its node reboots.
 fn saved_name(pod: &Pod, volume: &str) -> Str {
     arcstr::format!("pod:{}/{volume}", pod.metadata.uid)
@@ -80,8 +88,11 @@ fn host_path(path: &str, kind: &str, is_unused: bool) -> (Str, Inode) {
     (arcstr::format!("host:{path}"), root)
 }
 
-/// The storage name and the initial root directory of a PVC or `hostPath` volume.
+/// The storage name and the initial root directory of a PVC, `hostPath` or `nfs` volume.
 fn find_storage(pod: &Pod, position: usize, objects: &[Object]) -> Option<(Str, Inode)> {
+    if let Some(name) = nfs_storage_name(pod, position) {
+        return Some((name, directory(false, 0o777)));
+    }
     let Some(name) = pod.spec.volumes[position].claim_of(&pod.metadata.name) else {
         let source = pod.spec.rest.at(&format!("/volumes/{position}/hostPath"))?;
         let path = source["path"].as_str()?;
@@ -363,14 +374,12 @@ impl Runtime {
         Some(())
     }
 
-    /// Asks the cluster for the files of these PersistentVolumes.
-    pub(super) fn attach_storage(&mut self, objects: &[Object]) {
-        for volume in objects.iter().filter_map(PersistentVolume::of) {
-            self.processes
-                .changes
-                .get_or_insert_default()
-                .storage
-                .push((network_storage_name(volume), None));
+    /// Asks the cluster for the files of a pod's `nfs` volumes, and of the PersistentVolumes in `objects`.
+    pub(super) fn attach_storage(&mut self, pod: &Pod, objects: &[Object]) {
+        let volumes = objects.iter().filter_map(PersistentVolume::of);
+        let shares = (0..pod.spec.volumes.len()).filter_map(|index| nfs_storage_name(pod, index));
+        for name in volumes.map(|volume| network_storage_name(volume)).chain(shares) {
+            self.processes.changes.get_or_insert_default().storage.push((name, None));
         }
     }
 
@@ -388,7 +397,7 @@ impl Runtime {
             if self.set_storage(&name, &volume) {
                 cx.after(FILE_EVENT_DELAY, ProcessMessage::StorageChanged(name.clone()));
             }
-            if name.starts_with("pv:") {
+            if !name.starts_with("host:") {
                 self.processes.changes.get_or_insert_default().storage.push((name, Some(volume)));
             }
         }
