@@ -34,6 +34,7 @@ mod printed_commands;
 mod processes;
 #[path = "../common/program.rs"]
 mod program;
+mod prompt_options;
 mod proxies_and_tokens;
 mod replayed;
 mod serve;

@@ -21,7 +21,7 @@ pub enum NetworkRequest {
         /// The destination port.
         port: u16,
     },
-    /// One HTTP request. Simplified: no server reads a request's body, so none is sent.
+    /// One HTTP request.
     Http {
         /// The destination.
         host: String,
@@ -35,6 +35,8 @@ pub enum NetworkRequest {
         path: String,
         /// The headers, which include `Host` and `User-Agent`.
         headers: Vec<(String, String)>,
+        /// The body. Simplified: only the API server reads it, and no server in a pod.
+        body: Vec<u8>,
     },
     /// One ICMP echo request, answered with [`NetworkReply::Connected`].
     Ping {

@@ -53,6 +53,14 @@ crate::texts! {
             tr: "Bu kabuk kümenin dışındadır; servis adları yalnızca podlarda çözülür. Şunları deneyin: kubectl exec, kubectl port-forward",
             en: "This shell is outside the cluster, and Service names resolve only in pods. Try kubectl exec or kubectl port-forward.",
         },
+        BodyIgnored {
+            tr: "Bir poda giden isteğin gövdesi benzetilmiyor; sunucu, isteği gövdesini okumadan yanıtlar.",
+            en: "The body of a request to a pod is not simulated; the server answers without reading it.",
+        },
+        ImageAssumed {
+            tr: "Prova imaj deposuna bağlanmaz; {image} imajının var olduğu varsayıldı. ImagePullBackOff görmek için nginx:yok gibi bir etiket kullanın.",
+            en: "Prova contacts no registry, and assumes that the image {image} exists. To see ImagePullBackOff, use a tag such as nginx:missing.",
+        },
         UseJsonPath { tr: "kubectl'in -o jsonpath seçeneğini ya da grep kullanın.", en: "Use kubectl's -o jsonpath, or grep." },
         UsePods { tr: "Konteynerler için: kubectl get pods, kubectl run", en: "For containers: kubectl get pods, kubectl run" },
         UseRenderedManifests {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova_apimachinery::message::{Request, Response};
+use prova_apimachinery::message::{Caller, Request, Response};
 use serde_json::Value;
 
 use crate::argument_parser::KubectlArgs;
@@ -69,8 +69,8 @@ pub enum IoRequest {
     /// Keep this kubeconfig for later commands. The driver replies with `Done` or `Failed`.
     SaveConfig(String),
     /// Forward a local port until the command ends. The driver sends each HTTP request as the body of
-    /// `forward`, or directly to the API server if `forward` is `None`. It replies with `Done` or `Failed`.
-    Listen { port: u16, forward: Option<Request> },
+    /// `forward`, or as `caller` to the API server if `forward` is `None`. It replies with `Done` or `Failed`.
+    Listen { port: u16, forward: Option<Request>, caller: Caller },
     /// Wait for a forwarded connection. The driver replies with `Connection`, or with `Failed` if the API
     /// server could not forward it.
     Accept,

@@ -53,6 +53,12 @@ pub(crate) fn set_entry(config: &mut Value, noun: &str, name: &str, settings: Op
     config.set_value_at(&list, entries);
 }
 
+/// The credential of a bearer token. The simulation knows a JWT without its signature.
+pub fn bearer_credential(token: &str) -> Credential {
+    let is_jwt = token.starts_with("eyJ");
+    Credential::Token(if is_jwt { join(token.split('.').take(2), ".") } else { token.to_owned() })
+}
+
 pub(crate) fn connection_refused(server: &str) -> Error {
     let host = non_empty_or(server.rsplit("//").next().unwrap_or_default(), "localhost:8080");
     let hint = "did you specify the right host or port?";
@@ -86,7 +92,7 @@ impl Context<'_> {
             "" if !config.is_null() && settings.is_null() => Credential::Anonymous,
             "" if user.is_empty() => Credential::CurrentContext,
             "" => Credential::Context(user.to_owned()),
-            token => Credential::Token(join(token.split('.').take(2), ".")),
+            token => bearer_credential(token),
         })
     }
 }

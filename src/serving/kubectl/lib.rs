@@ -43,5 +43,5 @@ use prova_apimachinery::json_field_access;
 
 pub use completion::{complete, is_verb};
 pub use invocation_state_machine::{Environment, Invocation, InvocationStep, IoReply, IoRequest};
-pub use kubeconfig::in_cluster_kubeconfig;
+pub use kubeconfig::{bearer_credential, in_cluster_kubeconfig};
 pub use shell_words::split_shell_words;

@@ -50,7 +50,7 @@ pub fn kubeconfig_users(plan: &Plan) -> Vec<String> {
 
 /// The certificate subject and other credentials presented to the API server.
 ///
-/// Errors: 401 for an unknown context or a malformed token.
+/// Errors: 401 for an unknown context.
 pub(crate) fn credentials(
     env: RestContext<'_>,
     caller: &Caller,
@@ -70,7 +70,9 @@ pub(crate) fn credentials(
                     service_account_jwt::decode(text).or_else(|| secret_token_claims(env, text))?;
                 Some((claims.subject.clone(), credentials::Credential::Signed(claims)))
             });
-            let (subject, credential) = verified.ok_or_else(unauthorized)?;
+            // The API server looks any other token up in its static token file.
+            let (subject, credential) = verified
+                .unwrap_or_else(|| (Str::default(), credentials::Credential::Token(text.into())));
             (subject, login_with(credential))
         }
         Credential::Anonymous => (ANONYMOUS.into(), login_with(credentials::Credential::Nothing)),

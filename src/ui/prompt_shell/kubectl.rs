@@ -198,8 +198,8 @@ impl Workstation {
             Some(IoRequest::SaveConfig(text)) => {
                 done(KUBECONFIG, self.files.write(KUBECONFIG, text.as_bytes(), self.now))
             }
-            Some(IoRequest::Listen { port, forward }) => {
-                self.network.listen(process.pid, *port, forward.clone())
+            Some(IoRequest::Listen { port, forward, caller }) => {
+                self.network.listen(process.pid, *port, forward.clone(), caller.clone())
             }
             Some(IoRequest::Accept) => ready!(self.network.accept(process.pid)),
             Some(_) | None => return Poll::Pending,

@@ -13,6 +13,8 @@
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `etcdctl` | etcdctl as a process |
 //! | `network` | requests to the cluster and to forwarded ports |
+//! | `api_proxy` | what `kubectl proxy` sends to the API server |
+//! | `assumed_images` | the note that an image is only assumed to exist |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
 //! | `settings` | saving and restoring the user's shell settings |
@@ -28,6 +30,8 @@ use prova_scenario as scenario;
 use prova_ui_texts as ui_texts;
 use prova_wire as wire;
 
+mod api_proxy;
+mod assumed_images;
 mod command_line;
 mod etcdctl;
 mod files;
@@ -155,6 +159,9 @@ pub struct Workstation {
     interrupted_steps: Vec<etcdctl::RunningStep>,
     /// The words of the current command that look like paths with backslashes.
     windows_paths: Vec<String>,
+    image_note: assumed_images::ImageNote,
+    /// Whether the user has been told, for the current command line, that a pod does not read a body.
+    is_body_noted: bool,
 }
 
 impl Workstation {
@@ -187,6 +194,8 @@ impl Workstation {
             last_exec_at: None,
             interrupted_steps: Vec::new(),
             windows_paths: Vec::new(),
+            image_note: assumed_images::ImageNote::Idle,
+            is_body_noted: false,
         };
         workstation.restart_shell();
         workstation
@@ -286,6 +295,7 @@ impl Workstation {
 
     fn on_input(&mut self) {
         (self.kubectl_starts.0, self.network.is_name_unknown) = (0, false);
+        self.is_body_noted = false;
         (self.status, self.sleep_count, self.label) = (Status::Busy, 0, String::new());
     }
 
@@ -376,6 +386,7 @@ impl Workstation {
         }
         self.now = now;
         self.files.seek(now);
+        self.note_assumed_image(timeline);
         let mut is_active = self.run_processes();
         self.stop_interrupted_steps(timeline);
         for pid in self.jobs.keys().copied().collect::<Vec<_>>() {

@@ -3,16 +3,19 @@
 use std::collections::BTreeMap;
 use std::task::Poll;
 
-use prova_apimachinery::message::{Request, Response};
+use prova_apimachinery::message::{Caller, Request, Response};
 use prova_kubectl::IoReply;
 use prova_rest_api::network::{decode_reply, encode_request};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
+use crate::api_proxy;
 use crate::runner::{ClientOutput, OpenClientRequests, Timeline};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
 
 use super::Workstation;
 
-const LOOPBACK: &str = "127.0.0.1";
+pub(super) const LOOPBACK: &str = "127.0.0.1";
 
 #[derive(Debug, Default)]
 pub(super) struct Network {
@@ -30,6 +33,7 @@ struct Listener {
     /// The template for the requests that `kubectl port-forward` sends to the pod. `None` for `kubectl
     /// proxy`.
     forward: Option<Request>,
+    caller: Caller,
     /// The replies that kubectl has not received yet.
     backlog: Vec<IoReply>,
 }
@@ -39,13 +43,19 @@ impl Network {
         !self.pending.is_empty()
     }
 
-    pub(super) fn listen(&mut self, pid: Pid, port: u16, forward: Option<Request>) -> IoReply {
+    pub(super) fn listen(
+        &mut self,
+        pid: Pid,
+        port: u16,
+        forward: Option<Request>,
+        caller: Caller,
+    ) -> IoReply {
         if self.listeners.contains_key(&port) {
             return IoReply::Failed(format!(
                 "listen tcp4 {LOOPBACK}:{port}: bind: address already in use"
             ));
         }
-        self.listeners.insert(port, Listener { pid, forward, backlog: Vec::new() });
+        self.listeners.insert(port, Listener { pid, forward, caller, backlog: Vec::new() });
         IoReply::Done
     }
 
@@ -66,13 +76,7 @@ impl Listener {
     fn relay(&mut self, response: Response) -> NetworkReply {
         let address = LOOPBACK.to_owned();
         if self.forward.is_none() {
-            let headers = vec![("Content-Type".to_owned(), response.content_type)];
-            return NetworkReply::Http {
-                address,
-                status: response.status,
-                headers,
-                body: response.body,
-            };
+            return api_proxy::to_reply(response);
         }
         let reply = decode_reply(&response);
         if let NetworkReply::Http { status, headers, body, .. } = reply {
@@ -99,12 +103,14 @@ impl Workstation {
             ["localhost", LOOPBACK, "0.0.0.0", "::1", "[::1]"].contains(&host.as_str())
         });
         let (mut encoded, address) = (encode_request(request), LOOPBACK.to_owned());
+        let mut is_body_ignored =
+            matches!(request, NetworkRequest::Http { body, .. } if !body.is_empty());
         if let Some(port) = local_port {
             let Some(listener) = self.network.listeners.get_mut(&port) else {
                 return self.table.answer(id, NetworkReply::Refused { address });
             };
             listener.backlog.push(IoReply::Connection(port));
-            let NetworkRequest::Http { method, path, .. } = request else {
+            let NetworkRequest::Http { path, .. } = request else {
                 return self.table.answer(id, NetworkReply::Connected { address });
             };
             encoded = match &listener.forward {
@@ -113,8 +119,17 @@ impl Workstation {
                     content_type: encoded.content_type,
                     ..forward.clone()
                 },
-                None => Request::new(method, path),
+                None => {
+                    is_body_ignored &= api_proxy::leads_to_pod(path);
+                    match api_proxy::to_request(request, &listener.caller) {
+                        Ok(request) => request,
+                        Err(reply) => return self.table.answer(id, reply),
+                    }
+                }
             };
+        }
+        if is_body_ignored && !std::mem::replace(&mut self.is_body_noted, true) {
+            self.note(ShellText::BodyIgnored.text(self.lang));
         }
         self.network.pending.insert(id, local_port);
         self.network.clients.enqueue_request(id, encoded);

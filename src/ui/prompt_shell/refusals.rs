@@ -20,6 +20,9 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
         NotSimulated::Feature { command, .. } if command == "etcdctl" => ShellText::UseEtcdctlHelp,
         NotSimulated::Feature { .. } | NotSimulated::Output(_) => ShellText::UseCommonOptions,
         NotSimulated::File(_) => ShellText::UseWorkingFolder,
+        NotSimulated::Host(_) if subject.starts_with(super::api_proxy::COMMAND) => {
+            ShellText::UseCommonOptions
+        }
         NotSimulated::Host(_) => ShellText::UseClusterAddress,
         NotSimulated::Program(_) => match subject.as_str() {
             "jq" | "yq" => ShellText::UseJsonPath,

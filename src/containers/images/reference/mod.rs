@@ -6,7 +6,7 @@ mod popular_images;
 mod validate_image_reference;
 
 #[doc(hidden)]
-pub use popular_images::nonexistent_image_error;
+pub use popular_images::{is_unverified, nonexistent_image_error};
 pub use validate_image_reference::validate_reference;
 
 #[doc(hidden)]

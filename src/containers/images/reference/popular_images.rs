@@ -5,37 +5,38 @@
 
 use super::{
     ACCESS_DENIED, DOCKER_HUB_HOSTS, MIN_TYPO_LENGTH, OFFICIAL_IMAGES, PullError, PullErrorKind,
-    contains_word, is_typo_of, split_reference,
+    contains_word, is_typo_of, permanent_pull_error, split_reference,
 };
+use crate::Catalog;
 
-/// Each popular image's name, its newest known major version, and the tag variants that are specific to it.
+/// Each popular image's name, its newest known version, and the tag variants that are specific to it.
 /// Source: github.com/docker-library/official-images:library.
-const POPULAR_IMAGES: [(&str, u32, &str); 20] = [
-    ("alpine", 3, "edge"),
-    ("busybox", 1, "buildroot glibc musl uclibc unstable"),
-    ("caddy", 2, "builder"),
-    ("debian", 13, "backports buggy experimental oldoldstable oldstable sid testing unstable"),
-    ("golang", 1, "cross tip"),
-    ("haproxy", 3, "dev"),
-    ("httpd", 2, ""),
-    ("mariadb", 12, "ubi"),
-    ("memcached", 1, ""),
-    ("mongo", 8, "unstable"),
-    ("mysql", 9, "innovation oracle oraclelinux"),
-    ("nginx", 1, "mainline otel perl"),
+const POPULAR_IMAGES: [(&str, (u32, u32), &str); 20] = [
+    ("alpine", (3, 24), "edge"),
+    ("busybox", (1, 38), "buildroot glibc musl uclibc unstable"),
+    ("caddy", (2, 11), "builder"),
+    ("debian", (13, 6), "backports buggy experimental oldoldstable oldstable sid testing unstable"),
+    ("golang", (1, 27), "cross tip"),
+    ("haproxy", (3, 4), "dev"),
+    ("httpd", (2, 4), ""),
+    ("mariadb", (12, 3), "ubi"),
+    ("memcached", (1, 6), ""),
+    ("mongo", (8, 3), "unstable"),
+    ("mysql", (9, 7), "innovation oracle oraclelinux"),
+    ("nginx", (1, 31), "mainline otel perl"),
     (
         "node",
-        25,
+        (25, 0),
         "argon boron carbon chakracore current dubnium erbium fermium gallium hydrogen iron jod krypton \
          lithium",
     ),
-    ("perl", 5, "devel threaded"),
-    ("php", 8, "apache cli fpm zts"),
-    ("postgres", 18, ""),
-    ("python", 3, ""),
-    ("rabbitmq", 4, "management"),
-    ("redis", 8, "bit m"),
-    ("ubuntu", 26, "devel rolling"),
+    ("perl", (5, 44), "devel threaded"),
+    ("php", (8, 5), "apache cli fpm zts"),
+    ("postgres", (18, 6), ""),
+    ("python", (3, 14), ""),
+    ("rabbitmq", (4, 3), "management"),
+    ("redis", (8, 10), "bit m"),
+    ("ubuntu", (26, 4), "devel rolling"),
 ];
 
 /// Tag variants that any image may have: release channels and base image names, without version numbers.
@@ -58,6 +59,25 @@ const FUTURE_MAJOR_VERSIONS: u32 = 10;
 const CALENDAR_YEARS: std::ops::RangeInclusive<u32> = 2025..=2036;
 /// Snapshots are tagged with their date, such as `alpine:20250108`.
 const SNAPSHOT_DATES: std::ops::Range<u32> = 20_130_101..20_500_101;
+/// Few releases have a higher minor or patch number, but made-up ones such as `redis:7.99` do.
+const USUAL_VERSION_PART: u32 = 50;
+
+/// Whether the image can be pulled although nothing suggests that it exists. It probably exists if it is a
+/// popular image in a version up to the newest known one, or the `latest` of an image in the catalog.
+#[doc(hidden)]
+pub fn is_unverified(catalog: &Catalog, image: &str) -> bool {
+    if nonexistent_image_error(image).is_some() || permanent_pull_error(image).is_some() {
+        return false;
+    }
+    let (host, repository, tag) = split_reference(image);
+    let popular = POPULAR_IMAGES.iter().find(|(name, ..)| *name == repository);
+    let Some((_, newest, _)) = popular.filter(|_| DOCKER_HUB_HOSTS.contains(&host)) else {
+        return tag != "latest" || catalog.program(image).repositories.is_empty();
+    };
+    let parts: Vec<u32> = tag.split(['.', '-']).map_while(|part| part.parse().ok()).collect();
+    let part = |index: usize| parts.get(index).copied().unwrap_or(0);
+    (part(0), part(1)) > *newest || part(1).max(part(2)) > USUAL_VERSION_PART
+}
 
 /// Returns the error if the reference misspells a popular image or has an implausible tag.
 #[doc(hidden)]
@@ -75,7 +95,7 @@ pub fn nonexistent_image_error(image: &str) -> Option<PullError> {
             .then(|| PullErrorKind::NoRepository.with_message(ACCESS_DENIED));
     };
     // With a digest, the tag is ignored.
-    let exists = image.contains('@') || is_plausible_tag(tag, *newest, variants);
+    let exists = image.contains('@') || is_plausible_tag(tag, newest.0, variants);
     (!exists).then(|| {
         PullErrorKind::NoTag
             .with_message(format!("docker.io/library/{repository}:{tag}: not found"))
@@ -148,6 +168,17 @@ mod tests {
         redis 8.10.1 8.10.1-trixie latest 8.10.1-alpine 8.2.9-bookworm 7.4.11 6.2.24
         ubuntu 22.04 jammy-20260810 24.04 noble-20260810 26.04 resolute-20260811.1 latest rolling
         ubuntu stonking-20260705 devel";
+
+    #[test]
+    fn only_an_image_without_evidence_is_unverified() {
+        let check = |image| is_unverified(Catalog::built_in(), image);
+        for image in ["nginx:1.40", "redis:7.99", "nginx:1.27.99-alpine", "postgres:21", "me/app"] {
+            assert!(check(image), "{image}");
+        }
+        for image in ["nginx", "nginx:1.27", "redis:8-alpine", "curlimages/curl", "nginx:broken"] {
+            assert!(!check(image), "{image}");
+        }
+    }
 
     #[test]
     fn recorded_official_tags_exist() {

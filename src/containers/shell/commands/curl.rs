@@ -8,17 +8,22 @@ use super::support::http::{
     CONNECT_TIMEOUT_NANOS, Headers, Url, format_head, header, status_line, warn_if_assumed,
 };
 use super::support::*;
+use crate::command::with_stdin;
 
 const MAX_REDIRECTS: u32 = 50;
 const SPEC: &str = "s|silent S|show-error f|fail i|include I|head L|location v|verbose o|output= \
     O|remote-name D|dump-header= w|write-out= m|max-time= connect-timeout= X|request= H|header= \
-    A|user-agent= u|user= d|data|data-raw|data-binary= resolve= retry= retry-delay= \
-    retry-connrefused k|insecure cacert= 4|ipv4 g|globoff N|no-buffer no-progress-meter http1.1";
+    A|user-agent= u|user= d|data= data-raw= data-binary= resolve= retry= \
+    retry-delay= retry-connrefused k|insecure cacert= 4|ipv4 g|globoff N|no-buffer no-progress-meter http1.1";
 
 /// The state of the transfer of one URL.
 #[derive(Clone, Default)]
 struct Transfer {
     options: Options,
+    /// The body that the options give, which every URL gets.
+    data: Option<Vec<u8>>,
+    /// Whether a redirect has turned the request into one without a body.
+    has_dropped_data: bool,
     index: usize,
     url: Url,
     started: u64,
@@ -36,45 +41,126 @@ pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     if options.operands.is_empty() {
         return Err(Stop::Failed(2, "no URL specified".into()));
     }
-    begin(cx, options, 0, 0)
+    check_values(cx, &options)?;
+    let reads_stdin =
+        options.iter().any(|(name, value)| matches!(name, "d" | "data-binary") && value == "@-");
+    let run = move |cx: &mut Context, stdin: Vec<u8>| {
+        let data = read_data(cx, &options, stdin)?;
+        if data.is_some() && options.has("I") {
+            return Err(Stop::Failed(2, "You can only select one HTTP request method!".into()));
+        }
+        Transfer { options: options.clone(), data, ..Transfer::default() }.begin(cx, 0, 0)
+    };
+    if reads_stdin { with_stdin(run) } else { run(cx, Vec::new()) }
 }
 
-fn begin(cx: &mut Context, options: Options, index: usize, retries: u64) -> Outcome {
-    let url = options.operands[index].clone();
-    if url.contains(['[', '{']) && !options.has("g") {
-        return Err(cx.unsupported(url));
+/// Refuses the values that would otherwise be ignored.
+fn check_values(cx: &Context, options: &Options) -> Result<(), Stop> {
+    let is_plain_entry = |entry: &str| {
+        matches!(entry.split(':').collect::<Vec<_>>()[..], [_, port, _] if port.parse::<u16>().is_ok())
+            && !entry.contains([',', '*', '+'])
+    };
+    for (name, value) in options.iter() {
+        match name {
+            "H" if value.starts_with('@') => return Err(cx.unsupported("-H @FILE")),
+            "H" if value.ends_with(';') && !value.contains(':') => {
+                return Err(cx.unsupported("-H 'NAME;'"));
+            }
+            // Without a password, curl asks for one on the terminal.
+            "u" if !value.contains(':') => return Err(cx.unsupported("-u without :PASSWORD")),
+            "resolve" if !is_plain_entry(value) => {
+                return Err(cx.unsupported(format!("--resolve {value}")));
+            }
+            _ => {}
+        }
     }
-    let transfer = Transfer { options, index, retries, started: cx.now(), ..Transfer::default() };
-    transfer.write_out(cx, 0)?;
-    transfer.send(cx, &url)
+    Ok(())
+}
+
+/// Joins the values of the data options with `&`. Source: curl(1), `--data`, `--data-binary` and `--data-raw`.
+fn read_data(
+    cx: &mut Context,
+    options: &Options,
+    mut stdin: Vec<u8>,
+) -> Result<Option<Vec<u8>>, Stop> {
+    let mut parts: Vec<Vec<u8>> = Vec::new();
+    for (name, value) in options.iter() {
+        let mut part = match (name, value.strip_prefix('@')) {
+            ("d" | "data-binary", Some("-")) => std::mem::take(&mut stdin),
+            ("d" | "data-binary", Some(file)) => match cx.files.read(&cx.absolute(file)) {
+                Ok(bytes) => bytes.to_vec(),
+                // The server does not read the body, so the request's outcome is known without it.
+                Err(FileError::Unknown) if !cx.is_workstation() => Vec::new(),
+                Err(error @ FileError::Unknown) => return Err(open_error(cx, file, error)),
+                Err(error) => return Err(Stop::Failed(26, format!("{file}: {error}"))),
+            },
+            ("d" | "data-binary" | "data-raw", _) => value.as_bytes().to_vec(),
+            _ => continue,
+        };
+        if name == "d" && value.starts_with('@') {
+            part.retain(|byte| !b"\r\n".contains(byte));
+        }
+        cx.charge(part.len());
+        parts.push(part);
+        check_memory(parts.iter().map(Vec::len).sum())?;
+    }
+    Ok((!parts.is_empty()).then(|| parts.join(&b'&')))
 }
 
 impl Transfer {
+    /// Starts a new transfer of the operand at `index`, with the same options.
+    fn begin(&self, cx: &mut Context, index: usize, retries: u64) -> Outcome {
+        let (options, data) = (self.options.clone(), self.data.clone());
+        let url = options.operands[index].clone();
+        if url.contains(['[', '{']) && !options.has("g") {
+            return Err(cx.unsupported(url));
+        }
+        let started = cx.now();
+        let transfer = Transfer { options, data, index, retries, started, ..Transfer::default() };
+        transfer.write_out(cx, 0)?;
+        transfer.send(cx, &url)
+    }
+
+    fn body(&self) -> Option<&[u8]> {
+        self.data.as_deref().filter(|_| !self.has_dropped_data)
+    }
+
     fn method(&self) -> &str {
-        let implied =
-            [("I", "HEAD"), ("d", "POST")].into_iter().find(|(key, _)| self.options.has(key));
-        self.options.value("X").unwrap_or(implied.map_or("GET", |(_, method)| method))
+        match self.options.value("X") {
+            Some(method) => method,
+            None if self.options.has("I") => "HEAD",
+            None if self.body().is_some() => "POST",
+            None => "GET",
+        }
     }
 
     fn request_headers(&self) -> Headers {
-        let agent = format!("User-Agent: {}", self.options.value("A").unwrap_or("curl/8.10.1"));
-        let login = self
-            .options
-            .value("u")
-            .map(|user| format!("Authorization: Basic {}", BASE64_STANDARD.encode(user)));
-        self.url.headers(
-            &[
-                vec![&agent, "Accept: */*", login.as_deref().unwrap_or("")],
-                self.options.values("H"),
-            ]
-            .concat(),
-        )
+        let login =
+            self.options.value("u").map(|user| format!("Basic {}", BASE64_STANDARD.encode(user)));
+        let defaults = [
+            ("User-Agent", self.options.value("A").unwrap_or("curl/8.10.1")),
+            ("Accept", "*/*"),
+            ("Authorization", login.as_deref().unwrap_or("")),
+        ];
+        self.url.headers(&defaults, self.body(), &self.options.values("H"))
     }
 
     fn send(mut self, cx: &mut Context, url: &str) -> Outcome {
         let Some(url) = Url::parse(cx, url)? else {
             return self.finish(cx, 3, "URL using bad/illegal format or missing URL");
         };
+        if let Some(file) = self.options.value("cacert").filter(|_| url.tls) {
+            match stat(cx, file) {
+                Err(error @ FileError::Unknown) if cx.is_workstation() => {
+                    return Err(open_error(cx, file, error));
+                }
+                Err(FileError::NotFound) if !self.options.has("k") => {
+                    let message = format!("error setting certificate file: {file}");
+                    return self.finish(cx, 77, &message);
+                }
+                Ok(_) | Err(_) => {}
+            }
+        }
         let mut target = url.clone();
         let key = format!("{}:{}:", url.host, url.port);
         if let Some(address) =
@@ -85,7 +171,7 @@ impl Transfer {
         self.url = url;
         let limits = [self.options.nanos("m")?, self.options.nanos("connect-timeout")?];
         let timeout = limits.into_iter().flatten().fold(CONNECT_TIMEOUT_NANOS, u64::min);
-        let request = target.request(self.method(), self.request_headers());
+        let request = target.request(self.method(), self.request_headers(), self.body());
         exchange(cx, request, timeout, move |cx, reply| {
             std::mem::take(&mut self).on_reply(cx, reply)
         })
@@ -135,8 +221,8 @@ impl Transfer {
         if self.options.has("i") || self.options.has("I") {
             self.output.extend(head.bytes());
         }
-        let mut is_saved =
-            save(cx, self.options.value("D").unwrap_or("/dev/null"), head.as_bytes())?;
+        let (dump, is_later) = (self.options.value("D"), self.index > 0 || self.redirects > 0);
+        let mut is_saved = save(cx, dump.unwrap_or("/dev/null"), head.as_bytes(), is_later)?;
         if let Some(next) =
             self.url.redirect(status, &self.headers).filter(|_| self.options.has("L"))
         {
@@ -144,6 +230,8 @@ impl Transfer {
                 return self.finish(cx, 47, "Maximum (50) redirects followed");
             }
             self.redirects += 1;
+            // Source: curl(1), `--location`.
+            self.has_dropped_data |= matches!(status, 301..=303);
             return self.send(cx, &next);
         }
         if status >= 400 && self.options.has("f") {
@@ -158,8 +246,8 @@ impl Transfer {
         } else {
             "-"
         };
-        is_saved &=
-            save(cx, self.options.values("o").get(self.index).unwrap_or(&default), &self.output)?;
+        let name = self.options.values("o").get(self.index).copied().unwrap_or(default);
+        is_saved &= save(cx, name, &self.output, false)?;
         self.finish(cx, if is_saved { 0 } else { 23 }, "Failure writing output to destination")
     }
 
@@ -175,14 +263,14 @@ impl Transfer {
             let delay =
                 self.options.nanos("retry-delay")?.unwrap_or(SECOND_NANOS << self.retries.min(9));
             return at_time(cx.now().saturating_add(delay), move |cx| {
-                begin(cx, self.options.clone(), self.index, self.retries + 1)
+                self.begin(cx, self.index, self.retries + 1)
             });
         }
         cx.print(self.write_out(cx, code)?);
         if self.index + 1 == self.options.operands.len() {
             return Ok(Step::Exit(code));
         }
-        resume(move |cx| begin(cx, self.options.clone(), self.index + 1, 0))
+        resume(move |cx| self.begin(cx, self.index + 1, 0))
     }
 
     fn write_out(&self, cx: &Context, code: i32) -> Result<String, Stop> {
@@ -212,8 +300,8 @@ impl Transfer {
 }
 
 /// Writes the bytes to a file. Returns whether the write succeeded.
-fn save(cx: &mut Context, name: &str, bytes: &[u8]) -> Result<bool, Stop> {
-    match write_file(cx, if name == "-" { "/dev/stdout" } else { name }, bytes, false) {
+fn save(cx: &mut Context, name: &str, bytes: &[u8], append: bool) -> Result<bool, Stop> {
+    match write_file(cx, if name == "-" { "/dev/stdout" } else { name }, bytes, append) {
         Err(error @ FileError::Unknown) => Err(open_error(cx, name, error)),
         result => Ok(result.is_ok()),
     }

@@ -13,15 +13,22 @@ const SPEC: &str = "q|quiet O|output-document= P|directory-prefix= T|timeout= t|
 pub(super) fn start(cx: &mut Context, args: &[String]) -> Outcome {
     let options = Options::parse(cx, args, SPEC)?;
     let [url] = options.required()? else { return Err(cx.unsupported("URL URL")) };
+    // In a container these options do nothing, as in BusyBox. At the prompt, the user expects GNU wget.
+    let ignored = options.iter().find(|(name, value)| {
+        matches!(*name, "no-verbose" | "no-cache") || *name == "t" && *value != "1"
+    });
+    if let Some((name, _)) = ignored.filter(|_| cx.is_workstation()) {
+        return Err(cx.unsupported(format!("--{}", if name == "t" { "tries" } else { name })));
+    }
     send(cx, options.clone(), url, 0)
 }
 
 fn send(cx: &mut Context, options: Options, text: &str, redirects: u32) -> Outcome {
     let url = Url::parse(cx, text)?.ok_or_else(|| failure(format!("bad address '{text}'")))?;
-    let agent = format!("User-Agent: {}", options.value("U").unwrap_or("Wget"));
-    let headers =
-        url.headers(&[vec![&agent, "Connection: close"], options.values("header")].concat());
-    let request = url.request(if options.has("post-data") { "POST" } else { "GET" }, headers);
+    let defaults = [("User-Agent", options.value("U").unwrap_or("Wget")), ("Connection", "close")];
+    let body = options.value("post-data").map(str::as_bytes);
+    let headers = url.headers(&defaults, body, &options.values("header"));
+    let request = url.request(if body.is_some() { "POST" } else { "GET" }, headers, body);
     let timeout = options.nanos("T")?.filter(|nanos| *nanos < CONNECT_TIMEOUT_NANOS);
     exchange(cx, request, timeout.unwrap_or(CONNECT_TIMEOUT_NANOS), move |cx, reply| {
         let address = reply

@@ -2,8 +2,9 @@
 //!
 //! Simplified: only `GET` without a watch is answered, and it takes no time.
 
-use prova_apimachinery::message::{Credential, JSON, Request};
+use prova_apimachinery::message::{Caller, Credential, JSON};
 use prova_rest_api::RequestOutcome;
+use prova_rest_api::network::to_api_request;
 use prova_shell::{NetworkReply, NetworkRequest};
 use serde_json::Value;
 
@@ -36,52 +37,37 @@ impl Run {
     fn api_reply(&mut self, pod: &Pod, exchange: &Exchange) -> NetworkReply {
         let address = exchange.address.clone();
         let unknown = NetworkReply::NotSimulated(exchange.destination().0.to_owned());
-        let (path, headers) = match &exchange.request {
+        match &exchange.request {
             _ if self.is_cut_off_from_api(pod) => return NetworkReply::TimedOut { address },
             NetworkRequest::Connect { .. } => return NetworkReply::Connected { address },
-            NetworkRequest::Http { tls: true, method, path, headers, .. } if method == "GET" => {
-                (path, headers)
-            }
+            NetworkRequest::Http { tls: true, method, .. } if method == "GET" => {}
             NetworkRequest::Http { .. }
             | NetworkRequest::Resolve { .. }
             | NetworkRequest::Ping { .. } => return unknown,
-        };
-        let all = |name: &'static str| {
-            let named = headers.iter().filter(move |(key, _)| key.eq_ignore_ascii_case(name));
-            named.map(|(_, value)| value.trim())
-        };
-        let first = |name| all(name).next().unwrap_or_default();
-        let credential = first("Authorization").split_once(' ');
-        let token = credential
-            .filter(|(scheme, _)| scheme.eq_ignore_ascii_case("Bearer"))
-            .map(|(_, token)| token);
-        let is_unsupported =
-            |name: String| name == "impersonate-uid" || name.starts_with("impersonate-extra-");
-        if headers.iter().any(|(name, _)| is_unsupported(name.to_ascii_lowercase())) {
-            return unknown;
         }
-        let mut request = Request::new("GET", path.as_str());
-        request.caller.impersonate_user = first("Impersonate-User").to_owned();
-        request.caller.impersonate_groups = all("Impersonate-Group").map(str::to_owned).collect();
-        request.caller.credential = match token {
-            Some(token) if token == placeholder_token(pod) => {
-                Credential::Token(self.rest_context(0).pod_token(pod).unwrap_or_default())
+        let mut is_foreign_jwt = false;
+        let bearer = |token: &str| {
+            if token == placeholder_token(pod) {
+                return Credential::Token(self.rest_context(0).pod_token(pod).unwrap_or_default());
             }
-            // This token is a JWT. Only the HTTP server of `prova serve` can verify its signature, so the
-            // response is unknown here.
-            Some(token) if token.starts_with("ey") => return unknown,
-            Some(_) => Credential::Token(String::new()),
-            None => Credential::Anonymous,
+            is_foreign_jwt = token.starts_with("ey");
+            Credential::Token(token.to_owned())
         };
+        let anonymous = Caller { credential: Credential::Anonymous, ..Caller::default() };
+        let request = to_api_request(&exchange.request, anonymous, bearer);
+        // Only the HTTP server of `prova serve` can verify the signature of a JWT, so the response is unknown
+        // here.
+        let Some(request) = request.ok().filter(|_| !is_foreign_jwt) else { return unknown };
+        let has_token = request.caller.credential != Credential::Anonymous;
         match prova_rest_api::handle(self.rest_context(0), &request) {
             RequestOutcome::Response(response)
-                if response.status == 403 && token.is_some() && self.lacks_roles(pod) =>
+                if response.status == 403 && has_token && self.lacks_roles(pod) =>
             {
                 unknown
             }
             RequestOutcome::Response(response) => {
-                let is_indented =
-                    response.content_type == JSON && is_pretty_print(path, first("User-Agent"));
+                let is_indented = response.content_type == JSON
+                    && is_pretty_print(&request.target, &request.user_agent);
                 let value = is_indented
                     .then(|| serde_json::from_slice::<Value>(&response.body).ok())
                     .flatten();

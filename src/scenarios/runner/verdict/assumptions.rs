@@ -5,9 +5,11 @@ use serde_json::Value;
 use crate::api::pod_status::ContainerStatus;
 use crate::api::{Kind, Object, Pod, PodSpec, Str};
 use crate::cluster::injection_requests;
+use crate::images::reference::{is_unverified, repository};
 use crate::kernel::OrderedSet;
 use crate::observe::is_system_pod;
 use crate::run::Run;
+use crate::scenario::steps::Action;
 
 const MAX_LISTED_IMAGES: usize = 3;
 
@@ -138,6 +140,33 @@ fn image_assumption(run: &Run) -> Option<Assumption> {
     all.retain(|image| !failing.contains(image));
     let named = all.iter().take(MAX_LISTED_IMAGES).map(|image| Str::clone(image)).collect();
     (!all.is_empty()).then_some(Assumption::ImagesCanBePulled { named, count: all.len() })
+}
+
+impl Run {
+    /// An image in the body of a write that neither the scenario declares nor Prova knows to exist.
+    #[doc(hidden)]
+    pub fn unverified_image(&self, action: &Action) -> Option<String> {
+        let Action::Request(request) = action else { return None };
+        let body: Value = serde_json::from_str(&request.body.as_ref()?.value).ok()?;
+        let cluster = &self.plan().cluster;
+        let is_declared =
+            |image: &str| cluster.images.keys().any(|name| repository(name) == repository(image));
+        let mut values = vec![&body];
+        while let Some(value) = values.pop() {
+            // A JSON patch names the field in its `path`.
+            let is_patch = value["path"].as_str().is_some_and(|path| path.ends_with("/image"));
+            if let Some(image) = value[if is_patch { "value" } else { "image" }].as_str()
+                && (is_patch || value["name"].is_string())
+                && !is_declared(image)
+                && is_unverified(&cluster.catalog, image)
+            {
+                return Some(image.to_owned());
+            }
+            values.extend(value.as_array().into_iter().flatten());
+            values.extend(value.as_object().into_iter().flat_map(|fields| fields.values()));
+        }
+        None
+    }
 }
 
 fn images_of(spec: &PodSpec) -> impl Iterator<Item = &Str> {

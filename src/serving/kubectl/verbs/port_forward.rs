@@ -83,9 +83,10 @@ fn parse_local_port(text: &str) -> Result<u16> {
 
 /// Listens on `port`, or on any free port if `port` is 0.
 fn listen(cx: &mut Context<'_>, port: u16, forward: Option<&Request>) -> Result<u16> {
+    let caller = cx.caller()?;
     let mut try_port = |port| {
-        let reply = cx.request_io(|| IoRequest::Listen { port, forward: forward.cloned() });
-        reply.map(|_| port)
+        let (forward, caller) = (forward.cloned(), caller.clone());
+        cx.request_io(|| IoRequest::Listen { port, forward, caller }).map(|_| port)
     };
     if port != 0 {
         return try_port(port);

@@ -51,14 +51,8 @@ pub(super) fn request_to_json(request: &NetworkRequest) -> Value {
         NetworkRequest::Resolve { name } => json!({"resolve": name}),
         NetworkRequest::Ping { host } => json!({"ping": host}),
         NetworkRequest::Connect { host, port } => json!({"host": host, "port": port}),
-        NetworkRequest::Http { host, port, tls, method, path, headers } => {
-            // Drop the cookies and credentials that a browser sends for `localhost`, so that they are not
-            // written to a saved session.
-            let is_secret = |name: &str| {
-                ["authorization", "cookie", "proxy-authorization"]
-                    .contains(&name.to_ascii_lowercase().as_str())
-            };
-            let headers: Vec<_> = headers.iter().filter(|(name, _)| !is_secret(name)).collect();
+        // No server in a pod reads the body, so it is not journaled.
+        NetworkRequest::Http { host, port, tls, method, path, headers, body: _ } => {
             json!({"host": host, "port": port, "tls": tls, "method": method, "path": path, "headers": headers})
         }
     }
@@ -75,7 +69,8 @@ pub(super) fn request_from_json(json: &Value) -> Option<NetworkRequest> {
     let (host, port) = (text(&json["host"]), number(&json["port"]).filter(|port| *port > 0)?);
     let Some(method) = field("method") else { return Some(NetworkRequest::Connect { host, port }) };
     let (tls, headers) = (json["tls"] == true, pairs(&json["headers"]));
-    Some(NetworkRequest::Http { host, port, tls, method, path: field("path")?, headers })
+    let (path, body) = (field("path")?, Vec::new());
+    Some(NetworkRequest::Http { host, port, tls, method, path, headers, body })
 }
 
 pub(super) fn reply_to_json(reply: NetworkReply) -> Value {

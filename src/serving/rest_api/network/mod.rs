@@ -5,9 +5,11 @@
 //!
 //! | File | Contents |
 //! |---|---|
+//! | `api_calls` | a shell command's request to the API server itself |
 //! | `encoding` | the JSON form of requests and replies |
 //! | `proxy` | the pod and the port that a `proxy` path names |
 
+mod api_calls;
 mod encoding;
 mod proxy;
 
@@ -24,6 +26,7 @@ use crate::request_info::RequestInfo;
 use crate::status_responses::{bad_request, method_not_allowed, not_found};
 use crate::{RequestOutcome, RestContext, api_server_reachability, auth, pods};
 
+pub use api_calls::to_api_request;
 pub use encoding::{decode_reply, encode_request};
 
 pub(crate) const WORKSTATION_PATH: &str = "/prova/network";

@@ -30,7 +30,8 @@ pub(super) fn translate(info: &RequestInfo, request: &Request) -> (String, Netwo
     let path = format!("/{}{query}", path.splitn(9, '/').nth(8).unwrap_or_default());
     let headers = vec![("User-Agent".to_owned(), request.user_agent.clone())];
     let (host, tls, method) = (name.clone(), name.starts_with("https:"), request.method.clone());
-    let sent = NetworkRequest::Http { host, port: 80, tls, method, path, headers };
+    let sent =
+        NetworkRequest::Http { host, port: 80, tls, method, path, headers, body: Vec::new() };
     (format!("/api/v1/namespaces/{namespace}/{plural}/{name}/proxy"), sent)
 }
 

@@ -204,8 +204,9 @@ impl Routing<'_> {
             let (host, port) = args[0].split_once(':').unwrap_or((&args[0], default_port));
             let (host, port, method) =
                 (host.to_owned(), port.parse().ok()?, self.request.method.to_owned());
-            let (path, headers) = (path.clone(), headers.clone());
-            Some(Server::new(NetworkRequest::Http { host, port, tls, method, path, headers }, args))
+            let (path, headers, body) = (path.clone(), headers.clone(), Vec::new());
+            let request = NetworkRequest::Http { host, port, tls, method, path, headers, body };
+            Some(Server::new(request, args))
         };
         let servers = group.map_or(vec![&single[..]], |group| group.all("server"));
         let uses = |method: &str| group.is_some_and(|group| group.get(method).is_some());

@@ -65,23 +65,39 @@ impl Url {
         })
     }
 
-    /// Builds the request headers from `Host` and the `NAME: VALUE` lines. A line replaces earlier headers of
-    /// the same name, or removes them if it has no value.
-    pub(crate) fn headers(&self, lines: &[&str]) -> Headers {
-        let mut headers = vec![("Host".to_owned(), self.authority.clone())];
-        for (name, value) in lines.iter().filter_map(|line| line.split_once(':')) {
-            match headers.iter_mut().find(|(known, _)| known.eq_ignore_ascii_case(name)) {
-                Some((_, old)) => *old = value.trim().to_owned(),
-                None => headers.push((name.to_owned(), value.trim().to_owned())),
-            }
+    /// Builds the request headers. The user's `NAME: VALUE` lines replace `Host` and the client's `defaults` of
+    /// the same name, or remove them if they have no value.
+    pub(crate) fn headers(
+        &self,
+        defaults: &[(&str, &str)],
+        body: Option<&[u8]>,
+        lines: &[&str],
+    ) -> Headers {
+        let given: Vec<(&str, &str)> =
+            lines.iter().filter_map(|line| line.split_once(':')).collect();
+        let length = body.map(|body| body.len().to_string());
+        let mut headers = vec![("Host", self.authority.as_str())];
+        headers.extend(defaults);
+        if let Some(length) = &length {
+            headers.push(("Content-Length", length));
+            headers.push(("Content-Type", "application/x-www-form-urlencoded"));
         }
-        headers.retain(|(_, value)| !value.is_empty());
         headers
+            .retain(|(name, _)| !given.iter().any(|(other, _)| other.eq_ignore_ascii_case(name)));
+        headers.extend(given);
+        headers.retain(|(_, value)| !value.trim().is_empty());
+        headers.iter().map(|(name, value)| ((*name).to_owned(), value.trim().to_owned())).collect()
     }
 
-    pub(crate) fn request(&self, method: &str, headers: Headers) -> NetworkRequest {
+    pub(crate) fn request(
+        &self,
+        method: &str,
+        headers: Headers,
+        body: Option<&[u8]>,
+    ) -> NetworkRequest {
         let Self { tls, host, port, path, .. } = self.clone();
-        NetworkRequest::Http { host, port, tls, method: method.to_owned(), path, headers }
+        let (method, body) = (method.to_owned(), body.unwrap_or_default().to_vec());
+        NetworkRequest::Http { host, port, tls, method, path, headers, body }
     }
 }
 
@@ -97,6 +113,7 @@ pub(crate) fn status_line(status: u16) -> String {
     const KNOWN: &str = "200 OK,201 Created,202 Accepted,204 No Content,301 Moved Permanently,302 Found,\
         304 Not Modified,307 Temporary Redirect,308 Permanent Redirect,400 Bad Request,\
         401 Unauthorized,403 Forbidden,404 Not Found,405 Method Not Allowed,409 Conflict,\
+        415 Unsupported Media Type,422 Unprocessable Entity,\
         500 Internal Server Error,502 Bad Gateway,503 Service Unavailable,504 Gateway Timeout";
     let code = format!("{status} ");
     format!("HTTP/1.1 {}", KNOWN.split(',').find(|known| known.starts_with(&code)).unwrap_or(&code))

@@ -79,6 +79,11 @@ impl Options {
             .collect()
     }
 
+    /// All options and their values, in the order of the command line.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.given.iter().map(|(name, value)| (*name, value.as_str()))
+    }
+
     /// The last value of an option.
     pub(crate) fn value(&self, key: &str) -> Option<&str> {
         self.given.iter().rfind(|(name, _)| *name == key).map(|(_, value)| value.as_str())
