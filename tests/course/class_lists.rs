@@ -41,6 +41,8 @@ fn only_a_doubtful_list_gets_a_warning() {
         ("ID;Name\n2301;Ada\n1/2;\n2302;Can", ":3: warning: “1/2”"),
         ("Ada\nCan\nSayfa 1 / 1", "“Sayfa 1 / 1”"),
         ("Ada\nCan\nİmza", "“İmza”"),
+        ("Name;ID\nAda;1.20230002E8", "with an exponent"),
+        ("Name;ID\nAda;21E045", ""),
         ("No;Name;Email\n1;Ada;a@x.edu\n2;Can;c@x.edu", ""),
         ("No;Name\n112;Ada\n587;Can", ""),
         ("Name;ID\nAda;02301\nCan;2023.14", ""),
@@ -75,4 +77,24 @@ fn a_reformatted_id_is_named_and_keeps_its_code() {
         let (exit, printed) = run_prova("grade in --exam class.csv --secret plum", &[], &dir);
         assert!(exit == 0 && printed.contains("doğrusu 20230000 ise"), "{printed}");
     }
+}
+
+#[test]
+fn rows_in_one_quoted_cell_are_split_but_quoted_names_are_not() {
+    let dir = test_dir("class-lists-one-column");
+    let issue = |list: &str| {
+        write_file(&dir, "class.csv", list);
+        run_prova("exam class.csv --secret plum --lang en", &[], &dir).1
+    };
+    let codes = issue("ID number,Name\n20230001,Ada Demir\n20230002,Can Kaya\n");
+    for list in [
+        "\u{feff}\"ID number,Name\"\r\n\"20230001,Ada Demir\"\r\n\"20230002,Can Kaya\"\r\n",
+        "\"ID number;Name\",,\n\"20230001;\"\"Ada Demir\"\"\",,\n\"20230002;Can Kaya\",,\n",
+        "\"20230001,Ada Demir\"\n\"20230002,Can Kaya\"",
+        "ID number,Name\n\"20230001,Ada Demir\"\n20230002,Can Kaya\n",
+    ] {
+        assert_eq!(issue(list), codes, "{list}");
+    }
+    assert!(issue("\"Demir, Ada\"\n\"Kaya, Can\"\n").contains("\"Demir, Ada\",,,"));
+    assert!(issue("Ada;2,02E+07\nCan;2,03E+07\n").contains("with an exponent"));
 }

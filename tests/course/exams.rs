@@ -295,3 +295,33 @@ fn only_a_students_own_intact_file_earns_points() {
     assert_eq!(run_prova("grade in --exam codes.csv --points 1,2,3", &[], &dir).0, 2);
     assert_eq!(run_prova("grade in --exam class.txt", &[], &dir).0, 3);
 }
+
+#[test]
+fn a_later_file_counts_only_if_it_has_work() {
+    let (dir, code) = (test_dir("exam-later-file"), code_of("ada", 1));
+    write_file(&dir, "codes.csv", &format!("name,code\nAda,{code}\n"));
+    write_file(&dir, "in/solved.json", &repaired(code).to_text());
+    let idle = "get pods\nsleep 5\ncheck\ncreate namespace a --dry-run=server\ndelete pod none\n\
+                create token default\npatch namespace default -p '{}'\n";
+    for (script, points, remark) in [
+        (idle, ",100,100,", "later.json: saved later, but not graded"),
+        ("label node --all tea=black\n", ",0,0,", "it would have earned 100 points"),
+    ] {
+        let laptop = test_dir(&format!("exam-later-file-{}", script.len()));
+        run_at_prompt(code, script, &laptop);
+        let later = stored_file(&laptop, code);
+        assert!(later.is_attempted(0));
+        write_file(&dir, "in/later.json", &later.to_text());
+        let printed = run_prova("grade in --exam codes.csv --csv --lang en", &[], &dir).1;
+        assert!(printed.contains(points) && printed.contains(remark), "{printed}");
+    }
+}
+
+#[test]
+fn an_untouched_copy_does_not_replace_the_file_that_a_student_brings_along() {
+    let (dir, code) = (test_dir("exam-brought-along"), code_of("ada", 1));
+    run_at_prompt(code, "get pods\n", &dir);
+    write_file(&dir, &code.file_name(), &repaired(code).to_text());
+    run_at_prompt(code, "get pods\n", &dir);
+    assert!(stored_file(&dir, code).is_attempted(0));
+}

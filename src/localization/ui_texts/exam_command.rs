@@ -121,6 +121,10 @@ crate::texts! {
             tr: "uyarı: {id} numarasının biçimini hesap tablosu değiştirmiş olabilir (böyle {count} satır var). Numaralar kodlarda ve not tablosunda yazıldığı gibi kullanılır; doğrusu {plain} ise sütunu düzeltip metin olarak biçimlendirin",
             en: "warning: the ID {id} looks reformatted by a spreadsheet ({count} such row(s)). Codes and grade tables use an ID as it is written; if it should be {plain}, correct the column and format it as text",
         },
+        ExponentId {
+            tr: "uyarı: {id}, hesap tablosunun üslü sayıya çevirdiği bir numaraya benziyor ve yazıldığı gibi kullanılır; sütunu metin olarak biçimlendirip yeniden kaydedin",
+            en: "warning: {id} looks like an ID that a spreadsheet wrote with an exponent, and is used as it is written; format the column as text and save again",
+        },
         NotAStudent {
             tr: "uyarı: “{student}” öğrenci sayıldı, ama bir başlık, alt bilgi ya da imza satırı olabilir; öyleyse satırı silin",
             en: "warning: “{student}” counts as a student, but may be a title, a footer or a signature line; if so, remove the row",
@@ -279,6 +283,14 @@ crate::texts! {
         Superseded {
             tr: "notlandırılmadı; daha sonra kaydedilmiş bir dosya var",
             en: "not graded, because another file was saved later",
+        },
+        SupersededWork {
+            tr: "sayılmadı, çünkü daha sonra kaydedilmiş bir dosya var; sayılsaydı {points} puan alırdı",
+            en: "does not count, because another file was saved later; it would have earned {points} point(s)",
+        },
+        NoWork {
+            tr: "daha sonra kaydedilmiş, ama kümeyi değiştiren bir komut içermediği için notlandırılmadı",
+            en: "saved later, but not graded, because none of its commands changes the cluster",
         },
         Archive {
             tr: "bu bir arşiv; açtıktan sonra yeniden notlandırın",

@@ -146,6 +146,17 @@ impl ExamFile {
         lines.any(|line| !line.is_empty() && !line.starts_with('#') && !line.starts_with("at "))
     }
 
+    /// Whether a command has changed the cluster of any part, or the file cannot be replayed. Unlike
+    /// [`ExamFile::is_attempted`], this runs the journals.
+    #[doc(hidden)]
+    pub fn has_work(&self) -> bool {
+        (0..self.journals.len()).filter(|part| self.is_attempted(*part)).any(|part| {
+            let exercise = self.load(part, Lang::En).ok().map(|(exercise, _)| exercise);
+            exercise.and_then(|exercise| review::has_work(&exercise, self.journal(part)))
+                != Some(false)
+        })
+    }
+
     /// Replaces the journal of a part, unless the time is up. The caller must save the file even after an
     /// error, because this call may close the exam.
     pub fn record(&mut self, part: usize, journal: &str, now: u64) -> Result<(), ExamError> {

@@ -9,6 +9,7 @@ mod commands;
 mod effects;
 mod outage;
 mod report;
+mod work;
 
 use crate::assets::ron_loader::render_load_errors;
 use crate::exercises::exercise_files::load_graded_files;
@@ -34,6 +35,7 @@ use commands::Journal;
 use effects::{Reason, Replay, Replays, Selection};
 pub(crate) use outage::find_own_outage;
 pub use report::{Effect, ReviewText};
+pub(crate) use work::has_work;
 
 /// The file to which `retry` backs up the last journal that solved the incident.
 pub const SOLVED_FILE: &str = "journal.solved.txt";

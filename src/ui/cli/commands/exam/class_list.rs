@@ -10,7 +10,7 @@ use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 use super::class_list_checks::{
     find_missed_column, find_unreadable, has_second_block, is_recipient_line,
 };
-use super::class_list_warnings::{find_reformatted_ids, plain_id};
+use super::class_list_warnings::{find_exponent, find_reformatted_ids, plain_id};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
@@ -63,6 +63,8 @@ const PLACEHOLDERS: [&str; 16] = [
     "belirtilmemis",
     "eksik",
 ];
+
+const DELIMITERS: [u8; 4] = *b"|,;\t";
 
 /// How many rows are searched for the headings, which may be below a title.
 const MAX_HEADER_ROW: usize = 20;
@@ -207,7 +209,8 @@ pub(crate) fn read_class_list(
     let students = students.map_err(|(line, error)| {
         report_failure(screen, &format!("{file}:{line}: {error}"), CliExit::Invalid)
     })?;
-    if let Some((line, warning)) = find_reformatted_ids(&students, screen.lang) {
+    let warnings = [find_reformatted_ids, find_exponent].map(|find| find(&students, screen.lang));
+    for (line, warning) in warnings.into_iter().flatten() {
         screen.error(&format!("{file}:{line}: {warning}"));
     }
     Ok(students)
@@ -216,8 +219,8 @@ pub(crate) fn read_class_list(
 fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize, String)> {
     let error = |line: usize, key: ExamText| Err((line, key.text(lang).to_owned()));
     // A code list escapes the bidirectional control characters of the class list, so unescape them.
-    let text = &unescape_printable_json(text);
-    let tables = b"|,;\t".map(|delimiter| split_rows(text, delimiter)).into_iter();
+    let text = &unquote_whole_rows(&unescape_printable_json(text));
+    let tables = DELIMITERS.map(|delimiter| split_rows(text, delimiter)).into_iter();
     let rows = tables.max_by_key(|rows| {
         let headings = find_header(rows).map(|(_, columns)| columns.iter().flatten().count());
         (headings, rows.iter().filter(|(_, cells)| cells.len() > 1).count())
@@ -283,6 +286,35 @@ fn parse_class_list(text: &str, lang: Lang) -> Result<Vec<ListedStudent>, (usize
         return Err((students[0].line, ExamText::UnknownColumn.fill(lang, &[("column", column)])));
     }
     if students.is_empty() { error(1, ExamText::EmptyList) } else { Ok(students) }
+}
+
+/// Removes the quotes around whole rows. A spreadsheet writes them if it opened the list with another delimiter,
+/// and so put each row into one cell. A quoted name such as `"Demir, Ada"` stays one cell.
+fn unquote_whole_rows(text: &str) -> String {
+    let unquote = |line: &str| {
+        let line =
+            line.trim_start_matches('\u{feff}').trim_end_matches([',', ';', '\t', ' ', '\r', '\n']);
+        let row = line.strip_prefix('"')?.strip_suffix('"')?;
+        (!row.replace("\"\"", "").contains('"')).then(|| row.replace("\"\"", "\""))
+    };
+    let splits_into = |row: &str, fits: &dyn Fn(&[String]) -> bool| {
+        let mut rows = DELIMITERS.iter().flat_map(|delimiter| split_rows(row, *delimiter));
+        rows.any(|(_, cells)| cells.len() > 1 && fits(&cells))
+    };
+    let is_header = |cells: &[String]| find_columns(cells).iter().flatten().count() > 1;
+    let has_identifier = |cells: &[String]| {
+        cells.iter().any(|cell| cell.contains('@') || cell.parse::<u64>().is_ok())
+    };
+    let lines = text.split_inclusive(['\r', '\n']);
+    let mut top = lines.clone().take(2 * MAX_HEADER_ROW).filter_map(unquote);
+    let has_quoted_header = top.any(|row| splits_into(&row, &is_header));
+    let restore = |line: &str| match unquote(line) {
+        Some(row) if has_quoted_header || splits_into(&row, &has_identifier) => {
+            row + &line[line.trim_end_matches(['\r', '\n']).len()..]
+        }
+        Some(_) | None => line.to_owned(),
+    };
+    lines.map(restore).collect()
 }
 
 /// Removes list numbering, such as `1.` or `1)`, from the start of a name.

@@ -44,6 +44,21 @@ pub(super) fn find_reformatted_ids(
     Some((line, ExamText::ReformattedId.fill(lang, &args)))
 }
 
+/// The line of the first ID such as `1.20230002E8` or `2,02E+07`, and the warning.
+pub(super) fn find_exponent(students: &[ListedStudent], lang: Lang) -> Option<(usize, String)> {
+    // An ID such as `21E045` has neither a decimal separator nor a sign.
+    let has_exponent = |word: &&str| {
+        word.contains(['e', 'E'])
+            && word.contains(['.', ',', '+'])
+            && word.replace(',', ".").parse::<f64>().is_ok()
+    };
+    students.iter().find_map(|student| {
+        let [name, id, _, username] = student.cells();
+        let id = [id, username].into_iter().chain(name.split(' ')).find(has_exponent)?;
+        Some((student.line, ExamText::ExponentId.fill(lang, &[("id", id)])))
+    })
+}
+
 /// Warns if codes are derived from small numbers that lie close together, in any order and with gaps.
 pub(super) fn find_row_numbers(students: &[ListedStudent], lang: Lang) -> Option<(usize, String)> {
     let numbers = students.iter().filter_map(|student| {

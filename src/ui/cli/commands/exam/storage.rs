@@ -24,7 +24,8 @@ fn copy_path(code: ExamCode) -> Option<PathBuf> {
     user_data::user_copy_path(&format!("exams/{}", code.file_name()))
 }
 
-/// Reads the exam file or its copy, whichever was saved later. `None` means that the exam has not begun.
+/// Reads the exam file or its copy, whichever was saved later, unless only the earlier one has work. `None`
+/// means that the exam has not begun.
 pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, String> {
     let name = code.file_name();
     let parse = |text: String| {
@@ -38,7 +39,9 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
         Err(error) => return Err(wrap_read_error(&name, error).text(lang)),
     };
     let copy = copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok());
-    Ok(copy.into_iter().chain(local).max_by_key(|file| (file.saved(), file.to_text().len())))
+    let differ = copy.as_ref().zip(local.as_ref()).is_some_and(|(copy, local)| copy != local);
+    let rank = |file: &ExamFile| (differ && file.has_work(), file.saved(), file.to_text().len());
+    Ok(copy.into_iter().chain(local).max_by_key(rank))
 }
 
 /// Whether a student can still work on this exam on this computer. For an exam without a time limit, the file

@@ -1,5 +1,6 @@
 //! Finds the submitted exam files in a folder, and assigns each to a student.
 
+use std::cmp::Reverse;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -11,6 +12,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::archive::Submissions;
 use super::student_names::{StudentNames, code_in_name, shared_depth};
+use super::students::SubprocessGrader;
 use crate::cli::commands::exam::class_list::ListedStudent;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::read_text_file;
@@ -19,6 +21,8 @@ use crate::cli::windows_support::display_path;
 /// The size limit for an exam file. Parsing a file takes many times its size in memory.
 pub(super) const MAX_FILE_BYTES: u64 = 8 << 20;
 const MAX_DEPTH: usize = 8;
+/// How many of a student's earlier files are replayed to tell what they would have earned.
+const MAX_EARLIER_GRADED: usize = 3;
 const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "rar", "7z", "gz", "tar", "tgz", "xz", "bz2"];
 /// The results for a student without a usable file, in ascending priority. `not-graded` is last, so that a
 /// student does not get 0 while one of their files could not be read.
@@ -34,6 +38,8 @@ pub(super) struct HandIn {
     pub(super) student: ListedStudent,
     pub(super) code: ExamCode,
     pub(super) file: Option<(PathBuf, ExamFile)>,
+    /// The student's further files, until [`HandIn::choose_file`] has compared them with `file`.
+    others: Vec<(PathBuf, ExamFile)>,
     /// The result if there is no usable file: `missing`, `invalid`, `other-code` or `not-graded`.
     pub(super) problem: &'static str,
     pub(super) remarks: Vec<String>,
@@ -50,6 +56,7 @@ impl HandIn {
             student,
             code,
             file: None,
+            others: Vec::new(),
             problem: "missing",
             remarks: Vec::new(),
             has_unread_file: false,
@@ -64,21 +71,58 @@ impl HandIn {
         }
     }
 
-    /// Records a submitted file. If the student submitted several, keeps the most recently saved file.
-    fn accept(&mut self, mut new: (PathBuf, ExamFile), lang: Lang) {
-        let Some(kept) = &mut self.file else { return self.file = Some(new) };
-        let age = |file: &ExamFile| (file.saved(), file.to_text().len());
-        if age(&new.1) > age(&kept.1) {
-            std::mem::swap(kept, &mut new);
-        }
-        if new.1 != kept.1 {
-            self.remarks.push(format!(
-                "{}: {}",
-                display_path(&new.0),
-                ExamText::Superseded.text(lang)
-            ));
+    fn accept(&mut self, new: (PathBuf, ExamFile)) {
+        if self.file.is_none() {
+            self.file = Some(new);
+        } else if self.file.iter().chain(&self.others).all(|(_, file)| *file != new.1) {
+            self.others.push(new);
         }
     }
+
+    /// Of several files, keeps the one saved last among those with work, and adds a remark on each other one.
+    /// `points` has the maximum of each part.
+    pub(super) fn choose_file(&mut self, grader: &SubprocessGrader, points: &[usize]) {
+        let lang = grader.lang;
+        if self.others.is_empty() {
+            return;
+        }
+        let mut files: Vec<_> = self.file.take().into_iter().chain(self.others.drain(..)).collect();
+        files.stable_sort_by_key(|(_, file)| Reverse((file.saved(), file.to_text().len())));
+        let chosen = files.iter().position(|(_, file)| file.has_work()).unwrap_or(0);
+        self.file = Some(files.remove(chosen));
+        let (mut graded, mut ungraded) = (Vec::new(), Vec::new());
+        for (index, (path, file)) in files.iter().enumerate() {
+            let remark = |text: &str| format!("{}: {text}", display_path(path));
+            let is_later = index < chosen;
+            if !is_later
+                && graded.len() < MAX_EARLIER_GRADED
+                && file.has_work()
+                && let Some(earned) = points_of_file(path, grader, points)
+            {
+                let args = [("points", earned.to_string())];
+                graded.push(remark(&ExamText::SupersededWork.fill(lang, &args)));
+            } else {
+                let text = if is_later { ExamText::NoWork } else { ExamText::Superseded };
+                ungraded.push(remark(text.text(lang)));
+            }
+        }
+        // Only the first few remarks are shown.
+        self.remarks.splice(..0, graded);
+        self.remarks.extend(ungraded);
+    }
+}
+
+/// The points that a file would earn, or `None` if a part cannot be graded.
+fn points_of_file(path: &Path, grader: &SubprocessGrader, points: &[usize]) -> Option<usize> {
+    let parts = grader.grade_exam_file(path, &[]).ok()?;
+    let earned = parts.iter().zip(points).map(|(part, max)| {
+        (part["result"] != "not-graded").then_some(if part["result"] == "passed" {
+            *max
+        } else {
+            0
+        })
+    });
+    earned.sum()
 }
 
 /// A file that is not graded.
@@ -170,7 +214,7 @@ fn assign_file(
         }
     }
     if named.is_empty() || named.contains(&owner) {
-        class[owner].accept((path, file), lang);
+        class[owner].accept((path, file));
     } else if class[owner].problem == "missing" {
         // The file may have been misfiled, so if the code's owner has no other file, leave the grade to the
         // teacher.

@@ -93,6 +93,7 @@ pub(super) fn grade_exams(
     };
     let progress = progress_bar(class.len(), screen);
     let grade = |mut hand_in: HandIn| {
+        hand_in.choose_file(&grader, &points);
         let parts = grade_parts(&mut hand_in, &grader, matches);
         progress.inc(1);
         hand_in.remarks.iter_mut().for_each(|remark| *remark = submissions.shown(remark));

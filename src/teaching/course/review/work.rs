@@ -1,0 +1,84 @@
+//! Decides whether a journal holds work. It also records dry runs, refused writes and requests to pods, none of
+//! which changes the cluster.
+
+use serde_json::Value;
+
+use crate::exercises::exercise_schema::Exercise;
+use crate::grader::exercise_attempt::FIRST_SEED;
+use crate::grader::grading::start_run;
+use crate::kernel::{SimTime, Span};
+use crate::observe::FactKind;
+use crate::runner::Run;
+use crate::scenario::plan::PlannedStep;
+use crate::scenario::steps::Action;
+use crate::scenario::steps::request::SendRequest;
+use crate::wire::Note;
+
+use super::commands::Journal;
+use super::{journal_steps, load_plan};
+
+/// The subresources whose requests store nothing.
+const UNSTORED_SUBRESOURCES: [&str; 5] = ["attach", "exec", "portforward", "proxy", "token"];
+/// A write that has no response after this time is assumed to change the cluster.
+const RESPONSE_TIME: Span = Span::secs(1);
+
+/// Whether a command of the journal changes the cluster, or `None` if the journal cannot be replayed. The replay
+/// ends at the first change, so a journal cannot make its cluster large.
+pub(crate) fn has_work(exercise: &Exercise, journal: &str) -> Option<bool> {
+    if Journal::parse(journal).commands.iter().any(|command| command.is_script) {
+        return Some(true);
+    }
+    let mut plan = load_plan(exercise, journal.to_owned()).ok()?.with_expectations([]);
+    plan.until += RESPONSE_TIME;
+    let steps = journal_steps(&plan, exercise.incident.as_ref()?.start_time());
+    let mut run = start_run(plan.into(), Some(FIRST_SEED)).ok()?;
+    let plan = run.plan().clone();
+    let mut steps = steps.into_iter().map(|index| &plan.steps[index]).peekable();
+    while let Some(step) = steps.next() {
+        let next = steps.peek().map_or(plan.until, |next| next.at);
+        if changes_cluster(&mut run, step, next.min(step.at + RESPONSE_TIME)) {
+            return Some(true);
+        }
+    }
+    Some(false)
+}
+
+fn may_store(request: &SendRequest) -> bool {
+    let target = request.path.value.as_str();
+    let (path, query) = target.split_once('?').unwrap_or((target, ""));
+    let subresource =
+        path.strip_prefix("/api/v1/namespaces/").and_then(|rest| rest.split('/').nth(3));
+    let body = request.body.as_ref().and_then(|body| body.value.parse::<Value>().ok());
+    path.starts_with("/api")
+        && !subresource.is_some_and(|name| UNSTORED_SUBRESOURCES.contains(&name))
+        && !query.split('&').any(|pair| pair == "dryRun=All")
+        && (request.method.value != "DELETE" || body.is_none_or(|body| body["dryRun"][0] != "All"))
+}
+
+/// Plays a step until `end`. Returns false if it is known to have changed nothing.
+fn changes_cluster(run: &mut Run, step: &PlannedStep, end: SimTime) -> bool {
+    let Action::Request(request) = &step.action.value else { return false };
+    if !may_store(request) {
+        return false;
+    }
+    let [before, after] = [step.at, end].map(|time| {
+        run.play_until(time);
+        let objects = run.seen().into_iter().flat_map(|observation| observation.model.everything());
+        let named = objects.filter(|object| {
+            request.path.value.split(['/', '?']).any(|name| object.meta().name == name)
+        });
+        named.map(|object| object.meta().resource_version).collect::<Vec<_>>()
+    });
+    let text = step.action.value.whom();
+    let facts = run.seen().into_iter().flat_map(|observation| observation.facts.iter());
+    let outcomes = facts.filter(|(_, fact)| fact.at >= step.at).filter_map(|(_, fact)| {
+        let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what else { return None };
+        outcome.as_ref().filter(|_| command.as_str() == text).map(Result::is_ok)
+    });
+    let is_update = matches!(request.method.value.as_str(), "PATCH" | "PUT");
+    match outcomes.max() {
+        Some(true) => !is_update || before != after,
+        Some(false) => false,
+        None => true,
+    }
+}
