@@ -392,3 +392,30 @@ fn a_typed_repair_is_no_copy_of_the_solution() {
         assert!(printed.contains(&format!("\"solution_shown\":{is_copy}")), "{printed}");
     }
 }
+
+#[test]
+fn clients_call_their_port_even_if_another_comes_first() {
+    let id = "18-c-tek-dosya-uc-gece";
+    let path = embedded_assets::exercise_file_path(id, "solution/magaza.yaml");
+    let ports = "    - {name: app, port: 8080}\n    - {name: http, port: 80}\n";
+    let manifest = embedded_assets::text(&path).unwrap();
+    let dir = test_dir("repairs-first-port");
+    write_file(
+        &dir,
+        &format!("alistirmalar/{id}/magaza.yaml"),
+        &manifest.replace("    - port: 80\n      targetPort: 8080\n", ports),
+    );
+    let (code, printed) = run_prova("learn 18-c --once --lang en", &[], &dir);
+    assert!(code == 1 && printed.contains("lost"), "{printed}");
+}
+
+#[test]
+fn a_running_test_job_is_as_free_as_a_test_pod() {
+    for id in ["19-x-backup", "21-y-dns"] {
+        let path = embedded_assets::exercise_file_path(id, "solution.sh");
+        let test = "kubectl create job test --image=busybox:1.36 -- nslookup none\n";
+        let dir = workspace(id, &format!("{}\n{test}", embedded_assets::text(&path).unwrap()));
+        let (code, printed) = run_prova(&format!("learn {id} --once --lang en"), &[], &dir);
+        assert_eq!(code, 0, "{printed}");
+    }
+}

@@ -3,7 +3,7 @@
 //! An exercise that defines `files` or an `incident` has a scenario file, `stage.ron`, that is hidden from
 //! the learner.
 
-use crate::api::Object;
+use crate::api::{Object, Service};
 use crate::scenario::LoadOutcome;
 use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue, Severity};
 use crate::scenario::load::parse_action_with_objects;
@@ -13,6 +13,7 @@ use crate::scenario::source::{
     FileId, InMemorySources, ReadError, SourceLocation, Sources, resolve_relative_path,
 };
 use crate::scenario::steps::Action;
+use crate::scenario::syntax_tree::spanned::Spanned;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_revision::{strip_yaml_comments, workspace_path};
@@ -270,7 +271,44 @@ pub(super) fn load_hidden_scenario(
     {
         relocate_diagnostics(&mut loaded, &exercise.learner_paths());
     }
+    if let Some(Submission::Scenario(scenario)) = &mut loaded.value
+        && !exercise.files.is_empty()
+    {
+        keep_called_ports(exercise, &mut scenario.0);
+    }
     loaded
+}
+
+/// The ports of the Service that a `traffic` entry names, as the last manifest defines them.
+fn service_ports(plan: &Plan, name: &str) -> Vec<i32> {
+    let name = name.strip_prefix("service/").unwrap_or(name);
+    let (namespace, name) = name.split_once('/').unwrap_or(("default", name));
+    let objects = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
+    let mut services = objects.filter_map(Object::as_kind::<Service>);
+    let service = services
+        .rfind(|service| service.metadata.namespace == namespace && service.metadata.name == name);
+    service.iter().flat_map(|service| service.spec.ports.iter()).map(|port| port.port).collect()
+}
+
+/// Makes clients call the port that they call with the starter files, even if the learner lists another port
+/// before it. A `port` in the hidden scenario would turn a Service without that port into a load error.
+fn keep_called_ports(exercise: &Exercise, plan: &mut Plan) {
+    for index in 0..plan.traffic.len() {
+        let traffic = &plan.traffic[index];
+        let ports = service_ports(plan, &traffic.service.value);
+        if traffic.port.is_some() || ports.len() < 2 {
+            continue;
+        }
+        let disk = exercise.build_in_memory_workspace(exercise.reference_texts(false));
+        let sources = ExerciseSources { exercise, disk: &disk, scenario: None };
+        let start = grading::load_scenario(exercise, &sources.hidden_scenario_path(), &sources);
+        if let Some(Submission::Scenario(start)) = start.value
+            && let [port] = service_ports(&start.0, &traffic.service.value)[..]
+            && ports.contains(&port)
+        {
+            plan.traffic[index].port = u16::try_from(port).ok().map(Spanned::bare);
+        }
+    }
 }
 
 /// Moves diagnostics from the hidden scenario to the learner's files.

@@ -201,7 +201,7 @@ fn grade_plan(
         (Some(run), Some((before, protected))) => {
             baseline = protected;
             let (after, is_lenient) = (stored_objects(&run, &before), exercise.is_lenient());
-            Some(RuleInputs { before, after, run, is_lenient })
+            Some(RuleInputs { before, after, run, is_lenient, is_incident: true })
         }
         (Some(run), None) => {
             let start = load_starter_plan(exercise)?;
@@ -342,7 +342,13 @@ fn collect_manifest_evidence(
             plan.objects.iter().chain(submitted.flat_map(|step| &step.objects)),
         )
     };
-    RuleInputs { before: objects(start), after: objects(plan), run, is_lenient: true }
+    RuleInputs {
+        before: objects(start),
+        after: objects(plan),
+        run,
+        is_lenient: true,
+        is_incident: false,
+    }
 }
 
 /// Returns a failure if the learner's manifests redefine an object of the hidden scenario.

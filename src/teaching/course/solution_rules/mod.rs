@@ -2,7 +2,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `object_rules` `access_rules` | rules on the learner's objects and on permissions |
+//! | `object_rules` `additions` `access_rules` | rules on the learner's objects, on new objects and on permissions |
 //! | `resilience_rules` | rules on what a workload withstands: load, evictions and a failed node |
 //! | `built_in_rules` `run_verdict_rule` | default rules for incidents and manifest exercises |
 //! | `weakening` | the rule that a repair must not remove or loosen probes, limits, policies and the like |
@@ -12,6 +12,7 @@
 //! | `object_links` `equivalent_values` | references between objects; equivalent field values |
 
 mod access_rules;
+mod additions;
 pub(super) mod built_in_rules;
 mod deciding_fields;
 pub(super) mod equivalent_values;

@@ -9,6 +9,7 @@ use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::access_rules::{AllowedPermissions, RequiredPermissions};
+use super::additions::find_addition;
 use super::equivalent_values::{is_equivalent, is_same_value, parse_quantity};
 use super::object_fields::{ObjectFields, PathSegments, format_path};
 use super::object_links::{
@@ -160,8 +161,9 @@ pub(crate) struct RuleInputs {
     pub(crate) after: Vec<ObjectFields>,
     /// The finished base run.
     pub(crate) run: Run,
-    /// Whether variables and Ingress paths may be lost.
+    /// Whether variables, Ingress paths and the properties of claims may be lost.
     pub(crate) is_lenient: bool,
+    pub(crate) is_incident: bool,
 }
 
 impl ObjectRule {
@@ -187,10 +189,8 @@ impl ObjectRule {
             ObjectRule::Absent(rule) => rule.find_present(evidence, lang),
             ObjectRule::Has(rule) => rule.find_violation(after, lang),
             ObjectRule::AddsOnly(patterns) => {
-                let new = after.iter().find(|object| {
-                    !fits(object, patterns) && find_same_object(object, before).is_none()
-                });
-                Some(GradingMessage::Added.fill(lang, &[("object", new?.name())]))
+                let new = find_addition(patterns, evidence)?;
+                Some(GradingMessage::Added.fill(lang, &[("object", new.name())]))
             }
             ObjectRule::ChangesOnly(patterns) => {
                 let mut protected = before.iter().filter(|object| !fits(object, patterns));

@@ -46,9 +46,9 @@ pub(crate) fn find_in_objects(
     let RuleInputs { before, after, run, .. } = evidence;
     let catalog = &run.plan().cluster.catalog;
     let is_new = |object: &ObjectFields| find_same_object(object, before).is_none();
-    // In an incident, a new standalone pod is assumed to be a debugging pod and is not checked.
+    // In an incident, a new standalone pod or Job is assumed to be a test and is not checked.
     let is_tool = |object: &ObjectFields| {
-        exercise.incident.is_some() && object.kind == Kind::Pod && is_new(object)
+        evidence.is_incident && matches!(object.kind, Kind::Pod | Kind::Job) && is_new(object)
     };
     let submitted = || after.iter().filter(|object| !is_tool(object));
     let probes = |object: &ObjectFields| {

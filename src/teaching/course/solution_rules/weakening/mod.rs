@@ -5,6 +5,7 @@ mod alignment;
 mod effects;
 mod losses;
 mod safeguards;
+mod storage;
 
 use serde::Deserialize;
 use serde_json::Value;
@@ -74,6 +75,7 @@ impl Allowances {
         findings.extend(added.iter().filter_map(|new| comparison.added(new)));
         findings.extend(after.iter().filter_map(|workload| comparison.second_budget(workload)));
         findings.extend(before.iter().filter_map(|old| comparison.lost_variable(old, &inputs.run)));
+        findings.extend(before.iter().filter_map(|old| comparison.lost_storage(old)));
         let describe =
             |(weakening, change): &Finding| format!("{} ({change})", weakening.text(lang));
         let texts: Vec<String> = findings.iter().take(MAX_REPORTED).map(describe).collect();
