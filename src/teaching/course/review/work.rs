@@ -69,11 +69,10 @@ fn changes_cluster(run: &mut Run, step: &PlannedStep, end: SimTime) -> bool {
         });
         named.map(|object| object.meta().resource_version).collect::<Vec<_>>()
     });
-    let text = step.action.value.whom();
     let facts = run.seen().into_iter().flat_map(|observation| observation.facts.iter());
     let outcomes = facts.filter(|(_, fact)| fact.at >= step.at).filter_map(|(_, fact)| {
-        let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what else { return None };
-        outcome.as_ref().filter(|_| command.as_str() == text).map(Result::is_ok)
+        let FactKind::Noted(Note::Kubectl { outcome, .. }) = &fact.what else { return None };
+        outcome.as_ref().map(Result::is_ok)
     });
     let is_update = matches!(request.method.value.as_str(), "PATCH" | "PUT");
     match outcomes.max() {
