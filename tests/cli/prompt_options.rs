@@ -136,6 +136,7 @@ const REFUSED: &[Row] = &[
     ("k", "curl -k -X DELETE https://$url", "`kubectl proxy: https://` is not simulated"),
     ("H", "curl -H Impersonate-Uid:1 -X DELETE $url", "Impersonate-Uid` is not simulated"),
     ("H", "curl -H X-Tea:1 ${url%/*/*}/pods/web/proxy/", "X-Tea` is not simulated"),
+    ("X", "curl -X DELETE localhost:8001//${url#*/}", "//PATH` is not simulated"),
     ("H", "curl -H @headers -X DELETE $url", "`curl -H @FILE` is not simulated"),
     ("u", "curl -u ayse -X DELETE $url", "is not simulated"),
     ("resolve", "curl --resolve '*:8001:127.0.0.1' -X DELETE $url", "is not simulated"),

@@ -50,6 +50,10 @@ pub(super) fn to_request(
         if *tls {
             return Err(not_simulated("https://"));
         }
+        // A saved session could not hold a write to such a path.
+        if path.starts_with("//") {
+            return Err(not_simulated("//PATH"));
+        }
         if headers.iter().any(is_foreign_host)
             || matches!(core_subresource(path), Some(("pods", "exec" | "attach")))
         {
