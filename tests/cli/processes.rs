@@ -85,7 +85,7 @@ fn diagnosis_names_crlf_line_ends() {
 fn only_pid_1_gets_sigterm() {
     let seconds = |script: &str| {
         shell("sigterm", &format!(
-            "kubectl run p --image=shop/app:1 --command -- sh -c '{script}' > /dev/null; sleep 60
+            "kubectl run p --image=shop/app --command -- sh -c '{script}' > /dev/null; sleep 60
             start=$(date +%s); kubectl delete pod p > /dev/null; echo $((($(date +%s) - start) / 8 * 8))"
         ))
     };
