@@ -171,6 +171,12 @@ impl Catalog {
         added.map(Box::as_ref).or_else(built_in).unwrap_or_else(|| &UNKNOWN)
     }
 
+    /// Whether an entry describes this repository.
+    pub(crate) fn has_repository(&self, repository: &str) -> bool {
+        BUILT_IN.find(repository).is_some()
+            || self.added.as_ref().is_some_and(|added| added.index.find(repository).is_some())
+    }
+
     /// Returns the rule for a custom kind. The last matching rule wins, so that entries added by the user
     /// override built-in entries.
     pub(crate) fn custom_resource_rule(&self, kind: Kind) -> Option<&CustomResourceRule> {

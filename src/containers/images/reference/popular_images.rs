@@ -72,7 +72,7 @@ pub fn is_unverified(catalog: &Catalog, image: &str) -> bool {
     let (host, repository, tag) = split_reference(image);
     let popular = POPULAR_IMAGES.iter().find(|(name, ..)| *name == repository);
     let Some((_, newest, _)) = popular.filter(|_| DOCKER_HUB_HOSTS.contains(&host)) else {
-        return tag != "latest" || catalog.program(image).repositories.is_empty();
+        return tag != "latest" || !catalog.has_repository(repository);
     };
     let parts: Vec<u32> = tag.split(['.', '-']).map_while(|part| part.parse().ok()).collect();
     let part = |index: usize| parts.get(index).copied().unwrap_or(0);
