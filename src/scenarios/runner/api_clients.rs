@@ -124,7 +124,12 @@ impl OpenClientRequests {
                 }
                 RequestOutcome::Write(write) => {
                     let mut step = SendRequest::of(&write);
-                    step.command.clone_from(&self.command);
+                    // Only in a kubectl command is the content for a Secret known, and hidden.
+                    let is_secret = step.path.value.contains("/secrets");
+                    step.command = self
+                        .command
+                        .clone()
+                        .filter(|text| !is_secret || text.starts_with("kubectl "));
                     let action = self.journal_and_run_write(timeline, step, is_paused);
                     self.writes.insert(id, (action, request));
                     self.secrets.note_write(&write);

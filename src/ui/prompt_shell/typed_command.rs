@@ -11,8 +11,12 @@ const MAX_CHARS: usize = 400;
 /// A shorter value of a Secret, such as `1`, would be found in unrelated arguments.
 const MIN_SECRET_BYTES: usize = 4;
 /// The flags of kubectl, curl and wget whose value is a credential.
-const CREDENTIAL_FLAGS: [&str; 6] =
-    ["--docker-password", "--http-password", "--oauth2-bearer", "--password", "--token", "-u"];
+const CREDENTIAL_FLAGS: [&str; 5] =
+    ["--docker-password", "--http-password", "--oauth2-bearer", "--password", "--token"];
+/// The flags of curl that take `USER:PASSWORD`. In other programs, their value is no credential.
+const USER_FLAGS: [&str; 2] = ["--user", "-u"];
+/// The schemes of an `Authorization` header, in lower case.
+const AUTH_SCHEMES: [&str; 2] = ["basic", "bearer"];
 /// The flags whose value is content of the object that the command writes.
 const CONTENT_FLAGS: [&str; 3] = ["--from-literal", "--patch", "-p"];
 
@@ -54,11 +58,13 @@ fn secret_values(run: &Run) -> Vec<String> {
         for (_, encoded) in secret.data.iter() {
             let bytes = base64::decode_wrapped(encoded).unwrap_or_default();
             let decoded = String::from_utf8_lossy(&bytes).trim().to_owned();
-            if decoded.len() >= MIN_SECRET_BYTES {
+            if decoded.len() >= MIN_SECRET_BYTES && !["true", "false"].contains(&&*decoded) {
                 values.extend([encoded.to_string(), decoded]);
             }
         }
     }
+    // A value that contains another one must be replaced first.
+    values.sort_unstable_by_key(|value| std::cmp::Reverse(value.len()));
     values
 }
 
@@ -73,23 +79,25 @@ fn hide_secrets(words: &[String], values: &[String]) -> Vec<String> {
         Some((key, _)) if flag == "--from-literal" => format!("{key}={HIDDEN}"),
         Some(_) | None => HIDDEN.to_owned(),
     };
-    let is_hidden = |flag: &str| {
-        CREDENTIAL_FLAGS.contains(&flag) || writes_secret && CONTENT_FLAGS.contains(&flag)
-    };
+    let is_content = |flag: &str| writes_secret && CONTENT_FLAGS.contains(&flag);
     let (mut shown, mut previous, mut is_in_pod) = (Vec::new(), "", false);
     for word in words {
-        // `-u` is a credential only for curl, which takes `USER:PASSWORD`.
-        let follows_flag = is_hidden(previous) && (previous != "-u" || word.contains(':'));
+        let is_selector = ["-l", "--selector"].contains(&previous);
         shown.push(match word.split_once('=') {
-            _ if follows_flag || previous.ends_with("Bearer") => hide_value(previous, word),
-            Some((flag, value)) if is_hidden(flag) => format!("{flag}={}", hide_value(flag, value)),
-            _ if is_hidden("-p") && word.len() > 2 && word.starts_with("-p") => {
+            _ if is_content(previous) => hide_value(previous, word),
+            Some((flag, value)) if is_content(flag) => {
+                format!("{flag}={}", hide_value(flag, value))
+            }
+            _ if is_content("-p") && word.len() > 2 && word.starts_with("-p") => {
                 format!("-p{HIDDEN}")
             }
-            Some((key, value)) if !is_in_pod => format!("{key}={}", hide_within(value, values)),
-            // A plain operand is a name, even if a Secret has the same word as a value.
-            None if !is_in_pod && word.chars().all(is_name_char) => hide_within(word, &[]),
-            Some(_) | None => hide_within(word, values),
+            _ if is_in_pod => hide_within(previous, word, values),
+            // An operand, a key and a selector are names, even if a Secret has the same word as a value.
+            _ if is_selector || word.chars().all(is_name_char) => hide_within(previous, word, &[]),
+            Some((key, value)) if key.chars().all(is_name_char) => {
+                hide_within(previous, &format!("{key}={}", hide_values(value, values)), &[])
+            }
+            Some(_) | None => hide_within(previous, word, values),
         });
         is_in_pod |= word == "--";
         previous = word;
@@ -101,22 +109,89 @@ fn is_name_char(ch: char) -> bool {
     ch.is_ascii_lowercase() || ch.is_ascii_digit() || "-./".contains(ch)
 }
 
-/// Hides the `values`, JSON Web Tokens and bearer tokens inside one word, which can be a script.
-fn hide_within(word: &str, values: &[String]) -> String {
-    let mut text = values.iter().fold(word.to_owned(), |text, value| text.replace(value, HIDDEN));
-    let is_token_char = |ch: char| ch.is_ascii_alphanumeric() || "-_.+/=".contains(ch);
-    // A JSON Web Token starts with the base64 encoding of `{"`.
-    for (prefix, kept) in [("eyJ", ""), ("Bearer ", "Bearer ")] {
-        let mut parts = text.split(prefix);
-        let mut hidden = parts.next().unwrap_or_default().to_owned();
-        for part in parts {
-            hidden.extend([kept, HIDDEN, part.trim_start_matches(is_token_char)]);
+fn hide_values(text: &str, values: &[String]) -> String {
+    values.iter().fold(text.to_owned(), |text, value| text.replace(value, HIDDEN))
+}
+
+/// Hides the `values` and all credentials inside one argument, which can be a script or a header.
+fn hide_within(previous: &str, argument: &str, values: &[String]) -> String {
+    let text = hide_values(argument, values);
+    let (mut shown, mut previous) = (Vec::new(), previous);
+    for word in text.split(' ') {
+        shown.push(hide_credential(previous, word));
+        if !word.is_empty() {
+            previous = word;
         }
-        text = hidden;
     }
-    // Each of a token's parts starts with the prefix.
-    while text.contains("******") {
-        text = text.replace("******", HIDDEN);
+    shown.join(" ")
+}
+
+/// Hides a credential in a word without spaces.
+fn hide_credential(previous: &str, word: &str) -> String {
+    let is_credential = |flag: &str, value: &str| {
+        CREDENTIAL_FLAGS.contains(&flag) || USER_FLAGS.contains(&flag) && value.contains(':')
+    };
+    // The scheme can follow the header's colon or a quote without a space.
+    let scheme = previous.rsplit([':', '"', '\'']).next().unwrap_or_default().to_ascii_lowercase();
+    // In lower case, `basic` is more likely the name of an object.
+    let follows_scheme = AUTH_SCHEMES.contains(&&*scheme) && previous != "basic";
+    if !word.is_empty() && (follows_scheme || is_credential(previous, word)) {
+        let closing = word.trim_end_matches(['"', '\'', ';']).len();
+        return format!("{HIDDEN}{}", &word[closing..]);
     }
-    text
+    if let Some((flag, value)) = word.split_once('=')
+        && is_credential(flag, value)
+    {
+        return format!("{flag}={HIDDEN}");
+    }
+    if word.strip_prefix("-u").is_some_and(|value| value.contains(':')) {
+        return format!("-u{HIDDEN}");
+    }
+    if let Some((scheme, rest)) = word.split_once("://")
+        && let Some((user, address)) = rest.split_once('@')
+        && let Some((name, _)) = user.split_once(':').filter(|_| !user.contains('/'))
+    {
+        return format!("{scheme}://{name}:{HIDDEN}@{address}");
+    }
+    // A JSON Web Token starts with the base64 encoding of `{"`.
+    let Some((start, token)) = word.split_once("eyJ") else { return word.to_owned() };
+    let is_token_char = |ch: char| ch.is_ascii_alphanumeric() || "-_.+/=".contains(ch);
+    format!("{start}{HIDDEN}{}", hide_credential("", token.trim_start_matches(is_token_char)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn credentials_are_hidden_and_names_are_not() {
+        let values = ["dG9rZW4xMjM0NQ==", "hunter2-admin", "hunter2", "backend"].map(str::to_owned);
+        for (arguments, expected) in [
+            ("get|pods|--token|abc", "get|pods|--token|***"),
+            ("get|pods|--token=abc|--user|ayse", "get|pods|--token=***|--user|ayse"),
+            ("delete|pod|-l|app=backend", "delete|pod|-l|app=backend"),
+            ("scale|deployment/backend|--replicas=2", "scale|deployment/backend|--replicas=2"),
+            (
+                "create|configmap|basic|--from-literal=a=b",
+                "create|configmap|basic|--from-literal=a=b",
+            ),
+            ("set|env|deployment/web|PW=hunter2-admin", "set|env|deployment/web|PW=***"),
+            (r#"patch|cm|a|-p|{"t":"dG9rZW4xMjM0NQ=="}"#, r#"patch|cm|a|-p|{"t":"***"}"#),
+            (
+                "exec|a|--|sh|-c|curl -u me:pw web; a --token=b",
+                "exec|a|--|sh|-c|curl -u *** web; a --token=***",
+            ),
+            ("run|a|--|curl|--user|me:pw|-ume:pw", "run|a|--|curl|--user|***|-u***"),
+            (
+                "run|a|--|curl|-H|authorization: bearer abc",
+                "run|a|--|curl|-H|authorization: bearer ***",
+            ),
+            ("curl|-H|'Authorization:|Basic|abc'", "curl|-H|'Authorization:|Basic|***'"),
+            ("run|a|--|curl|http://me:pw@web:80/a@b", "run|a|--|curl|http://me:***@web:80/a@b"),
+            ("annotate|node|n1|a=eyJhb.eyJpc.c2ln,b", "annotate|node|n1|a=***,b"),
+        ] {
+            let words: Vec<String> = arguments.split('|').map(str::to_owned).collect();
+            assert_eq!(hide_secrets(&words, &values).join("|"), expected);
+        }
+    }
 }
