@@ -20,6 +20,7 @@ pub fn format_trace_lines(facts: &FactStore, id: FactId, directory: &Directory) 
     let Some(fact) = facts.get(id) else { return Vec::new() };
     let causes: Vec<Value> = facts.causes(id).map(|cause| cause.0.into()).collect();
     let line = |entry: super::fact_fields::FactFields| {
+        let is_typed = entry.what == "kubectl" && entry.field("request").is_some();
         let mut map = Map::new();
         map.insert("v".into(), TRACE_SCHEMA.into());
         map.insert("n".into(), id.0.into());
@@ -32,6 +33,12 @@ pub fn format_trace_lines(facts: &FactStore, id: FactId, directory: &Directory) 
             map.insert("object".into(), format!("{kind} {key}").into());
         }
         for (name, value) in entry.fields {
+            // In a trace, `command` is always what was sent.
+            let name = match name {
+                "command" if is_typed => "typed",
+                "request" if is_typed => "command",
+                _ => name,
+            };
             map.insert(name.into(), value.into());
         }
         Value::Object(map).to_string()
