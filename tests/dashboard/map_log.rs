@@ -112,6 +112,25 @@ fn headline_and_card_name_a_second_problem_beside_a_dead_node() {
     assert!(!screen_text(&mut unchanged.app).contains("Other problems"));
 }
 
+#[test]
+fn second_problem_is_named_while_requests_also_time_out_at_the_dead_node() {
+    let mut intervened = play("node-failure", &[(70, "kubectl delete service backend")], 76);
+    for second in 76..92 {
+        intervened.go_to(SimTime::ZERO + Span::secs(second));
+        let text = headline(&mut intervened);
+        assert!(text.contains("service/backend was deleted"), "{second}: {text}");
+    }
+}
+
+#[test]
+fn repeated_command_has_a_line_and_a_mark_each_time() {
+    let line = "kubectl scale deployment backend --replicas=3";
+    let mut intervened = play("node-failure", &[(46, line), (50, line)], 51);
+    assert_eq!(log_text(&mut intervened).matches(line).count(), 2);
+    let marks = intervened.app.screen().strip.expect("a timeline").marks;
+    assert_eq!(marks.iter().filter(|mark| mark.name == line).count(), 2);
+}
+
 /// A scenario, its interventions, a second, and what the log and the headline then say.
 type Script = (&'static str, &'static [(u64, &'static str)], u64, &'static str, &'static str);
 

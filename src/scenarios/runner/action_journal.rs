@@ -42,8 +42,8 @@ impl<'a> CommandStarts<'a> {
         let command = action.typed_command();
         let last = std::mem::replace(&mut self.last_request, command.map(|text| (at, text)));
         !last.is_some_and(|(last_at, text)| {
-            Some(text) == command
-                && (last_at..=last_at + RecordedCommand::MAX_REQUEST_GAP).contains(&at)
+            let request = RecordedCommand { sent: &action.whom(), typed: command };
+            Some(text) == command && last_at <= at && request.continues_after(at.since(last_at))
         })
     }
 }

@@ -228,9 +228,9 @@ impl Story {
         if !is_finished {
             let (at, last) = std::mem::replace(&mut self.last_command, (fact.at, command.into()));
             // One typed command can send several requests.
-            let is_repeat = fact.fields.field("request").is_some()
-                && last == command
-                && fact.at.since(at) <= crate::observe::RecordedCommand::MAX_REQUEST_GAP;
+            let request = fact.fields.field("request").map(crate::observe::RecordedCommand::parse);
+            let is_repeat = last == command
+                && request.is_some_and(|sent| sent.continues_after(fact.at.since(at)));
             if !is_repeat && !self.start_up.on_command(fact, self.lang) {
                 self.add_step(fact, "");
             }

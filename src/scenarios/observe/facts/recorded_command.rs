@@ -16,10 +16,6 @@ pub struct RecordedCommand<'t> {
 }
 
 impl<'t> RecordedCommand<'t> {
-    /// Consecutive requests with the same typed text belong to one command if they are at most this far apart.
-    /// `kubectl drain` retries an eviction every 5 s.
-    pub const MAX_REQUEST_GAP: Span = Span::secs(10);
-
     /// Splits the text of a note.
     pub fn parse(text: &'t str) -> Self {
         let is_request = text.split(' ').nth(1).is_some_and(|path| path.starts_with('/'));
@@ -40,6 +36,12 @@ impl<'t> RecordedCommand<'t> {
     /// The text that the user knows the command by.
     pub fn shown(self) -> &'t str {
         self.typed.unwrap_or(self.sent)
+    }
+
+    /// Whether this request belongs to the same command as one with the same typed text that was sent `gap`
+    /// earlier. `kubectl drain` retries an eviction every 5 s; other commands send their requests at once.
+    pub fn continues_after(self, gap: Span) -> bool {
+        gap <= Span::secs(if self.is_eviction() { 10 } else { 1 })
     }
 
     /// Whether the request is an eviction, which kubectl retries if it is refused.

@@ -42,7 +42,7 @@ pub(super) fn other_problems<'f>(
     }
     let losses = findings.iter().filter(|finding| finding.condition == Condition::RequestsLost);
     let others = findings.iter().filter(|finding| finding.condition < Condition::RequestsLost);
-    let candidates = losses.filter_map(|loss| loss.reasons.first()).chain(others);
+    let candidates = losses.flat_map(|loss| &loss.reasons).chain(others);
     let problems = candidates.filter(|finding| finding.level == FindingLevel::Problem);
     problems.filter(|finding| known.add(cx, finding)).take(OTHER_PROBLEMS_MAX).collect()
 }

@@ -93,12 +93,32 @@ impl<'r> Explainer<'r> {
     pub(super) fn client_problem(&self, client: &Str) -> Option<Finding> {
         client_losses(self.run, client)?;
         let (id, request) = self.last_loss(client)?;
-        let reasons = self.loss_reasons(id, request, self.now.saturating_sub(RECENT_FAILURES));
+        let mut reasons = self.loss_reasons(id, request, self.now.saturating_sub(RECENT_FAILURES));
+        if let Some(problem) = self.other_service_problem(id, request)
+            && reasons.iter().all(|reason| reason.text != problem.text)
+        {
+            reasons.push(problem);
+        }
         let finding = self
             .loss_count(client, RequestDiagnosis::Losing)
             .at_level(FindingLevel::Problem)
             .classified(Condition::RequestsLost);
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
+    }
+
+    /// Why a Service has no endpoint for the same client's requests, if the loss `id` has another reason. Otherwise
+    /// the diagnosis would alternate between two problems with each lost request.
+    fn other_service_problem(&self, id: FactId, last: &RequestNote) -> Option<Finding> {
+        if last.lost == Some(RequestLossReason::NoEndpoint) {
+            return None;
+        }
+        let is_recent = |(id, _): &(FactId, _)| self.now.since(self.time_of(*id)) <= RECENT_LOSS;
+        let other = self.notes(id).take_while(is_recent).find_map(|(_, note)| {
+            let Note::Request(other) = note else { return None };
+            let lacks_endpoint = other.lost == Some(RequestLossReason::NoEndpoint);
+            (other.client == last.client && lacks_endpoint).then_some(other)
+        })?;
+        self.loss_reason(other).filter(|finding| finding.level == FindingLevel::Problem)
     }
 
     /// What the pod recorded about a lost request, without the present state of the cluster.

@@ -27,6 +27,9 @@ fn step_name(step: &PlannedStep, lang: Lang) -> String {
         return step.note.clone();
     }
     let action = &step.action.value;
+    if let Some(command) = action.typed_command() {
+        return command.to_owned();
+    }
     let target = describe_target(&action.whom(), lang);
     format!("{} {target}", action_label(action.word(), lang)).trim_end().to_owned()
 }

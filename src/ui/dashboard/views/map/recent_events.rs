@@ -72,6 +72,9 @@ fn entry_text(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<String> {
         return is_first.then(|| describe_loss(cx, id, request));
     }
     let text = describe_event(cx, id, fact)?;
+    if started_command(fact).is_some_and(|command| command.typed.is_some()) {
+        return Some(text);
+    }
     let previous = earlier.find_map(|(id, other)| describe_event(cx, id, other));
     (previous.as_ref() != Some(&text)).then_some(text)
 }
@@ -123,17 +126,23 @@ fn describe_event(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> Option<Strin
     })
 }
 
+fn started_command(fact: &Fact) -> Option<RecordedCommand<'_>> {
+    let FactKind::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
+        return None;
+    };
+    Some(RecordedCommand::parse(command))
+}
+
 /// Whether a fact is a further request of the typed command that sent the previous one.
 fn continues_command(cx: &ViewContext<'_>, id: FactId, fact: &Fact) -> bool {
-    fn started_command(fact: &Fact) -> Option<RecordedCommand<'_>> {
-        let FactKind::Noted(Note::Kubectl { command, outcome: None }) = &fact.what else {
-            return None;
-        };
-        Some(RecordedCommand::parse(command))
-    }
-    let Some(typed) = started_command(fact).and_then(|command| command.typed) else { return false };
-    let previous = facts_within_gap(cx, id, fact).find_map(|(_, other)| started_command(other));
-    previous.is_some_and(|previous| previous.typed == Some(typed))
+    let Some(command) = started_command(fact).filter(|command| command.typed.is_some()) else {
+        return false;
+    };
+    let previous = facts_within_gap(cx, id, fact)
+        .find_map(|(_, other)| Some((other.at, started_command(other)?)));
+    previous.is_some_and(|(at, previous)| {
+        previous.typed == command.typed && command.continues_after(fact.at.since(at))
+    })
 }
 
 /// Appends the timeout that triggered an event to its text: a node's grace period, a toleration or an
