@@ -44,13 +44,19 @@ pub(super) struct MetricError {
     pub(super) full_message: String,
 }
 
-/// The error of the first utilization target that `pods` can never be measured against, whatever their usage,
-/// because they lack the request or the container.
+/// The first metric's error, if every metric is a utilization target that `pods` can never be measured against,
+/// because they lack the request or the container. One valid metric is enough to scale up.
 pub fn missing_request(scaler: &HorizontalPodAutoscaler, pods: &[Arc<Pod>]) -> Option<Str> {
-    let sources = scaler.spec.metrics.iter().filter_map(ResourceMetricSource::from_spec);
-    sources
-        .filter(|source| source.target.average_value.is_none())
-        .find_map(|source| calculate_requests(pods, (source.resource, source.container)).err())
+    let mut first_error = None;
+    for metric in &scaler.spec.metrics {
+        let source = ResourceMetricSource::from_spec(metric)?;
+        if source.target.average_value.is_some() {
+            return None;
+        }
+        let error = calculate_requests(pods, (source.resource, source.container)).err()?;
+        first_error.get_or_insert(error);
+    }
+    first_error
 }
 
 impl<'a> ResourceMetricSource<'a> {
