@@ -157,6 +157,20 @@ fn a_dump_cannot_tell_whether_an_omitted_variable_names_a_lost_service() {
 }
 
 #[test]
+fn a_target_port_that_no_pod_declares_loses_a_dumped_service() {
+    let dir = folder("one-answer-target-port");
+    let fields = r#"containers: [{name: api, image: "shop/api:1"}]"#;
+    write_dump(&dir, &(application_with_api(fields) + API_SERVICE));
+    let patch = r#"patch service api -p '{"spec": {"ports": [{"port": 80, "targetPort": 8081}]}}'"#;
+    let moved = answers(&dir, true, &[patch]);
+    assert!(
+        moved.status == "inconclusive" && moved.report.contains("service/api"),
+        "{}",
+        moved.report
+    );
+}
+
+#[test]
 fn a_job_that_is_running_in_a_dump_may_still_need_a_deleted_service() {
     let dir = folder("one-answer-running-job");
     let script = r#"[sh, -c, "sleep 120; until nc -z store 5432; do sleep 2; done"]"#;

@@ -1,7 +1,7 @@
 //! Makes a verdict inconclusive if a Service of a cluster dump is lost, and the dump does not show who needs it.
 
 use crate::api::service::{EndpointSlice, SERVICE_NAME_LABEL, ServicePort};
-use crate::api::{Kind, ObjectKey, Resource as _, Service};
+use crate::api::{IntOrString, Kind, ObjectKey, Pod, Resource as _, Service};
 use crate::final_health::dump_baseline::{had_endpoints, is_serving};
 use crate::kernel::OrderedSet;
 use crate::run::Run;
@@ -13,6 +13,16 @@ const SERVICE_LOST: LocalizedText = LocalizedText {
     tr: "{object} silindi, bir portunu yitirdi ya da hazır podu kalmadı; onu hangi programların çağırdığı dökümden anlaşılmıyor. Hiçbiri çağırmıyorsa senaryoya bir beklenti yazın",
     en: "{object} was deleted, lost a port or was left without a ready pod, and the dump does not show which programs call it. If none does, write an expectation",
 };
+
+/// Whether one of the pods declares the target of a Service's port.
+fn declare_target(pods: &[&Pod], port: &ServicePort) -> bool {
+    let containers = pods.iter().flat_map(|pod| &pod.spec.containers);
+    containers.flat_map(|container| &container.ports).any(|declared| match &port.target_port {
+        Some(IntOrString::String(name)) => declared.name == *name,
+        Some(IntOrString::Int(number)) => declared.container_port == *number,
+        None => declared.container_port == port.port,
+    })
+}
 
 /// The Services of the cluster dump that have since been deleted, lost a port, or lost all ready pods.
 fn lost_services(run: &Run) -> Vec<ObjectKey> {
@@ -35,10 +45,12 @@ fn lost_services(run: &Run) -> Vec<ObjectKey> {
             return true;
         };
         let is_kept = |old: &ServicePort| {
-            // Only the callers of a headless Service connect to the target port themselves.
+            // The callers of a headless Service connect to the target port themselves.
             new.spec.ports.iter().any(|port| {
                 (port.port, &port.protocol) == (old.port, &old.protocol)
-                    && (port.target_port == old.target_port || !new.spec.is_headless())
+                    && (port.target_port == old.target_port
+                        || !new.spec.is_headless()
+                            && declare_target(&seen.model.pods_of(Kind::Service, &key), port))
             })
         };
         !old.spec.ports.iter().all(is_kept)
