@@ -476,6 +476,6 @@ fn fits_query_agrees_with_run_on_an_existing_crash_loop() {
         std::fs::write(dir.join("bad.json"), deployment.to_string()).unwrap();
         let [fits, run] = ["ask dump.json fits bad.json --seeds 1", "run dump.json bad.json -q"]
             .map(|line| process_exit_code(&run_in_english(line, &dir)));
-        assert!(fits == run && (fits == 1 || replicas == 1), "{replicas}: {fits} and {run}");
+        assert_eq!((fits, run), (1, 1), "{replicas} replicas");
     }
 }
