@@ -123,6 +123,14 @@ fn second_problem_is_named_while_requests_also_time_out_at_the_dead_node() {
 }
 
 #[test]
+fn card_dates_a_container_by_the_crash_of_its_machine() {
+    let mut intervened = play("node-failure", &[(70, "do recover(node(\"n2\"))")], 73);
+    keys(&mut intervened.app, "w w");
+    let text = screen_text(&mut intervened.app);
+    assert!(text.contains("stopped with its machine") && !text.contains(" 0.000 s"), "{text}");
+}
+
+#[test]
 fn repeated_command_has_a_line_and_a_mark_each_time() {
     let line = "kubectl scale deployment backend --replicas=3";
     let mut intervened = play("node-failure", &[(46, line), (50, line)], 51);

@@ -141,7 +141,10 @@ impl Explainer<'_> {
     /// Builds the chain step that gives a container's exit as the cause of a change to its pod.
     fn exit_step(&self, id: (&Pod, &Container), exit: &ContainerStateTerminated) -> Step {
         let mut finding = self.exit_finding(id, exit);
-        let at = finding.wait.as_ref().and_then(|wait| wait.until).unwrap_or(exit.finished_at.0);
+        // A container that stopped with its machine has no `finishedAt`.
+        let fault_at = finding.cause.map(|fault| self.time_of(fault));
+        let ended = exit.finished_at.0.max(fault_at.unwrap_or_default());
+        let at = finding.wait.as_ref().and_then(|wait| wait.until).unwrap_or(ended);
         let probe_failure = finding.reasons.pop().filter(|_| finding.wait.is_some());
         let mut step = Step::to(finding.cause).reason(at, finding.text, finding.wait);
         step.reasons.extend(probe_failure.map(|reason| (at, reason.text, None)));

@@ -407,7 +407,9 @@ impl Explainer<'_> {
             peers.into_iter().filter_map(|peer| Some(self.process_problem(peer)?.text)).collect();
         let (mut others, mut related): (Vec<_>, Vec<_>) =
             related.into_iter().partition(|finding| faults.contains(&finding.text));
-        let problem = self.process_problem(slot);
+        // The process of a removed member is not down, but takes no part in the cluster.
+        let removal = || Some(self.way_to_rejoin(slot)?.at_level(FindingLevel::Problem));
+        let problem = self.process_problem(slot).or_else(removal);
         others.retain(|other| problem.as_ref().is_none_or(|problem| problem.text != other.text));
         related.extend(
             others.into_iter().map(|other| other.at_level(FindingLevel::Remark).caused_by(None)),

@@ -71,7 +71,9 @@ impl Explainer<'_> {
         } else if let Some(fault) = self.pod_fault(&key, &["container_crash"], period) {
             self.problem(ContainerDiagnosis::Exited, args).caused_by(Some(fault))
         } else if ["Unknown", "ContainerStatusUnknown"].contains(&exit.reason.as_str()) {
-            self.lost_container(pod, period, args)
+            // The kubelet does not know when such a container ended, and may leave `finishedAt` empty.
+            let end = if exit.finished_at.0 == SimTime::ZERO { self.now } else { period.1 };
+            self.lost_container(pod, (started, end), args)
         } else if let Some(probe) = self.fatal_probe(id, exit).filter(|_| crash.is_none()) {
             probe
         } else if let Some(limit) =
