@@ -140,7 +140,7 @@ fn hide_credential(previous: &str, word: &str) -> String {
         return format!("{HIDDEN}{}", &word[closing..]);
     }
     if let Some((flag, value)) = word.split_once('=')
-        && is_credential(flag, value)
+        && (is_credential(flag, value) || flag.ends_with("PASSWORD") || flag.ends_with("TOKEN"))
     {
         return format!("{flag}={HIDDEN}");
     }
@@ -169,6 +169,7 @@ mod tests {
         for (arguments, expected) in [
             ("get|pods|--token|abc", "get|pods|--token|***"),
             ("get|pods|--token=abc|--user|ayse", "get|pods|--token=***|--user|ayse"),
+            ("set|env|deployment/web|DB_PASSWORD=abc", "set|env|deployment/web|DB_PASSWORD=***"),
             ("delete|pod|-l|app=backend", "delete|pod|-l|app=backend"),
             ("scale|deployment/backend|--replicas=2", "scale|deployment/backend|--replicas=2"),
             (
