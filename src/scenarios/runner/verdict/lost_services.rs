@@ -16,7 +16,7 @@ const SERVICE_LOST: LocalizedText = LocalizedText {
 
 /// Whether one of the pods declares the target of a Service's port.
 fn declare_target(pods: &[&Pod], port: &ServicePort) -> bool {
-    let containers = pods.iter().flat_map(|pod| &pod.spec.containers);
+    let containers = pods.iter().flat_map(|pod| pod.spec.containers.iter());
     containers.flat_map(|container| &container.ports).any(|declared| match &port.target_port {
         Some(IntOrString::String(name)) => declared.name == *name,
         Some(IntOrString::Int(number)) => declared.container_port == *number,
