@@ -28,7 +28,6 @@ pub mod etcd_properties;
 pub mod learner_program;
 pub mod narration;
 pub mod network;
-mod storage_status;
 #[doc(hidden)]
 pub mod story;
 pub mod verdict;

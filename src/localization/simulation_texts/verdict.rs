@@ -1,6 +1,8 @@
 //! Texts of verdicts, expectations, replays, sweeps and explanations.
 
-pub use crate::storage_status::StorageStatusText;
+mod storage_status;
+
+pub use storage_status::StorageStatusText;
 
 #[doc(hidden)]
 pub use crate::aliases::verdict::*;
