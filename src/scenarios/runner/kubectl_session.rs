@@ -57,7 +57,7 @@ enum SessionState {
     Sleeping(SimTime),
     Blocked(KubectlProgress),
     /// The command is waiting for the shell to answer this I/O request through [`KubectlSession::reply`].
-    AskingShell(IoRequest),
+    AskingShell(Box<IoRequest>),
 }
 
 impl KubectlSession {
@@ -166,7 +166,7 @@ impl KubectlSession {
                 | IoRequest::WriteFile { .. }
                 | IoRequest::SaveConfig(_)
                 | IoRequest::Listen { .. }
-                | IoRequest::Accept) => SessionState::AskingShell(request),
+                | IoRequest::Accept) => SessionState::AskingShell(Box::new(request)),
                 IoRequest::Exit(code) => SessionState::Blocked(KubectlProgress::Exited(code)),
             };
         }
@@ -237,7 +237,11 @@ impl KubectlSession {
                 self.stream_data.pop_front().or(timeout)
             }
             SessionState::Sleeping(until) => has_passed(until).then_some(IoReply::Slept),
-            SessionState::AskingShell(IoRequest::Interact { .. }) => self.stream_data.pop_front(),
+            SessionState::AskingShell(request)
+                if matches!(**request, IoRequest::Interact { .. }) =>
+            {
+                self.stream_data.pop_front()
+            }
             SessionState::Sent(_) | SessionState::Blocked(_) | SessionState::AskingShell(_) => None,
         }
     }
