@@ -283,7 +283,8 @@ fn dashboard_names_the_unmet_expectation_of_an_outage() {
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
     let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
     assert!(
-        screen.contains("Verdict: failed.") && screen.contains("Not met — At least 480 orders"),
+        screen.contains("1 expectation no longer holds")
+            && screen.contains("Not met — At least 480 orders"),
         "{screen}"
     );
     assert!(!screen.contains("harm"), "{screen}");

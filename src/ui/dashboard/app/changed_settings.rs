@@ -3,10 +3,11 @@
 use std::sync::{Arc, OnceLock};
 
 use crate::dashboard::views::describe_differences;
-use crate::narration::verdict::RunComparison;
-use crate::runner::{MAX_REPLAYED_EVENTS, Run, RunOptions};
+use crate::narration::verdict::{RunComparison, main_reason};
+use crate::runner::{MAX_REPLAYED_EVENTS, Run, RunOptions, VerdictCause, VerdictStatus};
 use crate::scenario::{Plan, settings};
-use crate::ui_texts::Lang;
+use crate::ui_texts::dashboard::views::verdict::VerdictViewText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::App;
 use super::open_scenario_state::OpenScenario;
@@ -52,7 +53,16 @@ impl OpenScenario {
         let base = base.as_ref()?;
         let comparison =
             RunComparison::between(base, run, lang).filter(RunComparison::no_longer_passes)?;
-        Some((describe_differences([base, run], lang).0, comparison))
+        let mut description = describe_differences([base, run], lang).0;
+        let failed =
+            report.verdict.reasons.iter().find(|reason| reason.status == VerdictStatus::Failed);
+        if failed.is_some_and(|reason| matches!(reason.cause, VerdictCause::Expectation(_)))
+            && let Some(reason) = main_reason(run, &report, lang)
+        {
+            let unmet = VerdictViewText::Unmet.fill(lang, &[("reason", reason)]);
+            description = format!("{description} {unmet}.");
+        }
+        Some((description, comparison))
     }
 
     /// The `--set` values that turn the scenario file into the current branch.
