@@ -106,9 +106,22 @@ impl<'r> Explainer<'r> {
         Some(finding.caused_by(reasons.is_empty().then_some(id)).because(reasons))
     }
 
-    /// Why a Service has no endpoint for the same client's requests, if the loss `id` has another reason. Otherwise
-    /// the diagnosis would alternate between two problems with each lost request.
+    /// The problem of a Service that was deleted, or had no endpoint for one of the client's recent requests. With
+    /// only the reason of the last loss, the diagnosis would alternate between two problems.
     fn other_service_problem(&self, id: FactId, last: &RequestNote) -> Option<Finding> {
+        let mut clients = self.run.sim().world().clients().iter().map(|traffic| traffic.client());
+        let client = clients.find(|client| client.name == last.client)?;
+        let was_deleted = |service: &&ObjectKey| {
+            self.model.get(Kind::Service, service).is_none()
+                && self.observation.facts.newest(Kind::Service, service).is_some()
+        };
+        if let Some(deleted) =
+            [&client.service].into_iter().chain(client.through.iter()).find(was_deleted)
+        {
+            return self
+                .service_problem(deleted)
+                .filter(|_| last.lost == Some(RequestLossReason::TimedOut));
+        }
         if last.lost == Some(RequestLossReason::NoEndpoint) {
             return None;
         }
