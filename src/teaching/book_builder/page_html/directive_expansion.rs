@@ -406,7 +406,7 @@ mod tests {
         let (file, front) = ("x.md".to_owned(), parsed.head);
         let chapter = ChapterSource { file, front, text: text.to_owned() };
         let out = render_chapter(&chapter, &book);
-        assert!(!out.contains("ders") && out.contains("# X"), "{out}");
+        assert!(!out.contains("minutes: 1") && out.contains("# X"), "{out}");
         assert!(
             out.contains("çökme") && out.contains("Evet.") && out.contains("3 &gt; 2"),
             "{out}"
