@@ -60,7 +60,8 @@ impl OpenScenario {
             && let Some(reason) = main_reason(run, &report, lang)
         {
             let unmet = VerdictViewText::Unmet.fill(lang, &[("reason", reason)]);
-            description = format!("{description} {unmet}.");
+            // A narrow headline drops its last sentence, and the user knows the options that they gave.
+            description = format!("{unmet}. {description}");
         }
         Some((description, comparison))
     }
