@@ -35,7 +35,7 @@ impl FitExperiment {
         let mut run = study.start_run(study.load_plan(&script)?, script.seed)?;
         let (report, lang) = (run.finish(), study.lang);
         let reasons = || report.verdict.reasons.iter().filter(|reason| !is_ignored(study, reason));
-        // The trial has already weighed what is not simulated, so a caveat only explains another reason.
+        // The earlier, shorter run of `fits` has already judged the caveats, so here they do not decide the status.
         let deciding = reasons().filter(|reason| !matches!(reason.cause, VerdictCause::Caveat(_)));
         let Some(status) = deciding.map(|reason| reason.status).max() else { return Ok(()) };
         let describe = |reason: &VerdictReason| {

@@ -45,7 +45,7 @@ pub(super) struct Reason {
     pod: Option<(String, String)>,
     /// The sentence of a Service that the pod leaves without endpoints.
     service: Option<String>,
-    /// The sentence of the disruption that took the last endpoint of that Service.
+    /// The sentence that names the drain, eviction or preemption which removed that Service's last endpoint.
     disruption: Option<String>,
 }
 
