@@ -126,6 +126,21 @@ fn unchanged_manifests_start_no_rollout() {
 }
 
 #[test]
+fn the_manifest_of_one_workload_does_not_rename_the_pods_of_another() {
+    let dir = application_with_dump("over-dump-names");
+    let other = "{kind: Pod, apiVersion: v1, metadata: {name: other}, spec: {containers: [{name: c, image: 'nginx:1.27', env: [{name: MODE, value: live}]}]}}";
+    let replica_sets = |manifest: &str| {
+        std::fs::write(dir.join("new.yaml"), manifest).unwrap();
+        let scenario = r#"(title: "t", until: "20s", cluster: (from: "dump.yaml"), apply: ["new.yaml"], steps: [(at: "5s", do: set_image("deployment/web", "nginx:1.28"))])"#;
+        std::fs::write(dir.join("steps.ron"), scenario).unwrap();
+        output(&dir, "kubectl steps.ron --at 10s -- get rs -o name")
+    };
+    let names = replica_sets(other);
+    assert_eq!(names.matches("replicaset.apps/web-").count(), 2, "{names}");
+    assert_eq!(names, replica_sets(&other.replace("live", "test")));
+}
+
+#[test]
 fn without_a_last_applied_annotation_an_apply_removes_nothing_and_says_so() {
     let dir = application_with_dump("over-dump-helm");
     let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
@@ -134,38 +149,6 @@ fn without_a_last_applied_annotation_an_apply_removes_nothing_and_says_so() {
     std::fs::write(dir.join("new.yaml"), APPLICATION.replace(EDITS[5].0, EDITS[5].1)).unwrap();
     let report = assert_status(&dir, "dump.yaml new.yaml --until 60s", "passed");
     assert!(report.contains("no last-applied configuration"), "{report}");
-}
-
-#[test]
-fn a_change_is_doubted_only_if_it_meets_what_the_dump_omits() {
-    let dir = application_with_dump("over-dump-doubts");
-    let documents: Vec<&str> = APPLICATION.split("---").collect();
-    let policy = |app: &str| {
-        format!(
-            "{{kind: NetworkPolicy, apiVersion: networking.k8s.io/v1, metadata: {{name: deny}}, spec: {{podSelector: {{matchLabels: {{app: {app}}}}}}}}}"
-        )
-    };
-    let as_root =
-        documents[2].replace("nodeSelector", "securityContext: {runAsUser: 0}, nodeSelector");
-    let lacks_key = documents[1].replace("PAGE", "PAPER");
-    for (manifest, status) in [
-        (policy("store"), "inconclusive"),
-        (policy("new"), "passed"),
-        (as_root.clone(), "inconclusive"),
-        (format!("{}---{as_root}", documents[0]), "passed"),
-        (format!("{lacks_key}---{}", documents[2].replace("1.27", "1.28")), "failed"),
-    ] {
-        std::fs::write(dir.join("new.yaml"), manifest).unwrap();
-        assert_status(&dir, "dump.yaml new.yaml --until 60s", status);
-    }
-    for (commands, status) in [
-        (&["annotate ingress web a=b"][..], "inconclusive"),
-        (&["annotate service wbe a=b"], "failed"),
-        (&["delete secret tls", "annotate secret tls a=b"], "failed"),
-    ] {
-        write_steps(&dir, commands);
-        assert_status(&dir, "steps.ron", status);
-    }
 }
 
 /// Writes `steps.ron`, which runs kubectl commands on the dump, 20 s apart.

@@ -1,24 +1,37 @@
 //! The values that the manifests of a run spell out. A dump keeps these, because a recording holds the manifests
 //! anyway, and because an unchanged manifest would otherwise differ from the dump.
 
+use serde_json::Value;
+
 use super::redact_secrets::{SecretField, visit_secrets};
-use crate::api::Object;
-use crate::api::omitted_values::omitted_names;
+use crate::api::omitted_values::{mark_values, omitted_names};
+use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
+use crate::api::{Kind, Object, ObjectKey, Uid};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::manifest::ManifestObject;
 
 /// What a redacted source may have in place of a value, in order of preference.
 const FILLERS: [&str; 4] = [crate::api::pod_env::REDACTED_VALUE, "_", "x", "^"];
 
+/// The kinds that name their pods after a hash of the template.
+const HASHED_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
+
+/// The length of the chain from a pod over its ReplicaSet to the Deployment. It also ends a cycle of owners.
+const MAX_OWNER_CHAIN: usize = 3;
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ManifestValues {
     /// The namespaces and names under which each value appears.
     places: OrderedMap<String, OrderedSet<(String, String)>>,
+    /// The objects that the manifests define.
+    defined: OrderedSet<(Kind, ObjectKey)>,
 }
 
 impl ManifestValues {
     /// Adds the variables, probe headers and Secret data of an object that is applied in `namespace`.
     pub(crate) fn add(&mut self, item: &ManifestObject, namespace: &str) {
+        let key = ObjectKey::new(namespace, item.object.meta().name.clone());
+        self.defined.insert((item.object.kind(), key));
         // A manifest that was exported from a cluster is itself redacted.
         if !omitted_names(&item.object).is_empty() {
             return;
@@ -44,9 +57,54 @@ impl ManifestValues {
         })
     }
 
+    /// Omits the kept values again in the workloads that no manifest defines, and in the objects that they own.
+    /// Otherwise the manifest of one workload would change the template hash of another, and with it the pod
+    /// names in stored sessions.
+    pub(super) fn omit_in_other_workloads(&self, objects: &mut [Object]) {
+        let namespaces: OrderedSet<&str> =
+            self.places.values().flatten().map(|(namespace, _)| namespace.as_str()).collect();
+        let is_affected = |object: &Object| namespaces.contains(object.meta().namespace.as_str());
+        let by_uid: OrderedMap<Uid, Object> = objects
+            .iter()
+            .filter(|object| is_affected(object))
+            .map(|object| (object.meta().uid, object.clone()))
+            .collect();
+        for object in objects.iter_mut().filter(|object| is_affected(object)) {
+            let workload = std::iter::successors(Some(&*object), |owned| {
+                by_uid.get(&owned.meta().controller()?.uid)
+            })
+            .take(MAX_OWNER_CHAIN)
+            .find(|owner| HASHED_KINDS.contains(&owner.kind()));
+            if workload.is_some_and(|owner| !self.defined.contains(&(owner.kind(), owner.key()))) {
+                mark_object(object, &|_, value| {
+                    !value.is_empty() && self.places.contains_key(value)
+                });
+            }
+        }
+    }
+
     /// What the redacted source has in place of a variable's value. No manifest has this value, or else a replay
     /// would take an omitted value for a kept one.
     pub(crate) fn filler(&self) -> &'static str {
         FILLERS.into_iter().find(|filler| !self.places.contains_key(*filler)).unwrap_or(FILLERS[0])
+    }
+}
+
+/// Gives the marker to the values for whose name and text `is_omitted` holds.
+pub(crate) fn mark_object(object: &mut Object, is_omitted: &dyn Fn(&str, &str) -> bool) {
+    let mut json = object.to_json();
+    if !mark_values(&mut json, is_omitted) {
+        return;
+    }
+    // An apply sends the content of this annotation.
+    let annotations = json.pointer_mut("/metadata/annotations");
+    if let Some(text) = annotations.and_then(|all| all.get_mut(ANNOTATION_LAST_APPLIED.as_str()))
+        && let Ok(mut applied) = serde_json::from_str::<Value>(text.as_str().unwrap_or_default())
+    {
+        mark_values(&mut applied, is_omitted);
+        *text = applied.to_string().into();
+    }
+    if let Ok(marked) = Object::from_json(object.kind(), json) {
+        *object = marked;
     }
 }

@@ -62,7 +62,7 @@ use inferred_container_behavior::BehaviorCollector;
 use shift_timestamps::TimestampShift;
 use syntax_tree_to_json::RawObject;
 
-pub(crate) use manifest_values::ManifestValues;
+pub(crate) use manifest_values::{ManifestValues, mark_object};
 #[doc(hidden)]
 pub use placeholder_objects::collect_config_refs;
 pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file};
@@ -194,7 +194,8 @@ pub(crate) fn read_dump(
     let count = all.len() as u64;
     let converted = |done: u64| progress(half + half * done / count, 2 * half);
     let (objects, observed) = convert_objects(all, &mut shift, (location, diagnostics), &converted);
-    let snapshot = build_snapshot(objects, observed, (location, diagnostics));
+    let mut snapshot = build_snapshot(objects, observed, (location, diagnostics));
+    kept.omit_in_other_workloads(&mut snapshot.objects);
     let mut dump = nodes_to_machines::dump_from_nodes(&snapshot.objects);
     let machines = dump.nodes.iter().chain(&dump.control_plane);
     let idle = machines.filter(|node| node.known.is_some() && !node.registers);

@@ -1,13 +1,11 @@
 //! Reads a run's manifests ahead of its dump, for the values that the dump may keep, and marks the omitted values in
 //! manifests that were exported from a cluster.
 
-use serde_json::Value;
-
 use super::ScenarioLoader;
-use crate::api::omitted_values::{PLACEHOLDER_ANNOTATION, looks_omitted, mark_values};
-use crate::api::well_known_constants::{ANNOTATION_LAST_APPLIED, NS_DEFAULT};
-use crate::api::{Kind, Object};
-use crate::dump::ManifestValues;
+use crate::api::Kind;
+use crate::api::omitted_values::{PLACEHOLDER_ANNOTATION, looks_omitted};
+use crate::api::well_known_constants::NS_DEFAULT;
+use crate::dump::{ManifestValues, mark_object};
 use crate::manifest::Manifest;
 use crate::plan::step_manifest;
 use crate::schema::{Scenario, Step};
@@ -88,23 +86,5 @@ impl ScenarioLoader<'_> {
                 mark_object(object, &|_, value| value == filler);
             }
         }
-    }
-}
-
-fn mark_object(object: &mut Object, is_omitted: &dyn Fn(&str, &str) -> bool) {
-    let mut json = object.to_json();
-    if !mark_values(&mut json, is_omitted) {
-        return;
-    }
-    // An apply sends the content of this annotation.
-    let annotations = json.pointer_mut("/metadata/annotations");
-    if let Some(text) = annotations.and_then(|all| all.get_mut(ANNOTATION_LAST_APPLIED.as_str()))
-        && let Ok(mut applied) = serde_json::from_str::<Value>(text.as_str().unwrap_or_default())
-    {
-        mark_values(&mut applied, is_omitted);
-        *text = applied.to_string().into();
-    }
-    if let Ok(marked) = Object::from_json(object.kind(), json) {
-        *object = marked;
     }
 }
