@@ -107,6 +107,22 @@ fn dump_import_preserves_waiting_reason_and_restart_count_of_failing_pods() {
 }
 
 #[test]
+fn a_dumped_pod_that_is_stuck_with_a_mounted_config_map_stays_stuck() {
+    let mount = r#""volumes": [{"name": "v", "configMap": {"name": "m"}}],
+        "containers": [{"volumeMounts": [{"name": "v", "mountPath": "/v"}], "#;
+    let text =
+        unhealthy_dump("Pending", r#""state": {"waiting": {"reason": "ContainerCreating"}}"#)
+            .replace(r#""containers": [{"#, mount)
+            .replace(r#""hasta", "#, r#""hasta", "creationTimestamp": "2026-03-20T09:00:00Z", "#);
+    let overrides = Overrides { until: Some("3m".to_owned()), ..Overrides::default() };
+    let plan = load(&["dump.json"], &overrides, &|_: &str| Ok(text.clone())).value.expect("a plan");
+    let mut run = start_run(plan);
+    assert!(!run.finish().verdict.found_a_bug());
+    let pods = run.sim().world().stored(Kind::Pod);
+    assert!(!pods.first().and_then(Pod::of).expect("the pod is there").is_ready());
+}
+
+#[test]
 fn incomplete_dump_is_reported_without_leaking_passwords() {
     let loaded = load(
         &["tests/samples/dump-with-gaps.yaml"],

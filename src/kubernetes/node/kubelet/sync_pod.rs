@@ -59,6 +59,8 @@ impl WorkerContext {
             return self.sync(cx, worker);
         }
         if self.is_stuck_since_dump(worker) {
+            // A resync that stayed due would arm the timer again at the same instant.
+            self.resync_files_if_due(cx, worker);
             return self.schedule_next_sync(cx, worker);
         }
         if worker.sandbox.is_none() {
