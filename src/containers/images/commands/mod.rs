@@ -82,7 +82,7 @@ pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
 #[doc(hidden)]
 pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
 #[doc(hidden)]
-pub use server_settings::ServerSettings;
+pub use server_settings::{ServerSettings, has_port_variable};
 pub use service_env_vars::ServiceLinks;
 pub use stress_resource_usage::StressLoad;
 

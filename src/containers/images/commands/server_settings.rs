@@ -22,6 +22,8 @@ use super::listeners::localhost_bound_servers::{
     LoopbackBind, command_line, loopback_bind, option_values,
 };
 
+const POSTGRES_PORT: &str = "PGPORT";
+
 const TIME_TO_EXIT: Span = Span::secs(1);
 
 #[derive(Clone, Debug, Default)]
@@ -243,13 +245,21 @@ impl ContainerFs<'_> {
     }
 
     /// The open ports of a database whose options replace its default port. Other declared ports stay open.
+    ///
+    /// Source: postgres/postgres:doc/src/sgml/ref/postgres-ref.sgml: `-p` defaults to `PGPORT`.
     fn moved_ports(&self, words: &[String]) -> Option<Vec<i32>> {
-        let (default, options) = match self.configuration_format(words.first()?)? {
+        let format = self.configuration_format(words.first()?)?;
+        let (default, options) = match format {
             Format::Mysql | Format::Mariadb => (3306, "--port -P"),
             Format::Redis => (6379, "--port"),
             Format::Postgres => (5432, "--port -p port"),
         };
-        let port = option_values(self.container, words, options).pop()?.parse::<u16>().ok()?;
+        let variable = self.container.env.iter().rfind(|variable| variable.name == POSTGRES_PORT);
+        let variable = variable.filter(|_| format == Format::Postgres);
+        let port = match option_values(self.container, words, options).pop() {
+            Some(value) => value.parse::<u16>().ok()?,
+            None => variable?.value.parse::<u16>().ok()?,
+        };
         let declared = self.container.ports.iter().map(|declared| declared.container_port);
         let ports = declared.filter(|declared| *declared != default).chain([port.into()]);
         (port != 0 && i32::from(port) != default).then(|| ports.collect())
@@ -305,6 +315,11 @@ impl ContainerFs<'_> {
     }
 }
 
+/// Whether a variable may replace the default port of the container's server.
+pub fn has_port_variable(container: &crate::api::Container) -> bool {
+    container.env.iter().any(|variable| variable.name == POSTGRES_PORT)
+}
+
 impl ContainerImage<'_> {
     /// Whether the container's program reads mounted files that [`Self::server_settings`] can check.
     pub fn reads_configuration(&self) -> bool {
@@ -324,7 +339,8 @@ impl ContainerImage<'_> {
         let Self { fs, .. } = self;
         let has_settings = !fs.container.command.is_empty()
             || !fs.container.args.is_empty()
-            || !fs.container.volume_mounts.is_empty();
+            || !fs.container.volume_mounts.is_empty()
+            || has_port_variable(fs.container);
         if has_settings { fs.server_settings(files) } else { ServerSettings::default() }
     }
 }

@@ -39,6 +39,10 @@ impl From<String> for StartupError {
 struct Reader<'r, 'f> {
     files: &'r Files<'f>,
     unknown: Option<NotSimulated>,
+    /// Whether an unknown file is included outside all blocks.
+    is_main_context_unknown: bool,
+    /// The number of blocks around the directive that is being read.
+    open_blocks: usize,
     count: usize,
     /// The first file that exceeds one of Prova's limits.
     beyond_limit: Option<String>,
@@ -82,11 +86,16 @@ impl Reader<'_, '_> {
             }
             Ok(bytes) => self.parse(path, &String::from_utf8_lossy(&bytes), depth),
             Err(FileError::Unknown) => {
-                self.unknown.get_or_insert(NotSimulated::File(path.to_owned()));
+                self.skip_unknown(path);
                 Ok(Vec::new())
             }
             Err(error) => Err(format!("open() \"{path}\" failed {}", errno(error))),
         }
+    }
+
+    fn skip_unknown(&mut self, path: &str) {
+        self.unknown.get_or_insert(NotSimulated::File(path.to_owned()));
+        self.is_main_context_unknown |= self.open_blocks == 0;
     }
 
     /// Replaces each `include` by the directives of its files.
@@ -101,8 +110,10 @@ impl Reader<'_, '_> {
                 }
                 continue;
             }
+            self.open_blocks += 1;
             directive.block =
                 directive.block.map(|inner| self.expand(inner, depth + 1)).transpose()?;
+            self.open_blocks -= 1;
             expanded.push(directive);
         }
         Ok(expanded)
@@ -118,7 +129,7 @@ impl Reader<'_, '_> {
         if directory.contains(WILDCARDS)
             || !is_module_list && self.files.list(directory) == Err(FileError::Unknown)
         {
-            self.unknown.get_or_insert(NotSimulated::File(directory.to_owned()));
+            self.skip_unknown(directory);
         }
         let names = self.files.known_names(directory).into_iter();
         names
@@ -144,8 +155,14 @@ pub(crate) fn load(
 ) -> Result<Startup, StartupError> {
     let option = |name: &str| call.argv.iter().skip_while(|word| *word != name).nth(1);
     let unknown = uses_entrypoint.then(|| image_files::run_entrypoint(call, files, now)).flatten();
-    let mut reader =
-        Reader { files, unknown: unknown.map(NotSimulated::File), count: 0, beyond_limit: None };
+    let mut reader = Reader {
+        files,
+        is_main_context_unknown: unknown.is_some(),
+        unknown: unknown.map(NotSimulated::File),
+        open_blocks: 0,
+        count: 0,
+        beyond_limit: None,
+    };
     let mut list = reader.parse("command line", option("-g").map_or("", String::as_str), 0)?;
     let path = absolute_path(CONFIG_DIRECTORY, option("-c").map_or("nginx.conf", String::as_str));
     list.extend(reader.read(&path, 0)?);
@@ -156,6 +173,7 @@ pub(crate) fn load(
         config.main = config.read_block(&list, "main", &mut VirtualServer::default())?;
     }
     let is_complete = reader.unknown.is_none() && reader.beyond_limit.is_none();
+    let is_main_context_known = !reader.is_main_context_unknown && reader.beyond_limit.is_none();
     config.unknown = config.unknown.or(reader.unknown);
     for server in config.servers.iter_mut().filter(|server| server.listens.is_empty()) {
         server.listens.push(Listen {
@@ -173,10 +191,10 @@ pub(crate) fn load(
             .extend(config.resolved.iter().filter_map(|upstream| resolution(&config, upstream)));
         requests.dedup_by(|later, earlier| later.request == earlier.request);
     }
-    // Assume nginx's default, `daemon on`, only if all included files are known, because an unknown file
+    // Assume nginx's default, `daemon on`, only if the main context is known, because an unknown file there
     // could contain `daemon off`.
     let is_daemon = setting(&[&config.main], "daemon")
-        .map_or(is_complete, |flag| flag.eq_ignore_ascii_case("on"));
+        .map_or(is_main_context_known, |flag| flag.eq_ignore_ascii_case("on"));
     Ok(Startup { unknown: config.unknown.clone(), config, requests, is_daemon })
 }
 

@@ -92,8 +92,9 @@ impl Runtime {
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(id) else { return };
         let pod = &sandbox.pod;
-        let has_arguments = process.index.of(&pod.spec).is_some_and(|spec| !spec.args.is_empty());
-        if process.behavior.is_none() && pod.spec.volumes.is_empty() && !has_arguments
+        let has_settings = (process.index.of(&pod.spec))
+            .is_some_and(|spec| !spec.args.is_empty() || commands::has_port_variable(spec));
+        if process.behavior.is_none() && pod.spec.volumes.is_empty() && !has_settings
             || !process.can_start()
         {
             return;
