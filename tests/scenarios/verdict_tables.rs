@@ -6,6 +6,7 @@
 //! | Line | Meaning |
 //! |---|---|
 //! | `apply NAME \| PARAMETER=VALUE …` | an object of `objects.templates` |
+//! | `dumped NAME \| …` | an object that has run for 60 s in the dump from which the run starts |
 //! | `at TIME ACTION`, `at TIME apply …` | a step |
 //! | `until TIME` | the end of the run, by default 100 s |
 //! | `with FIELD: VALUE` | another field of the scenario |
@@ -16,7 +17,10 @@
 use std::sync::Arc;
 
 use prova::api::{Kind, ObjectKey};
-use prova::lab::{HostFailure, Run, RunOptions, VerdictCause};
+use prova::kernel::SimTime;
+use prova::lab::{
+    HostFailure, KubectlProgress, KubectlSession, Run, RunOptions, Timeline, VerdictCause,
+};
 use prova::narration::verdict::{describe_assumption, describe_cause};
 use prova::scenario::source::{InMemorySources, Sources as _};
 use prova::scenario::{Overrides, load};
@@ -47,8 +51,24 @@ fn manifest(call: &str, templates: &str) -> String {
     text
 }
 
+/// The usual dump of a cluster with these objects. It has no ConfigMaps, Secrets or roles.
+fn dump_of(objects: &[String]) -> String {
+    let sources =
+        InMemorySources::new().with("a.yaml", format!("---\n{}", objects.join("\n---\n")));
+    let loaded = load(&["a.yaml"], &Overrides::default(), &sources);
+    let plan = loaded.value.unwrap_or_else(|| panic!("{:?}", loaded.diagnostics));
+    let mut timeline = Timeline::new(Arc::new(plan), RunOptions::default()).expect("a cluster");
+    timeline.seek(SimTime::from_secs(60));
+    let command = "get ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,netpol,sa -A -o yaml";
+    let words: Vec<String> = command.split(' ').map(str::to_owned).collect();
+    let mut kubectl = KubectlSession::new(&words).expect(command);
+    assert!(matches!(kubectl.poll(&mut timeline), KubectlProgress::Exited(0)));
+    kubectl.take_output().0
+}
+
 #[derive(Clone, Default)]
 struct Row {
+    dumped: Vec<String>,
     objects: Vec<String>,
     steps: Vec<(u32, String)>,
     fields: Vec<String>,
@@ -63,6 +83,7 @@ impl Row {
         match line.split_once(' ').unwrap_or((line, "")) {
             ("#" | "##", _) => {}
             ("apply", call) => self.objects.push(manifest(call, templates)),
+            ("dumped", call) => self.dumped.push(manifest(call, templates)),
             ("at", step) => {
                 let (seconds, action) = step.split_once("s ").expect(line);
                 let action = action.strip_prefix("apply ").map_or(action.to_owned(), |call| {
@@ -83,17 +104,20 @@ impl Row {
     fn scenario(&self) -> String {
         let steps = self.steps.iter().map(|(at, action)| format!("(at: \"{at}s\", do: {action}),"));
         format!(
-            "(title: \"t\", until: \"{}\", apply: [{}], steps: [{}], {})",
+            "(title: \"t\", until: \"{}\", apply: [{}], steps: [{}], {}{})",
             self.until.as_deref().unwrap_or("100s"),
             if self.objects.is_empty() { "" } else { "\"a.yaml\"" },
             steps.collect::<String>(),
+            if self.dumped.is_empty() { "" } else { "cluster: (from: \"dump.yaml\")," },
             self.fields.concat(),
         )
     }
 
     /// Describes how the run differs from the row, if it does.
     fn mismatch(&self) -> Option<String> {
+        let dump = if self.dumped.is_empty() { String::new() } else { dump_of(&self.dumped) };
         let sources = InMemorySources::new()
+            .with("dump.yaml", dump)
             .with("a.yaml", format!("---\n{}", self.objects.join("\n---\n")))
             .with("a.ron", self.scenario());
         let file = if self.is_plain { "a.yaml" } else { "a.ron" };
@@ -193,4 +217,14 @@ fn storage_is_judged_by_its_table() {
 #[test]
 fn commands_and_expectations_are_judged_by_their_table() {
     assert_table("commands.txt");
+}
+
+#[test]
+fn changes_to_a_dump_are_judged_by_their_table() {
+    assert_table("dumps.txt");
+}
+
+#[test]
+fn webhooks_and_etcd_are_judged_by_their_table() {
+    assert_table("control_plane.txt");
 }

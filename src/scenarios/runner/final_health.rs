@@ -366,7 +366,13 @@ fn check_object<'m>(
     if object.kind() == Kind::DaemonSet
         && object.progress().is_some_and(|progress| progress.wanted == 0)
     {
-        return Some(UnhealthyReason::NoNode);
+        // A node that is down is no longer eligible, but its pod stays and shows whether it ever worked.
+        let pods = model.pods_of(Kind::DaemonSet, &object.key());
+        let broken = pods.into_iter().find(|pod| {
+            !pod.metadata.is_terminating() && !stale_status::was_last_reported_ready(pod)
+        });
+        let reason = broken.map(|pod| UnhealthyReason::Pod(pod.metadata.key()));
+        return Some(reason.unwrap_or(UnhealthyReason::NoNode));
     }
     let (ready, desired) = if let Object::Deployment(deployment) = object {
         let updated = if deployment.spec.paused {

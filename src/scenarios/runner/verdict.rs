@@ -13,6 +13,7 @@ mod dump_changes;
 pub(crate) mod empty_expectations;
 mod eviction_loops;
 pub(crate) mod expectation_subject;
+mod lost_references;
 mod lost_services;
 mod lost_sources;
 mod omitted_kinds;
@@ -315,6 +316,7 @@ impl Verdict {
             self.check_clients(run, caveats, &exempt);
             self.add_unproven_problems(run);
             self.add_eviction_loops(run);
+            self.add_lost_references(run);
         }
         self.add_unfinished_workloads(run);
     }

@@ -157,20 +157,6 @@ fn a_dump_cannot_tell_whether_an_omitted_variable_names_a_lost_service() {
 }
 
 #[test]
-fn a_target_port_that_no_pod_declares_loses_a_dumped_service() {
-    let dir = folder("one-answer-target-port");
-    let fields = r#"containers: [{name: api, image: "shop/api:1"}]"#;
-    write_dump(&dir, &(application_with_api(fields) + API_SERVICE));
-    let patch = r#"patch service api -p '{"spec": {"ports": [{"port": 80, "targetPort": 8081}]}}'"#;
-    let moved = answers(&dir, true, &[patch]);
-    assert!(
-        moved.status == "inconclusive" && moved.report.contains("service/api"),
-        "{}",
-        moved.report
-    );
-}
-
-#[test]
 fn a_job_that_is_running_in_a_dump_may_still_need_a_deleted_service() {
     let dir = folder("one-answer-running-job");
     let script = r#"[sh, -c, "sleep 120; until nc -z store 5432; do sleep 2; done"]"#;
@@ -198,73 +184,9 @@ fn assert_exit_code(dir: &PathBuf, fields: &str, commands: &[&str], code: i32) -
     printed
 }
 
-#[test]
-fn beside_expectations_a_lost_service_or_a_new_policy_is_an_assumption() {
-    let dir = folder("one-answer-expected-callers");
-    write_dump(&dir, &application_with_api(r#"containers: [{name: api, image: "nginx:1.27"}]"#));
-    let policy = "{kind: NetworkPolicy, apiVersion: networking.k8s.io/v1, metadata: {name: none}, spec: {podSelector: {}}}";
-    std::fs::write(dir.join("policy.yaml"), policy).unwrap();
-    let expect = r#"expect: [always(that: ready("deployment/api"))]"#;
-    let printed =
-        assert_exit_code(&dir, expect, &["delete service store", "apply -f policy.yaml"], 0);
-    assert!(printed.contains("former addresses") && printed.contains("block no call"), "{printed}");
-}
-
 const API_SERVICE: &str = "\n---\n{kind: Service, apiVersion: v1, metadata: {name: api}, spec: {selector: {app: api}, ports: [{port: 80}]}}";
 const TRAFFIC: &str =
     r#"traffic: [(name: "c", service: "api", through: ["site"], rate: constant(1), start: "1s")]"#;
-
-#[test]
-fn a_dump_does_not_show_which_variable_holds_a_callers_address() {
-    let dir = folder("one-answer-callers");
-    let fields = r#"containers: [{name: api, image: "nginx:1.27", env: [{name: TARGET, value: "http://site"}]}]"#;
-    write_dump(&dir, &(application_with_api(fields) + API_SERVICE));
-    let rows: [(&[&str], i32); 10] = [
-        (&["set env deploy/api TARGET=stie"], 7),
-        (&["set env deploy/api METRICS_URL=http://site TARGET=http://stie"], 7),
-        (&["set env deploy/api LOG_LEVEL=debug"], 7),
-        (&["set env deploy/api TARGET=http://site.default"], 7),
-        (&["set env deploy/api TARGET=http://site:81"], 7),
-        (&["delete service site"], 1),
-        (&["set env deploy/api TARGET=http://stie"], 7),
-        (&["set env deploy/api TARGET-"], 7),
-        (&["set env deploy/api METRICS_URL=http://site:9090"], 7),
-        (
-            &[
-                "expose deploy site --name=new",
-                "set env deploy/api TARGET=http://new",
-                "delete service site",
-            ],
-            7,
-        ),
-    ];
-    for (commands, code) in rows {
-        assert_exit_code(&dir, TRAFFIC, commands, code);
-    }
-    let corrected =
-        ["set env deploy/api TARGET=http://stie", "set env deploy/api TARGET=http://site"];
-    assert_exit_code(
-        &dir,
-        &format!("{TRAFFIC}, expect: [requests(lost_at_most: 5)]"),
-        &corrected,
-        7,
-    );
-}
-
-#[test]
-fn a_caller_whose_address_a_manifest_spells_out_is_judged_as_without_a_dump() {
-    let dir = folder("one-answer-known-callers");
-    let fields = r#"containers: [{name: api, image: "nginx:1.27",
-   env: [{name: TARGET, value: "http://site"}, {name: TOKEN, value: hidden}]}]"#;
-    let application = application_with_api(fields);
-    write_dump(&dir, &format!("{application}{API_SERVICE}"));
-    let caller = application.rsplit("---").next().unwrap();
-    let other = caller.replace("api", "other").replace("otherVersion", "apiVersion");
-    std::fs::write(dir.join("other.yaml"), other.replace("hidden", "open")).unwrap();
-    let fields = format!(r#"{TRAFFIC}, apply: ["other.yaml"]"#);
-    assert_exit_code(&dir, &fields, &["set env deploy/api TOKEN=new"], 0);
-    assert_exit_code(&dir, &fields, &["set env deploy/api TARGET=http://site:81"], 1);
-}
 
 #[test]
 fn a_dump_does_not_show_what_a_caller_has_read_from_a_config_map() {

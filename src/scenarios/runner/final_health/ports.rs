@@ -70,13 +70,8 @@ pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
     find_closed_port(run, pod, number, false)
 }
 
-/// `is_declared_by_others` says that other pods of the Service declare the port.
-fn find_closed_port(
-    run: &Run,
-    pod: &Pod,
-    number: i32,
-    is_declared_by_others: bool,
-) -> Option<ClosedPort> {
+/// `is_suspect` says that the port is doubted even if the pod declares no ports at all.
+fn find_closed_port(run: &Run, pod: &Pod, number: i32, is_suspect: bool) -> Option<ClosedPort> {
     let (catalog, model) = (&run.plan().cluster.catalog, &run.seen()?.model);
     let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);
     let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
@@ -113,7 +108,7 @@ fn find_closed_port(
         }
         let resolved = latest.server.unwrap_or(resolved);
         let is_open = |port: &i32| is_listening_on(catalog, resolved, *port).unwrap_or(true);
-        if declares_no_port && is_declared_by_others && is_portless(catalog, resolved, number) {
+        if declares_no_port && is_suspect && is_portless(catalog, resolved, number) {
             closed.evidence = closed.evidence.min(PortEvidence::Likely);
             continue;
         } else if declares_no_port || is_open(&number) {
@@ -191,7 +186,8 @@ pub fn broken_target_port<'m>(
         } else if port.protocol != "UDP" {
             broken.extend(endpoints.into_iter().filter_map(|(pod, number)| {
                 let is_declared = pods.iter().any(|other| declares_port(&other.spec, number));
-                let closed = find_closed_port(run, pod, number, is_declared);
+                let is_suspect = is_declared || misses_port_variable(service, pod);
+                let closed = find_closed_port(run, pod, number, is_suspect);
                 let unproven = unproven_port(run, pod, number).filter(|_| !is_dumped_port());
                 let closed = unproven.into_iter().chain(closed).max_by_key(|port| port.evidence)?;
                 Some(found(pod, Some(closed)))
@@ -211,6 +207,15 @@ pub fn broken_target_port<'m>(
         closed.evidence = closed.evidence.max(PortEvidence::Likely);
     }
     Some(found)
+}
+
+/// Whether the pod sets the variable `PORT`, and no port of the Service leads to that number.
+fn misses_port_variable(service: &Service, pod: &Pod) -> bool {
+    let variables = pod.spec.containers.iter().flat_map(|container| &container.env);
+    let values = variables.filter(|variable| variable.name == "PORT");
+    let numbers: Vec<IntOrString> =
+        values.filter_map(|variable| variable.value.parse().ok()).map(IntOrString::Int).collect();
+    !numbers.is_empty() && !service.spec.ports.iter().any(|port| numbers.contains(&target_of(port)))
 }
 
 /// Whether all programs of the pod are like those that were ready in the cluster dump.

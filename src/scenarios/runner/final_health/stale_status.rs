@@ -88,6 +88,12 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
     (unresponsive, degraded)
 }
 
+/// Whether the kubelet last reported all containers as ready. Their statuses stay when the node goes down.
+pub(super) fn was_last_reported_ready(pod: &Pod) -> bool {
+    let statuses = &pod.status.container_statuses;
+    is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)
+}
+
 /// Whether a DaemonSet's only unhealthy pods are on nodes that a step took down, and worked until then.
 pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
     let is_judged = *kind == Kind::DaemonSet && run.plan().is_bare;
@@ -103,13 +109,8 @@ pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
         model.pods_of(*kind, key).into_iter().partition(|pod| is_node_down(pod));
     let progress = model.get(*kind, key).and_then(Object::progress);
     let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
-    // The statuses of the containers stay as the kubelet last reported them.
-    let has_worked = |pod: &&Pod| {
-        let statuses = &pod.status.container_statuses;
-        is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)
-    };
     !down.is_empty()
-        && (!up.is_empty() || down.iter().all(has_worked))
+        && (!up.is_empty() || down.iter().all(|pod| was_last_reported_ready(pod)))
         && desired <= Some(down.len() + up.len())
         && !down.iter().any(|pod| is_blocked(pod))
         && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))

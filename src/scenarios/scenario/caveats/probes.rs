@@ -10,10 +10,10 @@ use super::missing_files::find_missing_file;
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind};
 use crate::api::pod_probes::Probe;
-use crate::api::{Container, Object, PodSpec};
+use crate::api::{Container, Kind, Object, PodSpec, Str};
+use crate::images::commands;
 use crate::images::models::vault_seal_status;
 use crate::images::rules::{is_listening_on, probe_port};
-use crate::images::{Catalog, commands};
 
 /// Caveats for probes that might never succeed.
 pub(super) fn probe_caveats(
@@ -31,9 +31,8 @@ pub(super) fn probe_caveats(
             ("livenessProbe", &container.liveness_probe),
         ];
         for (name, probe) in probes {
-            let port = probe
-                .as_ref()
-                .and_then(|probe| find_unverifiable_port(catalog, container, probe, spec));
+            let port =
+                probe.as_ref().and_then(|probe| find_unverifiable_port(cx, container, probe));
             if let Some(port) = port.filter(|_| {
                 !spec
                     .containers
@@ -63,15 +62,19 @@ pub(super) fn probe_caveats(
 
 /// The probe's port, if it is unknown whether anything listens on it.
 fn find_unverifiable_port(
-    catalog: &Catalog,
+    cx: MountContext<'_, '_>,
     container: &Container,
     probe: &Probe,
-    spec: &PodSpec,
 ) -> Option<i32> {
+    let (catalog, spec) = (cx.objects.catalog, cx.spec);
     let port = probe_port(container, probe)?;
+    let find =
+        |kind: Kind, name: &Str| cx.objects.find_by_name(kind, (&cx.object.meta().namespace, name));
     // Known programs' ports are simulated, and a pod's containers share one address.
     let listens = |container: &Container| {
-        is_listening_on(catalog, &commands::with_predicted_server(catalog, container), port)
+        // A source that is not among the manifests is no evidence that the port is open.
+        let resolved = Container { env_from: Default::default(), ..container.with_values(&find) };
+        is_listening_on(catalog, &commands::with_predicted_server(catalog, &resolved), port)
     };
     let is_open = || spec.containers.iter().any(|container| listens(container) == Some(true));
     let is_simulated = commands::known_ports(catalog, container).is_some();
