@@ -27,22 +27,27 @@ fn load_table(path: &str) -> OrderedMap<String, String> {
 
 /// English bookmark names, keyed by the Turkish name.
 pub fn bookmark_names() -> OrderedMap<String, String> {
-    load_table("scenarios/en/bookmarks.ron")
+    english_bookmarks().clone()
+}
+
+fn english_bookmarks() -> &'static OrderedMap<String, String> {
+    static NAMES: OnceLock<OrderedMap<String, String>> = OnceLock::new();
+    NAMES.get_or_init(|| load_table("scenarios/en/bookmarks.ron"))
 }
 
 /// The name of a built-in bookmark or scene in `lang`.
 pub fn bookmark_name(lang: Lang, name: &str) -> String {
-    static NAMES: OnceLock<OrderedMap<String, String>> = OnceLock::new();
-    let english = (lang == Lang::En).then(|| NAMES.get_or_init(bookmark_names).get(name));
+    let english = (lang == Lang::En).then(|| english_bookmarks().get(name));
     english.flatten().map_or(name, String::as_str).to_owned()
 }
 
 impl ScenarioTranslations {
     /// Loads the translations for `lang`. Empty for Turkish, the scenarios' source language.
     pub fn of(lang: Lang) -> ScenarioTranslations {
+        static ENGLISH: OnceLock<OrderedMap<String, String>> = OnceLock::new();
         let texts = match lang {
             Lang::Tr => OrderedMap::new(),
-            Lang::En => load_table("scenarios/en/texts.ron"),
+            Lang::En => ENGLISH.get_or_init(|| load_table("scenarios/en/texts.ron")).clone(),
         };
         ScenarioTranslations { lang, texts }
     }
@@ -75,7 +80,7 @@ impl ScenarioTranslations {
         if plan.bookmarks.is_empty() {
             return;
         }
-        let names = bookmark_names();
+        let names = english_bookmarks();
         for index in 0..plan.bookmarks.len() {
             let Some(english) = names.get(&plan.bookmarks[index].name.value) else { continue };
             // In a user's scenario, another bookmark may already have that name.
