@@ -8,6 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
+use prova::scenario::source::{ReadError, Sources};
 use serde_json::Value;
 
 #[path = "../common/allocator.rs"]
@@ -78,6 +79,15 @@ fn folder(name: &str) -> PathBuf {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("cli").join(name);
     std::fs::create_dir_all(&path).unwrap();
     path
+}
+
+/// The files of a folder, for a test that loads them without starting the program.
+struct FolderSources<'a>(&'a Path);
+
+impl Sources for FolderSources<'_> {
+    fn read(&self, name: &str) -> Result<String, ReadError> {
+        std::fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
+    }
 }
 
 fn prova(args: &[&str], dir: &PathBuf) -> Output {

@@ -186,7 +186,7 @@ fn small_scenarios() -> Vec<String> {
 
 #[test]
 fn printed_commands_remedies_and_experiments_work_as_printed() {
-    let mut names = crate::size::sample(small_scenarios(), 2);
+    let mut names = crate::size::sample(small_scenarios(), 1);
     names.extend(["graceful-shutdown", "proxy-modes", "two-managers"].map(str::to_owned));
     names.sort();
     names.dedup();

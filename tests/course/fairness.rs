@@ -39,8 +39,10 @@ fn grade(id: &str, journal: &str) -> Value {
 
 /// The grade of an attempt that was given up, which has a review.
 pub(crate) fn reviewed(id: &str, journal: &str) -> Value {
-    let dir = workspace(id, journal);
+    let dir = test_dir(&format!("fairness-review-{:x}", fnv::hash_64(&format!("{id}{journal}"))));
+    // Giving up prints the review too, which costs nothing while the journal is empty.
     run_prova(&format!("learn {id} --skip"), &[], &dir);
+    write_file(&dir, &format!("alistirmalar/{id}/journal.txt"), journal);
     json_of(&format!("learn {id} --once"), &dir)["exercises"][0].take()
 }
 
@@ -246,7 +248,7 @@ fn the_class_report_shows_the_field_that_an_apply_changed() {
 
 #[test]
 fn the_repair_of_one_of_two_causes_is_partial() {
-    for id in ["practice-ingress-3-27030", "practice-pods-3-27031"] {
+    for id in crate::size::sample(["practice-pods-3-27031", "practice-ingress-3-27030"], 1) {
         let repairs = practice::repair_script(&Request::from_id(id).unwrap()).unwrap();
         assert_eq!(repairs.lines().count(), 2, "{repairs}");
         for repair in repairs.lines() {

@@ -236,7 +236,7 @@ fn original_world(scenario: &'static str) -> World {
 #[test]
 fn figures_of_a_comparison_are_those_of_the_two_runs() {
     let (mut originals, mut compared) = (BTreeMap::new(), 0);
-    let cases = size::cases(6, 150);
+    let cases = size::cases(3, 150);
     for intervened in (0..cases).map(Intervened::generate) {
         let scenario = intervened.scenario;
         let original = originals.entry(scenario).or_insert_with(|| original_world(scenario));

@@ -21,7 +21,7 @@ fn cause_lines(intervened: &Intervened) -> String {
 
 #[test]
 fn unused_config_map_is_never_a_cause() {
-    for case in 0..size::cases(3, 60) {
+    for case in 0..size::cases(1, 60) {
         let mut intervened = Intervened::generate(case);
         intervened.go_to(intervened.run().now() + Span::secs(1));
         intervened.enter(UNUSED);

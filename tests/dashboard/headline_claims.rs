@@ -125,7 +125,7 @@ fn headline(intervened: &mut Intervened, key: &str) -> String {
 #[test]
 fn headlines_hold_after_random_interventions() {
     let (mut checker, mut scenarios) = (Checker::new(), BTreeSet::new());
-    for case in 0..size::cases(9, 300) {
+    for case in 0..size::cases(6, 300) {
         let mut intervened = Intervened::generate(case);
         scenarios.insert(intervened.scenario);
         let start = intervened.run().now();

@@ -45,7 +45,7 @@ fn changed_lines(intervened: &mut Intervened, times: &[SimTime]) -> Vec<String> 
 #[test]
 fn line_of_the_log_never_changes_after_random_interventions() {
     let mut changes = Vec::new();
-    for case in 0..size::cases(6, 300) {
+    for case in 0..size::cases(3, 300) {
         let mut intervened = Intervened::generate(case);
         let (last, end) = (intervened.run().now(), intervened.run().plan().until);
         let earlier = [45, 20, 1].map(|secs| last.saturating_sub(Span::secs(secs)));

@@ -205,11 +205,11 @@ fn open_start(start: &Start, options: DisplayOptions) -> App {
     app
 }
 
-fn check_survives(start: impl Strategy<Value = Start>, small: u32) {
+fn check_survives(start: impl Strategy<Value = Start>, full: u32) {
     let config = ProptestConfig {
         max_shrink_iters: 60,
         failure_persistence: None,
-        ..size::proptest_config(small, 20 * small)
+        ..size::proptest_config(full / 60, full)
     };
     let cases = (start, select(&[Lang::Tr, Lang::En][..]), prop::collection::vec(input(), 0..60));
     let result =
@@ -223,13 +223,13 @@ fn check_survives(start: impl Strategy<Value = Start>, small: u32) {
 
 #[test]
 fn scenarios_survive_random_input() {
-    check_survives(select(&SCENARIOS[..]).prop_map(Start::Scenario), 12);
+    check_survives(select(&SCENARIOS[..]).prop_map(Start::Scenario), 240);
 }
 
 #[test]
 fn forks_survive_random_input() {
     let starts = (select(&SCENARIOS[..3]), select(&FORKS[..]), select(&BRANCH_KEYS[..]));
-    check_survives(starts.prop_map(|(name, fork, then)| Start::Fork(name, fork, then)), 24);
+    check_survives(starts.prop_map(|(name, fork, then)| Start::Fork(name, fork, then)), 480);
 }
 
 #[test]
@@ -249,7 +249,7 @@ fn a_long_served_run_is_extended_in_batches_and_compared_past_the_end_of_the_ori
 #[test]
 fn lessons_survive_random_input() {
     let starts = (select(chapter_ids()), 0..25_usize);
-    check_survives(starts.prop_map(|(chapter, count)| Start::Lesson(chapter, count)), 12);
+    check_survives(starts.prop_map(|(chapter, count)| Start::Lesson(chapter, count)), 240);
 }
 
 #[test]

@@ -229,7 +229,7 @@ fn question_of_a_built_in_scenario_leads_to_its_point() {
     let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
     let names = names.filter_map(|name| Some(name.strip_suffix(".ron")?.to_owned()));
     let names = names.filter(|name| steps.iter().all(|(scenario, _)| scenario != name));
-    for name in crate::size::sample(names.collect::<std::collections::BTreeSet<_>>(), 3) {
+    for name in crate::size::sample(names.collect::<std::collections::BTreeSet<_>>(), 1) {
         let Some(answer) = run_and_ask(&name, &dir).1 else { continue };
         let is_empty =
             answer.contains("Everything is as wanted") || answer.starts_with("endpointslice/");

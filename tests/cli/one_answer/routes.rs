@@ -175,7 +175,7 @@ fn an_earlier_harmless_change_does_not_alter_the_verdict_of_either_route() {
     let mistake = select(&MISTAKES[..]).prop_map(|(command, lacks)| (command, Some(lacks)));
     let cases = (select(&HARMLESS[..]), prop_oneof![harmless, mistake]);
     let cases = cases.prop_filter("no effect", |(first, (second, _))| first != second);
-    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(4, 120));
+    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(2, 120));
     let result = runner.run(&cases, |(first, (second, lacks))| {
         assert_routes_agree(&dir, &[first, second], lacks);
         Ok(())

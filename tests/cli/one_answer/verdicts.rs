@@ -2,42 +2,52 @@
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::sample::select;
+use prova::lab::{Run, RunOptions};
+use prova::narration::explanation::{Finding, FindingLevel, Subject, explain};
+use prova::scenario::{Overrides, load};
+use prova::texts::Lang;
 use serde_json::{Value, json};
 
-use crate::{folder, prova, stdout_text};
+use crate::{FolderSources, folder, prova, stdout_text};
 
 pub(super) struct Answers {
     pub(super) status: String,
     /// The report of `run`, as JSON text.
     pub(super) report: String,
-    /// The diagnosis of `explain`, as JSON text.
+    /// The diagnosis of `explain`, in its debug format.
     diagnosis: String,
 }
 
 /// Runs and explains a file. Asserts that a conclusive run fails if and only if the diagnosis has a problem.
 #[track_caller]
 pub(super) fn agreeing_answers(dir: &PathBuf, file: &str, until: &str) -> Answers {
-    let call = |verb: &str, option: &str| -> Value {
-        let output = prova(&[verb, file, option, until, "--json", "--lang", "en"], dir);
-        serde_json::from_str(&stdout_text(&output)).unwrap_or_else(|_| panic!("{output:?}"))
-    };
-    let (report, explanation) = (call("run", "--until"), call("explain", "--at"));
-    let (status, diagnosis) = (report["status"].as_str().unwrap(), &explanation["diagnosis"]);
-    let has_problem = diagnosis.as_array().unwrap().iter().any(|line| line["level"] == "problem");
+    let output = prova(&["run", file, "--until", until, "--json", "--lang", "en"], dir);
+    let report: Value =
+        serde_json::from_str(&stdout_text(&output)).unwrap_or_else(|_| panic!("{output:?}"));
+    let (status, diagnosis) = (report["status"].as_str().unwrap(), diagnose(dir, file, until));
+    let has_problem = diagnosis.iter().any(|finding| finding.level == FindingLevel::Problem);
     assert!(
         status == "inconclusive" || has_problem == (status == "failed"),
-        "{status}: {}\n{diagnosis}",
+        "{status}: {}\n{diagnosis:?}",
         report["expectations"]
     );
-    Answers {
-        status: status.to_owned(),
-        report: report.to_string(),
-        diagnosis: diagnosis.to_string(),
-    }
+    let diagnosis = format!("{diagnosis:?}");
+    Answers { status: status.to_owned(), report: report.to_string(), diagnosis }
+}
+
+/// The diagnosis that `prova explain` prints. The command would also search for causes and remedies, which takes
+/// several further runs.
+fn diagnose(dir: &Path, file: &str, until: &str) -> Vec<Finding> {
+    let overrides = Overrides { until: Some(until.to_owned()), ..Overrides::default() };
+    let plan = load(&[file], &overrides, &FolderSources(dir)).value.unwrap();
+    let mut run = Run::new(Arc::new(plan), RunOptions::default()).unwrap();
+    run.finish();
+    explain(&run, &Subject::Cluster, Lang::En).diagnosis
 }
 
 fn list(items: &[Value]) -> String {

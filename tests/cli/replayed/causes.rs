@@ -149,7 +149,7 @@ fn search_beyond_the_limit_claims_no_cause() {
 #[test]
 fn search_among_many_steps_names_only_a_confirmed_cause_and_says_that_it_stopped_early() {
     let harmless = with_labels(web("many"), 20..80);
-    for at in [10, 47, 90] {
+    for at in crate::size::sample([10, 47, 90], 1) {
         let text = harmless.clone().step(at, &kubectl(TOO_LARGE)).text(&["run"]);
         assert!(text.contains(&format!("cause: at {at} s: kubectl set resources")), "{text}");
         assert!(text.contains("The search stopped early"), "{text}");

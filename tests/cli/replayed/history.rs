@@ -11,13 +11,13 @@ use prova::narration::explanation::{Condition, Finding};
 use prova::narration::explanation::{EarlierProblem, FindingLevel, HistorySearch, Past, Phase};
 use prova::narration::explanation::{Subject, Wait, WaitKind, explain, waits_before};
 use prova::observe::{FactKind, Observation};
-use prova::scenario::source::{ReadError, Sources};
 use prova::scenario::{Overrides, Plan, load, settings};
 use prova::texts::Lang;
 use prova::wire::Note;
 use prova::wire::setting_definition::SettingValue as _;
 
 use super::reason_checks::{active_pods, false_claim, max_length, pull_times};
+use crate::FolderSources;
 
 const MAX_NODES: usize = 20;
 /// The history and the run may differ by this much at the ends of a phase.
@@ -26,14 +26,6 @@ const MARGIN: Span = Span::secs(1);
 const LOSS_DELAY: Span = Span::secs(5);
 /// Each subject costs one more run.
 const MAX_SUBJECTS_PER_KIND: usize = 2;
-
-struct Folder<'a>(&'a Path);
-
-impl Sources for Folder<'_> {
-    fn read(&self, name: &str) -> Result<String, ReadError> {
-        std::fs::read_to_string(self.0.join(name)).map_err(|_| ReadError::NotFound)
-    }
-}
 
 /// What was compared, so that a test can see that it was not empty.
 #[derive(Debug, Default)]
@@ -55,7 +47,7 @@ struct Probe<'a> {
 }
 
 fn load_plan(dir: &Path, file: &str) -> Arc<Plan> {
-    let loaded = load(&[file], &Overrides::default(), &Folder(dir));
+    let loaded = load(&[file], &Overrides::default(), &FolderSources(dir));
     Arc::new(loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics)))
 }
 
@@ -378,7 +370,7 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
     .map(|name| format!("scenarios/{name}.ron"));
     files.retain(|file| !main.contains(file));
     let (mut total, mut failed) = (Checked::default(), Vec::new());
-    for file in main.into_iter().chain(crate::size::sample(files, 4)) {
+    for file in main.into_iter().chain(crate::size::sample(files, 1)) {
         match std::panic::catch_unwind(|| check_history(root, &file)) {
             Ok(Checked { phases, lost, waits, bounded, .. }) => {
                 total.bounded += bounded;

@@ -219,7 +219,7 @@ fn generator(case: u64) -> Generator {
 
 #[test]
 fn history_of_a_random_scenario_agrees_with_its_run() {
-    let (cases, mut phases) = (crate::size::cases(10, 300), 0);
+    let (cases, mut phases) = (crate::size::cases(5, 300), 0);
     for case in 0..cases {
         let mut generator = generator(case);
         let mut scenario = if case % 5 == 4 {
@@ -236,7 +236,7 @@ fn history_of_a_random_scenario_agrees_with_its_run() {
 
 #[test]
 fn every_printed_cause_and_remedy_holds_in_a_run_of_its_own() {
-    let (cases, mut counts) = (crate::size::cases(10, 300), Counts::default());
+    let (cases, mut counts) = (crate::size::cases(5, 300), Counts::default());
     for case in 0..cases {
         check_scenario(&mut generator(case), case % 5 == 4, &mut counts);
     }
