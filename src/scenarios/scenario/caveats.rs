@@ -113,24 +113,34 @@ const EXTERNAL_NAME: &str = "spec.externalName";
 /// The `field` prefix of caveats about a Service that selects a pod without ports.
 const PORTLESS_POD: &str = "spec.selector (";
 
-pub(super) fn find_caveats(catalog: &Catalog, manifests: &[&Manifest]) -> Vec<Caveat> {
+pub(super) fn find_caveats(
+    catalog: &Catalog,
+    manifests: &[&Manifest],
+    dumped: &[Object],
+) -> Vec<Caveat> {
     let entries = manifests.iter().flat_map(|manifest| &manifest.objects);
-    collect_caveats(catalog, &entries.map(|entry| &entry.object).collect::<Vec<_>>(), manifests)
+    let objects: Vec<&Object> = entries.map(|entry| &entry.object).collect();
+    collect_caveats(catalog, &objects, manifests, dumped)
 }
 
 /// Returns the caveats for these objects as if they were standalone manifests. Caveats that require the
 /// source text are omitted.
 #[doc(hidden)]
 pub fn find_object_caveats(catalog: &Catalog, objects: &[&Object]) -> Vec<Caveat> {
-    collect_caveats(catalog, objects, &[])
+    collect_caveats(catalog, objects, &[], &[])
 }
 
-fn collect_caveats(catalog: &Catalog, given: &[&Object], manifests: &[&Manifest]) -> Vec<Caveat> {
+fn collect_caveats(
+    catalog: &Catalog,
+    given: &[&Object],
+    manifests: &[&Manifest],
+    dumped: &[Object],
+) -> Vec<Caveat> {
     let declared = || given.iter().copied();
     let generated =
         simulated_operator_outputs::generated_workloads(&declared().collect::<Vec<_>>());
     let objects = || declared().chain(&generated);
-    let all = ObjectIndex::new(objects().collect()).with_catalog(catalog);
+    let all = ObjectIndex::new(objects().collect()).with_catalog(catalog).with_dump(dumped);
     let bound = host_volumes::bind_volumes(&all);
     let mut caveats = Vec::new();
     for object in objects() {

@@ -285,7 +285,7 @@ impl<'s> ScenarioLoader<'s> {
         self.validate_scenario(&scenario, &manifests, &later, file.unwrap_or_default());
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
-        let mut caveats = caveats::find_caveats(&catalog, &all);
+        let mut caveats = caveats::find_caveats(&catalog, &all, self.dumped_objects());
         caveats.retain(Caveat::can_block_pods);
         let plan = Plan::new(scenario, &manifests, &later);
         Some(self.finish_plan(Plan { is_bare: true, doubts: caveats, ..plan }, catalog))
@@ -368,20 +368,25 @@ impl<'s> ScenarioLoader<'s> {
         let is_bare = scenario.expect.is_empty();
         let all: Vec<&Manifest> = manifests.iter().chain(later.values().flatten()).collect();
         manifest::report_unsimulated_objects(&all, &mut self.diagnostics);
-        let caveats = Self::scenario_caveats(&scenario, &all, &catalog, is_bare);
+        let caveats = self.scenario_caveats(&scenario, &all, &catalog, is_bare);
         Some(self.finish_plan(
             Plan { is_bare, doubts: caveats, ..Plan::new(scenario, &manifests, &later) },
             catalog,
         ))
     }
 
+    fn dumped_objects(&self) -> &[crate::api::Object] {
+        self.dump.as_ref().map_or(&[], |(dump, _)| &dump.snapshot.objects)
+    }
+
     fn scenario_caveats(
+        &self,
         scenario: &Scenario,
         all: &[&Manifest],
         catalog: &crate::images::Catalog,
         is_bare: bool,
     ) -> Vec<caveats::Caveat> {
-        let mut caveats = caveats::find_caveats(catalog, all);
+        let mut caveats = caveats::find_caveats(catalog, all, self.dumped_objects());
         let objects: Vec<_> =
             all.iter().flat_map(|manifest| &manifest.objects).map(|entry| &entry.object).collect();
         caveats.extend(caveats::missing_ingress_controller::unsimulated_route_caveats(

@@ -186,7 +186,7 @@ pub fn broken_target_port<'m>(
         } else if port.protocol != "UDP" {
             broken.extend(endpoints.into_iter().filter_map(|(pod, number)| {
                 let is_declared = pods.iter().any(|other| declares_port(&other.spec, number));
-                let is_suspect = is_declared || misses_port_variable(service, pod);
+                let is_suspect = is_declared || misses_port_variable(run, service, pod);
                 let closed = find_closed_port(run, pod, number, is_suspect);
                 let unproven = unproven_port(run, pod, number).filter(|_| !is_dumped_port());
                 let closed = unproven.into_iter().chain(closed).max_by_key(|port| port.evidence)?;
@@ -209,13 +209,21 @@ pub fn broken_target_port<'m>(
     Some(found)
 }
 
-/// Whether the pod sets the variable `PORT`, and no port of the Service leads to that number.
-fn misses_port_variable(service: &Service, pod: &Pod) -> bool {
-    let variables = pod.spec.containers.iter().flat_map(|container| &container.env);
-    let values = variables.filter(|variable| variable.name == "PORT");
-    let numbers: Vec<IntOrString> =
-        values.filter_map(|variable| variable.value.parse().ok()).map(IntOrString::Int).collect();
-    !numbers.is_empty() && !service.spec.ports.iter().any(|port| numbers.contains(&target_of(port)))
+/// Whether the pod's only container has the variable `PORT`, and no variable names a port to which the Service leads.
+fn misses_port_variable(run: &Run, service: &Service, pod: &Pod) -> bool {
+    let [container] = &pod.spec.containers[..] else { return false };
+    let find = |kind: Kind, name: &Str| {
+        run.seen()?.model.get(kind, &ObjectKey::new(pod.metadata.namespace.clone(), name.clone()))
+    };
+    let variables = container.with_values(&find).env;
+    let mut numbers = variables.iter().filter_map(|variable| variable.value.parse::<i32>().ok());
+    let is_target = |number: i32| {
+        service.spec.ports.iter().any(|port| target_of(port) == IntOrString::Int(number))
+    };
+    variables
+        .iter()
+        .any(|variable| variable.name == "PORT" && variable.value.parse::<u16>().is_ok())
+        && !numbers.any(is_target)
 }
 
 /// Whether all programs of the pod are like those that were ready in the cluster dump.

@@ -1,4 +1,4 @@
-//! Makes a run without expectations inconclusive if running pods need a ConfigMap, a Secret or a key that is gone.
+//! Makes a run without expectations inconclusive if a workload needs a ConfigMap, a Secret or a key that is gone.
 //!
 //! The kubelet reads those when it starts a container, so the workload looks healthy until a pod is replaced.
 
@@ -14,12 +14,12 @@ use super::open_questions::object_name;
 use super::{Untested, Verdict, VerdictCause, VerdictStatus};
 
 const OBJECT_LOST: LocalizedText = LocalizedText {
-    tr: "{object}: podları çalışmayı sürdürüyor, ama {source} silindiği için yeni bir pod başlayamaz. Onu geri getirin ya da pod şablonundan çıkarın",
-    en: "{object}: its pods keep running, but a new one could not start, because {source} was deleted. Restore it, or remove it from the pod template",
+    tr: "{object}: yeni podları {source} nesnesine gerek duyacak, ama bu nesne silindi. Silinen nesneyi geri getirin ya da pod şablonundan çıkarın",
+    en: "{object}: its next pods will need {source}, which was deleted. Restore that object, or remove it from the pod template",
 };
 const KEY_LOST: LocalizedText = LocalizedText {
-    tr: "{object}: podları çalışmayı sürdürüyor, ama {source} içinde artık {key} anahtarı olmadığı için yeni bir pod başlayamaz. Anahtarı geri getirin ya da pod şablonundan çıkarın",
-    en: "{object}: its pods keep running, but a new one could not start, because {source} no longer has the key {key}. Restore the key, or remove it from the pod template",
+    tr: "{object}: yeni podları {key} anahtarına gerek duyacak, ama {source} içinde bu anahtar yok. Anahtarı ekleyin ya da pod şablonundan çıkarın",
+    en: "{object}: its next pods will need the key {key}, which {source} lacks. Add the key, or remove it from the pod template",
 };
 
 fn has_key(object: &Object, key: &str) -> bool {
@@ -43,7 +43,9 @@ fn find_loss<'k>(
     let had_key = |key: &str| {
         let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
         let applied = applied.filter(|object| object.kind() == id.0 && object.key() == id.1);
-        applied.chain(dumped(run, id)).any(|object| has_key(object, key))
+        let earlier: Vec<&Object> = applied.chain(dumped(run, id)).collect();
+        // The first keys of an object that a command created are unknown.
+        earlier.is_empty() || earlier.iter().any(|object| has_key(object, key))
     };
     let lost = keys.iter().find(|key| !has_key(current, key) && had_key(key))?;
     (!is_placeholder(current.meta())).then_some((KEY_LOST, lost.as_str()))
@@ -54,10 +56,10 @@ impl Verdict {
         let Some(observation) = run.seen().filter(|_| self.status == VerdictStatus::Passed) else {
             return;
         };
-        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
+        let kinds = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::CronJob];
         for workload in kinds.into_iter().flat_map(|kind| observation.model.all(kind)) {
             let desired = workload.replicas().or_else(|| Some(workload.progress()?.wanted));
-            let Some(spec) = workload.pod_spec().filter(|_| desired > Some(0)) else { continue };
+            let Some(spec) = workload.pod_spec().filter(|_| desired != Some(0)) else { continue };
             let mut references = OrderedMap::new();
             collect_config_refs(spec, &workload.meta().namespace, &mut references);
             let loss =

@@ -14,6 +14,8 @@ type PodLabel<'m> = (&'m str, &'m str, &'m str);
 pub(crate) struct ObjectIndex<'m> {
     all: Vec<&'m Object>,
     pub(super) catalog: &'m Catalog,
+    /// The objects of the cluster dump over which the manifests are applied. They are not indexed.
+    pub(super) dumped: &'m [Object],
     by_name: OrderedMap<(Kind, &'m str, &'m str), &'m Object>,
     /// Pods and workloads, by pod label.
     pods: OrderedMap<PodLabel<'m>, Vec<&'m Object>>,
@@ -51,11 +53,15 @@ impl<'m> ObjectIndex<'m> {
                 services.entry(label).or_default().push(object);
             }
         }
-        ObjectIndex { all, catalog: Catalog::built_in(), by_name, pods, services }
+        ObjectIndex { all, catalog: Catalog::built_in(), dumped: &[], by_name, pods, services }
     }
 
     pub(super) fn with_catalog(self, catalog: &'m Catalog) -> ObjectIndex<'m> {
         ObjectIndex { catalog, ..self }
+    }
+
+    pub(super) fn with_dump(self, dumped: &'m [Object]) -> ObjectIndex<'m> {
+        ObjectIndex { dumped, ..self }
     }
 
     pub(crate) fn from_manifests(

@@ -72,13 +72,27 @@ fn find_unverifiable_port(
         |kind: Kind, name: &Str| cx.objects.find_by_name(kind, (&cx.object.meta().namespace, name));
     // Known programs' ports are simulated, and a pod's containers share one address.
     let listens = |container: &Container| {
-        // A source that is not among the manifests is no evidence that the port is open.
-        let resolved = Container { env_from: Default::default(), ..container.with_values(&find) };
+        // A source that is not among the manifests counts only if the dump has the same probed port.
+        let mut resolved = container.with_values(&find);
+        if !resolved.env_from.is_empty() && !is_probed_in_dump(cx, port) {
+            resolved.env_from.clear();
+        }
         is_listening_on(catalog, &commands::with_predicted_server(catalog, &resolved), port)
     };
     let is_open = || spec.containers.iter().any(|container| listens(container) == Some(true));
     let is_simulated = commands::known_ports(catalog, container).is_some();
     (listens(container).is_none() && !is_open() && !is_simulated).then_some(port)
+}
+
+fn is_probed_in_dump(cx: MountContext<'_, '_>, port: i32) -> bool {
+    let (kind, key) = (cx.object.kind(), cx.object.key());
+    let old = cx.objects.dumped.iter().find(|old| old.kind() == kind && old.key() == key);
+    let Some(spec) = old.and_then(Object::pod_spec) else { return false };
+    spec.init_containers.iter().chain(&*spec.containers).any(|container| {
+        let probes =
+            [&container.startup_probe, &container.readiness_probe, &container.liveness_probe];
+        probes.into_iter().flatten().any(|probe| probe_port(container, probe) == Some(port))
+    })
 }
 
 /// Returns a copy of the container that runs the probe's command instead of its own.

@@ -7,7 +7,7 @@ use crate::source::InMemorySources;
 pub(super) fn find_caveats_in_yaml(text: String) -> Vec<Caveat> {
     let sources = InMemorySources::new().with("a.yaml", text);
     let read = load_manifests(&["a.yaml"], &sources).value.expect("manifests");
-    find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>())
+    find_caveats(Catalog::built_in(), &read.iter().collect::<Vec<_>>(), &[])
 }
 
 #[test]
