@@ -51,7 +51,8 @@ fn manifest(call: &str, templates: &str) -> String {
     text
 }
 
-/// The usual dump of a cluster with these objects. It has no ConfigMaps, Secrets or roles.
+/// Runs these objects for 60 s and dumps the cluster. Like the dump that the manual recommends, it has no
+/// ConfigMaps, Secrets or roles.
 fn dump_of(objects: &[String]) -> String {
     let sources =
         InMemorySources::new().with("a.yaml", format!("---\n{}", objects.join("\n---\n")));

@@ -366,7 +366,8 @@ fn check_object<'m>(
     if object.kind() == Kind::DaemonSet
         && object.progress().is_some_and(|progress| progress.wanted == 0)
     {
-        // A node that is down is no longer eligible, but its pod stays and shows whether it ever worked.
+        // The desired count also falls to 0 when the only matching node becomes unreachable. A pod that was not
+        // ready before that is still a failure.
         let pods = model.pods_of(Kind::DaemonSet, &object.key());
         let broken = pods.into_iter().find(|pod| {
             !pod.metadata.is_terminating() && !stale_status::was_last_reported_ready(pod)

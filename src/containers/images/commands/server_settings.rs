@@ -315,7 +315,7 @@ impl ContainerFs<'_> {
     }
 }
 
-/// Whether a variable may replace the default port of the container's server.
+/// Whether the container sets `PGPORT`, which changes the port on which PostgreSQL listens.
 pub fn has_port_variable(container: &crate::api::Container) -> bool {
     container.env.iter().any(|variable| variable.name == POSTGRES_PORT)
 }

@@ -70,7 +70,7 @@ pub fn closed_port(run: &Run, pod: &Pod, number: i32) -> Option<ClosedPort> {
     find_closed_port(run, pod, number, false)
 }
 
-/// `is_suspect` says that the port is doubted even if the pod declares no ports at all.
+/// A pod that declares no ports is normally assumed to listen on any. `is_suspect` turns that assumption off.
 fn find_closed_port(run: &Run, pod: &Pod, number: i32, is_suspect: bool) -> Option<ClosedPort> {
     let (catalog, model) = (&run.plan().cluster.catalog, &run.seen()?.model);
     let runs = run.sim().world().runtime(&pod.spec.node_name)?.container_runs(pod);

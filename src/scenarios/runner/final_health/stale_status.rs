@@ -88,7 +88,8 @@ pub(super) fn unresponsive_and_degraded_pods<'m>(
     (unresponsive, degraded)
 }
 
-/// Whether the kubelet last reported all containers as ready. Their statuses stay when the node goes down.
+/// Whether the kubelet last reported all containers as ready, which is assumed for a system pod. Unlike the
+/// pod's `Ready` condition, the container statuses do not change when the node goes down.
 pub(super) fn was_last_reported_ready(pod: &Pod) -> bool {
     let statuses = &pod.status.container_statuses;
     is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)

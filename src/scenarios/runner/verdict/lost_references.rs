@@ -39,12 +39,12 @@ fn find_loss<'k>(
             dumped(run, id).is_some() || observation.facts.newest(id.0, &id.1).is_some();
         return has_existed.then_some((OBJECT_LOST, ""));
     };
-    // A `subPath` may name a key that never existed, and the pod starts nevertheless.
+    // Only a key that existed earlier counts as lost. A pod starts even if its `subPath` names a key that never did.
     let had_key = |key: &str| {
         let applied = plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
         let applied = applied.filter(|object| object.kind() == id.0 && object.key() == id.1);
         let earlier: Vec<&Object> = applied.chain(dumped(run, id)).collect();
-        // The first keys of an object that a command created are unknown.
+        // An object that `kubectl create` made is in no manifest, so it is assumed to have had the key.
         earlier.is_empty() || earlier.iter().any(|object| has_key(object, key))
     };
     let lost = keys.iter().find(|key| !has_key(current, key) && had_key(key))?;

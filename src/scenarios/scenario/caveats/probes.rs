@@ -72,7 +72,8 @@ fn find_unverifiable_port(
         |kind: Kind, name: &Str| cx.objects.find_by_name(kind, (&cx.object.meta().namespace, name));
     // Known programs' ports are simulated, and a pod's containers share one address.
     let listens = |container: &Container| {
-        // A source that is not among the manifests counts only if the dump has the same probed port.
+        // An `envFrom` source that the manifests lack could set any port. That is assumed only for a port that the
+        // dumped workload already probes.
         let mut resolved = container.with_values(&find);
         if !resolved.env_from.is_empty() && !is_probed_in_dump(cx, port) {
             resolved.env_from.clear();

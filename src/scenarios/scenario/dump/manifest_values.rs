@@ -16,7 +16,8 @@ const FILLERS: [&str; 4] = [crate::api::pod_env::REDACTED_VALUE, "_", "x", "^"];
 /// The kinds that name their pods after a hash of the template.
 const HASHED_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 
-/// The length of the chain from a pod over its ReplicaSet to the Deployment. It also ends a cycle of owners.
+/// Owner references are followed through at most a pod, its ReplicaSet and its Deployment, because they may form
+/// a cycle.
 const MAX_OWNER_CHAIN: usize = 3;
 
 #[derive(Clone, Debug, Default)]
@@ -57,7 +58,8 @@ impl ManifestValues {
         })
     }
 
-    /// Omits the kept values again in the workloads that no manifest defines, and in the objects that they own.
+    /// Reading the dump keeps a manifest's value wherever it appears in the namespace. This omits it from each
+    /// Deployment, StatefulSet and DaemonSet that no manifest defines, and from the objects that those own.
     /// Otherwise the manifest of one workload would change the template hash of another, and with it the pod
     /// names in stored sessions.
     pub(super) fn omit_in_other_workloads(&self, objects: &mut [Object]) {
@@ -90,7 +92,7 @@ impl ManifestValues {
     }
 }
 
-/// Gives the marker to the values for whose name and text `is_omitted` holds.
+/// Replaces a value with the marker for omitted values if `is_omitted` returns true for its name and text.
 pub(crate) fn mark_object(object: &mut Object, is_omitted: &dyn Fn(&str, &str) -> bool) {
     let mut json = object.to_json();
     if !mark_values(&mut json, is_omitted) {
