@@ -7,6 +7,7 @@
 mod assumptions;
 mod caller_addresses;
 mod changed_policies;
+mod claim_data;
 pub(crate) mod counterfactuals;
 mod diagnosed_problems;
 mod dump_changes;
@@ -232,6 +233,7 @@ impl Verdict {
         uncalled_webhooks::add_caveats(&mut verdict, run);
         verdict.doubt_caller_addresses(run);
         verdict.doubt_changes_since_dump(run);
+        verdict.doubt_claim_data(run);
         verdict
     }
 

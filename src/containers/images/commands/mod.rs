@@ -14,6 +14,7 @@
 //! | `stress_resource_usage` | resource usage of load generators |
 //! | `contacted_hosts` | commands that wait for a Service |
 //! | `image_defaults` `exits_without_command` | the default commands of images |
+//! | `data_directories` | where databases keep their data, and which versions read it |
 //! | `failures/` | why well-known programs fail |
 //! | `filesystem/` | the executables and files of an image |
 //! | `listeners/` | where well-known servers listen, and their answers to probes |
@@ -24,6 +25,7 @@ mod busybox_httpd;
 mod command_duration_models;
 mod contacted_hosts;
 mod daemonizing_servers;
+mod data_directories;
 mod direct_start;
 mod dry_run;
 mod environment;
@@ -54,6 +56,8 @@ use crate::kernel::Span;
 pub use busybox_httpd::httpd_response;
 #[doc(hidden)]
 pub use contacted_hosts::classify_host;
+#[doc(hidden)]
+pub use data_directories::{can_read_data_of, data_directories, is_database_server};
 use environment::Environment;
 #[doc(hidden)]
 pub use environment::{expand_references, variable_value};

@@ -32,22 +32,23 @@ pub(super) struct DumpedWorkload<'r> {
     after: &'r PodSpec,
 }
 
-fn indexed_containers(spec: &PodSpec) -> impl Iterator<Item = (&Container, ContainerIndex)> {
+pub(super) fn indexed_containers(
+    spec: &PodSpec,
+) -> impl Iterator<Item = (&Container, ContainerIndex)> {
     spec.init_containers.iter().chain(&*spec.containers).zip((0..).map(ContainerIndex))
 }
 
-impl DumpedWorkload<'_> {
-    /// Whether a failure of the workload could change the verdict.
-    pub(super) fn is_judged(&self, run: &Run) -> bool {
-        // The first kind affects expectations about the workload, and the second those about requests.
-        let caveats =
-            [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(&self.id, "", kind));
-        let mut expectations = run.plan().expect.iter();
-        run.plan().is_bare
-            || expectations
-                .any(|expected| caveats.iter().any(|caveat| caveat.turns(&expected.value, false)))
-    }
+/// Whether a failure of the workload could change the verdict.
+pub(super) fn is_judged(run: &Run, id: &WorkloadId) -> bool {
+    // The first kind affects expectations about the workload, and the second those about requests.
+    let caveats = [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(id, "", kind));
+    let mut expectations = run.plan().expect.iter();
+    run.plan().is_bare
+        || expectations
+            .any(|expected| caveats.iter().any(|caveat| caveat.turns(&expected.value, false)))
+}
 
+impl DumpedWorkload<'_> {
     /// The old and the new form of each container that the workload still has.
     pub(super) fn containers(&self) -> impl Iterator<Item = [&Container; 2]> {
         indexed_containers(self.before).filter_map(|(old, _)| {
@@ -113,7 +114,7 @@ impl Verdict {
         let changed = workload.containers().find_map(|[_, container]| {
             Some((workload.changed_privilege(container)?, workload.omitted_mount(run, container)?))
         });
-        let Some((field, (kind, key))) = changed.filter(|_| workload.is_judged(run)) else {
+        let Some((field, (kind, key))) = changed.filter(|_| is_judged(run, &workload.id)) else {
             return;
         };
         let args = [

@@ -9,7 +9,7 @@ use crate::run::Run;
 use crate::simulation_texts::LocalizedText;
 
 use super::Verdict;
-use super::dump_changes::DumpedWorkload;
+use super::dump_changes::{DumpedWorkload, is_judged};
 
 const SOURCE_LOST: LocalizedText = LocalizedText {
     tr: "{object} bir konteynerin envFrom listesinden çıkarıldı ya da yeniden yazıldı; programın bu kaynaktaki eski değişkenlere gerek duyup duymadığı dökümden anlaşılmıyor. Listedeki öteki kaynakları bildirim dosyalarına ekleyin",
@@ -45,7 +45,7 @@ impl Verdict {
     pub(super) fn doubt_lost_sources(&mut self, run: &Run, workload: &DumpedWorkload<'_>) {
         for containers in workload.containers() {
             let lost = lost_sources(run, &workload.id.1.namespace, containers);
-            for (kind, key) in lost.into_iter().filter(|_| workload.is_judged(run)) {
+            for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &workload.id)) {
                 self.add_question("not-in-dump", SOURCE_LOST, (kind, &key));
             }
         }

@@ -88,12 +88,22 @@ fn find_unverifiable_port(
 fn is_probed_in_dump(cx: MountContext<'_, '_>, port: i32) -> bool {
     let (kind, key) = (cx.object.kind(), cx.object.key());
     let old = cx.objects.dumped.iter().find(|old| old.kind() == kind && old.key() == key);
-    let Some(spec) = old.and_then(Object::pod_spec) else { return false };
+    // A probe that no pod has passed is no evidence of an open port.
+    let Some(spec) = old.filter(|old| !lacks_ready_pods(old)).and_then(Object::pod_spec) else {
+        return false;
+    };
     spec.init_containers.iter().chain(&*spec.containers).any(|container| {
         let probes =
             [&container.startup_probe, &container.readiness_probe, &container.liveness_probe];
         probes.into_iter().flatten().any(|probe| probe_port(container, probe) == Some(port))
     })
+}
+
+fn lacks_ready_pods(workload: &Object) -> bool {
+    if let Object::Deployment(deployment) = workload {
+        return deployment.status.ready_replicas == 0;
+    }
+    workload.progress().is_some_and(|progress| progress.ready == 0)
 }
 
 /// Returns a copy of the container that runs the probe's command instead of its own.

@@ -2,13 +2,18 @@
 //! memory, disk space and node settings.
 
 use super::{Caveat, CaveatKind};
-use crate::api::pod_volumes::EmptyDirVolumeSource;
+use crate::api::pod_volumes::{EmptyDirVolumeSource, VolumeMount};
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::images::Catalog;
-use crate::images::commands::is_private_lookalike;
+use crate::images::commands::{data_directories, is_database_server, is_private_lookalike};
 use crate::images::reference::{is_suspicious_image_name, tag};
-use crate::images::rules::pretouched_heap_bytes;
+use crate::images::rules::{estimate_memory_bytes, pretouched_heap_bytes};
 use crate::kernel::StableSort as _;
+
+/// The memory limit in bytes below which a database may be unable to start.
+///
+/// Simplified: one cautious value is used for all databases.
+const MIN_DATABASE_MEMORY: i128 = 32 << 20;
 
 pub(super) fn requirement_caveats(
     catalog: &Catalog,
@@ -30,6 +35,14 @@ pub(super) fn requirement_caveats(
                 format!("spec.containers[{name}].resources.limits.memory (-Xmx{size})"),
                 CaveatKind::Unready,
             );
+        }
+        if let Some(limit) = find_low_database_memory_limit(catalog, container) {
+            let field = format!("spec.containers[{name}].resources.limits.memory ({limit})");
+            add_caveat(field, CaveatKind::Unready);
+        }
+        if let Some(mount) = find_read_only_data_mount(catalog, container) {
+            let field = format!("spec.containers[{name}].volumeMounts[{}].readOnly", mount.name);
+            add_caveat(field, CaveatKind::Unready);
         }
         if needs_max_map_count(catalog, container, spec) {
             let field = format!("spec.containers[{name}].image (vm.max_map_count)");
@@ -77,6 +90,36 @@ fn find_heap_size_over_limit<'c>(catalog: &Catalog, container: &'c Container) ->
     let words = args_and_env(container).flat_map(str::split_whitespace);
     let mut sizes = words.filter_map(|word| word.strip_prefix("-Xmx"));
     sizes.find(|size| parse_size(size).is_some_and(|size| size > limit))
+}
+
+/// The memory limit of a database server, if it is suspiciously low.
+fn find_low_database_memory_limit<'c>(
+    catalog: &Catalog,
+    container: &'c Container,
+) -> Option<&'c Quantity> {
+    let limit = container.resources.limits.get("memory")?;
+    let bytes = quantity_to_bytes(limit);
+    if bytes >= MIN_DATABASE_MEMORY || !is_database_server(catalog, container) {
+        return None;
+    }
+    // A limit below the catalogue's figure is a certain failure, not a caveat.
+    (bytes >= i128::from(estimate_memory_bytes(catalog, container))).then_some(limit)
+}
+
+/// The mount that holds a database server's data, if it is read-only.
+fn find_read_only_data_mount<'c>(
+    catalog: &Catalog,
+    container: &'c Container,
+) -> Option<&'c VolumeMount> {
+    if !is_database_server(catalog, container) {
+        return None;
+    }
+    // Only the first directory counts, because later ones may hold configuration.
+    let directory = format!("{}/", data_directories(catalog, container)?.first()?);
+    let mounts = container.volume_mounts.iter().filter(|mount| {
+        directory.starts_with(&format!("{}/", mount.mount_path.trim_end_matches('/')))
+    });
+    mounts.max_by_key(|mount| mount.mount_path.len()).filter(|mount| mount.read_only)
 }
 
 /// Whether the program starts only if the node's `vm.max_map_count` is raised.

@@ -59,7 +59,7 @@ fn lost_and_found_failure(fs: ContainerFs<'_>) -> Option<Crash> {
 }
 
 /// Whether a container runs its image's main program, directly or through the entrypoint.
-fn is_running_main_program(container: &Container, program: &str) -> bool {
+pub(crate) fn is_running_main_program(container: &Container, program: &str) -> bool {
     let is_program = |arg: &str| arg.rsplit('/').next() == Some(program);
     let mut words = container.command.iter().chain(&container.args).peekable();
     let is_entry = |arg: &&Str| arg.rsplit('/').next() == Some(ENTRYPOINT_SCRIPT);

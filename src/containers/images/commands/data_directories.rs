@@ -1,0 +1,85 @@
+//! Where a known database keeps its data, and which versions can read that data. Any program whose catalogue entry
+//! has `volumes` or a `data_directory` counts as a database.
+
+use crate::api::Container;
+use crate::reference::tag;
+use crate::version_range::database_version;
+use crate::{Catalog, ProgramModel};
+
+use super::failures::new_volume_failures::is_running_main_program;
+use super::listeners::known_health_ports::setting_value;
+
+/// Before this major version, the first two numbers together named a major release of PostgreSQL.
+const FIRST_SINGLE_NUMBER_POSTGRES: u32 = 10;
+
+/// The directories for a database's data, or `None` for another program. The list is empty if a setting moves the
+/// data to an unknown place.
+#[doc(hidden)]
+pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<String>> {
+    let program = catalog.mirrored(&container.image);
+    let volumes = catalog.image_volumes(&container.image);
+    let Some(directory) = &program.data_directory else {
+        return (!program.volumes.is_empty()).then_some(volumes);
+    };
+    Some(match setting_value(container, &directory.moved_by) {
+        Some(path) if path.starts_with('/') => vec![path.to_owned()],
+        Some(_) => Vec::new(),
+        None if volumes.is_empty() => vec![directory.path.clone()],
+        None => volumes,
+    })
+}
+
+/// Whether a container starts a database's server, and not a client or a script.
+#[doc(hidden)]
+pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
+    let program = catalog.mirrored(&container.image);
+    if program.volumes.is_empty() && program.data_directory.is_none() {
+        return false;
+    }
+    let direct = program.direct_start.iter().flat_map(|start| &start.executables);
+    let mut executables = direct.chain(program.data_directory.iter().map(|dir| &dir.executable));
+    // No argument equals the empty name, so that matches only the image's default command.
+    is_running_main_program(container, "")
+        || executables.any(|executable| is_running_main_program(container, executable))
+}
+
+/// Whether a database can be assumed to read the data that the image `writer` has left.
+///
+/// Source: PostgreSQL's `ValidatePgVersion` compares the major release, and nothing else.
+/// Simplified: other databases are assumed to accept a later version with the same first number. Some accept more.
+#[doc(hidden)]
+pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
+    let (major, minor) = database_version(tag(image));
+    let (old_major, old_minor) = database_version(tag(writer));
+    if major != old_major {
+        return false;
+    }
+    if catalog.mirrored(image).is(ProgramModel::PostgresSettings) {
+        return major >= FIRST_SINGLE_NUMBER_POSTGRES || minor == old_minor;
+    }
+    // A tag without a second number, such as `8`, has the largest one. Pinning it is no downgrade.
+    minor >= old_minor || old_minor == u32::MAX
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn data_is_readable_within_a_major_release() {
+        for (writer, image, is_readable) in [
+            ("postgres:16.3", "postgres:16.4", true),
+            ("postgres:16.4", "postgres:16.3", true),
+            ("postgres:16", "pgvector/pgvector:pg16", true),
+            ("postgres:16", "postgres:17", false),
+            ("postgres:16", "postgres:latest", false),
+            ("postgres:9.5", "postgres:9.6", false),
+            ("mysql:8.0", "mysql:8.4", true),
+            ("mysql:8", "mysql:8.4", true),
+            ("mysql:8.4", "mysql:8.0", false),
+        ] {
+            let result = can_read_data_of(Catalog::built_in(), image, writer);
+            assert_eq!(result, is_readable, "{writer} to {image}");
+        }
+    }
+}

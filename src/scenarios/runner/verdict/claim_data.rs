@@ -1,0 +1,225 @@
+//! Makes a verdict inconclusive if a program may no longer find or read the data on its claim. Prova simulates
+//! neither the files of a database nor the content of a dumped volume, so such a pod simply becomes ready.
+
+use serde_json::Value;
+
+use crate::api::{Container, Kind, Object, ObjectKey, PersistentVolumeClaim, Pod, Str, Uid};
+use crate::final_health::root_owner;
+use crate::images::Catalog;
+use crate::images::commands::{can_read_data_of, data_directories, is_database_server};
+use crate::kernel::{OrderedMap, OrderedSet};
+use crate::observe::{CommittedState, FactKind};
+use crate::run::Run;
+use crate::runtime::WorkloadId;
+use crate::simulation_texts::LocalizedText;
+
+use super::dump_changes::{indexed_containers, is_judged};
+use super::open_questions::object_name;
+use super::{Untested, Verdict, VerdictCause, VerdictStatus};
+
+const VERSION_CHANGED: LocalizedText = LocalizedText {
+    tr: "{object}: {claim} üzerindeki verileri {old} yazdı; {new} bunları okuyamayabilir. Sürüm geçişini birimin bir kopyasında, gerçek programla deneyin",
+    en: "{object}: {old} wrote the data on {claim}, and {new} may be unable to read it. Try the version change with the real program on a copy of the volume",
+};
+const USER_CHANGED: LocalizedText = LocalizedText {
+    tr: "{object}: runAsUser değişti; yeni kullanıcının {claim} üzerindeki verilere erişim izni olmayabilir. Gerçek birimde dosyaların sahibini denetleyin",
+    en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {claim}. Check who owns the files on the real volume",
+};
+const DATA_MOVED: LocalizedText = LocalizedText {
+    tr: "{object}: {claim} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA gibi değişkenleri denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
+    en: "{object}: {claim} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and variables such as PGDATA. If that is intended, write an expectation",
+};
+
+/// Where a container keeps data.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct DataLocation {
+    claim: ObjectKey,
+    /// The segments of the directory's path within the volume.
+    directory: Vec<Str>,
+    /// The mount's path if the data directory is unknown, because the program then depends on that path.
+    mount_path: Option<Vec<Str>>,
+}
+
+fn path_segments(path: &str) -> Vec<Str> {
+    path.split('/').filter(|segment| !segment.is_empty()).map(Str::from).collect()
+}
+
+/// The places where a container keeps data, and whether they are those of a known database.
+fn data_locations(
+    catalog: &Catalog,
+    pod: &Pod,
+    container: &Container,
+) -> (Vec<DataLocation>, bool) {
+    let mut mounts = Vec::new();
+    for mount in container.volume_mounts.iter() {
+        let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name);
+        if let Some(source) = volume.and_then(|volume| volume.persistent_volume_claim.as_ref()) {
+            mounts.push(DataLocation {
+                claim: ObjectKey::new(&pod.metadata.namespace, &source.claim_name),
+                directory: path_segments(&mount.sub_path),
+                mount_path: Some(path_segments(&mount.mount_path)),
+            });
+        }
+    }
+    if mounts.is_empty() {
+        return (mounts, false);
+    }
+    let Some(directories) = data_directories(catalog, container) else { return (mounts, false) };
+    let mut known = Vec::new();
+    for path in directories.iter().map(|directory| path_segments(directory)) {
+        known.extend(mounts.iter().filter_map(|mount| {
+            let rest = path.strip_prefix(mount.mount_path.as_deref()?)?;
+            let directory = [mount.directory.as_slice(), rest].concat();
+            Some(DataLocation { claim: mount.claim.clone(), directory, mount_path: None })
+        }));
+    }
+    if known.is_empty() {
+        // A setting that Prova cannot read may have moved a server's data to any of its claims.
+        return (mounts, directories.is_empty() || is_database_server(catalog, container));
+    }
+    (known, true)
+}
+
+/// The database that last started on some data.
+struct Writer {
+    image: Str,
+    user: Option<Value>,
+}
+
+struct Finding {
+    text: LocalizedText,
+    claim: ObjectKey,
+    /// The old and the new image, for the message.
+    images: [Str; 2],
+}
+
+/// Follows the data of each workload through the pods that become ready.
+struct DataHistory<'r> {
+    catalog: &'r Catalog,
+    model: &'r CommittedState,
+    /// The pods that have been added, each with its images, which can change in place.
+    added: OrderedSet<(Uid, Vec<Str>)>,
+    writers: OrderedMap<DataLocation, Writer>,
+    /// Where each workload first had its data. Each pod of a StatefulSet has its own entry.
+    first_locations: OrderedMap<WorkloadId, Vec<DataLocation>>,
+    changed_databases: OrderedMap<WorkloadId, Finding>,
+    moved_data: OrderedMap<WorkloadId, Finding>,
+}
+
+impl DataHistory<'_> {
+    fn add(&mut self, object: &Object, is_dumped: bool) {
+        let Some(pod) = object.as_kind::<Pod>().filter(|pod| pod.is_ready()) else { return };
+        let images = pod.spec.containers.iter().map(|container| container.image.clone());
+        if !self.added.insert((pod.metadata.uid, images.collect())) {
+            return;
+        }
+        let workload = root_owner(pod, self.model);
+        let (mut all, mut with_data) = (Vec::new(), Vec::new());
+        for (container, index) in indexed_containers(&pod.spec).skip(pod.spec.init_containers.len())
+        {
+            let (locations, is_database) = data_locations(self.catalog, pod, container);
+            for location in locations.iter().filter(|_| is_database) {
+                let user = index.secured(&pod.spec, "runAsUser").cloned();
+                let change = self.start(location, Writer { image: container.image.clone(), user });
+                if let Some(finding) = change.filter(|_| !is_dumped) {
+                    self.changed_databases.entry(workload.clone()).or_insert(finding);
+                }
+            }
+            // Any other program has data only if it ran before the simulation began.
+            if is_database || is_dumped {
+                with_data.extend_from_slice(&locations);
+            }
+            all.extend(locations);
+        }
+        let has_own_claims = workload.0 == Kind::StatefulSet;
+        let id = if has_own_claims { (Kind::Pod, pod.metadata.key()) } else { workload.clone() };
+        let first = self.first_locations.get(&id).map_or(&[][..], Vec::as_slice);
+        if first.is_empty() && !with_data.is_empty() {
+            self.first_locations.insert(id, with_data);
+        } else if let Some(lost) = first.iter().find(|old| !is_dumped && !all.contains(old)) {
+            let finding =
+                Finding { text: DATA_MOVED, claim: lost.claim.clone(), images: Default::default() };
+            self.moved_data.entry(workload).or_insert(finding);
+        }
+    }
+
+    /// Records that a database has started on some data. Returns a finding if it may be unable to read that.
+    fn start(&mut self, location: &DataLocation, new: Writer) -> Option<Finding> {
+        let (image, user) = (new.image.clone(), new.user.clone());
+        let old = self.writers.insert(location.clone(), new)?;
+        let text = if !can_read_data_of(self.catalog, &image, &old.image) {
+            VERSION_CHANGED
+        } else if user != old.user {
+            USER_CHANGED
+        } else {
+            return None;
+        };
+        Some(Finding { text, claim: location.claim.clone(), images: [old.image, image] })
+    }
+
+    /// Forgets the data of a claim that was deleted.
+    fn forget(&mut self, claim: &ObjectKey) {
+        self.writers.retain(|location, _| location.claim != *claim);
+        for locations in self.first_locations.values_mut() {
+            locations.retain(|location| location.claim != *claim);
+        }
+    }
+}
+
+impl Verdict {
+    pub(super) fn doubt_claim_data(&mut self, run: &Run) {
+        let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
+            return;
+        };
+        let (model, cluster) = (&observation.model, &run.plan().cluster);
+        if model.of::<PersistentVolumeClaim>().next().is_none() {
+            return;
+        }
+        let mut history = DataHistory {
+            catalog: &cluster.catalog,
+            model,
+            added: OrderedSet::new(),
+            writers: OrderedMap::new(),
+            first_locations: OrderedMap::new(),
+            changed_databases: OrderedMap::new(),
+            moved_data: OrderedMap::new(),
+        };
+        for object in cluster.snapshot.iter().flat_map(|dump| &dump.objects) {
+            history.add(object, true);
+        }
+        for (_, fact) in observation.facts.iter() {
+            let FactKind::Changed(change) = &fact.what else { continue };
+            if let Some(object) = &change.new {
+                history.add(object, false);
+            } else if change.kind == Kind::PersistentVolumeClaim {
+                history.forget(&change.key);
+            }
+        }
+        // A large cluster keeps no history of single pods.
+        for object in model.all(Kind::Pod) {
+            history.add(object, false);
+        }
+        for (id, finding) in &history.changed_databases {
+            if is_judged(run, id) {
+                self.add_finding("database-changed", id, finding);
+            }
+        }
+        // A workload without its data is still ready, so moved data changes the result of no expectation.
+        if run.plan().is_bare {
+            for (id, finding) in &history.moved_data {
+                self.add_finding("data-moved", id, finding);
+            }
+        }
+    }
+
+    fn add_finding(&mut self, code: &'static str, id: &WorkloadId, finding: &Finding) {
+        let args = [
+            ("object", object_name(id.0, &id.1)),
+            ("claim", object_name(Kind::PersistentVolumeClaim, &finding.claim)),
+            ("old", finding.images[0].to_string()),
+            ("new", finding.images[1].to_string()),
+        ];
+        let found = Untested::new(code, |lang| finding.text.fill(lang, &args));
+        self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
+    }
+}
