@@ -94,8 +94,10 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
     }
     assert_eq!(chapters.len(), count, "{chapters:?}");
     assert!(last.contains("Kursun sonuna geldiniz"), "{last}");
-    app.resize(120, 60);
-    assert_eq!(screen_text(&mut app).matches("● bitti").count(), chapters.len());
+    // Most titles take two lines, and all chapters must be on the screen.
+    app.resize(120, 100);
+    let overview = screen_text(&mut app);
+    assert_eq!(overview.matches("● bitti").count(), chapters.len(), "{overview}");
 }
 
 #[test]
