@@ -4,10 +4,15 @@
 
 use crate::ui_texts::Lang;
 
+use super::theme_bundle::compact_script;
+
+/// The chapters load this script too, so it counts towards their size limit.
+const ENGINE_LOADER: &str = "engine-loader.js";
+
 /// The theme files that the page loads.
 const ASSETS: [&str; 7] = [
     "dashboard.css",
-    "engine-loader.js",
+    ENGINE_LOADER,
     "dashboard-screen.js",
     "dashboard-storage.js",
     "dashboard-input.js",
@@ -21,7 +26,11 @@ pub(crate) fn page_files(lang: Lang, engine: Option<&str>) -> Vec<(String, Strin
     let attribute = engine.map(|folder| format!(" data-engine=\"{folder}\"")).unwrap_or_default();
     let page = select_language(theme_file("dashboard.html"), lang)
         .replace(" data-engine=\"\"", &attribute);
-    let assets = ASSETS.iter().map(|name| (format!("theme/{name}"), theme_file(name).to_owned()));
+    let assets = ASSETS.into_iter().map(|name| {
+        let source = theme_file(name);
+        let text = if name == ENGINE_LOADER { compact_script(source) } else { source.to_owned() };
+        (format!("theme/{name}"), text)
+    });
     std::iter::once(("dashboard.html".to_owned(), page)).chain(assets).collect()
 }
 
@@ -55,6 +64,8 @@ mod tests {
         for (name, text) in &files[1..] {
             assert!(page.contains(name) && !text.is_empty(), "{name}");
         }
+        let (_, loader) = files.iter().find(|(name, _)| name.ends_with(ENGINE_LOADER)).unwrap();
+        assert!(loader.contains("new Worker(") && !loader.contains("\n "), "{loader}");
         assert!(super::page_files(Lang::Tr, None)[0].1.contains("<html lang=\"tr\">"));
     }
 }

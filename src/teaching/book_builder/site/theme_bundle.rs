@@ -64,6 +64,12 @@ fn append_module(
     Ok(name)
 }
 
+/// Removes a script's comment lines, its indentation and the spaces around its operators.
+pub(super) fn compact_script(source: &str) -> String {
+    let lines = source.lines().map(str::trim).filter(|line| is_code(line));
+    lines.map(|line| compact_line(line) + "\n").collect()
+}
+
 /// Removes the spaces around the operators and brackets in a line. A line that may hold a regular expression,
 /// a template or an escaped quote stays as it is, so that only double quotes delimit its strings.
 fn compact_line(line: &str) -> String {
