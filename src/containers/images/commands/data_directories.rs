@@ -9,7 +9,7 @@ use crate::{Catalog, ProgramModel};
 use super::failures::new_volume_failures::is_running_main_program;
 use super::listeners::known_health_ports::setting_value;
 
-/// Before this major version, the first two numbers together named a major release of PostgreSQL.
+/// Since PostgreSQL 10, the first number alone is the major version. Before, 9.5 and 9.6 were different ones.
 const FIRST_SINGLE_NUMBER_POSTGRES: u32 = 10;
 
 /// The directories for a database's data, or `None` for another program. The list is empty if a setting moves the
@@ -57,7 +57,7 @@ pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
     if catalog.mirrored(image).is(ProgramModel::PostgresSettings) {
         return major >= FIRST_SINGLE_NUMBER_POSTGRES || minor == old_minor;
     }
-    // A tag without a second number, such as `8`, has the largest one. Pinning it is no downgrade.
+    // A tag such as `8` parses with the minor version `u32::MAX`. Changing it to `8.4` is not a downgrade.
     minor >= old_minor || old_minor == u32::MAX
 }
 

@@ -40,7 +40,7 @@ pub(super) fn indexed_containers(
 
 /// Whether a failure of the workload could change the verdict.
 pub(super) fn is_judged(run: &Run, id: &WorkloadId) -> bool {
-    // The first kind affects expectations about the workload, and the second those about requests.
+    // A `Fails` caveat affects expectations about the workload, and a `Blocks` caveat those about requests.
     let caveats = [CaveatKind::Fails, CaveatKind::Blocks].map(|kind| Caveat::about(id, "", kind));
     let mut expectations = run.plan().expect.iter();
     run.plan().is_bare

@@ -114,7 +114,7 @@ fn find_read_only_data_mount<'c>(
     if !is_database_server(catalog, container) {
         return None;
     }
-    // Only the first directory counts, because later ones may hold configuration.
+    // Only an image's first `VOLUME` is checked, because another one may hold read-only configuration.
     let directory = format!("{}/", data_directories(catalog, container)?.first()?);
     let mounts = container.volume_mounts.iter().filter(|mount| {
         directory.starts_with(&format!("{}/", mount.mount_path.trim_end_matches('/')))
