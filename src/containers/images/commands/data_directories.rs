@@ -8,6 +8,7 @@ use crate::{Catalog, ProgramModel};
 
 use super::failures::new_volume_failures::is_running_main_program;
 use super::listeners::known_health_ports::setting_value;
+use super::listeners::server_arguments::words_outside_script;
 
 /// Since PostgreSQL 10, the first number alone is the major version. Before, 9.5 and 9.6 were different ones.
 const FIRST_SINGLE_NUMBER_POSTGRES: u32 = 10;
@@ -18,15 +19,48 @@ const FIRST_SINGLE_NUMBER_POSTGRES: u32 = 10;
 pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<String>> {
     let program = catalog.mirrored(&container.image);
     let volumes = catalog.image_volumes(&container.image);
-    let Some(directory) = &program.data_directory else {
-        return (!program.volumes.is_empty()).then_some(volumes);
+    let (setting, defaults) = match &program.data_directory {
+        None if program.volumes.is_empty() => return None,
+        None => {
+            // These are the options of MySQL, MariaDB and MongoDB.
+            let option = setting_value(container, "--datadir");
+            (option.or_else(|| setting_value(container, "--dbpath")), volumes)
+        }
+        Some(directory) => {
+            let defaults = if volumes.is_empty() { vec![directory.path.clone()] } else { volumes };
+            (setting_value(container, &directory.moved_by), defaults)
+        }
     };
-    Some(match setting_value(container, &directory.moved_by) {
-        Some(path) if path.starts_with('/') => vec![path.to_owned()],
+    Some(match setting {
+        Some(path) if path.starts_with('/') && !path.contains("$(") => vec![path.to_owned()],
         Some(_) => Vec::new(),
-        None if volumes.is_empty() => vec![directory.path.clone()],
-        None => volumes,
+        None => defaults,
     })
+}
+
+/// The directory that the option `-D` or `data_directory` gives PostgreSQL, unless that is `PGDATA`.
+///
+/// Source: docker-library/postgres:docker-entrypoint.sh runs `initdb` only for `PGDATA`.
+#[doc(hidden)]
+pub fn uninitialized_data_directory<'c>(
+    catalog: &Catalog,
+    container: &'c Container,
+) -> Option<&'c str> {
+    let is_postgres = catalog.mirrored(&container.image).is(ProgramModel::PostgresSettings);
+    if !is_postgres || !is_database_server(catalog, container) {
+        return None;
+    }
+    let setting = words_outside_script(container).find_map(|word| {
+        let (name, path) = word.split_once('=')?;
+        name.replace('-', "_").ends_with("data_directory").then_some(path)
+    });
+    let path = setting.or_else(|| setting_value(container, "-D"))?;
+    let directories = data_directories(catalog, container)?;
+    let is_pgdata = path == "$(PGDATA)"
+        || directories
+            .iter()
+            .any(|known| known.trim_end_matches('/') == path.trim_end_matches('/'));
+    (!is_pgdata).then_some(path)
 }
 
 /// Whether a container starts a database's server, and not a client or a script.

@@ -57,7 +57,9 @@ pub use busybox_httpd::httpd_response;
 #[doc(hidden)]
 pub use contacted_hosts::classify_host;
 #[doc(hidden)]
-pub use data_directories::{can_read_data_of, data_directories, is_database_server};
+pub use data_directories::{
+    can_read_data_of, data_directories, is_database_server, uninitialized_data_directory,
+};
 use environment::Environment;
 #[doc(hidden)]
 pub use environment::{expand_references, variable_value};

@@ -1,17 +1,20 @@
-//! Makes a verdict inconclusive if a program may no longer find or read the data on its claim. Prova simulates
-//! neither the files of a database nor the content of a dumped volume, so such a pod simply becomes ready.
+//! Makes a verdict inconclusive if a program may be unable to find, read or lock the data on its claim. Prova
+//! simulates neither the files of a database nor the content of a dumped volume, so such a pod simply becomes ready.
 
 use serde_json::Value;
 
 use crate::api::{Container, Kind, Object, ObjectKey, PersistentVolumeClaim, Pod, Str, Uid};
 use crate::final_health::root_owner;
 use crate::images::Catalog;
-use crate::images::commands::{can_read_data_of, data_directories, is_database_server};
+use crate::images::commands::{
+    can_read_data_of, data_directories, is_database_server, with_predicted_server,
+};
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, FactKind};
 use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
+use crate::wire::cri::ContainerIndex;
 
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
@@ -28,6 +31,10 @@ const USER_CHANGED: LocalizedText = LocalizedText {
 const DATA_MOVED: LocalizedText = LocalizedText {
     tr: "{object}: {claim} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA gibi değişkenleri denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
     en: "{object}: {claim} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and variables such as PGDATA. If that is intended, write an expectation",
+};
+const DATA_SHARED: LocalizedText = LocalizedText {
+    tr: "{object}: iki veritabanı sunucusu aynı anda {claim} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. Tek kopya ve strategy.type: Recreate kullanın ya da bir StatefulSet'in volumeClaimTemplates alanıyla her poda ayrı birim verin",
+    en: "{object}: two database servers used the same directory on {claim} at the same time, so the second one may fail to start or corrupt the data. Use one replica with strategy.type: Recreate, or give each pod its own claim with a StatefulSet's volumeClaimTemplates",
 };
 
 /// Where a container keeps data.
@@ -80,6 +87,20 @@ fn data_locations(
     (known, true)
 }
 
+/// Whether a mount of the container has a `subPathExpr`, which usually gives each pod its own directory.
+fn has_sub_path_expr(pod: &Pod, index: ContainerIndex) -> bool {
+    let position = usize::from(index.0).saturating_sub(pod.spec.init_containers.len());
+    let mounts = pod.spec.rest.at(&format!("/containers/{position}/volumeMounts"));
+    let mut mounts = mounts.and_then(Value::as_array).into_iter().flatten();
+    mounts.any(|mount| mount.get("subPathExpr").is_some())
+}
+
+/// Whether an object is a pod that has neither ended nor been deleted.
+fn is_active_pod(object: Option<&Object>) -> bool {
+    let pod = object.and_then(|object| object.as_kind::<Pod>());
+    pod.is_some_and(|pod| !pod.is_terminal() && !pod.metadata.is_terminating())
+}
+
 /// The database that last started on some data.
 struct Writer {
     image: Str,
@@ -102,7 +123,12 @@ struct DataHistory<'r> {
     writers: OrderedMap<DataLocation, Writer>,
     /// Where each workload first had its data. Each pod of a StatefulSet has its own entry.
     first_locations: OrderedMap<WorkloadId, Vec<DataLocation>>,
+    /// The pod whose database server has each directory open.
+    servers: OrderedMap<DataLocation, ObjectKey>,
+    /// The directories that several ready pods of the dump have open, which shows that their program allows it.
+    shared_in_dump: OrderedSet<DataLocation>,
     changed_databases: OrderedMap<WorkloadId, Finding>,
+    shared_data: OrderedMap<WorkloadId, Finding>,
     moved_data: OrderedMap<WorkloadId, Finding>,
 }
 
@@ -123,6 +149,18 @@ impl DataHistory<'_> {
                 let change = self.start(location, Writer { image: container.image.clone(), user });
                 if let Some(finding) = change.filter(|_| !is_dumped) {
                     self.changed_databases.entry(workload.clone()).or_insert(finding);
+                }
+            }
+            let is_server = is_database
+                && is_database_server(
+                    self.catalog,
+                    &with_predicted_server(self.catalog, container),
+                );
+            if is_server && is_active_pod(Some(object)) && !has_sub_path_expr(pod, index) {
+                for location in locations.iter().filter(|location| location.mount_path.is_none()) {
+                    if let Some(finding) = self.open(location, pod, is_dumped) {
+                        self.shared_data.entry(workload.clone()).or_insert(finding);
+                    }
                 }
             }
             // Any other program has data only if it ran before the simulation began.
@@ -157,6 +195,27 @@ impl DataHistory<'_> {
         Some(Finding { text, claim: location.claim.clone(), images: [old.image, image] })
     }
 
+    /// Records that a pod's server has opened a directory. Returns a finding if another pod's server has it open.
+    ///
+    /// Source: kubernetes.io/docs/tasks/run-application/run-single-instance-stateful-application, "Updating".
+    /// Simplified: a terminating pod is assumed to have closed its files.
+    fn open(&mut self, location: &DataLocation, pod: &Pod, is_dumped: bool) -> Option<Finding> {
+        let key = pod.metadata.key();
+        let previous = self.servers.insert(location.clone(), key.clone())?;
+        if previous == key || self.shared_in_dump.contains(location) {
+            return None;
+        }
+        if is_dumped {
+            self.shared_in_dump.insert(location.clone());
+            return None;
+        }
+        Some(Finding {
+            text: DATA_SHARED,
+            claim: location.claim.clone(),
+            images: Default::default(),
+        })
+    }
+
     /// Forgets the data of a claim that was deleted.
     fn forget(&mut self, claim: &ObjectKey) {
         self.writers.retain(|location, _| location.claim != *claim);
@@ -181,7 +240,10 @@ impl Verdict {
             added: OrderedSet::new(),
             writers: OrderedMap::new(),
             first_locations: OrderedMap::new(),
+            servers: OrderedMap::new(),
+            shared_in_dump: OrderedSet::new(),
             changed_databases: OrderedMap::new(),
+            shared_data: OrderedMap::new(),
             moved_data: OrderedMap::new(),
         };
         for object in cluster.snapshot.iter().flat_map(|dump| &dump.objects) {
@@ -189,6 +251,9 @@ impl Verdict {
         }
         for (_, fact) in observation.facts.iter() {
             let FactKind::Changed(change) = &fact.what else { continue };
+            if change.kind == Kind::Pod && !is_active_pod(change.new.as_ref()) {
+                history.servers.retain(|_, pod| *pod != change.key);
+            }
             if let Some(object) = &change.new {
                 history.add(object, false);
             } else if change.kind == Kind::PersistentVolumeClaim {
@@ -196,12 +261,16 @@ impl Verdict {
             }
         }
         // A large cluster keeps no history of single pods.
+        history.servers.retain(|_, pod| is_active_pod(model.get(Kind::Pod, pod)));
         for object in model.all(Kind::Pod) {
             history.add(object, false);
         }
-        for (id, finding) in &history.changed_databases {
-            if is_judged(run, id) {
-                self.add_finding("database-changed", id, finding);
+        for (code, findings) in [
+            ("database-changed", &history.changed_databases),
+            ("data-shared", &history.shared_data),
+        ] {
+            for (id, finding) in findings.iter().filter(|(id, _)| is_judged(run, id)) {
+                self.add_finding(code, id, finding);
             }
         }
         // A workload without its data is still ready, so moved data changes the result of no expectation.

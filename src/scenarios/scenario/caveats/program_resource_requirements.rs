@@ -5,7 +5,9 @@ use super::{Caveat, CaveatKind};
 use crate::api::pod_volumes::{EmptyDirVolumeSource, VolumeMount};
 use crate::api::{Container, Object, PodSpec, Quantity};
 use crate::images::Catalog;
-use crate::images::commands::{data_directories, is_database_server, is_private_lookalike};
+use crate::images::commands::{
+    data_directories, is_database_server, is_private_lookalike, uninitialized_data_directory,
+};
 use crate::images::reference::{is_suspicious_image_name, tag};
 use crate::images::rules::{estimate_memory_bytes, pretouched_heap_bytes};
 use crate::kernel::StableSort as _;
@@ -42,6 +44,10 @@ pub(super) fn requirement_caveats(
         }
         if let Some(mount) = find_read_only_data_mount(catalog, container) {
             let field = format!("spec.containers[{name}].volumeMounts[{}].readOnly", mount.name);
+            add_caveat(field, CaveatKind::Unready);
+        }
+        if let Some(path) = uninitialized_data_directory(catalog, container) {
+            let field = format!("spec.containers[{name}].args ({path} != PGDATA)");
             add_caveat(field, CaveatKind::Unready);
         }
         if needs_max_map_count(catalog, container, spec) {
