@@ -213,6 +213,18 @@ fn databases_operators_and_owned_workloads_get_advice_instead_of_replicas() {
 }
 
 #[test]
+fn database_on_a_claim_is_never_told_to_use_rolling_updates() {
+    let mut dump = cluster(&[]);
+    let volumes =
+        json!({"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]});
+    dump.add_deployment(("postgres", "100m"), &["n-1"], &volumes);
+    dump.patch("postgres", &json!({"spec": {"strategy": {"type": "Recreate"}}}));
+    let dir = dir_with_dump("recreate", &dump);
+    let answer = ask_and_verify("rollout shop/postgres --rate 2", "failed", &dir);
+    assert_contains(&answer["advice"], "cannot just be scaled: deployment/shop/postgres");
+}
+
+#[test]
 fn single_replica_is_scaled_only_if_its_host_path_is_read_only() {
     let mut dump = cluster(&[("reader", &["n-1"]), ("writer", &["n-1"])]);
     for object in &mut dump.0 {

@@ -12,6 +12,8 @@ use super::listeners::server_arguments::words_outside_script;
 
 /// Since PostgreSQL 10, the first number alone is the major version. Before, 9.5 and 9.6 were different ones.
 const FIRST_SINGLE_NUMBER_POSTGRES: u32 = 10;
+/// The servers whose names the catalogue gives neither in `direct_start` nor in `data_directory`.
+const OTHER_SERVERS: [&str; 3] = ["mongod", "influxd", "cassandra"];
 
 /// The directories for a database's data, or `None` for another program. The list is empty if a setting moves the
 /// data to an unknown place.
@@ -38,7 +40,7 @@ pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<
     })
 }
 
-/// The directory that the option `-D` or `data_directory` gives PostgreSQL, unless that is `PGDATA`.
+/// The directory that the option `-D` or `data_directory` gives PostgreSQL, unless that is known to be `PGDATA`.
 ///
 /// Source: docker-library/postgres:docker-entrypoint.sh runs `initdb` only for `PGDATA`.
 #[doc(hidden)]
@@ -75,6 +77,7 @@ pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
     // No argument equals the empty name, so that matches only the image's default command.
     is_running_main_program(container, "")
         || executables.any(|executable| is_running_main_program(container, executable))
+        || OTHER_SERVERS.iter().any(|executable| is_running_main_program(container, executable))
 }
 
 /// Whether a database can be assumed to read the data that the image `writer` has left.
@@ -91,8 +94,19 @@ pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
     if catalog.mirrored(image).is(ProgramModel::PostgresSettings) {
         return major >= FIRST_SINGLE_NUMBER_POSTGRES || minor == old_minor;
     }
-    // A tag such as `8` parses with the minor version `u32::MAX`. Changing it to `8.4` is not a downgrade.
-    minor >= old_minor || old_minor == u32::MAX
+    if old_minor == u32::MAX {
+        // A tag such as `8` has no minor version. MySQL's `8` is 8.4, so only `8.0` is a certain downgrade.
+        return minor > 0 || !catalog.mirrored(image).is(ProgramModel::Mysql);
+    }
+    match (patch_version(image), patch_version(writer)) {
+        (Some(patch), Some(old_patch)) => (minor, patch) >= (old_minor, old_patch),
+        _ => minor >= old_minor,
+    }
+}
+
+/// The third number of an image's tag, such as 36 in `8.0.36-debian`.
+fn patch_version(image: &str) -> Option<u32> {
+    tag(image).split('-').next()?.split('.').nth(2)?.parse().ok()
 }
 
 #[cfg(test)]
@@ -111,6 +125,11 @@ mod tests {
             ("mysql:8.0", "mysql:8.4", true),
             ("mysql:8", "mysql:8.4", true),
             ("mysql:8.4", "mysql:8.0", false),
+            ("mysql:8", "mysql:8.0", false),
+            ("mongo:7", "mongo:7.0", true),
+            ("mysql:8.0.28", "mysql:8.0.30", true),
+            ("mysql:8.0.30-debian", "mysql:8.0.28-debian", false),
+            ("mysql:8.0.30", "mysql:8.4.1", true),
         ] {
             let result = can_read_data_of(Catalog::built_in(), image, writer);
             assert_eq!(result, is_readable, "{writer} to {image}");

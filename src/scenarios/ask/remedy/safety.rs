@@ -100,9 +100,12 @@ fn find_objection(
     } else {
         let has_data = has_volume_claim(workload) || is_database(workload);
         let is_single_set = owner.0 == Kind::StatefulSet && workload.desired == 1;
+        // A rolling update would start a second database server on the same claim.
+        let needs_recreate = is_recreated && has_volume_claim(workload) && is_database(workload);
+        let restart = if needs_recreate { AdviceText::Database } else { AdviceText::RestartsAll };
         [
             (matches!(change, AddSpread { .. }) && has_data, AdviceText::MoveData),
-            (is_recreated || is_single_set, AdviceText::RestartsAll),
+            (is_recreated || is_single_set, restart),
         ]
     };
     // Source: the feature gates MatchLabelKeysInPodTopologySpread and PodLifecycleSleepAction, which are on

@@ -14,7 +14,6 @@ use crate::observe::{CommittedState, FactKind};
 use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
-use crate::wire::cri::ContainerIndex;
 
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
@@ -29,12 +28,12 @@ const USER_CHANGED: LocalizedText = LocalizedText {
     en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {claim}. Check who owns the files on the real volume",
 };
 const DATA_MOVED: LocalizedText = LocalizedText {
-    tr: "{object}: {claim} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA gibi değişkenleri denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
-    en: "{object}: {claim} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and variables such as PGDATA. If that is intended, write an expectation",
+    tr: "{object}: {claim} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
+    en: "{object}: {claim} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir. If that is intended, write an expectation",
 };
 const DATA_SHARED: LocalizedText = LocalizedText {
-    tr: "{object}: iki veritabanı sunucusu aynı anda {claim} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. Tek kopya ve strategy.type: Recreate kullanın ya da bir StatefulSet'in volumeClaimTemplates alanıyla her poda ayrı birim verin",
-    en: "{object}: two database servers used the same directory on {claim} at the same time, so the second one may fail to start or corrupt the data. Use one replica with strategy.type: Recreate, or give each pod its own claim with a StatefulSet's volumeClaimTemplates",
+    tr: "{object}: iki veritabanı sunucusu aynı anda {claim} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. StatefulSet kullanın; volumeClaimTemplates her poda ayrı birim verir. Tek kopya ve strategy.type: Recreate ise yalnızca güncellemelerde korur",
+    en: "{object}: two database servers used the same directory on {claim} at the same time, so the second one may fail to start or corrupt the data. Use a StatefulSet, whose volumeClaimTemplates give each pod its own claim. One replica with strategy.type: Recreate prevents this only in rollouts",
 };
 
 /// Where a container keeps data.
@@ -45,60 +44,75 @@ struct DataLocation {
     directory: Vec<Str>,
     /// The mount's path if the data directory is unknown, because the program then depends on that path.
     mount_path: Option<Vec<Str>>,
+    /// Whether the mount has a `subPathExpr`, which usually gives each pod its own directory.
+    has_sub_path_expr: bool,
 }
 
 fn path_segments(path: &str) -> Vec<Str> {
     path.split('/').filter(|segment| !segment.is_empty()).map(Str::from).collect()
 }
 
-/// The places where a container keeps data, and whether they are those of a known database.
+/// The places where the container at `position` of `containers` keeps data, and whether they are those of a known database.
 fn data_locations(
     catalog: &Catalog,
     pod: &Pod,
     container: &Container,
+    position: usize,
 ) -> (Vec<DataLocation>, bool) {
     let mut mounts = Vec::new();
-    for mount in container.volume_mounts.iter() {
+    for (number, mount) in container.volume_mounts.iter().enumerate() {
         let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name);
         if let Some(source) = volume.and_then(|volume| volume.persistent_volume_claim.as_ref()) {
+            let expression = format!("/containers/{position}/volumeMounts/{number}/subPathExpr");
             mounts.push(DataLocation {
                 claim: ObjectKey::new(&pod.metadata.namespace, &source.claim_name),
                 directory: path_segments(&mount.sub_path),
                 mount_path: Some(path_segments(&mount.mount_path)),
+                has_sub_path_expr: pod.spec.rest.at(&expression).is_some(),
             });
         }
     }
     if mounts.is_empty() {
         return (mounts, false);
     }
-    let Some(directories) = data_directories(catalog, container) else { return (mounts, false) };
+    if data_directories(catalog, container).is_none() {
+        return (mounts, false);
+    }
+    // A script may pass the directory to the server that it starts.
+    let server = with_predicted_server(catalog, container);
+    let directories = data_directories(catalog, &server).unwrap_or_default();
     let mut known = Vec::new();
     for path in directories.iter().map(|directory| path_segments(directory)) {
         known.extend(mounts.iter().filter_map(|mount| {
             let rest = path.strip_prefix(mount.mount_path.as_deref()?)?;
             let directory = [mount.directory.as_slice(), rest].concat();
-            Some(DataLocation { claim: mount.claim.clone(), directory, mount_path: None })
+            Some(DataLocation { directory, mount_path: None, ..mount.clone() })
         }));
     }
     if known.is_empty() {
         // A setting that Prova cannot read may have moved a server's data to any of its claims.
-        return (mounts, directories.is_empty() || is_database_server(catalog, container));
+        return (mounts, directories.is_empty() || is_database_server(catalog, &server));
     }
     (known, true)
 }
 
-/// Whether a mount of the container has a `subPathExpr`, which usually gives each pod its own directory.
-fn has_sub_path_expr(pod: &Pod, index: ContainerIndex) -> bool {
-    let position = usize::from(index.0).saturating_sub(pod.spec.init_containers.len());
-    let mounts = pod.spec.rest.at(&format!("/containers/{position}/volumeMounts"));
-    let mut mounts = mounts.and_then(Value::as_array).into_iter().flatten();
-    mounts.any(|mount| mount.get("subPathExpr").is_some())
+/// Whether a container of a database's image may run the server. Prova cannot read a script inside the image, so
+/// a port or a readiness probe counts too.
+fn may_run_server(catalog: &Catalog, container: &Container) -> bool {
+    is_database_server(catalog, &with_predicted_server(catalog, container))
+        || !container.ports.is_empty()
+        || container.readiness_probe.is_some()
 }
 
-/// Whether an object is a pod that has neither ended nor been deleted.
-fn is_active_pod(object: Option<&Object>) -> bool {
-    let pod = object.and_then(|object| object.as_kind::<Pod>());
-    pod.is_some_and(|pod| !pod.is_terminal() && !pod.metadata.is_terminating())
+/// Whether an object is a pod that may have files open.
+///
+/// Simplified: a terminating server is assumed to stop before its replacement starts, unless a `preStop` hook delays it.
+fn is_running_pod(object: Option<&Object>) -> bool {
+    let Some(pod) = object.and_then(|object| object.as_kind::<Pod>()) else { return false };
+    if !pod.metadata.is_terminating() {
+        return !pod.is_terminal();
+    }
+    pod.is_ready() && pod.spec.containers.iter().any(|container| container.pre_stop().is_some())
 }
 
 /// The database that last started on some data.
@@ -141,9 +155,9 @@ impl DataHistory<'_> {
         }
         let workload = root_owner(pod, self.model);
         let (mut all, mut with_data) = (Vec::new(), Vec::new());
-        for (container, index) in indexed_containers(&pod.spec).skip(pod.spec.init_containers.len())
-        {
-            let (locations, is_database) = data_locations(self.catalog, pod, container);
+        let containers = indexed_containers(&pod.spec).skip(pod.spec.init_containers.len());
+        for (position, (container, index)) in containers.enumerate() {
+            let (locations, is_database) = data_locations(self.catalog, pod, container, position);
             for location in locations.iter().filter(|_| is_database) {
                 let user = index.secured(&pod.spec, "runAsUser").cloned();
                 let change = self.start(location, Writer { image: container.image.clone(), user });
@@ -151,13 +165,8 @@ impl DataHistory<'_> {
                     self.changed_databases.entry(workload.clone()).or_insert(finding);
                 }
             }
-            let is_server = is_database
-                && is_database_server(
-                    self.catalog,
-                    &with_predicted_server(self.catalog, container),
-                );
-            if is_server && is_active_pod(Some(object)) && !has_sub_path_expr(pod, index) {
-                for location in locations.iter().filter(|location| location.mount_path.is_none()) {
+            if is_database && may_run_server(self.catalog, container) {
+                for location in locations.iter().filter(|location| !location.has_sub_path_expr) {
                     if let Some(finding) = self.open(location, pod, is_dumped) {
                         self.shared_data.entry(workload.clone()).or_insert(finding);
                     }
@@ -198,7 +207,6 @@ impl DataHistory<'_> {
     /// Records that a pod's server has opened a directory. Returns a finding if another pod's server has it open.
     ///
     /// Source: kubernetes.io/docs/tasks/run-application/run-single-instance-stateful-application, "Updating".
-    /// Simplified: a terminating pod is assumed to have closed its files.
     fn open(&mut self, location: &DataLocation, pod: &Pod, is_dumped: bool) -> Option<Finding> {
         let key = pod.metadata.key();
         let previous = self.servers.insert(location.clone(), key.clone())?;
@@ -251,7 +259,7 @@ impl Verdict {
         }
         for (_, fact) in observation.facts.iter() {
             let FactKind::Changed(change) = &fact.what else { continue };
-            if change.kind == Kind::Pod && !is_active_pod(change.new.as_ref()) {
+            if change.kind == Kind::Pod && !is_running_pod(change.new.as_ref()) {
                 history.servers.retain(|_, pod| *pod != change.key);
             }
             if let Some(object) = &change.new {
@@ -261,7 +269,7 @@ impl Verdict {
             }
         }
         // A large cluster keeps no history of single pods.
-        history.servers.retain(|_, pod| is_active_pod(model.get(Kind::Pod, pod)));
+        history.servers.retain(|_, pod| is_running_pod(model.get(Kind::Pod, pod)));
         for object in model.all(Kind::Pod) {
             history.add(object, false);
         }

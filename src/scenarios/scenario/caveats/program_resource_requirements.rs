@@ -47,7 +47,7 @@ pub(super) fn requirement_caveats(
             add_caveat(field, CaveatKind::Unready);
         }
         if let Some(path) = uninitialized_data_directory(catalog, container) {
-            let field = format!("spec.containers[{name}].args ({path} != PGDATA)");
+            let field = format!("spec.containers[{name}].args (data_directory={path})");
             add_caveat(field, CaveatKind::Unready);
         }
         if needs_max_map_count(catalog, container, spec) {
