@@ -9,6 +9,7 @@ mod caller_addresses;
 mod changed_policies;
 mod claim_data;
 pub(crate) mod counterfactuals;
+mod data_locations;
 mod diagnosed_problems;
 mod dump_changes;
 pub(crate) mod empty_expectations;

@@ -1,112 +1,45 @@
-//! Makes a verdict inconclusive if a program may be unable to find, read or lock the data on its claim. Prova
+//! Makes a verdict inconclusive if a program may be unable to find, read or lock the data on its volume. Prova
 //! simulates neither the files of a database nor the content of a dumped volume, so such a pod simply becomes ready.
 
 use serde_json::Value;
 
-use crate::api::{Container, Kind, Object, ObjectKey, PersistentVolumeClaim, Pod, Str, Uid};
+use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Pod, Str, Uid};
 use crate::final_health::root_owner;
 use crate::images::Catalog;
-use crate::images::commands::{
-    can_read_data_of, data_directories, is_database_server, with_predicted_server,
-};
+use crate::images::commands::can_read_data_of;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{CommittedState, FactKind};
 use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
 
+use super::data_locations::{
+    DataLocation, DataVolume, data_locations, has_database_on_host_path, may_run_server,
+};
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
 use super::{Untested, Verdict, VerdictCause, VerdictStatus};
 
 const VERSION_CHANGED: LocalizedText = LocalizedText {
-    tr: "{object}: {claim} üzerindeki verileri {old} yazdı; {new} bunları okuyamayabilir. Sürüm geçişini birimin bir kopyasında, gerçek programla deneyin",
-    en: "{object}: {old} wrote the data on {claim}, and {new} may be unable to read it. Try the version change with the real program on a copy of the volume",
+    tr: "{object}: {volume} üzerindeki verileri {old} yazdı; {new} bunları okuyamayabilir. Sürüm geçişini birimin bir kopyasında, gerçek programla deneyin",
+    en: "{object}: {old} wrote the data on {volume}, and {new} may be unable to read it. Try the version change with the real program on a copy of the volume",
 };
 const USER_CHANGED: LocalizedText = LocalizedText {
-    tr: "{object}: runAsUser değişti; yeni kullanıcının {claim} üzerindeki verilere erişim izni olmayabilir. Gerçek birimde dosyaların sahibini denetleyin",
-    en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {claim}. Check who owns the files on the real volume",
+    tr: "{object}: runAsUser değişti; yeni kullanıcının {volume} üzerindeki verilere erişim izni olmayabilir. Gerçek birimde dosyaların sahibini denetleyin",
+    en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {volume}. Check who owns the files on the real volume",
 };
 const DATA_MOVED: LocalizedText = LocalizedText {
-    tr: "{object}: {claim} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
-    en: "{object}: {claim} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir. If that is intended, write an expectation",
+    tr: "{object}: {volume} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
+    en: "{object}: {volume} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir. If that is intended, write an expectation",
 };
 const DATA_SHARED: LocalizedText = LocalizedText {
-    tr: "{object}: iki veritabanı sunucusu aynı anda {claim} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. StatefulSet kullanın; volumeClaimTemplates her poda ayrı birim verir. Tek kopya ve strategy.type: Recreate ise yalnızca güncellemelerde korur",
-    en: "{object}: two database servers used the same directory on {claim} at the same time, so the second one may fail to start or corrupt the data. Use a StatefulSet, whose volumeClaimTemplates give each pod its own claim. One replica with strategy.type: Recreate prevents this only in rollouts",
+    tr: "{object}: iki veritabanı sunucusu aynı anda {volume} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. StatefulSet kullanın; volumeClaimTemplates her poda ayrı birim verir. Tek kopya ve strategy.type: Recreate ise yalnızca güncellemelerde korur",
+    en: "{object}: two database servers used the same directory on {volume} at the same time, so the second one may fail to start or corrupt the data. Use a StatefulSet, whose volumeClaimTemplates give each pod its own claim. One replica with strategy.type: Recreate prevents this only in rollouts",
 };
-
-/// Where a container keeps data.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct DataLocation {
-    claim: ObjectKey,
-    /// The segments of the directory's path within the volume.
-    directory: Vec<Str>,
-    /// The mount's path if the data directory is unknown, because the program then depends on that path.
-    mount_path: Option<Vec<Str>>,
-    /// Whether the mount has a `subPathExpr`, which usually gives each pod its own directory.
-    has_sub_path_expr: bool,
-}
-
-fn path_segments(path: &str) -> Vec<Str> {
-    path.split('/').filter(|segment| !segment.is_empty()).map(Str::from).collect()
-}
-
-/// The places where the container at `position` of `containers` keeps data, and whether they are those of a known database.
-fn data_locations(
-    catalog: &Catalog,
-    pod: &Pod,
-    container: &Container,
-    position: usize,
-) -> (Vec<DataLocation>, bool) {
-    let mut mounts = Vec::new();
-    for (number, mount) in container.volume_mounts.iter().enumerate() {
-        let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name);
-        if let Some(source) = volume.and_then(|volume| volume.persistent_volume_claim.as_ref()) {
-            let expression = format!("/containers/{position}/volumeMounts/{number}/subPathExpr");
-            mounts.push(DataLocation {
-                claim: ObjectKey::new(&pod.metadata.namespace, &source.claim_name),
-                directory: path_segments(&mount.sub_path),
-                mount_path: Some(path_segments(&mount.mount_path)),
-                has_sub_path_expr: pod.spec.rest.at(&expression).is_some(),
-            });
-        }
-    }
-    if mounts.is_empty() {
-        return (mounts, false);
-    }
-    if data_directories(catalog, container).is_none() {
-        return (mounts, false);
-    }
-    // A script may pass the directory to the server that it starts.
-    let server = with_predicted_server(catalog, container);
-    let directories = data_directories(catalog, &server).unwrap_or_default();
-    let mut known = Vec::new();
-    for path in directories.iter().map(|directory| path_segments(directory)) {
-        known.extend(mounts.iter().filter_map(|mount| {
-            let rest = path.strip_prefix(mount.mount_path.as_deref()?)?;
-            let directory = [mount.directory.as_slice(), rest].concat();
-            Some(DataLocation { directory, mount_path: None, ..mount.clone() })
-        }));
-    }
-    if known.is_empty() {
-        // A setting that Prova cannot read may have moved a server's data to any of its claims.
-        return (mounts, directories.is_empty() || is_database_server(catalog, &server));
-    }
-    (known, true)
-}
-
-/// Whether a container of a database's image may run the server. Prova cannot read a script inside the image, so
-/// a port or a readiness probe counts too.
-fn may_run_server(catalog: &Catalog, container: &Container) -> bool {
-    is_database_server(catalog, &with_predicted_server(catalog, container))
-        || !container.ports.is_empty()
-        || container.readiness_probe.is_some()
-}
 
 /// Whether an object is a pod that may have files open.
 ///
-/// Simplified: a terminating server is assumed to stop before its replacement starts, unless a `preStop` hook delays it.
+/// Simplified: a terminating server is assumed to stop before its replacement starts, unless it has a `preStop` hook.
 fn is_running_pod(object: Option<&Object>) -> bool {
     let Some(pod) = object.and_then(|object| object.as_kind::<Pod>()) else { return false };
     if !pod.metadata.is_terminating() {
@@ -123,7 +56,7 @@ struct Writer {
 
 struct Finding {
     text: LocalizedText,
-    claim: ObjectKey,
+    volume: DataVolume,
     /// The old and the new image, for the message.
     images: [Str; 2],
 }
@@ -174,7 +107,8 @@ impl DataHistory<'_> {
             }
             // Any other program has data only if it ran before the simulation began.
             if is_database || is_dumped {
-                with_data.extend_from_slice(&locations);
+                with_data
+                    .extend(locations.iter().filter(|location| location.is_on_claim()).cloned());
             }
             all.extend(locations);
         }
@@ -184,8 +118,11 @@ impl DataHistory<'_> {
         if first.is_empty() && !with_data.is_empty() {
             self.first_locations.insert(id, with_data);
         } else if let Some(lost) = first.iter().find(|old| !is_dumped && !all.contains(old)) {
-            let finding =
-                Finding { text: DATA_MOVED, claim: lost.claim.clone(), images: Default::default() };
+            let finding = Finding {
+                text: DATA_MOVED,
+                volume: lost.volume.clone(),
+                images: Default::default(),
+            };
             self.moved_data.entry(workload).or_insert(finding);
         }
     }
@@ -201,7 +138,7 @@ impl DataHistory<'_> {
         } else {
             return None;
         };
-        Some(Finding { text, claim: location.claim.clone(), images: [old.image, image] })
+        Some(Finding { text, volume: location.volume.clone(), images: [old.image, image] })
     }
 
     /// Records that a pod's server has opened a directory. Returns a finding if another pod's server has it open.
@@ -219,16 +156,17 @@ impl DataHistory<'_> {
         }
         Some(Finding {
             text: DATA_SHARED,
-            claim: location.claim.clone(),
+            volume: location.volume.clone(),
             images: Default::default(),
         })
     }
 
     /// Forgets the data of a claim that was deleted.
     fn forget(&mut self, claim: &ObjectKey) {
-        self.writers.retain(|location, _| location.claim != *claim);
+        let volume = DataVolume::Claim(claim.clone());
+        self.writers.retain(|location, _| location.volume != volume);
         for locations in self.first_locations.values_mut() {
-            locations.retain(|location| location.claim != *claim);
+            locations.retain(|location| location.volume != volume);
         }
     }
 }
@@ -239,7 +177,9 @@ impl Verdict {
             return;
         };
         let (model, cluster) = (&observation.model, &run.plan().cluster);
-        if model.of::<PersistentVolumeClaim>().next().is_none() {
+        if model.of::<PersistentVolumeClaim>().next().is_none()
+            && !model.of::<Pod>().any(|pod| has_database_on_host_path(&cluster.catalog, pod))
+        {
             return;
         }
         let mut history = DataHistory {
@@ -292,7 +232,7 @@ impl Verdict {
     fn add_finding(&mut self, code: &'static str, id: &WorkloadId, finding: &Finding) {
         let args = [
             ("object", object_name(id.0, &id.1)),
-            ("claim", object_name(Kind::PersistentVolumeClaim, &finding.claim)),
+            ("volume", finding.volume.name()),
             ("old", finding.images[0].to_string()),
             ("new", finding.images[1].to_string()),
         ];
