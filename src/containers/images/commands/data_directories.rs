@@ -95,7 +95,8 @@ pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
         return major >= FIRST_SINGLE_NUMBER_POSTGRES || minor == old_minor;
     }
     if old_minor == u32::MAX {
-        // A tag such as `8` has no minor version. MySQL's `8` is 8.4, so only `8.0` is a certain downgrade.
+        // The old tag, such as `8`, names no minor version, so a downgrade cannot be detected. The exception is
+        // MySQL, whose `8` is a later release than its `8.0`.
         return minor > 0 || !catalog.mirrored(image).is(ProgramModel::Mysql);
     }
     match (patch_version(image), patch_version(writer)) {

@@ -100,7 +100,7 @@ fn find_objection(
     } else {
         let has_data = has_volume_claim(workload) || is_database(workload);
         let is_single_set = owner.0 == Kind::StatefulSet && workload.desired == 1;
-        // A rolling update would start a second database server on the same claim.
+        // The advice `RestartsAll` suggests rolling updates, which would start a second database server on the claim.
         let needs_recreate = is_recreated && has_volume_claim(workload) && is_database(workload);
         let restart = if needs_recreate { AdviceText::Database } else { AdviceText::RestartsAll };
         [

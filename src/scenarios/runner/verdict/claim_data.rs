@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use crate::api::{Kind, Object, ObjectKey, PersistentVolumeClaim, Pod, Str, Uid};
+use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid};
 use crate::final_health::root_owner;
 use crate::images::Catalog;
 use crate::images::commands::can_read_data_of;
@@ -13,9 +13,7 @@ use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
 
-use super::data_locations::{
-    DataLocation, DataVolume, data_locations, has_database_on_host_path, may_run_server,
-};
+use super::data_locations::{DataLocation, DataVolume, data_locations, may_run_server};
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
 use super::{Untested, Verdict, VerdictCause, VerdictStatus};
@@ -37,11 +35,10 @@ const DATA_SHARED: LocalizedText = LocalizedText {
     en: "{object}: two database servers used the same directory on {volume} at the same time, so the second one may fail to start or corrupt the data. Use a StatefulSet, whose volumeClaimTemplates give each pod its own claim. One replica with strategy.type: Recreate prevents this only in rollouts",
 };
 
-/// Whether an object is a pod that may have files open.
+/// Whether a database server in this pod may still be running, and so have its data files open.
 ///
 /// Simplified: a terminating server is assumed to stop before its replacement starts, unless it has a `preStop` hook.
-fn is_running_pod(object: Option<&Object>) -> bool {
-    let Some(pod) = object.and_then(|object| object.as_kind::<Pod>()) else { return false };
+fn may_have_files_open(pod: &Pod) -> bool {
     if !pod.metadata.is_terminating() {
         return !pod.is_terminal();
     }
@@ -70,8 +67,10 @@ struct DataHistory<'r> {
     writers: OrderedMap<DataLocation, Writer>,
     /// Where each workload first had its data. Each pod of a StatefulSet has its own entry.
     first_locations: OrderedMap<WorkloadId, Vec<DataLocation>>,
-    /// The pod whose database server has each directory open.
-    servers: OrderedMap<DataLocation, ObjectKey>,
+    /// The pod whose database server last opened each directory.
+    servers: OrderedMap<DataLocation, Uid>,
+    /// The pods in `servers` that have not stopped yet.
+    running_servers: OrderedSet<Uid>,
     /// The directories that several ready pods of the dump have open, which shows that their program allows it.
     shared_in_dump: OrderedSet<DataLocation>,
     changed_databases: OrderedMap<WorkloadId, Finding>,
@@ -105,7 +104,7 @@ impl DataHistory<'_> {
                     }
                 }
             }
-            // Any other program has data only if it ran before the simulation began.
+            // A program that is not a database is assumed to have data only if it was already ready in the dump.
             if is_database || is_dumped {
                 with_data
                     .extend(locations.iter().filter(|location| location.is_on_claim()).cloned());
@@ -145,9 +144,11 @@ impl DataHistory<'_> {
     ///
     /// Source: kubernetes.io/docs/tasks/run-application/run-single-instance-stateful-application, "Updating".
     fn open(&mut self, location: &DataLocation, pod: &Pod, is_dumped: bool) -> Option<Finding> {
-        let key = pod.metadata.key();
-        let previous = self.servers.insert(location.clone(), key.clone())?;
-        if previous == key || self.shared_in_dump.contains(location) {
+        let uid = pod.metadata.uid;
+        self.running_servers.insert(uid);
+        let previous = self.servers.insert(location.clone(), uid)?;
+        let is_open = previous != uid && self.running_servers.contains(&previous);
+        if !is_open || self.shared_in_dump.contains(location) {
             return None;
         }
         if is_dumped {
@@ -177,11 +178,6 @@ impl Verdict {
             return;
         };
         let (model, cluster) = (&observation.model, &run.plan().cluster);
-        if model.of::<PersistentVolumeClaim>().next().is_none()
-            && !model.of::<Pod>().any(|pod| has_database_on_host_path(&cluster.catalog, pod))
-        {
-            return;
-        }
         let mut history = DataHistory {
             catalog: &cluster.catalog,
             model,
@@ -189,6 +185,7 @@ impl Verdict {
             writers: OrderedMap::new(),
             first_locations: OrderedMap::new(),
             servers: OrderedMap::new(),
+            running_servers: OrderedSet::new(),
             shared_in_dump: OrderedSet::new(),
             changed_databases: OrderedMap::new(),
             shared_data: OrderedMap::new(),
@@ -199,8 +196,10 @@ impl Verdict {
         }
         for (_, fact) in observation.facts.iter() {
             let FactKind::Changed(change) = &fact.what else { continue };
-            if change.kind == Kind::Pod && !is_running_pod(change.new.as_ref()) {
-                history.servers.retain(|_, pod| *pod != change.key);
+            if let Some(pod) = change.either().and_then(|object| object.as_kind::<Pod>())
+                && (change.new.is_none() || !may_have_files_open(pod))
+            {
+                history.running_servers.remove(&pod.metadata.uid);
             }
             if let Some(object) = &change.new {
                 history.add(object, false);
@@ -208,8 +207,12 @@ impl Verdict {
                 history.forget(&change.key);
             }
         }
-        // A large cluster keeps no history of single pods.
-        history.servers.retain(|_, pod| is_running_pod(model.get(Kind::Pod, pod)));
+        // A large cluster keeps no history of single pods, so the final state must show which ones stopped or started.
+        let running = model.of::<Pod>().filter(|pod| may_have_files_open(pod));
+        history.running_servers = running
+            .map(|pod| pod.metadata.uid)
+            .filter(|uid| history.running_servers.contains(uid))
+            .collect();
         for object in model.all(Kind::Pod) {
             history.add(object, false);
         }

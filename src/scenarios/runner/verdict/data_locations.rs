@@ -40,7 +40,8 @@ pub(super) struct DataLocation {
     pub(super) volume: DataVolume,
     /// The segments of the directory's path within the volume.
     directory: Vec<Str>,
-    /// The mount's path if the data directory is unknown, because the program then depends on that path.
+    /// The `mountPath`, or `None` if Prova knows the data directory. Without that knowledge, any change of
+    /// `mountPath` counts as moving the data.
     mount_path: Option<Vec<Str>>,
     /// Whether the mount has a `subPathExpr`, which usually gives each pod its own directory.
     pub(super) has_sub_path_expr: bool,
@@ -99,14 +100,6 @@ pub(super) fn data_locations(
         mounts.retain(DataLocation::is_on_claim);
     }
     (mounts, directories.is_empty() || is_database_server(catalog, &server))
-}
-
-/// Whether a pod has a database that may keep its data on a `hostPath` volume.
-pub(super) fn has_database_on_host_path(catalog: &Catalog, pod: &Pod) -> bool {
-    pod.spec.containers.iter().enumerate().any(|(position, container)| {
-        let (locations, _) = data_locations(catalog, pod, container, position);
-        !locations.iter().all(DataLocation::is_on_claim)
-    })
 }
 
 /// Whether a container of a database's image may run the server. Prova cannot read a script inside the image, so
