@@ -1,6 +1,6 @@
 //! Backward compatibility of the library API, command lines and stored files.
 //!
-//! The folders `0.1.0` to `0.8.0` hold each release's inputs and outputs. They are never regenerated.
+//! The folders `0.1.0` to `0.9.0` hold each release's inputs and outputs. They are never regenerated.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -35,3 +35,4 @@ mod stored_0_5_0;
 mod stored_0_6_0;
 mod stored_0_7_0;
 mod stored_0_8_0;
+mod stored_0_9_0;

@@ -14,6 +14,7 @@ mod stored_0_5_0;
 mod stored_0_6_0;
 mod stored_0_7_0;
 mod stored_0_8_0;
+mod stored_0_9_0;
 
 use prova_web::Engine;
 use serde_json::{Value, json};
