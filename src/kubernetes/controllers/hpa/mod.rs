@@ -80,6 +80,12 @@ pub struct HorizontalPodAutoscalerController {
 struct HpaState {
     history: ScalingHistory,
     query: MetricsQueryState,
+    /// When the current sync began, which is the time that its scale event gets.
+    ///
+    /// Upstream dates the event after the write, and only then waits for the sync period. Here the period
+    /// counts from the start of the sync, so a later date would keep the event within a 15 s policy period
+    /// for one more sync.
+    sync_start: Time,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -159,6 +165,9 @@ impl Controller for HorizontalPodAutoscalerController {
         let message = "the HPA controller was able to get the target's current scale";
         decision.set(ABLE_TO_SCALE, ConditionStatus::True, (reason, message.into()), view.now);
         let state = self.states.entry(key.clone()).or_default();
+        if matches!(state.query, MetricsQueryState::Idle) {
+            state.sync_start = view.now;
+        }
         if state.history.recommendations.is_empty() {
             let first = Recommendation { replicas: scale.replicas, at: view.now };
             state.history.recommendations.push(first);
@@ -194,6 +203,8 @@ impl Controller for HorizontalPodAutoscalerController {
                     return ReconcilePlan::done_until(remaining);
                 }
                 self.waiting.remove(&id);
+                // The query has used up its own sync period, so this is the next sync.
+                state.sync_start = view.now;
                 Err(METRICS_TIMEOUT)
             }
             MetricsQueryState::Completed(usage) => usage.ok_or(NO_METRICS_SERVER),
@@ -234,7 +245,7 @@ impl Controller for HorizontalPodAutoscalerController {
                 if let Some(state) = self.states.get_mut(key) {
                     let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
                     let change = (decision.current, desired);
-                    state.history.events.store(rules.as_ref(), change, now);
+                    state.history.events.store(rules.as_ref(), change, state.sync_start);
                 }
                 decision.note_zero(now);
                 decision.scaler.status.last_scale_time = Some(now);
