@@ -110,10 +110,10 @@ fn assert_matches_pinned(actual: &BTreeMap<String, String>) {
     compare_with_file("src/ui/dashboard/engine_fingerprint.txt", &format!("{fingerprint}\n"));
 }
 
-fn compare_with_file(path: &str, text: &str) {
+pub(crate) fn compare_with_file(path: &str, text: &str) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
     if std::env::var("PROVA_REWRITE").is_ok() {
-        std::fs::write(&file, text).expect("the pinned digests can be written");
+        std::fs::write(&file, text).expect("the golden file can be written");
         return;
     }
     let pinned = std::fs::read_to_string(&file).unwrap_or_default();

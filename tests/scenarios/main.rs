@@ -12,6 +12,7 @@ mod dumps;
 mod empty_expectations;
 mod explanations;
 mod growth;
+mod intervals;
 mod judge;
 mod misspelt_expectations;
 mod nonexistent_images;
