@@ -92,8 +92,14 @@ impl NodeHealthData {
     }
 
     /// Whether the grace period has passed since the last heartbeat.
+    ///
+    /// Upstream compares strictly, but its loop waits for the monitor period after each check. Ten checks
+    /// therefore take a little more than 50 s, and the tenth detects the timeout. Here they take exactly 50 s,
+    /// so the deadline itself must count.
+    ///
+    /// Source: as above, and `Run`.
     pub fn is_silent(&self, config: &Config, now: Time) -> bool {
-        now.0 > self.probe.0 + self.grace_period(config)
+        now.0 >= self.probe.0 + self.grace_period(config)
     }
 
     fn grace_period(&self, config: &Config) -> Span {
@@ -182,16 +188,16 @@ mod tests {
             Some(&lease_renewed_at(3)),
             time_at_secs(1000),
         );
-        assert!(!first.is_silent(&config, time_at_secs(1050)));
-        assert!(first.is_silent(&config, time_at_secs(1051)));
+        assert!(!first.is_silent(&config, time_at_secs(1049)));
+        assert!(first.is_silent(&config, time_at_secs(1050)));
         let second = NodeHealthData::look(
             Some(first),
             &node_with_heartbeat(0),
             Some(&lease_renewed_at(13)),
             time_at_secs(1045),
         );
-        assert!(!second.is_silent(&config, time_at_secs(1095)));
-        assert!(second.is_silent(&config, time_at_secs(1096)));
+        assert!(!second.is_silent(&config, time_at_secs(1094)));
+        assert!(second.is_silent(&config, time_at_secs(1095)));
     }
 
     #[test]
@@ -200,7 +206,7 @@ mod tests {
         let first = NodeHealthData::look(None, &node_with_heartbeat(0), None, time_at_secs(0));
         let second =
             NodeHealthData::look(Some(first), &node_with_heartbeat(40), None, time_at_secs(40));
-        assert!(!second.is_silent(&config, time_at_secs(90)));
+        assert!(!second.is_silent(&config, time_at_secs(89)));
         assert_eq!(second.ready_transition, time_at_secs(0), "the status is the same as before");
     }
 

@@ -207,8 +207,8 @@ impl Explainer<'_> {
     pub(super) fn node_grace_wait(&self, last_heartbeat: SimTime, before: FactId) -> Wait {
         let name = "kube-controller-manager.node-monitor-grace-period";
         let length = self.duration_setting(name);
-        // The controller checks nodes once per period, so it can take one period to notice a heartbeat and
-        // another to notice the timeout. The message therefore includes the period.
+        // The controller checks nodes once per period, so it can take one period to notice a heartbeat.
+        // The message therefore includes the period.
         let period = self.duration_setting("kube-controller-manager.node-monitor-period");
         let args: Args<'_> = &[
             ("value", &self.span(length)),

@@ -243,12 +243,13 @@ fn build_registered_node_view(
 }
 
 /// The time from a node's last heartbeat to the check that marks the node `Unknown`. The grace period starts
-/// at the check that sees the heartbeat, and the first check after its end detects the failure.
+/// at the check that sees the heartbeat, and the first check at or after its end detects the failure.
 fn detection_delay(cx: &ViewContext<'_>, heartbeat: SimTime, grace: Span) -> Option<Span> {
     let (next_check, period) = cx.run.sim().world().next_node_check()?;
     let until_seen =
         next_check.since(heartbeat.min(next_check)).as_nanos().checked_rem(period.as_nanos())?;
-    Some(Span::nanos(until_seen) + period.saturating_mul(grace.as_nanos() / period.as_nanos() + 1))
+    let checks = grace.as_nanos().div_ceil(period.as_nanos());
+    Some(Span::nanos(until_seen) + period.saturating_mul(checks))
 }
 
 /// When a machine last went down, and by which fault. A later step on the dead machine changes neither.
