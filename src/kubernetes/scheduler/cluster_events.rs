@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use crate::api::{Labels, Node, ObjectKey, Pod, Taint};
 
-use super::framework::{PluginId, PluginSet};
 use super::node_info::PodInfo;
 
 #[doc(hidden)]
@@ -63,51 +62,4 @@ pub fn node_labels(node: &Node) -> &Labels {
 /// The taints that prevent scheduling on a node.
 pub fn blocking_taints(node: &Node) -> impl Iterator<Item = &Taint> {
     node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing())
-}
-
-impl ClusterEvent {
-    /// The plugins that may have a queueing hint for this kind of event.
-    pub fn concerns(&self) -> PluginSet {
-        let plugins: &[PluginId] = match self {
-            ClusterEvent::Node { .. } => &[
-                PluginId::NodeUnschedulable,
-                PluginId::NodeName,
-                PluginId::TaintToleration,
-                PluginId::NodeAffinity,
-                PluginId::NodePorts,
-                PluginId::NodeResourcesFit,
-                PluginId::NodeVolumeLimits,
-                PluginId::VolumeBinding,
-                PluginId::VolumeZone,
-                PluginId::PodTopologySpread,
-                PluginId::InterPodAffinity,
-                PluginId::DynamicResources,
-                PluginId::NodeDeclaredFeatures,
-            ],
-            ClusterEvent::PodDeleted(_) => &[
-                PluginId::NodePorts,
-                PluginId::NodeResourcesFit,
-                PluginId::VolumeRestrictions,
-                PluginId::NodeVolumeLimits,
-                PluginId::PodTopologySpread,
-                PluginId::InterPodAffinity,
-            ],
-            ClusterEvent::PodScaledDown => &[PluginId::NodeResourcesFit],
-            ClusterEvent::Devices => &[PluginId::DynamicResources],
-            ClusterEvent::Storage(_) => &[
-                PluginId::VolumeRestrictions,
-                PluginId::NodeVolumeLimits,
-                PluginId::VolumeBinding,
-                PluginId::VolumeZone,
-            ],
-            ClusterEvent::NodeDeleted(_)
-            | ClusterEvent::PodAdded(_)
-            | ClusterEvent::PodChanged { .. } => {
-                &[PluginId::PodTopologySpread, PluginId::InterPodAffinity]
-            }
-        };
-        let mut set = PluginSet::default();
-        plugins.iter().for_each(|plugin| set.insert(*plugin));
-        set
-    }
 }

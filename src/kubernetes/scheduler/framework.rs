@@ -3,8 +3,7 @@
 //! A plugin computes its *state* once per pod. The framework stores it for the cycle and passes it back for
 //! every node. Dispatch is static, so filtering a feasible node costs a few comparisons and no allocation.
 //!
-//! To add a plugin, add a file in `plugins/`, a variant in [`PluginId`], an entry in [`PLUGINS`] (both in
-//! `plugin_list`), and a line at each extension point below.
+//! To add a plugin, add a file in `plugins/` and a line to the list in `plugins/mod.rs`.
 
 use super::cluster_events::ClusterEvent;
 use super::cluster_snapshot::Snapshot;
@@ -24,6 +23,7 @@ use super::plugins::node_resources_fit::NodeResourcesFit;
 use super::plugins::node_unschedulable::NodeUnschedulable;
 use super::plugins::node_volume_limits::NodeVolumeLimits;
 use super::plugins::pod_topology_spread::PodTopologySpread;
+pub use super::plugins::registry::FilterStates;
 use super::plugins::taint_toleration::TaintToleration;
 use super::plugins::volume_binding::VolumeBinding;
 use super::plugins::volume_restrictions::VolumeRestrictions;
@@ -65,6 +65,15 @@ pub trait FilterPlugin {
         pod: &PodInfo,
         node: &NodeInfo,
     ) -> Result<(), FilterRejection>;
+
+    /// Whether the plugin is registered for this kind of event, like upstream's `EventsToRegister`. For other
+    /// kinds, the queue does not go through the pods that the plugin rejected. The default is every event.
+    fn is_registered_for(_event: &ClusterEvent) -> bool
+    where
+        Self: Sized,
+    {
+        true
+    }
 
     /// The queueing hint: whether `event` may make a pod rejected by this plugin schedulable.
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool;
@@ -123,6 +132,8 @@ pub fn normalize_scores(scores: &mut [i64], reverse: bool) {
 }
 
 /// The configured plugins of a scheduling profile.
+///
+/// Invariant: this struct and [`ScorePluginWeights`] were public in 0.1.0, so a new plugin gets no field.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
     pub node_unschedulable: NodeUnschedulable,
@@ -186,97 +197,24 @@ impl Default for ScorePluginWeights {
     }
 }
 
-macro_rules! filters {
-    ($($field:ident: $plugin:ident),* $(,)?) => {
-        /// Each filter plugin's state for one pod, or `None` if it is skipped.
-        #[derive(Debug, Default)]
-        pub struct FilterStates {
-            $($field: Option<<$plugin as FilterPlugin>::State>,)*
+impl ScorePluginWeights {
+    /// The weight of a plugin. One that has no field here has the weight of its entry in [`PLUGINS`].
+    #[expect(clippy::wildcard_enum_match_arm, reason = "a new plugin gets no field")]
+    #[inline]
+    const fn of(&self, plugin: PluginId) -> i64 {
+        match plugin {
+            PluginId::TaintToleration => self.taint_toleration,
+            PluginId::NodeAffinity => self.node_affinity,
+            PluginId::NodeResourcesFit => self.node_resources_fit,
+            PluginId::VolumeBinding => self.volume_binding,
+            PluginId::DynamicResources => self.dynamic_resources,
+            PluginId::PodTopologySpread => self.pod_topology_spread,
+            PluginId::InterPodAffinity => self.inter_pod_affinity,
+            PluginId::NodeResourcesBalancedAllocation => self.node_resources_balanced_allocation,
+            PluginId::ImageLocality => self.image_locality,
+            _ => plugin.entry().weight,
         }
-
-        impl FilterStates {
-            /// The plugins that are not skipped.
-            fn active(&self) -> PluginSet {
-                let mut active = PluginSet::default();
-                $(if self.$field.is_some() {
-                    active.insert(PluginId::$plugin);
-                })*
-                active
-            }
-        }
-
-        impl Profile {
-            /// Runs PreFilter for every plugin. Returns the states and, if any plugin restricted the nodes,
-            /// the remaining nodes and those plugins.
-            ///
-            /// Errors: a plugin determined that the pod cannot be scheduled on any node.
-            pub fn pre_filter(
-                &self,
-                pod: &PodInfo,
-                snapshot: &mut Snapshot,
-            ) -> Result<(FilterStates, Option<(Vec<NodeId>, PluginSet)>), FilterRejection> {
-                let mut states = FilterStates::default();
-                let mut narrowed: Option<(Vec<NodeId>, PluginSet)> = None;
-                $(if self.is_enabled(PluginId::$plugin) {
-                    match self.$field.pre_filter(pod, snapshot) {
-                        PreFiltered::Skip => {}
-                        PreFiltered::Ready(state) => states.$field = Some(state),
-                        PreFiltered::Only(state, nodes) => {
-                            states.$field = Some(state);
-                            intersect_nodes(&mut narrowed, PluginId::$plugin, nodes);
-                        }
-                        PreFiltered::Rejected(rejection) => return Err(rejection),
-                    }
-                })*
-                Ok((states, narrowed))
-            }
-
-            /// Runs each Filter plugin in order until one rejects the node.
-            ///
-            /// Errors: returns the rejection from the first plugin that rejects the node.
-            #[inline]
-            pub fn filter(
-                &self,
-                states: &FilterStates,
-                pod: &PodInfo,
-                node: &NodeInfo,
-            ) -> Result<(), FilterRejection> {
-                $(if let Some(state) = &states.$field {
-                    self.$field.filter(state, pod, node)?;
-                })*
-                Ok(())
-            }
-
-            /// Whether any plugin that rejected the pod requeues it on `event`.
-            pub fn hint(&self, refused_by: PluginSet, pod: &PodInfo, event: &ClusterEvent) -> bool {
-                refused_by.iter().any(|plugin| match plugin {
-                    $(PluginId::$plugin => self.$field.hint(pod, event),)*
-                    PluginId::PrioritySort
-                    | PluginId::NodeResourcesBalancedAllocation
-                    | PluginId::ImageLocality
-                    | PluginId::DefaultBinder => false,
-                })
-            }
-        }
-    };
-}
-
-// The filter plugins run in this order and stop at the first rejection.
-filters! {
-    node_unschedulable: NodeUnschedulable,
-    node_name: NodeName,
-    taint_toleration: TaintToleration,
-    node_affinity: NodeAffinity,
-    node_ports: NodePorts,
-    node_resources_fit: NodeResourcesFit,
-    volume_restrictions: VolumeRestrictions,
-    node_volume_limits: NodeVolumeLimits,
-    volume_binding: VolumeBinding,
-    volume_zone: VolumeZone,
-    pod_topology_spread: PodTopologySpread,
-    inter_pod_affinity: InterPodAffinity,
-    dynamic_resources: DynamicResources,
-    node_declared_features: NodeDeclaredFeatures,
+    }
 }
 
 impl FilterStates {
@@ -354,56 +292,65 @@ fn add_weighted(scores: &mut [i64], weight: i64, totals: &mut [i64]) {
     totals.iter_mut().zip(scores).for_each(|(total, score)| *total += *score);
 }
 
-macro_rules! scores {
-    ($($field:ident: $plugin:ident),* $(,)?) => {
-        impl Profile {
-            /// Runs PreScore, Score and NormalizeScore on the feasible nodes and sums the weighted scores.
-            pub(super) fn score(&self, pod: &PodInfo, nodes: &[NodeId], snapshot: &mut Snapshot, table: &mut ScoreTable, memory: &mut PluginResultCache) {
-                table.clear();
-                table.totals.resize(nodes.len(), 0);
-                $(if self.weights.$field != 0
-                    && self.is_enabled(PluginId::$plugin)
-                    && let Some(state) = self.$field.pre_score(pod, nodes, snapshot)
-                {
-                    let mut totals = std::mem::take(&mut table.totals);
-                    let column = table.add_plugin_column(PluginId::$plugin);
-                    let same = self.$field.same_for_all(&state, snapshot);
-                    if let Some(score) = same {
-                        column.resize(nodes.len(), score);
-                    } else if <$plugin as ScorePlugin>::OF_ONE_NODE {
-                        let mut known = memory.plugin_scores(PluginId::$plugin);
-                        column.extend(nodes.iter().map(|node| {
-                            known.get(*node, snapshot.changes_of(*node), || {
-                                self.$field.score(&state, snapshot.node(*node), snapshot)
-                            })
-                        }));
-                    } else {
-                        self.$field.score_all(&state, nodes, snapshot, column);
-                    }
-                    if same.is_none() {
-                        self.$field.normalize(&state, column);
-                    }
-                    add_weighted(column, self.weights.$field, &mut totals);
-                    table.totals = totals;
-                })*
-            }
+/// The scoring of one pod's feasible nodes.
+pub(super) struct Scoring<'a> {
+    pub(super) pod: &'a PodInfo,
+    pub(super) nodes: &'a [NodeId],
+    pub(super) snapshot: &'a mut Snapshot,
+    pub(super) table: &'a mut ScoreTable,
+    pub(super) cache: &'a mut PluginResultCache,
+}
+
+impl Scoring<'_> {
+    /// Runs PreScore, Score and NormalizeScore of one plugin, and adds its weighted scores to the totals.
+    #[inline]
+    pub(super) fn run<P: ScorePlugin>(&mut self, profile: &Profile, id: PluginId, plugin: &P) {
+        let weight = profile.weights.of(id);
+        if weight == 0 || !profile.is_enabled(id) {
+            return;
         }
-    };
+        let Some(state) = plugin.pre_score(self.pod, self.nodes, self.snapshot) else { return };
+        let (nodes, snapshot) = (self.nodes, &*self.snapshot);
+        let mut totals = std::mem::take(&mut self.table.totals);
+        let column = self.table.add_plugin_column(id);
+        let same = plugin.same_for_all(&state, snapshot);
+        if let Some(score) = same {
+            column.resize(nodes.len(), score);
+        } else if P::OF_ONE_NODE {
+            let mut cached = self.cache.plugin_scores(id);
+            column.extend(nodes.iter().map(|node| {
+                cached.get(*node, snapshot.changes_of(*node), || {
+                    plugin.score(&state, snapshot.node(*node), snapshot)
+                })
+            }));
+        } else {
+            plugin.score_all(&state, nodes, snapshot, column);
+        }
+        if same.is_none() {
+            plugin.normalize(&state, column);
+        }
+        add_weighted(column, weight, &mut totals);
+        self.table.totals = totals;
+    }
 }
 
-scores! {
-    taint_toleration: TaintToleration,
-    node_affinity: NodeAffinity,
-    node_resources_fit: NodeResourcesFit,
-    volume_binding: VolumeBinding,
-    pod_topology_spread: PodTopologySpread,
-    inter_pod_affinity: InterPodAffinity,
-    dynamic_resources: DynamicResources,
-    node_resources_balanced_allocation: NodeResourcesBalancedAllocation,
-    image_locality: ImageLocality,
+impl Profile {
+    /// Scores the feasible nodes with every plugin, and sums the weighted scores.
+    pub(super) fn score(
+        &self,
+        pod: &PodInfo,
+        nodes: &[NodeId],
+        snapshot: &mut Snapshot,
+        table: &mut ScoreTable,
+        cache: &mut PluginResultCache,
+    ) {
+        table.clear();
+        table.totals.resize(nodes.len(), 0);
+        self.run_score_plugins(&mut Scoring { pod, nodes, snapshot, table, cache });
+    }
 }
 
-fn intersect_nodes(
+pub(super) fn intersect_nodes(
     narrowed: &mut Option<(Vec<NodeId>, PluginSet)>,
     plugin: PluginId,
     nodes: Vec<NodeId>,

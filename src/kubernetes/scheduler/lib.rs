@@ -5,8 +5,8 @@
 //! | `resource_amounts` | pod requests and node resources |
 //! | `cluster_snapshot` `node_info` `zone_round_robin` | the cluster snapshot |
 //! | `indexes/` | indexes for plugins |
-//! | `framework` `plugin_list` | extension points and the plugin registry |
-//! | `plugins/` | one file per plugin |
+//! | `framework` `plugin_list` `plugin_registration` | extension points and the plugin registry |
+//! | `plugins/` | one file per plugin, and their list |
 //! | `fit_error` | filter failure reasons, with Kubernetes' messages |
 //! | `cluster_events` | cluster events that requeue unschedulable pods |
 //! | `queue` | the scheduling queue: active, backoff, unschedulable |
@@ -43,6 +43,7 @@ pub mod lazy_watch_cache;
 pub mod node_info;
 pub mod nominator;
 pub mod plugin_list;
+mod plugin_registration;
 mod plugin_result_cache;
 pub mod plugins;
 mod pods_awaiting_volumes;

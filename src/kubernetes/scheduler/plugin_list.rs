@@ -1,45 +1,8 @@
-//! The plugin registry: names, weights and extension points.
+//! The types of the plugin registry: entries, extension points and sets of plugins.
 
-/// Identifies a plugin by its index in [`PLUGINS`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum PluginId {
-    /// Orders the active queue.
-    PrioritySort,
-    /// Keeps pods off cordoned nodes.
-    NodeUnschedulable,
-    /// Restricts a pod to the node in `spec.nodeName`.
-    NodeName,
-    /// Filters out nodes with untolerated taints.
-    TaintToleration,
-    /// Node selectors and node affinity.
-    NodeAffinity,
-    /// Checks for host port conflicts.
-    NodePorts,
-    /// Checks resource requests against the node's allocatable resources.
-    NodeResourcesFit,
-    /// Ensures that a `ReadWriteOncePod` claim is used by only one pod at a time.
-    VolumeRestrictions,
-    /// Enforces the limit on attached volumes per node.
-    NodeVolumeLimits,
-    /// Binds PersistentVolumeClaims.
-    VolumeBinding,
-    /// Checks the zone labels of volumes.
-    VolumeZone,
-    /// Topology spread constraints.
-    PodTopologySpread,
-    /// Pod affinity and anti-affinity.
-    InterPodAffinity,
-    /// Allocates devices for ResourceClaims.
-    DynamicResources,
-    /// Prefers nodes with balanced CPU and memory usage.
-    NodeResourcesBalancedAllocation,
-    /// Prefers nodes that already have the pod's images.
-    ImageLocality,
-    /// Posts the binding.
-    DefaultBinder,
-    /// Requires the node to declare the features that the pod needs.
-    NodeDeclaredFeatures,
-}
+#[doc(hidden)]
+pub use crate::aliases::scheduler_plugin_list::*;
+pub use crate::plugins::registry::{PLUGINS, PluginId};
 
 /// An extension point of the scheduling framework.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,86 +33,6 @@ pub struct PluginEntry {
     pub weight: i64,
     /// The extension points that the plugin implements.
     pub points: &'static [ExtensionPoint],
-}
-
-use ExtensionPoint::{Bind, Filter, NormalizeScore, PreFilter, PreScore, QueueSort, Score};
-
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugin_list::*;
-
-/// The default profile, in upstream's order.
-///
-/// SchedulingGates and DefaultPreemption are not listed: they are implemented in `event_handlers` and
-/// `preemption`.
-/// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go.
-pub const PLUGINS: &[PluginEntry] = &[
-    plugin_entry(PluginId::PrioritySort, "PrioritySort", 0, &[QueueSort]),
-    plugin_entry(PluginId::NodeUnschedulable, "NodeUnschedulable", 0, &[Filter]),
-    plugin_entry(PluginId::NodeName, "NodeName", 0, &[Filter]),
-    plugin_entry(
-        PluginId::TaintToleration,
-        "TaintToleration",
-        3,
-        &[Filter, PreScore, Score, NormalizeScore],
-    ),
-    plugin_entry(
-        PluginId::NodeAffinity,
-        "NodeAffinity",
-        2,
-        &[PreFilter, Filter, PreScore, Score, NormalizeScore],
-    ),
-    plugin_entry(PluginId::NodePorts, "NodePorts", 0, &[PreFilter, Filter]),
-    plugin_entry(
-        PluginId::NodeResourcesFit,
-        "NodeResourcesFit",
-        1,
-        &[PreFilter, Filter, PreScore, Score],
-    ),
-    plugin_entry(PluginId::VolumeRestrictions, "VolumeRestrictions", 0, &[PreFilter, Filter]),
-    plugin_entry(PluginId::NodeVolumeLimits, "NodeVolumeLimits", 0, &[PreFilter, Filter]),
-    plugin_entry(
-        PluginId::VolumeBinding,
-        "VolumeBinding",
-        1,
-        &[PreFilter, Filter, PreScore, Score],
-    ),
-    plugin_entry(PluginId::VolumeZone, "VolumeZone", 0, &[PreFilter, Filter]),
-    plugin_entry(
-        PluginId::PodTopologySpread,
-        "PodTopologySpread",
-        2,
-        &[PreFilter, Filter, PreScore, Score, NormalizeScore],
-    ),
-    plugin_entry(
-        PluginId::InterPodAffinity,
-        "InterPodAffinity",
-        2,
-        &[PreFilter, Filter, PreScore, Score, NormalizeScore],
-    ),
-    plugin_entry(
-        PluginId::DynamicResources,
-        "DynamicResources",
-        2,
-        &[PreFilter, Filter, Score, NormalizeScore],
-    ),
-    plugin_entry(
-        PluginId::NodeResourcesBalancedAllocation,
-        "NodeResourcesBalancedAllocation",
-        1,
-        &[PreScore, Score],
-    ),
-    plugin_entry(PluginId::ImageLocality, "ImageLocality", 1, &[Score]),
-    plugin_entry(PluginId::DefaultBinder, "DefaultBinder", 0, &[Bind]),
-    plugin_entry(PluginId::NodeDeclaredFeatures, "NodeDeclaredFeatures", 0, &[PreFilter, Filter]),
-];
-
-const fn plugin_entry(
-    id: PluginId,
-    name: &'static str,
-    weight: i64,
-    points: &'static [ExtensionPoint],
-) -> PluginEntry {
-    PluginEntry { id, name, weight, points }
 }
 
 impl PluginId {
@@ -241,7 +124,7 @@ mod tests {
         for (index, entry) in PLUGINS.iter().enumerate() {
             assert_eq!(entry.id as usize, index, "{}", entry.name);
             assert_eq!(format!("{:?}", entry.id), entry.name);
-            let scores = entry.points.contains(&Score);
+            let scores = entry.points.contains(&ExtensionPoint::Score);
             assert_eq!(
                 entry.weight > 0,
                 scores,

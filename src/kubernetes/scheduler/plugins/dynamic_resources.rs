@@ -63,6 +63,10 @@ impl FilterPlugin for DynamicResources {
         }
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. } | ClusterEvent::Devices)
+    }
+
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Devices | ClusterEvent::Node { .. } => {

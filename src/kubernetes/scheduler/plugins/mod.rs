@@ -1,24 +1,49 @@
-//! The scheduler plugins, one file each.
+//! The scheduler plugins, one file each, and their list.
 
-pub mod default_binder;
-pub mod dynamic_resources;
-pub mod image_locality;
-pub mod inter_pod_affinity;
-pub mod node_affinity;
-pub mod node_declared_features;
-pub mod node_name;
-pub mod node_ports;
-pub mod node_resources_balanced_allocation;
-pub mod node_resources_fit;
-pub mod node_unschedulable;
-pub mod node_volume_limits;
-pub mod pod_topology_spread;
-pub mod priority_sort;
 pub mod resource_scoring_inputs;
-pub mod taint_toleration;
-pub mod volume_binding;
-pub mod volume_restrictions;
-pub mod volume_zone;
+
+// The default profile, in upstream's order. Filters run in this order, and stop at the first rejection.
+// SchedulingGates and DefaultPreemption are implemented in `event_handlers` and `preemption` instead.
+//
+// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/default_plugins.go.
+crate::plugin_registration::register_plugins! {
+    /// Orders the active queue.
+    priority_sort::PrioritySort other(QueueSort);
+    /// Keeps pods off cordoned nodes.
+    node_unschedulable::NodeUnschedulable filter(Filter);
+    /// Restricts a pod to the node in `spec.nodeName`.
+    node_name::NodeName filter(Filter);
+    /// Filters out nodes with untolerated taints.
+    taint_toleration::TaintToleration filter(Filter) score(PreScore, Score, NormalizeScore) weight(3);
+    /// Node selectors and node affinity.
+    node_affinity::NodeAffinity filter(PreFilter, Filter) score(PreScore, Score, NormalizeScore) weight(2);
+    /// Checks for host port conflicts.
+    node_ports::NodePorts filter(PreFilter, Filter);
+    /// Checks resource requests against the node's allocatable resources.
+    node_resources_fit::NodeResourcesFit filter(PreFilter, Filter) score(PreScore, Score) weight(1);
+    /// Ensures that a `ReadWriteOncePod` claim is used by only one pod at a time.
+    volume_restrictions::VolumeRestrictions filter(PreFilter, Filter);
+    /// Enforces the limit on attached volumes per node.
+    node_volume_limits::NodeVolumeLimits filter(PreFilter, Filter);
+    /// Binds PersistentVolumeClaims.
+    volume_binding::VolumeBinding filter(PreFilter, Filter) score(PreScore, Score) weight(1);
+    /// Checks the zone labels of volumes.
+    volume_zone::VolumeZone filter(PreFilter, Filter);
+    /// Topology spread constraints.
+    pod_topology_spread::PodTopologySpread filter(PreFilter, Filter) score(PreScore, Score, NormalizeScore) weight(2);
+    /// Pod affinity and anti-affinity.
+    inter_pod_affinity::InterPodAffinity filter(PreFilter, Filter) score(PreScore, Score, NormalizeScore) weight(2);
+    /// Allocates devices for ResourceClaims.
+    dynamic_resources::DynamicResources filter(PreFilter, Filter) score(Score, NormalizeScore) weight(2);
+    /// Prefers nodes with balanced CPU and memory usage.
+    node_resources_balanced_allocation::NodeResourcesBalancedAllocation score(PreScore, Score) weight(1);
+    /// Prefers nodes that already have the pod's images.
+    image_locality::ImageLocality score(Score) weight(1);
+    /// Posts the binding.
+    default_binder::DefaultBinder other(Bind);
+    /// Requires the node to declare the features that the pod needs.
+    node_declared_features::NodeDeclaredFeatures filter(PreFilter, Filter);
+}
 
 #[doc(hidden)]
 pub use crate::aliases::scheduler_plugins::*;

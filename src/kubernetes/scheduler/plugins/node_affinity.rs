@@ -85,6 +85,10 @@ impl FilterPlugin for NodeAffinity {
         Ok(())
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. })
+    }
+
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old, new } = event else { return false };
         self.node_change_helps(&pod.pod, old.as_deref(), new)

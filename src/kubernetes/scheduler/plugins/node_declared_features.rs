@@ -45,6 +45,10 @@ impl FilterPlugin for NodeDeclaredFeatures {
         ))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. })
+    }
+
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old, new } = event else { return false };
         old.as_ref().is_none_or(|old| old.status.declared_features != new.status.declared_features)

@@ -27,6 +27,10 @@ impl FilterPlugin for NodeName {
         Err(FilterRejection::unresolvable(PluginId::NodeName, FilterReason::Plain(OTHER_NODE)))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. })
+    }
+
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old: None, new } = event else { return false };
         new.metadata.name == pod.pod.spec.node_name

@@ -29,6 +29,10 @@ impl FilterPlugin for NodePorts {
             .by(RejectionCause::HostPort))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. } | ClusterEvent::PodDeleted(_))
+    }
+
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Node { old, .. } => old.is_none(),

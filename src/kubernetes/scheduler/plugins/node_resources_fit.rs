@@ -229,6 +229,13 @@ impl FilterPlugin for NodeResourcesFit {
         self.reject_insufficient((pod, served), node, short)
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(
+            event,
+            ClusterEvent::Node { .. } | ClusterEvent::PodDeleted(_) | ClusterEvent::PodScaledDown
+        )
+    }
+
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Node { old, new } => {

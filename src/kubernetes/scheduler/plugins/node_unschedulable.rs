@@ -47,6 +47,10 @@ impl FilterPlugin for NodeUnschedulable {
         Ok(())
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. })
+    }
+
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old, new } = event else { return false };
         !new.spec.unschedulable && old.as_ref().is_none_or(|old| old.spec.unschedulable)

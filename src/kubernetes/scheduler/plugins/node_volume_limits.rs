@@ -101,6 +101,13 @@ impl FilterPlugin for NodeVolumeLimits {
         Ok(())
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(
+            event,
+            ClusterEvent::Node { .. } | ClusterEvent::PodDeleted(_) | ClusterEvent::Storage(_)
+        )
+    }
+
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::PodDeleted(deleted) => claim_names(&deleted.pod).next().is_some(),

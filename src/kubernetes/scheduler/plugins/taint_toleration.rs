@@ -45,6 +45,10 @@ impl FilterPlugin for TaintToleration {
         })
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. })
+    }
+
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         let ClusterEvent::Node { old, new } = event else { return false };
         let tolerations = &pod.pod.spec.tolerations;

@@ -108,6 +108,10 @@ impl FilterPlugin for VolumeBinding {
         Err(unresolvable_rejection(reason).by(cause))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. } | ClusterEvent::Storage(_))
+    }
+
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::Storage(Some(key)) => {

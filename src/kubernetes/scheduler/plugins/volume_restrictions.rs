@@ -47,6 +47,10 @@ impl FilterPlugin for VolumeRestrictions {
         .by(RejectionCause::ClaimInUse))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::PodDeleted(_) | ClusterEvent::Storage(_))
+    }
+
     fn hint(&self, info: &PodInfo, event: &ClusterEvent) -> bool {
         match event {
             ClusterEvent::PodDeleted(deleted) => claim_names(&deleted.pod)

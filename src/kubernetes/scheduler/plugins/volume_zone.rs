@@ -65,6 +65,10 @@ impl FilterPlugin for VolumeZone {
         Err(FilterRejection::unresolvable(PluginId::VolumeZone, FilterReason::Plain(ZONE_CONFLICT)))
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(event, ClusterEvent::Node { .. } | ClusterEvent::Storage(_))
+    }
+
     fn hint(&self, _: &PodInfo, event: &ClusterEvent) -> bool {
         matches!(event, ClusterEvent::Storage(_) | ClusterEvent::Node { .. })
     }

@@ -91,3 +91,15 @@ fn errors_back_off_and_unschedulable_pods_are_flushed_after_five_minutes() {
     queue.flush(at_secs(330));
     assert_eq!(pop_uid(&mut queue), Some(2));
 }
+
+#[test]
+fn every_filter_plugin_is_registered_for_an_event() {
+    use crate::framework::{ExtensionPoint, PLUGINS};
+    let pod = pod_with_priority(1, 0);
+    let events = [node_added_event(), ClusterEvent::PodDeleted(pod), ClusterEvent::Devices];
+    for entry in PLUGINS {
+        let is_registered = events.iter().any(|event| event.concerns().contains(entry.id));
+        assert_eq!(is_registered, entry.points.contains(&ExtensionPoint::Filter), "{}", entry.name);
+    }
+    assert!(!ClusterEvent::Devices.concerns().contains(PluginId::NodePorts));
+}

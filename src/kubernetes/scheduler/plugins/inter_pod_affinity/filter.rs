@@ -180,6 +180,17 @@ impl FilterPlugin for InterPodAffinity {
         Ok(())
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(
+            event,
+            ClusterEvent::Node { .. }
+                | ClusterEvent::NodeDeleted(_)
+                | ClusterEvent::PodAdded(_)
+                | ClusterEvent::PodChanged { .. }
+                | ClusterEvent::PodDeleted(_)
+        )
+    }
+
     /// Whether a pod that satisfies the affinity appeared, or a conflicting pod was removed.
     ///
     /// Simplified: namespace selectors are assumed to match every namespace.

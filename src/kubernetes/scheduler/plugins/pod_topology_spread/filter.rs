@@ -119,6 +119,17 @@ impl FilterPlugin for PodTopologySpread {
         Ok(())
     }
 
+    fn is_registered_for(event: &ClusterEvent) -> bool {
+        matches!(
+            event,
+            ClusterEvent::Node { .. }
+                | ClusterEvent::NodeDeleted(_)
+                | ClusterEvent::PodAdded(_)
+                | ClusterEvent::PodChanged { .. }
+                | ClusterEvent::PodDeleted(_)
+        )
+    }
+
     /// Simplified: upstream also compares the constraints' selectors with the pod's old labels.
     fn hint(&self, pod: &PodInfo, event: &ClusterEvent) -> bool {
         let constraints = &pod.pod.spec.topology_spread_constraints;
