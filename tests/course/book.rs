@@ -54,7 +54,7 @@ fn figures_of_the_lessons_are_those_of_the_book() {
         assert_eq!(
             std::fs::read_to_string(&path).ok(),
             Some(figures),
-            "PROVA_REWRITE=1 updates it"
+            ".ci/rewrite-golden-files updates it"
         );
     }
 }

@@ -97,7 +97,7 @@ fn exercise_screens_match_their_snapshots() {
     insta::assert_snapshot!("task-done", screen_text(&mut done));
 }
 
-/// Checks the manual's exercise screenshot; `PROVA_BLESS=1` regenerates it.
+/// Checks the manual's exercise screenshot; `.ci/rewrite-golden-files` regenerates it.
 #[test]
 fn manual_samples_include_an_exercise() {
     let page = "book/manual/exercises.md";
@@ -107,10 +107,10 @@ fn manual_samples_include_an_exercise() {
     let text = std::fs::read_to_string(page).expect("the page");
     let from = text.find("```learn\n").expect("a block") + "```learn\n".len();
     let to = from + text[from..].find("```").expect("its end");
-    if std::env::var_os("PROVA_BLESS").is_some() {
+    if std::env::var_os("PROVA_REWRITE").is_some() {
         std::fs::write(page, format!("{}{drawn}{}", &text[..from], &text[to..])).expect(page);
     } else {
-        assert_eq!(text[from..to], drawn, "{page}: PROVA_BLESS=1 writes it");
+        assert_eq!(text[from..to], drawn, "{page}: .ci/rewrite-golden-files writes it");
     }
 }
 

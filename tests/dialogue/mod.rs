@@ -6,7 +6,7 @@
 //! ----
 //! the expected lines, up to the next empty line
 //! ```
-//! `PROVA_REWRITE=1` writes the actual output into the files; review the diff afterwards.
+//! `.ci/rewrite-golden-files` writes the actual output into the files; review the diff afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE updates golden files")]
 

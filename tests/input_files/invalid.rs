@@ -1,6 +1,6 @@
 //! Every file in `scenarios/invalid/` produces exactly the diagnostics in its `.expected` file.
 //!
-//! `PROVA_REWRITE=1 cargo test --test input_files invalid` regenerates the `.expected` files. Review the diff
+//! `.ci/rewrite-golden-files` regenerates the `.expected` files. Review the diff
 //! afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "the switch that rewrites golden files")]

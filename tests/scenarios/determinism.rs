@@ -2,7 +2,7 @@
 //! with and without observers, and against the digests pinned in `tests/digests.txt` (which `.ci/release`
 //! also checks for the release build).
 //!
-//! `PROVA_REWRITE=1 cargo test --test scenarios determinism` regenerates the pinned digests. Explain in the
+//! `.ci/rewrite-golden-files` regenerates the pinned digests. Explain in the
 //! commit message why the runs changed.
 
 #![expect(clippy::disallowed_methods, reason = "threads and the environment are the subject")]

@@ -1,7 +1,7 @@
 //! Generates `tests/rows.md`, which maps course topics to scenarios, from `book/rows.ron` and the scenario
 //! results.
 //!
-//! `PROVA_REWRITE=1 cargo test --test scenarios` regenerates it. Review the diff afterwards.
+//! `.ci/rewrite-golden-files` regenerates it. Review the diff afterwards.
 
 #![expect(clippy::disallowed_methods, reason = "PROVA_REWRITE updates the table")]
 
@@ -37,8 +37,7 @@ fn render_table(rows: &[TopicRow], results: &ExpectationResults) -> String {
         rows.iter().partition(|row| row.scenario.is_empty());
     let mut lines = vec![
         "# What the course notes name".to_owned(),
-        "\nWritten by `PROVA_REWRITE=1 cargo test --test scenarios`, which runs every scenario."
-            .to_owned(),
+        "\nWritten by `.ci/rewrite-golden-files`, which runs every scenario.".to_owned(),
         format!("\n## Shown by a run: {} of {ROW_COUNT}\n", simulated.len()),
         "| id | what | scenario | expectation | held |\n|---|---|---|---|---|".to_owned(),
     ];

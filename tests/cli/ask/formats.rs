@@ -173,7 +173,7 @@ fn manual_samples_of_ask_are_real_output() {
         assert!(!output.is_empty(), "{command}");
         real = format!("{real}`:\n\n```answer\n{output}```{}", part.split_once("```").unwrap().1);
     }
-    if std::env::var_os("PROVA_BLESS").is_some() {
+    if std::env::var_os("PROVA_REWRITE").is_some() {
         std::fs::write(&file, &real).unwrap();
     } else {
         assert!(real == page && page.contains("```answer"), "the page should be\n{real}");

@@ -1,6 +1,6 @@
 //! Checks the samples, examples, references, links and sizes of the READMEs and the manual.
 //!
-//! `PROVA_BLESS=1 cargo test --all-features --test cli --test dashboard manual_samples` regenerates
+//! `.ci/rewrite-golden-files` regenerates
 //! every output, screen and picture.
 
 use std::path::{Path, PathBuf};
