@@ -275,3 +275,15 @@ fn services_figure_shows_the_ingress_and_all_four_services() {
     }
     assert!(!open.contains("no controller") && closed.contains(">no controller<"), "{closed}");
 }
+
+#[test]
+fn usage_curve_has_a_gap_while_the_controllers_are_stopped() {
+    let mut figure = find_figure(&load_book(), "olcek");
+    [figure.from, figure.still] = ["90s", "100s"].map(|time| time.parse().expect(time));
+    let mut page = FigurePage::new(&figure);
+    page.press_and_advance("controller-manager-1", 60_000);
+    let svg = page.press_and_advance("controller-manager-1", 60_000).svg;
+    let curves = svg.split('<').filter(|element| element.starts_with("path class=\"area\""));
+    let segments: Vec<usize> = curves.map(|curve| curve.matches('M').count()).collect();
+    assert_eq!(segments, [1, 2, 1], "the load, the usage and the pods: {svg}");
+}

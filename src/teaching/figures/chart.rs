@@ -43,26 +43,40 @@ impl Axes {
         self.rect.bottom() - scale_length(self.rect.h, value, self.top)
     }
 
-    /// Returns the SVG path of a step curve from the left edge to the current time.
-    fn step_path(self, curve: &StepCurve) -> String {
+    /// Returns the SVG paths of a step curve from the left edge to the current time. They have a gap wherever
+    /// the value is unknown.
+    fn step_paths(self, curve: &StepCurve) -> StepPaths {
         let [from, now, _] = self.times;
-        let mut y =
-            self.y_for_value(curve.value_at(SimTime::from_nanos(from * 1_000_000)).unwrap_or(0));
-        let mut path = format!("M{} {y}", self.rect.x);
-        for (at, value) in curve
-            .points
-            .iter()
-            .filter(|(at, _)| (from + 1..=now).contains(&sim_time_to_millis(*at)))
-        {
-            let next = value.map_or(y, |value| self.y_for_value(value));
-            if next != y {
-                // Writing to a String cannot fail.
-                let _ = write!(path, "H{}V{next}", self.x_for_time(sim_time_to_millis(*at)));
+        let mut points = vec![(from, curve.value_at(SimTime::from_nanos(from * 1_000_000)))];
+        let later = curve.points.iter().map(|(at, value)| (sim_time_to_millis(*at), *value));
+        points.extend(later.filter(|(at, _)| (from + 1..=now).contains(at)));
+        // An unknown value ends the last segment.
+        points.push((now, None));
+        let mut paths = StepPaths::default();
+        let (mut segment, mut left, mut previous) = (String::new(), 0, None);
+        for (at, value) in points {
+            let (x, next) = (self.x_for_time(at), value.map(|value| self.y_for_value(value)));
+            // Writing to a String cannot fail.
+            match (previous, next) {
+                (None, Some(y)) => (segment, left) = (format!("M{x} {y}"), x),
+                (Some(_), Some(y)) if next != previous => _ = write!(segment, "H{x}V{y}"),
+                (Some(_), None) => {
+                    let _ = write!(paths.line, "{segment}H{x}");
+                    let _ = write!(paths.area, "{segment}H{x}V{}H{left}z", self.rect.bottom());
+                }
+                (Some(_), Some(_)) | (None, None) => {}
             }
-            y = next;
+            previous = next;
         }
-        format!("{path}H{}", self.x_for_time(now))
+        paths
     }
+}
+
+/// A curve, and the area below it.
+#[derive(Default)]
+struct StepPaths {
+    line: String,
+    area: String,
 }
 
 fn sim_time_to_millis(at: SimTime) -> u64 {
@@ -162,16 +176,18 @@ fn draw_plot(canvas: &mut SvgCanvas, plot: &Plot, later: Option<&Plot>, axes: Ax
     if let Some(later) = later {
         let [from, _, until] = axes.times;
         let whole = Axes { times: [from, until, until], ..axes };
-        canvas.draw_path("wire ahead-of-cursor", &whole.step_path(&later.actual));
+        canvas.draw_path("wire ahead-of-cursor", &whole.step_paths(&later.actual).line);
         canvas.draw_line("wire cursor", (now, rect.y), (now, rect.bottom()));
     }
-    let steps = axes.step_path(&plot.actual);
-    canvas.draw_path("area", &format!("{steps}V{}H{}z", rect.bottom(), rect.x));
-    canvas.draw_path("pen", &steps);
-    canvas.draw_circle("ink", (now, axes.y_for_value(value.unwrap_or(0))), 4);
+    let paths = axes.step_paths(&plot.actual);
+    canvas.draw_path("area", &paths.area);
+    canvas.draw_path("pen", &paths.line);
+    if let Some(value) = value {
+        canvas.draw_circle("ink", (now, axes.y_for_value(value)), 4);
+    }
     canvas.close_group();
     if let Some(desired) = &plot.desired {
-        canvas.draw_path("gap", &axes.step_path(desired));
+        canvas.draw_path("gap", &axes.step_paths(desired).line);
     }
     if let Some((value, label)) = &plot.rule {
         let y = axes.y_for_value(*value);
