@@ -18,7 +18,7 @@ const REQUEST_WINDOW: Span = Span::secs(4);
 
 pub(super) const CLAIMS: &[Claim] = &[
     (r"(n\d) is dead", |world, found| world.machine(&found[1]) == ActorState::Crashed),
-    (r"(n\d) is dead, and Kubernetes knows", |world, found| {
+    (r"(n\d) is dead\. Kubernetes noticed its silence", |world, found| {
         world.not_ready_since(&found[1]) > world.crashed_at(&found[1])
     }),
     (r"(n\d) is dead; it was already not ready", |world, found| {

@@ -188,7 +188,7 @@ crate::texts! {
             tr: "İstemciler farkında: {node} makinesine giden istekler yanıtsız kalıyor.",
             en: "The clients know: requests to {node} get no answer.",
         },
-        Heard { tr: "{node} öldü; Kubernetes artık biliyor.", en: "{node} is dead, and Kubernetes knows." },
+        Heard { tr: "{node} öldü; Kubernetes sessizliği fark etti.", en: "{node} is dead. Kubernetes noticed its silence." },
         DeadNotReady { tr: "{node} öldü; zaten hazır sayılmıyordu.", en: "{node} is dead; it was already not ready." },
         Off { tr: "{node} kapalı.", en: "{node} is off." },
         HeardMore { tr: "Oradaki {count} pod tahliye edilmiş değil.", en: "{count} pod(s) there (has|have) not been evicted." },
