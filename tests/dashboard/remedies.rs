@@ -126,6 +126,7 @@ fn remedy_is_measured_against_the_original() {
         let (text, headline) = (text_when_idle(&mut app), app.screen().headline);
         assert!(headline.says.starts_with("With this change, 846 requests"), "{text}");
         assert!(headline.more.contains("150 s instead of 300 s"), "{text}");
+        assert!(!headline.says.contains("expect") && headline.more.contains("no longer"), "{text}");
         assert!(!text.contains("failed") && !text.contains("does not pass"), "{text}");
     }
     keys(&mut app, "1 g 500s enter : do space crash(node(\"n1\")) enter end");

@@ -35,6 +35,7 @@ pub struct RunComparison {
     statuses: [VerdictStatus; 2],
     /// The clauses of the result, starting with those that differ.
     clauses: Vec<String>,
+    loses_fewer_requests: bool,
     /// The expectations whose results differ, in one line for each new result.
     pub differences: Vec<String>,
 }
@@ -93,7 +94,8 @@ impl RunComparison {
             let counts = [("count", held.to_string()), ("all", results.len().to_string())];
             clauses.push(ComparisonText::HeldInBoth.fill(lang, &counts));
         }
-        Some(Self { statuses, clauses, differences })
+        let loses_fewer_requests = requests[1].1 < requests[0].1;
+        Some(Self { statuses, clauses, loses_fewer_requests, differences })
     }
 
     /// Whether only the unchanged run passes, so that the change is the cause of the verdict.
@@ -106,8 +108,13 @@ impl RunComparison {
         self.clauses.join("; ")
     }
 
-    /// The headline of a fork, and of the comparison of two branches.
+    /// The headline of a fork, and of the comparison of two branches. `differences` is shown below it.
     pub fn sentence(&self, lang: Lang) -> String {
-        ComparisonText::Unnamed.fill(lang, &[("effect", self.effect())])
+        let mut clauses = self.clauses.clone();
+        // A scenario often expects its outage. Repeating that here would make a shorter outage read as a failure.
+        if self.loses_fewer_requests {
+            clauses.retain(|clause| !self.differences.iter().any(|line| line.starts_with(clause)));
+        }
+        ComparisonText::Unnamed.fill(lang, &[("effect", clauses.join("; "))])
     }
 }
