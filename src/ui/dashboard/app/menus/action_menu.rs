@@ -3,6 +3,7 @@
 use crate::api::{Deployment, Kind, Node, ObjectKey, Pod, Resource as _};
 use crate::cluster::ActorRole;
 use crate::dashboard::page_model::{Role, Target, Text};
+use crate::dashboard::picture::{EtcdMemberState, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{ActorState, Slot, StableSort as _};
 use crate::narration::fact_sentence;
@@ -20,11 +21,23 @@ use crate::dashboard::app::App;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 
 impl App {
+    /// The leader in the picture of an election, unless the user has selected a member.
+    fn unselected_leader(&mut self) -> Option<Target> {
+        if self.ui.session.as_ref()?.pane_for_focus(Focus::Main).selected.is_some() {
+            return None;
+        }
+        let page = self.cached_page(Focus::Main);
+        let Picture::Ballot(election) = page.picture()? else { return None };
+        let leader =
+            election.seats.iter().find(|member| member.standing == EtcdMemberState::Leader)?;
+        Some(leader.target.clone())
+    }
+
     /// Opens the menu of actions for the selected item.
     pub(in crate::app) fn open_action_menu(&mut self) {
         let lang = self.ui.display.lang;
         // Actions apply to the main view's selection even when a side panel has focus.
-        let selected = self.main_selection();
+        let selected = self.unselected_leader().or_else(|| self.main_selection());
         let Some(session) = &mut self.ui.session else { return };
         let selected =
             selected.or_else(|| session.pane_for_focus(Focus::Main).open_targets.last().cloned());
