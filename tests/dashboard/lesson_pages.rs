@@ -115,7 +115,9 @@ impl Edition {
             let console = screen.console.iter().flat_map(|console| {
                 console.rows.iter().map(|row| row.letters()).chain([console.placeholder.clone()])
             });
-            let card = screen.lesson.iter().flat_map(|card| card.paragraphs());
+            // A figure's section heading stands in the rule above its card.
+            let card = (screen.lesson.iter())
+                .flat_map(|card| [vec![card.heading.letters()], card.paragraphs()].concat());
             self.read[size].extend(console.chain(card).map(|line| line + "\n"));
         }
         screens
@@ -128,6 +130,7 @@ impl Edition {
             LessonStep::Read(_)
             | LessonStep::Predict(_)
             | LessonStep::Watch(_)
+            | LessonStep::Figure(_)
             | LessonStep::Question(_) => "enter",
             LessonStep::Summary => return,
         };

@@ -41,7 +41,7 @@ async function open(figure, act) {
   find(".poster", figure).append(bench, ...overlays);
   selectTab("cluster");
   const styled = load("workbench.css").catch((error) => emit("failure", error.message));
-  await Promise.all([styled, send({ do: "scene", id: figure.id, ...spec, at: Number(still.dataset.at), actions, script: "replaceable" })]);
+  await Promise.all([styled, send({ do: "scene", id: figure.id, ...spec, at: Number(still.dataset.at), actions, script: figure.dataset.script ? "cut" : "replaceable" })]);
   if (figure === current) isOpening = false;
   goLive();
 }

@@ -58,7 +58,7 @@ pub use grader::{grading_seeds, grading_texts};
 #[doc(hidden)]
 pub use lessons::lesson_positions::former_bookmarks;
 #[doc(hidden)]
-pub use lessons::{block_commands, script_end};
+pub use lessons::{block_commands, figure_steps, script_end};
 pub use lessons::{chapter, quiz};
 #[doc(hidden)]
 pub use lessons::{chapter_time, optional_sections};

@@ -6,7 +6,7 @@ use crate::dashboard::picture::ElementState;
 use crate::ui_texts::Lang;
 pub(super) use crate::ui_texts::escaping::escape_xml as escape;
 
-use super::fault_controls::FaultToggle;
+use super::FaultToggle;
 use super::player::RenderOptions;
 use super::text_fit::{LINE_HEIGHT, condensable_width, text_width, truncate_text, wrap_text};
 

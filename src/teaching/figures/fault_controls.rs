@@ -1,6 +1,7 @@
-//! The faults that a reader can inject and clear in a figure, as scenario steps.
+//! The faults of processes, links and pods that a reader can inject and clear in a figure, as scenario steps.
 
 use crate::cluster::ActorRole;
+use crate::dashboard::fault_toggles::{FaultToggle, crash_toggle};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{MachineFault, NodeView, ProcessView};
 use crate::dashboard::view_context::ViewContext;
@@ -9,37 +10,6 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::figures::FigureControlLabel;
 
 use super::canvas::{StatusColor, SvgCanvas};
-use super::spec::Switch;
-
-/// A button that injects or clears a fault.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FaultToggle {
-    /// The target, such as `node:n2`, `link:n2` or `scheduler-1`. A fault and its repair share the key.
-    pub key: String,
-    pub label: String,
-    pub steps: Vec<String>,
-    /// Whether the steps clear a fault.
-    pub repairs: bool,
-}
-
-impl FaultToggle {
-    pub(super) fn new(key: &str, label: String, step: String, repairs: bool) -> FaultToggle {
-        FaultToggle { key: key.to_owned(), label, steps: vec![step], repairs }
-    }
-}
-
-/// Crashes a target, or recovers it.
-pub(super) fn crash_toggle(key: &str, label: String, target: &str, is_down: bool) -> FaultToggle {
-    let verb = if is_down { "recover" } else { "crash" };
-    FaultToggle::new(key, label, format!("{verb}({target})"), is_down)
-}
-
-pub(super) fn node_toggle(canvas: &SvgCanvas, node: &NodeView) -> FaultToggle {
-    let (name, is_down) = (node.name.as_str(), node.fault == Some(MachineFault::Dead));
-    let label = if is_down { FigureControlLabel::Revive } else { FigureControlLabel::Kill }
-        .fill(canvas.lang, &[("name", name)]);
-    crash_toggle(&format!("node:{name}"), label, &format!("node({name:?})"), is_down)
-}
 
 /// Stops or starts a process.
 pub(super) fn process_toggle(
@@ -148,15 +118,4 @@ pub(super) fn open_pod_group(
         }
         (toggle, _) => canvas.open_group(tone, toggle),
     }
-}
-
-/// An author-defined fault, or its repair if the fault is active.
-pub(super) fn custom_toggle(canvas: &SvgCanvas, switch: &Switch) -> FaultToggle {
-    let last = |steps: &[String]| {
-        canvas.applied_steps.iter().rposition(|step| Some(step) == steps.first())
-    };
-    let repairs = !switch.undo.is_empty() && last(&switch.steps) > last(&switch.undo_steps);
-    let (label, steps) =
-        if repairs { (&switch.undo, &switch.undo_steps) } else { (&switch.say, &switch.steps) };
-    FaultToggle { key: switch.id.clone(), label: label.clone(), steps: steps.clone(), repairs }
 }

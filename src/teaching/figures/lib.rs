@@ -10,7 +10,7 @@
 //! | `spec` | the figure specification embedded in a page |
 //! | `player` | runs a figure's scenario and renders its still images |
 //! | `live` | draws one frame of any run |
-//! | `fault_controls` | fault toggles, as scenario steps |
+//! | `fault_controls` | the toggles of processes, links and pods; the dashboard's `fault_toggles` has the others |
 //! | `canvas` `text_fit` | SVG elements; fitting text into boxes |
 //! | `parts` `machines` | shared drawing code: processes, pods and requests; nodes and their links |
 //! | `map` `map_chains` | the cluster map; its layers for Services, configuration and volumes |
@@ -54,10 +54,10 @@ mod spec;
 mod store;
 mod text_fit;
 
-pub use fault_controls::FaultToggle;
+pub use dashboard::fault_toggles::{FaultToggle, Switch};
 pub use live::{draw_live, suitable_kind};
 pub use player::{FigureFrame, Player, RenderOptions, format_clock};
-pub use spec::{FigureSpec, Switch, TimedStep, WholeChart};
+pub use spec::{FigureSpec, TimedStep, WholeChart};
 
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;

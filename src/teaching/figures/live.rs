@@ -1,5 +1,6 @@
 //! Renders figures of a run that the caller owns, such as the run in the browser's workbench.
 
+use crate::dashboard::fault_toggles::{applied_steps, switch_toggle};
 use crate::dashboard::picture::{LayerKind, Picture};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::figure_models;
@@ -8,7 +9,7 @@ use crate::scenario::plan::Plan;
 
 use super::canvas::SvgCanvas;
 use super::player::{FigureFrame, RenderOptions, format_clock};
-use super::{FigureKind, FigureSpec, KINDS, fault_controls, map, parts};
+use super::{FigureKind, FigureSpec, KINDS, map, parts};
 
 /// The maximum number of nodes on the map. With more nodes, their names do not fit on a phone.
 const MAP_NODES_MAX: usize = 6;
@@ -51,10 +52,9 @@ pub(super) fn draw_frame(
     spec: &FigureSpec,
     view: RenderOptions,
 ) -> FigureFrame {
-    let past = cx.run.actions().iter().filter(|(at, _)| *at <= cx.run.now());
-    let mut canvas = SvgCanvas::new(view, past.map(|(_, action)| action.words.clone()).collect());
+    let mut canvas = SvgCanvas::new(view, applied_steps(cx.run));
     for switch in &spec.switches {
-        canvas.add_toggle(fault_controls::custom_toggle(&canvas, switch));
+        canvas.add_toggle(switch_toggle(switch, &canvas.applied_steps));
     }
     let drawn = (kind.draw)(&mut canvas, cx, spec);
     FigureFrame {

@@ -1,5 +1,6 @@
 //! Draws a node: its reported status, its link to the control plane, and its machine.
 
+use crate::dashboard::fault_toggles::node_toggle;
 use crate::dashboard::picture::{ClusterPicture, MachineFault, NodeView, ReportedStatus};
 use crate::dashboard::view_context::ViewContext;
 use crate::scenario::plan::Plan;
@@ -154,7 +155,7 @@ pub(super) fn draw_machine(canvas: &mut SvgCanvas, node: &NodeView, rect: Rect, 
         _ if note.is_empty() => StatusColor::Plain,
         Some(_) | None => StatusColor::Warning,
     };
-    canvas.open_group(tone, Some(fault_controls::node_toggle(canvas, node)));
+    canvas.open_group(tone, Some(node_toggle(node, canvas.lang)));
     canvas.draw_rect(if is_down(node) { "box" } else { "card" }, rect);
     let (x, y) = (rect.right() - 19, rect.y + 15);
     if rect.is_slim() {

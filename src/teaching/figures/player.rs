@@ -14,7 +14,7 @@ use crate::scenario::plan::Plan;
 use crate::ui_texts::figures::FigureErrorText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::fault_controls::FaultToggle;
+use super::FaultToggle;
 use super::live::draw_frame;
 use super::spec::{FigureSpec, TimedStep};
 

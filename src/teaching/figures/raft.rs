@@ -1,5 +1,6 @@
 //! An election: the members in a ring with their timers and messages, and Raft's logs or the Lease.
 
+use crate::dashboard::fault_toggles::{leader_toggles, member_toggle};
 use crate::dashboard::picture::{
     ElectionMember, ElectionMessage, ElectionMessageKind, ElectionPicture, ElectionTimer,
     EtcdMemberState, Picture,
@@ -12,10 +13,10 @@ use crate::scenario::plan::Plan;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
-use crate::ui_texts::figures::{FigureControlLabel, FigureLabel};
+use crate::ui_texts::figures::FigureLabel;
 
 use super::canvas::{Point, Rect, StatusColor, SvgCanvas, to_i32};
-use super::fault_controls::{self, FaultToggle};
+use super::fault_controls;
 use super::text_fit::{LINE_HEIGHT, text_width};
 use super::{DrawResult, FigureKind, FigureSpec, election_steps, parts, raft_logs};
 
@@ -86,7 +87,9 @@ fn draw(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, spec: &FigureSpec) -> Draw
         });
         messages.retain(|(_, message)| part.is_none_or(|part| part.shows_message(message.word)));
         draw_messages(canvas, &messages, centres);
-        add_leader_toggles(canvas, &election);
+        for toggle in leader_toggles(&election, canvas.lang) {
+            canvas.add_toggle(toggle);
+        }
     }
     let mut ring_bottom = centres.iter().map(|(_, y)| y + RADIUS + 37).max().unwrap_or(0);
     let is_compact = canvas.narrow && has_steps;
@@ -138,46 +141,6 @@ fn draw_links(canvas: &mut SvgCanvas, cx: &ViewContext<'_>, centres: &[Point]) {
     }
 }
 
-fn member_toggle(canvas: &SvgCanvas, member: &ElectionMember, index: usize) -> FaultToggle {
-    let is_down = member.standing == EtcdMemberState::Dead;
-    let component = member.name.rsplit_once('-').map_or("etcd", |(stem, _)| stem).replace('-', "_");
-    let label = if is_down { FigureControlLabel::Start } else { FigureControlLabel::Stop };
-    let label = label.fill(canvas.lang, &[("name", member.name.as_str())]);
-    fault_controls::crash_toggle(
-        &member.name,
-        label,
-        &format!("{component}({})", index + 1),
-        is_down,
-    )
-}
-
-/// Adds the `leader` and `isolate` buttons, which target the current leader.
-fn add_leader_toggles(canvas: &mut SvgCanvas, election: &ElectionPicture) {
-    let Some(index) =
-        election.seats.iter().position(|member| member.standing == EtcdMemberState::Leader)
-    else {
-        return;
-    };
-    let (lang, target) = (canvas.lang, format!("etcd({})", index + 1));
-    canvas.add_toggle(fault_controls::crash_toggle(
-        "leader",
-        FigureControlLabel::KillLeader.text(lang).to_owned(),
-        &target,
-        false,
-    ));
-    let others = (0..election.seats.len()).filter(|other| *other != index);
-    let others: Vec<String> = others.map(|other| format!("etcd({})", other + 1)).collect();
-    if !others.is_empty() {
-        let step = format!("partition([{target}], [{}])", others.join(", "));
-        canvas.add_toggle(FaultToggle::new(
-            "isolate",
-            FigureControlLabel::CutLeader.text(lang).to_owned(),
-            step,
-            false,
-        ));
-    }
-}
-
 fn draw_member(
     canvas: &mut SvgCanvas,
     election: &ElectionPicture,
@@ -189,7 +152,7 @@ fn draw_member(
     let lang = canvas.lang;
     let is_deposed = member.led && !member.standing.is_down();
     let tone = if is_deposed { StatusColor::Warning } else { role_style(member.standing).0 };
-    canvas.open_group(tone, Some(member_toggle(canvas, member, index)));
+    canvas.open_group(tone, Some(member_toggle(member, index, lang)));
     if election.marks_timers() && member.timer.is_some() {
         canvas.draw_circle("mark", (x, y), RADIUS + 10);
     }

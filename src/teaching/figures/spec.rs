@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::dashboard::fault_toggles::Switch;
 use crate::dashboard::picture::{LayerKind, Plot};
 use crate::dashboard::views::raft_parts::RaftPart;
 use crate::kernel::Span;
@@ -47,22 +48,6 @@ pub struct WholeChart {
     pub from: u64,
     pub until: u64,
     pub plots: Vec<Plot>,
-}
-
-/// An author-defined fault and its repair.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Switch {
-    pub id: String,
-    /// The button label.
-    pub say: String,
-    /// The steps, in scenario syntax.
-    pub steps: Vec<String>,
-    /// The label of the repair button; empty if the action is repeatable.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub undo: String,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub undo_steps: Vec<String>,
 }
 
 impl FigureSpec {

@@ -22,6 +22,7 @@
 //! | `lesson_panel` | the lesson text for the current time |
 //! | `lesson_card` `lesson_prose` | the guided path's view model and paragraph formatting |
 //! | `scene_items` `scene_frames` | what a page draws; the frame at which a scene of a lesson stops |
+//! | `fault_toggles` | the buttons of a live figure, for the terminal and the browser |
 //! | `exercise_panel` | an exercise's task, latest verdict and hints |
 //! | `key_press` `default_key_bindings` | terminal-independent key presses; the table of default bindings |
 //! | `effective_keymap` `key_bindings_parser` | the effective keymap; the user's key bindings file |
@@ -60,6 +61,8 @@ pub mod color_palette;
 pub mod default_key_bindings;
 pub mod effective_keymap;
 pub mod exercise_panel;
+#[doc(hidden)]
+pub mod fault_toggles;
 pub mod flow_diagram_model;
 #[doc(hidden)]
 pub mod hosting;

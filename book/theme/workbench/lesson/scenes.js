@@ -70,7 +70,7 @@ const momentSpans = new Map(all(".an:not([data-view]) > [data-i]").map((link) =>
 function describe(node) {
   if (figures.includes(node)) {
     const { spec, at, actions } = figureOf(node);
-    return { ...spec, at, actions };
+    return { ...spec, at, actions, script: node.dataset.script ? "cut" : "kept" };
   }
   // A correction shows the chapter's first moment of its run, or else the whole run.
   const moment = node.matches(".duzeltme") && scenes.find((own) => own.matches(".an") && own.dataset.run === node.dataset.run);
@@ -122,7 +122,7 @@ function setOpening(isOpening) {
 const settle = () => state.opening && !pending.scenes && !state.player?.seeking && setOpening(false);
 on("player", settle);
 
-/** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene for the student. */
+/** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene or a figure that is a step for the student. */
 export async function openCurrent(play = true) {
   const node = current;
   const wasOpen = state.player?.scene === idOf(node);
@@ -131,7 +131,7 @@ export async function openCurrent(play = true) {
   await send({ do: "scene", id: idOf(node), ...describe(node), setting: settingOf(node), whole: wholeOf(node), files, commands: commandsOf(node), predicting: node.matches(".kilitli") });
   pending.scenes--;
   settle();
-  const plays = play && !wasOpen && node === current && node.matches(".sekil, .sahne:not(.kilitli)");
+  const plays = play && !wasOpen && node === current && node.matches(".sekil:not([data-script]), .sahne:not(.kilitli)");
   if (plays && isVisible() && !state.player?.changed && !reducedMotion.matches) await send({ do: "play", on: true });
 }
 
@@ -147,6 +147,12 @@ export function show(node, tab = tabOf(node)) {
 export async function watch(node) {
   await show(node);
   if (node === current && isVisible() && !node.matches(".cizim")) await send({ do: "play", on: true });
+}
+
+/** Opens a figure, and presses its first button unless the student has changed its run. @param {HTMLElement} node */
+export async function pressFirstButton(node) {
+  await show(node);
+  if (node === current && !state.player?.changed) await send({ do: "press", key: figureOf(node).spec.buttons[0] });
 }
 
 /** @param {HTMLElement | undefined} scene @param {string} text */

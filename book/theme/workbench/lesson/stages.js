@@ -4,7 +4,7 @@ import { on, state } from "../engine.js";
 import { drawLanes } from "./lanes.js";
 import { isVisible, phone } from "../panel/panel.js";
 import { askPredictions } from "./predictions.js";
-import { idOf, scenes, watch } from "./scenes.js";
+import { idOf, pressFirstButton, scenes, watch } from "./scenes.js";
 
 /** Draws a stage, and returns its latest caption if it is playing. @param {HTMLElement} stage */
 function draw(stage) {
@@ -19,7 +19,22 @@ function drawStages() {
   say(find("#caption"), all("figure.sahne").map(draw).find(Boolean) ?? "");
 }
 
-for (const scene of scenes.filter((own) => !own.matches(".komutlar"))) {
+// In a figure that is a step, nothing happens until the student acts. So its first button is due, as Enter is in the terminal.
+for (const figure of all(".sekil[data-script]")) {
+  const label = find(".breaks button", figure).textContent;
+  const start = button(label, () => {
+    start.classList.remove("due");
+    pressFirstButton(figure);
+  }, "watch due");
+  figure.append(make("p", "actions", start));
+  on("player", (player) => {
+    if (player?.scene !== idOf(figure)) return;
+    if (player.changed) start.classList.remove("due");
+    say(start, player.changed ? "▶ {{Tezgâhta göster|Show in the workbench}}" : label);
+  });
+}
+
+for (const scene of scenes.filter((own) => !own.matches(".komutlar, .sekil[data-script]"))) {
   const isMoment = scene.matches(".an");
   // A moment plays on from its bookmark until the picture shows its subject, so a time in seconds would mislead.
   const name = (scene.querySelector("b") ?? scene).textContent.split(":")[0].replace(/^\d+m?s$/, "").replace(/^(\d+)m$/, "{{$1. dakika|minute $1}}");

@@ -10,6 +10,7 @@ crate::texts! {
         PartWatch { tr: "izle", en: "watch" },
         PartResult { tr: "sonuç", en: "result" },
         PartExplanation { tr: "açıklama", en: "why" },
+        PartFigure { tr: "dene", en: "try" },
         PartKubectl { tr: "kubectl", en: "kubectl" },
         PartExercise { tr: "alıştırma", en: "exercise" },
         PartQuiz { tr: "sınama", en: "quiz" },

@@ -2,6 +2,8 @@
 
 pub mod command_labels;
 pub mod exercise_panel;
+#[doc(hidden)]
+pub mod figure_step;
 pub mod general;
 #[doc(hidden)]
 pub mod guided_path;

@@ -3,6 +3,7 @@
 
 use crate::course::chapter;
 use crate::course::embedded_assets::ORIGINAL_CHAPTERS;
+use crate::course::figure_steps::{FigureControls, step_figure_id};
 use crate::course::optional_sections::optional_heading;
 use crate::course::scene_marks::SceneMarks;
 use crate::dashboard::app::scene_view::scene_views;
@@ -91,6 +92,7 @@ pub(crate) fn check_directives(
                     })
                 })
             }
+            "sekil" => step_figure_id(&directive).and_then(|id| figure_step_problem(id, book)),
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }
@@ -112,6 +114,19 @@ pub(crate) fn check_directives(
         }
     }
     problems
+}
+
+/// Why a figure cannot be a step of the terminal's lesson. The loader reports an unknown figure.
+fn figure_step_problem(id: &str, book: &BookSources) -> Option<String> {
+    let mut figures = book.stages.iter().flat_map(|(_, chapter)| &chapter.figures);
+    let figure = figures.find(|figure| figure.id == id)?.clone();
+    let controls = FigureControls {
+        kind: figure.kind,
+        buttons: figure.buttons,
+        switches: figure.switches,
+        given: figure.given,
+    };
+    controls.check(book.lang).err()
 }
 
 /// Counts the words of the prose.

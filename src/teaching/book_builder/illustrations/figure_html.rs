@@ -11,11 +11,17 @@ use super::figure_stills::{FigureStill, LiveFigureSpec, StillsByLanguage};
 use crate::page_html::directive_expansion::escape;
 
 /// Renders a figure with its HTML caption. `body` is `None` if the scenarios were not run.
-pub(crate) fn render_figure(id: &str, caption: &str, body: Option<&String>) -> String {
+pub(crate) fn render_figure(
+    id: &str,
+    caption: &str,
+    body: Option<&String>,
+    is_step: bool,
+) -> String {
     let (id, caption) = (escape(id), caption.replace('\n', " "));
     let Some(body) = body else { return format!("<span id=\"sekil-{id}\"></span>") };
+    let script = if is_step { " data-script=\"cut\"" } else { "" };
     format!(
-        "\n\n<figure class=\"sekil\" id=\"sekil-{id}\" aria-labelledby=\"ad-sekil-{id}\">{body}\
+        "\n\n<figure class=\"sekil\" id=\"sekil-{id}\" aria-labelledby=\"ad-sekil-{id}\"{script}>{body}\
          <figcaption id=\"ad-sekil-{id}\">{caption}</figcaption></figure>\n\n"
     )
 }

@@ -162,6 +162,7 @@ fn render_directive_html(directive: &Directive<'_>, file: &str, book: &BookSourc
             first,
             &expand_in_file(body, file, book),
             book.played.figures.get(first),
+            crate::course::figure_steps::step_figure_id(directive).is_some(),
         ),
         "duzeltmeler" => render_correction_list(&args, book),
         "kisakurs" => course_routes::render_short_course(book),

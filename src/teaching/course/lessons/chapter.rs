@@ -108,6 +108,8 @@ pub enum PassageKind {
     Stage(String, Option<String>),
     /// Commands to run at this bookmark, as a code block between the paragraphs that explain them.
     Commands(ScenarioBookmark),
+    /// The caption of the live figure with this id, which is a step of the lesson.
+    Figure(String),
 }
 
 /// Returns a prediction option without its checkbox, and whether it is marked correct.

@@ -6,6 +6,7 @@ use crate::simulation_texts::Lang;
 use super::block_commands::{BlockCommand, parse_block_commands};
 use super::chapter::{ChapterPassage, PassageKind, ScenarioBookmark};
 use super::directive_parser::{ChapterPart, Directive, split_chapter, subslice_line_number};
+use super::figure_steps::step_figure_id;
 use super::lesson_figures::figure_markdown;
 use super::lesson_steps::FILE_NAME_LEVEL;
 use super::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks, push_plain_text};
@@ -93,6 +94,13 @@ impl<'t> ChapterReader<'t> {
                 self.close();
             }
             "duzeltme" => self.is_correction = true,
+            // The notes beside a run have no buttons, so they leave the caption out.
+            "sekil" if self.figures.is_some() && step_figure_id(directive).is_some() => {
+                self.begin(PassageKind::Figure(name));
+                self.open.marks.line = subslice_line_number(self.text, directive.args);
+                self.read_parts(body);
+                self.add_markdown(false);
+            }
             // On the website, a figure replaces the current picture, so it ends the current scene.
             "sekil" => {}
             _ => {
@@ -163,6 +171,7 @@ impl<'t> ChapterReader<'t> {
                     rest.iter().take(max.min(COMMENTS_MAX)).take_while(is_comment).count()
                 }
                 PassageKind::Prediction(_) | PassageKind::Stage(..) => 0,
+                PassageKind::Figure(_) => rest.len(),
             };
             self.add_blocks(&rest[..count]);
             self.close();

@@ -46,6 +46,7 @@ impl StepWords {
                 format!("kubectl:{}:{}", step.moment.scenario, step.moment.bookmark),
                 step.lines.iter().chain([&step.before]).chain(&step.after).collect(),
             ),
+            LessonStep::Figure(figure) => (format!("figure:{}", figure.id), vec![]),
             LessonStep::Exercise(id) => (format!("exercise:{id}"), vec![]),
             LessonStep::Question(question) => (format!("question:{}", question.id), vec![]),
             LessonStep::Summary => ("summary".to_owned(), vec![]),

@@ -9,6 +9,7 @@ use super::chapter::{
     parse_with_figures, strip_checkbox,
 };
 use super::directive_parser::parse_all_directives;
+use super::figure_steps::{FigureStep, load_figure_step};
 use super::lesson_scenes::build_stage_watch_step;
 use super::markdown_to_blocks::{TextBlock, parse_blocks_keeping_backticks};
 use super::optional_sections::{optional_heading, split_sections};
@@ -47,6 +48,8 @@ pub enum LessonStep {
     Watch(WatchStep),
     /// A step that suggests kubectl commands for the learner to run.
     Kubectl(CommandsStep),
+    /// A run that the learner changes with buttons.
+    Figure(FigureStep),
     /// A step that opens the exercise with this ID.
     Exercise(String),
     /// A question of the quiz.
@@ -56,7 +59,7 @@ pub enum LessonStep {
 }
 
 impl LessonStep {
-    /// The scenario, bookmark and marks of a step that shows a run.
+    /// The scenario, bookmark and marks of a step that shows a moment of a scenario's script.
     pub fn scene(&self) -> Option<(&str, Option<&str>, &SceneMarks)> {
         if let LessonStep::Kubectl(CommandsStep { moment, marks, .. }) = self {
             return Some((&moment.scenario, Some(&moment.bookmark), marks));
@@ -147,7 +150,15 @@ pub fn load_lesson(id: &str, lang: Lang) -> Option<Result<Lesson, String>> {
         Some(quiz) if quiz.value.is_none() => return Some(Err(render_load_errors(&quiz, lang))),
         quiz => quiz.and_then(|quiz| quiz.value).unwrap_or_default(),
     };
-    Some(Ok(Lesson { lang: text_lang, ..build_lesson(chapter, &text, questions) }))
+    let mut figures = Vec::new();
+    for passage in &chapter.passages {
+        let PassageKind::Figure(id) = &passage.kind else { continue };
+        match load_figure_step(id, lang) {
+            Ok(figure) => figures.push(figure),
+            Err(error) => return Some(Err(format!("{path}:{}: {error}", passage.marks.line))),
+        }
+    }
+    Some(Ok(Lesson { lang: text_lang, ..build_lesson(chapter, &text, questions, &figures) }))
 }
 
 pub fn prediction_names(id: &str) -> Vec<String> {
@@ -159,7 +170,12 @@ pub fn prediction_names(id: &str) -> Vec<String> {
         .collect()
 }
 
-fn build_lesson(chapter: &Chapter, text: &str, questions: Vec<Quiz>) -> Lesson {
+fn build_lesson(
+    chapter: &Chapter,
+    text: &str,
+    questions: Vec<Quiz>,
+    figures: &[FigureStep],
+) -> Lesson {
     let stage_view = |passage| {
         let watch = build_stage_watch_step(&chapter.head.id, passage, false)?;
         Some((watch.scenario, watch.marks.view?))
@@ -178,6 +194,7 @@ fn build_lesson(chapter: &Chapter, text: &str, questions: Vec<Quiz>) -> Lesson {
         chapter,
         lesson,
         questions,
+        figures,
         views,
         optional_headings: optional_headings.flat_map(parse_blocks_keeping_backticks).collect(),
         is_optional: false,
@@ -199,6 +216,7 @@ struct LessonBuilder<'c> {
     lesson: Lesson,
     /// The questions that have no step yet.
     questions: Vec<Quiz>,
+    figures: &'c [FigureStep],
     /// The dashboard view that each of the chapter's scenes uses, keyed by scenario name.
     views: OrderedMap<String, String>,
     optional_headings: Vec<TextBlock>,
@@ -244,6 +262,7 @@ impl LessonBuilder<'_> {
                     LessonStep::Watch(WatchStep { answers: self.prediction.take(), ..watch })
                 })
             }
+            (PassageKind::Figure(id), ..) => self.figure_step(id, blocks),
             (PassageKind::Commands(moment), ..) => Some(self.kubectl_step(moment, passage, blocks)),
             (PassageKind::Text, Some(ScenarioBookmark { scenario, bookmark }), _) => {
                 let mut marks = passage.marks.clone();
@@ -313,6 +332,11 @@ impl LessonBuilder<'_> {
         LessonStep::Predict(prediction)
     }
 
+    fn figure_step(&self, id: &str, caption: &[TextBlock]) -> Option<LessonStep> {
+        let figure = self.figures.iter().find(|figure| figure.id == id)?;
+        Some(LessonStep::Figure(FigureStep { caption: caption.to_vec(), ..figure.clone() }))
+    }
+
     /// The paragraphs around the commands are shown in the prompt, beside their output.
     fn kubectl_step(
         &self,
@@ -375,10 +399,11 @@ mod tests {
             LessonStep::Kubectl(commands) => {
                 format!("kubectl {} {:?} {:?}", commands.before, commands.lines, commands.after)
             }
+            LessonStep::Figure(figure) => format!("figure {}", figure.id),
             LessonStep::Exercise(id) => format!("exercise {id}"),
             LessonStep::Question(_) | LessonStep::Summary => "end".to_owned(),
         };
-        let lesson = build_lesson(&chapter, &text, Vec::new());
+        let lesson = build_lesson(&chapter, &text, Vec::new(), &[]);
         let heading =
             |index| lesson.headings.get(&index).map_or(String::new(), |text| format!("{text}: "));
         lesson.steps.iter().enumerate().map(|(index, step)| heading(index) + &line(step)).collect()

@@ -6,6 +6,7 @@
 //! | `directive_parser` `scene_marks` | the directives of a chapter, also for the site; the marks of a scene |
 //! | `chapter_reader` `lesson_steps` | reads a chapter into passages; the lesson step of each passage |
 //! | `lesson_scenes` `lesson_figures` | the runs, views, tables and charts of a lesson |
+//! | `figure_steps` | the live figures that are steps of a lesson |
 //! | `block_commands` `script_end` | the commands and checks of a `kubectl` block; the run that it gets |
 //! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
 //! | `optional_sections` | the sections that a learner may skip |
@@ -21,6 +22,8 @@ mod chapter_reader;
 pub mod chapter_time;
 #[doc(hidden)]
 pub mod directive_parser;
+#[doc(hidden)]
+pub mod figure_steps;
 mod lesson_figures;
 pub(super) mod lesson_positions;
 mod lesson_scenes;

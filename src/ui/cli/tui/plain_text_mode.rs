@@ -120,6 +120,7 @@ fn execute_effects(app: &mut App, host: &mut TerminalHost) -> bool {
             app.tick(Span::ZERO);
         }
         app.settle_lesson_prompt();
+        app.settle_figure_step();
         host.watch.wait_until_idle(app);
         if !app.wants() {
             return false;

@@ -151,6 +151,8 @@ pub(super) struct OpenScenario {
     pub(super) scenes: super::scene_view::SceneState,
     /// Whether this is a throwaway run for trying commands, which is not simulated ahead.
     pub(super) is_scratch: bool,
+    /// Whether the run belongs to a lesson's figure, whose playback stops at the result of each election.
+    pub(super) is_figure: bool,
     /// The simulation step beyond which the run is not simulated in advance.
     pub(super) max_lookahead_step: Option<u64>,
 }
@@ -226,6 +228,7 @@ impl OpenScenario {
             stop_at: None,
             scenes: super::scene_view::SceneState::default(),
             is_scratch: false,
+            is_figure: false,
             max_lookahead_step: None,
         })
     }

@@ -3,6 +3,7 @@
 //! In an incident, the dashboard advances the clock instead of this module, because the time must be recorded
 //! in the incident's journal.
 
+use prova_dashboard::fault_toggles::{AFTERMATH_SECS, STEP_GAP};
 use prova_figures::format_clock;
 use prova_kernel::{SimTime, Span};
 use prova_prompt_shell::Status;
@@ -24,10 +25,6 @@ const CLOCK_MILLIS: u64 = 2_000;
 const WAITING_PACE: u64 = 10_000;
 const WRITE_PACE: u64 = 2_000;
 const FAULT_PACE: u64 = 28_000;
-/// The real time for which playback continues after a change.
-const AFTERMATH_SECS: u64 = 15;
-/// The delay between the steps of a fault, so that each takes effect before the next.
-const STEP_GAP: Span = Span::millis(300);
 
 pub(super) fn time_of(millis: u64) -> SimTime {
     SimTime::from_nanos(millis.saturating_mul(1_000_000))

@@ -15,12 +15,15 @@ use crate::runner::{RunOptions, SeekTarget, Timeline, UserAction};
 use crate::scenario::insert_source_entry::with_field;
 use crate::scenario::steps::Action;
 use crate::scenario::{Plan, parse_action, parse_live_action};
+use crate::ui_texts::Lang;
 use crate::wire::etcd::{AlarmAction, AlarmRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::menus::action_menu::{action_command_line, is_fault, menu_entries};
-use crate::dashboard::app::open_scenario_state::{LoadedScenario, load_builtin_scenario};
+use crate::dashboard::app::open_scenario_state::{
+    LoadedScenario, OpenScenario, load_builtin_scenario,
+};
 
 /// How long a run opened for experimenting (a scratch run) continues after the end of its scenario.
 const RUN_EXTENSION: Span = Span::mins(30);
@@ -35,6 +38,21 @@ pub(crate) fn is_etcdctl_read(action: &Action) -> bool {
     };
     matches!(request, Range(_) | Status | MemberList | HashKv(_) | LeaseLeases | LeaseTimeToLive(_))
         || matches!(request, Alarm(AlarmRequest { action: AlarmAction::Get, .. }))
+}
+
+impl OpenScenario {
+    /// Performs a scenario step at the cursor.
+    ///
+    /// Errors: the step is malformed, or its target does not exist.
+    pub(in crate::app) fn perform_step(&mut self, step: &str, lang: Lang) -> Result<(), String> {
+        let step = &with_declared_client_name(step, self.timeline().run());
+        let action = parse_live_action(step, &self.current_cluster_state(), lang)?;
+        self.with_timeline_mut(step, |timeline| {
+            timeline.act(UserAction::new(action, step));
+            None
+        });
+        Ok(())
+    }
 }
 
 #[doc(hidden)]
@@ -199,14 +217,7 @@ impl App {
     pub fn perform_step(&mut self, step: &str) -> Result<(), String> {
         let is_allowed = !self.is_in_incident();
         let Some(session) = self.ui.session.as_mut().filter(|_| is_allowed) else { return Ok(()) };
-        let step = &with_declared_client_name(step, session.timeline().run());
-        let action =
-            parse_live_action(step, &session.current_cluster_state(), self.ui.display.lang)?;
-        session.with_timeline_mut(step, |timeline| {
-            timeline.act(UserAction::new(action, step));
-            None
-        });
-        Ok(())
+        session.perform_step(step, self.ui.display.lang)
     }
 
     /// The simulation state at the timeline cursor, or `None` if an incident has locked the views.

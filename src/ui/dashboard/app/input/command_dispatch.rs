@@ -102,9 +102,9 @@ impl App {
         }
     }
 
-    /// Starts the open kubectl step or exercise again.
+    /// Starts the open kubectl step, figure or exercise again.
     fn begin_again(&mut self) {
-        match self.lessons.kubectl_step_index() {
+        match self.lessons.kubectl_step_index().or(self.lessons.figure_step_index()) {
             Some(step) => self.with_lessons(|lessons, cx| lessons.open_step(cx, step)),
             None => self.exercises.confirm_reset(&mut self.ui),
         }

@@ -157,6 +157,7 @@ impl LessonNavigator {
             | LessonStep::Predict(_)
             | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)
+            | LessonStep::Figure(_)
             | LessonStep::Question(_)
             | LessonStep::Summary => None,
         }

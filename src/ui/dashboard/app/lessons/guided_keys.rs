@@ -16,6 +16,7 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use super::guided_answers::AnswerInputKind;
+use super::guided_figure::figure_key_hints;
 use super::{KeyOutcome, LessonContext, LessonNavigator};
 
 /// The commands that work without a run.
@@ -52,6 +53,8 @@ impl LessonNavigator {
             || press.plain() == KeyPress::ctrl('c')
         {
             return KeyOutcome::Ignored;
+        } else if self.handle_figure_key(cx, press) {
+            return KeyOutcome::Handled;
         }
         let is_inside =
             |session: &OpenScenario| session.has_open_detail() || session.focus != Focus::Main;
@@ -117,6 +120,8 @@ impl LessonNavigator {
             return Some(self.kubectl_step_key_hints(ui, kubectl, default_bar));
         } else if ui.overlay.is_some() || kubectl.has_keyboard_focus(ui) {
             return None;
+        } else if let LessonStep::Figure(figure) = guide.current_step() {
+            return Some(figure_key_hints(ui, figure));
         }
         let (input, has_run) = (self.current_answer_input(ui, exercises), ui.session.is_some());
         let is_answered =
@@ -131,6 +136,7 @@ impl LessonNavigator {
             LessonStep::Read(_)
             | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)
+            | LessonStep::Figure(_)
             | LessonStep::Exercise(_)
             | LessonStep::Question(_)
             | LessonStep::Summary => GuidedPathText::BarContinue,

@@ -18,16 +18,18 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::LessonNavigator;
 use super::guided_answers::{AnswerForm, AnswerInputKind};
+use super::guided_figure::{figure_heading, figure_paragraphs};
 use super::guided_path::GuidedPath;
 use super::home_page::{chapter_number, find_outline};
 
 /// The parts of a chapter, in the order of the step indicator.
-const PARTS: [GuidedPathText; 9] = [
+const PARTS: [GuidedPathText; 10] = [
     GuidedPathText::PartRead,
     GuidedPathText::PartPredict,
     GuidedPathText::PartWatch,
     GuidedPathText::PartResult,
     GuidedPathText::PartExplanation,
+    GuidedPathText::PartFigure,
     GuidedPathText::PartKubectl,
     GuidedPathText::PartExercise,
     GuidedPathText::PartQuiz,
@@ -129,6 +131,9 @@ impl LessonNavigator {
     }
 
     fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
+        if self.figure_step_index().is_some() {
+            return figure_heading(ui, guide);
+        }
         let (lang, LessonStep::Watch(watch)) = (ui.display.lang, guide.current_step()) else {
             let outline = find_outline(&guide.lesson.front_matter.id).filter(|_| guide.step == 0);
             let time = outline.map(|outline| outline.time().text(ui.display.lang));
@@ -175,13 +180,15 @@ impl LessonNavigator {
         if guide.lesson.lang != ui.display.lang && is_read {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
-        let heading = guide.lesson.headings.get(&guide.step).filter(|_| !guide.phase.is_watching());
+        let has_heading = !guide.phase.is_watching() && self.figure_step_index().is_none();
+        let heading = guide.lesson.headings.get(&guide.step).filter(|_| has_heading);
         let heading = heading.map(|text| ProseBlock::Heading(2, text.clone()));
         paragraphs.extend(blocks_to_paragraphs(heading.as_slice(), ui.display.size.0));
         paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
             LessonStep::Predict(prediction) => build_prediction_paragraphs(ui, guide, prediction),
             LessonStep::Watch(watch) => self.build_watch_paragraphs(ui, guide, watch, placement),
+            LessonStep::Figure(figure) => figure_paragraphs(ui, figure),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
             LessonStep::Kubectl(_) => {
                 vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]

@@ -64,6 +64,7 @@ impl GuidedPath {
             LessonStep::Watch(watch) => watch.answers.as_ref().map(|_| true),
             LessonStep::Read(_)
             | LessonStep::Kubectl(_)
+            | LessonStep::Figure(_)
             | LessonStep::Exercise(_)
             | LessonStep::Question(_)
             | LessonStep::Summary => None,
@@ -77,6 +78,7 @@ impl GuidedPath {
             Some(LessonStep::Read(_)) => GuidedPathText::PartRead,
             Some(LessonStep::Watch(_)) => GuidedPathText::PartWatch,
             Some(LessonStep::Predict(_)) => GuidedPathText::PartPredict,
+            Some(LessonStep::Figure(_)) => GuidedPathText::PartFigure,
             Some(LessonStep::Kubectl(_)) => GuidedPathText::PartKubectl,
             Some(LessonStep::Exercise(_)) => GuidedPathText::PartExercise,
             Some(LessonStep::Question(_)) => GuidedPathText::PartQuiz,
@@ -226,6 +228,7 @@ impl LessonNavigator {
                     prediction.order().into_iter().position(|index| Some(index) == guess);
             }
             Some(LessonStep::Watch(watch)) => self.begin_watching(cx.ui, watch, direction),
+            Some(LessonStep::Figure(figure)) => self.begin_figure_step(cx, figure),
             Some(LessonStep::Kubectl(commands)) => {
                 self.begin_kubectl_step(cx.ui, cx.kubectl, commands)
             }
@@ -327,7 +330,9 @@ impl LessonNavigator {
         let headings = step_headings(&guide.lesson, reached, lang);
         let item = |(index, step): (usize, &LessonStep)| {
             let description = match step {
-                LessonStep::Read(_) | LessonStep::Watch(WatchStep { answers: None, .. }) => {
+                LessonStep::Read(_)
+                | LessonStep::Figure(_)
+                | LessonStep::Watch(WatchStep { answers: None, .. }) => {
                     headings.get(index).cloned().unwrap_or_default()
                 }
                 LessonStep::Kubectl(commands) => {
@@ -371,6 +376,7 @@ impl LessonNavigator {
             }
             return false;
         }
+        self.update_figure_step(cx.ui);
         let has_changed =
             self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl);
         let is_idle = self.guide.as_ref().is_some_and(|guide| guide.phase == WatchPhase::Idle);

@@ -3,6 +3,7 @@
 mod change_playback;
 mod chapter_end;
 mod guided_answers;
+mod guided_figure;
 mod guided_keys;
 mod guided_kubectl;
 mod guided_pages;

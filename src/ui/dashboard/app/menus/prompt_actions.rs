@@ -437,6 +437,7 @@ impl App {
         if is_fault {
             self.announce_next_scripted_fault();
         }
+        self.lessons.play_figure_after_action(&mut self.ui);
         Ok(())
     }
 

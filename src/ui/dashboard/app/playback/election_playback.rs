@@ -36,14 +36,15 @@ impl OpenScenario {
     fn is_picture_visible(&self) -> bool {
         (self.view == 0 || VIEWS[self.view].id == "raft")
             && self.comparison.is_none()
-            && self.panes[self.view].open_targets.is_empty()
+            && (self.panes[self.view].open_targets.is_empty() || self.shows_part_of_figure())
     }
 
     /// The first time after `after`, and up to `to`, at which playback stops on a finished election. A cluster's
     /// first election counts only in the Raft view. The clock of an incident or of API clients never stops.
     pub(super) fn next_election_result(&self, after: SimTime, to: SimTime) -> Option<SimTime> {
         let is_steady = self.is_large_cluster() || self.is_served || self.is_unsolved;
-        if is_steady || self.stop_at.is_some() || !self.is_picture_visible() {
+        let has_fixed_stop = self.stop_at.is_some() && !self.is_figure;
+        if is_steady || has_fixed_stop || !self.is_picture_visible() {
             return None;
         }
         // The election log of the frontier may have dropped events that the cursor has yet to reach.

@@ -1,0 +1,268 @@
+//! A live figure as a lesson step: a digit presses a button, and the clock plays what follows.
+
+use crate::course::figure_steps::FigureStep;
+use crate::course::lesson_steps::LessonStep;
+use crate::dashboard::app::App;
+use crate::dashboard::app::input::selection::PaneNavigation;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::cells::lesson_pages::paginate;
+use crate::dashboard::default_key_bindings::Command;
+use crate::dashboard::fault_toggles::{self, AFTERMATH_SECS, FaultToggle, STEP_GAP};
+use crate::dashboard::key_press::{Key, KeyPress};
+use crate::dashboard::lesson_card::{CardPlacement, Paragraph};
+use crate::dashboard::lesson_prose::blocks_to_paragraphs;
+use crate::dashboard::page_model::{Role, Text};
+use crate::dashboard::picture::LayerKind;
+use crate::dashboard::screen_model::{Focus, KeyHint};
+use crate::dashboard::views::figure_models;
+use crate::dashboard::views::raft_parts::RaftPart;
+use crate::kernel::{SimTime, Span};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::figure_step::FigureStepText;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+
+use super::guided_path::GuidedPath;
+use super::{LessonContext, LessonNavigator};
+
+/// How long the run goes on after the end of its scenario, as in the browser.
+const RUN_EXTENSION: Span = Span::mins(30);
+
+/// The buttons in the order of their digits: those of the figure, and then the repairs. A button of the figure
+/// that has no target now is `None`, so that its digit never does something else.
+fn buttons(ui: &UiState, figure: &FigureStep) -> Vec<Option<FaultToggle>> {
+    let Some(session) = &ui.session else { return Vec::new() };
+    let cx = ui.view_context(session, Focus::Main);
+    let applied_steps = fault_toggles::applied_steps(cx.run);
+    let mut toggles = Vec::new();
+    for switch in &figure.switches {
+        toggles.push(fault_toggles::switch_toggle(switch, &applied_steps));
+    }
+    if figure.view.starts_with("raft") {
+        let election = figure_models::figure_election_model(&cx);
+        toggles.extend(fault_toggles::leader_toggles(&election, cx.lang));
+        for (index, member) in election.seats.iter().enumerate() {
+            toggles.push(fault_toggles::member_toggle(member, index, cx.lang));
+        }
+    } else if let Some(cluster) = figure_models::cluster_model(&cx, LayerKind::Machines) {
+        toggles.extend(cluster.nodes().map(|node| fault_toggles::node_toggle(node, cx.lang)));
+    }
+    let find = |key: &String| toggles.iter().find(|toggle| toggle.key == *key).cloned();
+    let mut buttons: Vec<_> = figure.buttons.iter().map(find).collect();
+    toggles.retain(|toggle| toggle.repairs && !figure.buttons.contains(&toggle.key));
+    buttons.extend(toggles.into_iter().map(Some));
+    buttons
+}
+
+/// Whether Enter presses the first button instead of leaving the step.
+fn awaits_first_press(ui: &UiState) -> bool {
+    let Some(session) = &ui.session else { return false };
+    session.timeline().actions().is_empty() && session.now() < session.last_figure_time()
+}
+
+/// Errors: a message that says why nothing was pressed.
+fn press_button(ui: &mut UiState, figure: &FigureStep, digit: u32) -> Result<(), String> {
+    let Some(session) = &mut ui.session else { return Ok(()) };
+    // The key may come before the run has reached the figure's time.
+    if session.now() < figure.still {
+        session.stop();
+        session.timeline_mut().seek(figure.still);
+    }
+    if session.now() >= session.last_figure_time() {
+        return Err(ui.words().text(FigureStepText::RunOver));
+    }
+    let mut numbered = (1..).zip(buttons(ui, figure));
+    let Some((_, Some(button))) = numbered.find(|(number, _)| *number == digit) else {
+        return Err(ui.words().fill(FigureStepText::NoButton, &[("digit", digit.to_string())]));
+    };
+    let Some(session) = &mut ui.session else { return Ok(()) };
+    session.stop();
+    for step in &button.steps {
+        session.perform_step(step, ui.display.lang)?;
+        if button.steps.len() > 1 {
+            let next = session.now() + STEP_GAP;
+            session.timeline_mut().seek(next);
+        }
+    }
+    (session.focus, session.explained, session.comparison) = (Focus::Main, None, None);
+    session.panes.fill(PaneNavigation::default());
+    session.show_scene_view(Some(&figure.view));
+    session.play_aftermath(figure);
+    Ok(())
+}
+
+fn playback_speed(figure: &FigureStep) -> PlaybackSpeed {
+    PlaybackSpeed::Hundredths((figure.pace.as_millis() / 10).max(1))
+}
+
+impl OpenScenario {
+    /// At the very end of the run, the views would show the verdict instead of the cluster.
+    fn last_figure_time(&self) -> SimTime {
+        self.timeline().end().saturating_sub(Span::millis(1))
+    }
+
+    fn play_aftermath(&mut self, figure: &FigureStep) {
+        let until = self.now() + figure.pace.saturating_mul(AFTERMATH_SECS);
+        self.stop_at = Some(until.min(self.last_figure_time()));
+        self.pace = playback_speed(figure);
+        self.play();
+    }
+
+    /// Whether the only open page is the part of the Raft picture that a figure shows.
+    pub(in crate::app) fn shows_part_of_figure(&self) -> bool {
+        let [page] = self.panes[self.view].open_targets.as_slice() else { return false };
+        self.is_figure && self.comparison.is_none() && RaftPart::of_page(page).is_some()
+    }
+}
+
+impl LessonNavigator {
+    fn step_figure(&self) -> Option<&FigureStep> {
+        let step = self.guide.as_ref()?.current_step();
+        if let LessonStep::Figure(figure) = step { Some(figure) } else { None }
+    }
+
+    /// The index of the open step, if it is a figure.
+    pub(crate) fn figure_step_index(&self) -> Option<usize> {
+        self.step_figure()?;
+        Some(self.guide.as_ref()?.step)
+    }
+
+    pub(super) fn begin_figure_step(&mut self, cx: &mut LessonContext<'_>, figure: &FigureStep) {
+        // The prompt's earlier output is about another cluster.
+        cx.kubectl.reset();
+        self.open_step_scenario(cx.ui, &figure.scenario, RUN_EXTENSION);
+        let Some(session) = &mut cx.ui.session else { return };
+        // Nobody returns to the unchanged run, so an action needs no new branch.
+        session.branches[0].origin = None;
+        (session.is_scratch, session.is_figure) = (true, true);
+        session.pace = playback_speed(figure);
+        session.show_scene_view(Some(&figure.view));
+        session.end_script_keeping_layer(figure.still);
+        session.go_to_time(figure.still);
+    }
+
+    /// Lets the clock play after an action from the menu or the palette, as it does after a button.
+    pub(in crate::app) fn play_figure_after_action(&self, ui: &mut UiState) {
+        if let (Some(figure), Some(session)) = (self.step_figure(), &mut ui.session)
+            && session.now() < session.last_figure_time()
+        {
+            session.play_aftermath(figure);
+            // The notice would cover the buttons, and the headline tells what happened.
+            ui.notice = None;
+        }
+    }
+
+    /// Returns whether the open step is a figure and has handled the key.
+    pub(super) fn handle_figure_key(
+        &mut self,
+        cx: &mut LessonContext<'_>,
+        press: KeyPress,
+    ) -> bool {
+        let digit = if press.key == Key::Enter && awaits_first_press(cx.ui) {
+            Some(1)
+        } else {
+            press.typed().and_then(|ch| ch.to_digit(10))
+        };
+        let command = cx.ui.keys.command_of(press);
+        let (Some(figure), Some(session)) = (self.step_figure(), &mut cx.ui.session) else {
+            return false;
+        };
+        if let Some(digit) = digit {
+            if let Err(message) = press_button(cx.ui, figure, digit) {
+                cx.ui.notify(Role::Warning, message);
+            }
+            return true;
+        }
+        if command == Some(Command::Out)
+            && session.focus == Focus::Main
+            && session.shows_part_of_figure()
+        {
+            self.leave_guided_path(cx);
+            return true;
+        }
+        false
+    }
+
+    /// Drops the stop of a playback that has ended, so that the student can play on.
+    pub(super) fn update_figure_step(&self, ui: &mut UiState) {
+        if let (Some(_), Some(session)) = (self.step_figure(), &mut ui.session)
+            && !session.playing
+        {
+            session.stop_at = Some(session.last_figure_time());
+        }
+    }
+}
+
+impl App {
+    /// Plays at once what a figure's clock would play in real time, for a front end without a clock.
+    #[doc(hidden)]
+    pub fn settle_figure_step(&mut self) {
+        while self.lessons.step_figure().is_some()
+            && !self.is_served()
+            && !self.is_at_prompt()
+            && (self.is_playing() || self.is_chasing())
+        {
+            self.tick(Span::millis(200));
+        }
+    }
+}
+
+/// The section's heading stands in the rule above the card, because the caption needs the card's few rows.
+pub(super) fn figure_heading(ui: &UiState, guide: &GuidedPath) -> Text {
+    let hint = if ui.is_playing() {
+        GuidedPathText::Watching.text(ui.display.lang)
+    } else {
+        FigureStepText::PressDigit.text(ui.display.lang)
+    };
+    match guide.lesson.headings.get(&guide.step) {
+        Some(heading) => Text::new(Role::Title, format!("{heading} · {hint}")),
+        None => Text::new(Role::Title, hint),
+    }
+}
+
+/// The caption and the buttons. If they need several pages, the buttons come first.
+pub(super) fn figure_paragraphs(ui: &UiState, figure: &FigureStep) -> Vec<Paragraph> {
+    let mut row = Text::default();
+    for (index, button) in buttons(ui, figure).into_iter().enumerate() {
+        let Some(button) = button else { continue };
+        if !row.0.is_empty() {
+            row = row.and(Role::Faint, " · ");
+        }
+        row = row.and(Role::Key, format!("{} ", index + 1)).and(Role::Strong, button.label);
+    }
+    let mut paragraphs = blocks_to_paragraphs(&figure.caption, ui.display.size.0);
+    paragraphs.push(Paragraph::new(row));
+    paragraphs.iter_mut().for_each(|paragraph| paragraph.is_joined = true);
+    if paginate(&paragraphs, CardPlacement::Below, ui.display.size).len() > 1 {
+        paragraphs.rotate_right(1);
+    }
+    paragraphs
+}
+
+pub(super) fn figure_key_hints(ui: &UiState, figure: &FigureStep) -> Vec<KeyHint> {
+    let mut enter = ui.fixed_key_hint("Enter", GuidedPathText::BarContinue);
+    let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
+    let mut hints = Vec::new();
+    if awaits_first_press(ui) {
+        if let Some(Some(first)) = buttons(ui, figure).into_iter().next() {
+            enter.word = first.label;
+        }
+        hints.extend(skip);
+    } else {
+        hints.extend(ui.key_hint(Command::Again, Some(FigureStepText::BarAgain.pair())));
+        hints.extend(ui.key_hint(Command::Play, None));
+        hints.extend(ui.key_hint(Command::Why, None));
+        hints.extend(skip);
+    }
+    hints.insert(0, enter);
+    hints.push(ui.fixed_key_hint("Backspace", GuidedPathText::BarBack));
+    if ui.session.as_ref().is_some_and(|session| session.focus != Focus::Main) {
+        hints.splice(1..1, ui.key_hint(Command::Out, None));
+    } else {
+        hints.extend(ui.key_hint(Command::Out, Some(GuidedPathText::BarCourse.pair())));
+    }
+    hints.extend(ui.key_hint(Command::Kubectl, None));
+    hints.extend(ui.key_hint(Command::Quit, None));
+    hints
+}
