@@ -14,6 +14,7 @@ const { firefox } = require("playwright-esr");
 const { takeCourse, useCards } = require("./web-check-course.cjs");
 const { keepTypedText } = require("./web-check-drafts.cjs");
 const { readRaftChapters } = require("./web-check-raft.cjs");
+const { playTour } = require("./web-check-tour.cjs");
 
 const site = path.resolve(process.argv[2]);
 const program = process.argv[3] && path.resolve(process.argv[3]);
@@ -293,6 +294,7 @@ server.listen(0, "127.0.0.1", async () => {
       "cards laptop": () => course(browser, served, "en/", LAPTOP, useCards),
       "cards phone": () => course(browser, local, "", PHONE, useCards),
       "raft laptop": () => course(browser, served, "", LAPTOP, readRaftChapters),
+      "tour laptop": () => course(browser, served, "", LAPTOP, playTour),
       "drafts http": () => course(browser, served, "en/", LAPTOP, keepTypedText),
       "firefox http": () => courseInFirefox(served),
       "dashboard http": () => journey(browser, served),

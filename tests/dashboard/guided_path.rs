@@ -59,7 +59,7 @@ fn pressing_enter_repeatedly_advances_to_the_second_chapter() {
             "{text}"
         );
     }
-    let expected = "oku tahmin izle sonuç açıklama kubectl alıştırma sınama özet";
+    let expected = "oku tahmin izle sonuç açıklama kubectl dene alıştırma sınama özet";
     assert_eq!(
         (parts.join(" ").as_str(), current_lesson_card(&mut app).chapter.as_str()),
         (expected, "Bölüm 2")

@@ -17,6 +17,7 @@ mod elections;
 mod english;
 mod exercise_screen;
 mod exercises;
+mod figure_steps;
 mod frame;
 mod guided_path;
 mod headline;
@@ -40,6 +41,7 @@ mod picture;
 mod practice;
 #[path = "../common/program.rs"]
 mod program;
+mod progress_0_9_0;
 mod random_input;
 mod remedies;
 mod seeking;
