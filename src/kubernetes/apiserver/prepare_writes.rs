@@ -361,11 +361,13 @@ impl ApiServer {
         }
         let before = current.map_or_else(Vec::new, service_allocator::allocation_keys);
         let expected = current.map_or(0, |object| object.meta().resource_version);
+        let mut requested = Vec::new();
         let (object, response) = match outcome {
             WriteOutcome::Unchanged => return Ok(None),
             WriteOutcome::Delete(response) => (None, response),
             WriteOutcome::Put(mut object) => {
                 service_allocator::check_node_port_range(&object, current, &self.config)?;
+                requested = service_allocator::allocation_keys(&object);
                 service_allocator::allocate(&mut object, &self.config, cx);
                 object.meta_mut().resource_version = 0;
                 if matches!(call.request.call, ApiCall::Bind { .. }) {
@@ -379,6 +381,7 @@ impl ApiServer {
         call.change = change.map(|(old, new)| Arc::new((old.clone(), new.clone())));
         let after = object.as_ref().map_or_else(Vec::new, service_allocator::allocation_keys);
         let mut write = GuardedWrite::new(key, expected, object);
+        write.requested = requested;
         write.releases = before.iter().filter(|claim| !after.contains(claim)).cloned().collect();
         write.claims = after.into_iter().filter(|claim| !before.contains(claim)).collect();
         if write.object.is_none() && response.kind() == Kind::Service {

@@ -79,7 +79,7 @@ impl ApiServer {
         let PendingTxn { write, .. } = *pending;
         let current = current_key_value(txn);
         if let Some(index) = first_conflicting_claim(&write, txn)
-            && is_user_specified(&call.request.call, &write.claims[index])
+            && is_user_specified(&call.request.call, &write, &write.claims[index])
         {
             return Some(Err(already_allocated_error(call, &write, &write.claims[index])));
         }
@@ -128,14 +128,14 @@ impl ApiServer {
 }
 
 /// Whether the user requested this IP or port, as opposed to the server allocating it.
-fn is_user_specified(call: &ApiCall, claim: &Key) -> bool {
+fn is_user_specified(call: &ApiCall, write: &GuardedWrite, claim: &Key) -> bool {
     match call {
         ApiCall::Create { object } | ApiCall::Update { object, .. } => {
             service_allocator::allocation_keys(object).contains(claim)
         }
+        ApiCall::Patch { .. } => write.requested.contains(claim),
         ApiCall::Get { .. }
         | ApiCall::List { .. }
-        | ApiCall::Patch { .. }
         | ApiCall::Delete { .. }
         | ApiCall::Bind { .. }
         | ApiCall::Evict { .. }

@@ -30,6 +30,8 @@ pub(crate) struct GuardedWrite {
     pub(crate) lease: LeaseId,
     /// The allocation keys (IPs, ports) to create. They must not exist yet.
     pub(crate) claims: Vec<Key>,
+    /// The allocation keys that an updated Service had before the server allocated the missing ones.
+    pub(crate) requested: Vec<Key>,
     /// The other etcd keys to delete: a Service's IP and port allocations, and a deleted Service's Endpoints.
     pub(crate) releases: Vec<Key>,
 }
@@ -37,8 +39,17 @@ pub(crate) struct GuardedWrite {
 impl GuardedWrite {
     pub(crate) fn new(key: Key, expected: u64, object: Option<Object>) -> Self {
         let expected = Revision::try_from(expected).unwrap_or(Revision::MAX);
-        let (claims, releases) = (Vec::new(), Vec::new());
-        GuardedWrite { key, expected, object, seal: None, lease: NO_LEASE, claims, releases }
+        let (claims, requested, releases) = (Vec::new(), Vec::new(), Vec::new());
+        GuardedWrite {
+            key,
+            expected,
+            object,
+            seal: None,
+            lease: NO_LEASE,
+            claims,
+            requested,
+            releases,
+        }
     }
 
     /// Builds the transaction. Its failure branch reads the current values.
