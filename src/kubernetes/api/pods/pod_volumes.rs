@@ -75,6 +75,29 @@ impl Volume {
     }
 }
 
+impl PodSpec {
+    /// Whether a mount, or the source of its volume, has `readOnly: true`. For a claim, that is the field in the
+    /// pod and not the one in the PersistentVolume.
+    ///
+    /// Source: kubernetes/kubernetes:pkg/kubelet/kubelet_pods.go `makeMounts`, pkg/volume/nfs/nfs.go
+    /// `getVolumeSource`.
+    #[doc(hidden)]
+    pub fn is_declared_read_only(&self, mount: &VolumeMount) -> bool {
+        if mount.read_only {
+            return true;
+        }
+        let Some(position) = self.volumes.iter().position(|volume| volume.name == mount.name)
+        else {
+            return false;
+        };
+        if let Some(claim) = &self.volumes[position].persistent_volume_claim {
+            return claim.read_only;
+        }
+        let sources = self.rest.get("volumes").and_then(|volumes| volumes[position].as_object());
+        sources.is_some_and(|sources| sources.values().any(|source| source["readOnly"] == true))
+    }
+}
+
 impl Pod {
     /// Returns the names of the pod's claims, including those of ephemeral volumes.
     pub fn claim_names(&self) -> impl Iterator<Item = Str> {

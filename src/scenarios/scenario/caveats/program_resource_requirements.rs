@@ -42,8 +42,12 @@ pub(super) fn requirement_caveats(
             let field = format!("spec.containers[{name}].resources.limits.memory ({limit})");
             add_caveat(field, CaveatKind::Unready);
         }
-        if let Some(mount) = find_read_only_data_mount(catalog, container) {
-            let field = format!("spec.containers[{name}].volumeMounts[{}].readOnly", mount.name);
+        if let Some(mount) = find_read_only_data_mount(catalog, spec, container) {
+            let field = if mount.read_only {
+                format!("spec.containers[{name}].volumeMounts[{}].readOnly", mount.name)
+            } else {
+                format!("spec.volumes[{}] (readOnly)", mount.name)
+            };
             add_caveat(field, CaveatKind::Unready);
         }
         if let Some(path) = uninitialized_data_directory(catalog, container) {
@@ -115,6 +119,7 @@ fn find_low_database_memory_limit<'c>(
 /// The mount that holds a database server's data, if it is read-only.
 fn find_read_only_data_mount<'c>(
     catalog: &Catalog,
+    spec: &PodSpec,
     container: &'c Container,
 ) -> Option<&'c VolumeMount> {
     if !is_database_server(catalog, container) {
@@ -125,7 +130,9 @@ fn find_read_only_data_mount<'c>(
     let mounts = container.volume_mounts.iter().filter(|mount| {
         directory.starts_with(&format!("{}/", mount.mount_path.trim_end_matches('/')))
     });
-    mounts.max_by_key(|mount| mount.mount_path.len()).filter(|mount| mount.read_only)
+    mounts
+        .max_by_key(|mount| mount.mount_path.len())
+        .filter(|mount| spec.is_declared_read_only(mount))
 }
 
 /// Whether the program starts only if the node's `vm.max_map_count` is raised.

@@ -205,7 +205,7 @@ impl<'s> ContainerFs<'s> {
         let has_objects = |volume: &Volume| {
             volume.config_map.is_some() || volume.secret.is_some() || volume.projected.is_some()
         };
-        mount.read_only || volume.is_some_and(has_objects)
+        self.spec.is_declared_read_only(mount) || volume.is_some_and(has_objects)
     }
 
     pub(crate) fn reads_message_from_log(&self) -> bool {

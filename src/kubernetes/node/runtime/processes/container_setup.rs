@@ -334,9 +334,7 @@ impl Runtime {
                 );
             }
             create_sub_path(&mut pod.volumes[volume], &sub_path);
-            let claim = spec.volumes[position].persistent_volume_claim.as_ref();
-            let read_only =
-                mount.read_only || is_projected || claim.is_some_and(|claim| claim.read_only);
+            let read_only = is_projected || spec.is_declared_read_only(mount);
             let path = absolute_path("/", &mount.mount_path);
             mounts.retain(|other| other.path != path);
             mounts.push(Mount { path, volume, sub_path, read_only });

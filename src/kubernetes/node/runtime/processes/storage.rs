@@ -219,7 +219,8 @@ impl Runtime {
             return;
         };
         let (pod, sandbox, mut written) = (sandbox.pod.clone(), process.sandbox, Vec::new());
-        for mount in image.container().volume_mounts.iter().filter(|mount| !mount.read_only) {
+        let mounts = image.container().volume_mounts.iter();
+        for mount in mounts.filter(|mount| !pod.spec.is_declared_read_only(mount)) {
             let position = pod.spec.volumes.iter().position(|volume| volume.name == mount.name);
             let users = pod.spec.containers.iter().chain(
                 pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some()),
