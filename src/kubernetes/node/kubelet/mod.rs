@@ -54,11 +54,12 @@ use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Pod, Str, Time, Uid};
 use crate::client::{Incoming, Informer, InformerId};
-use crate::kernel::{OrderedMap, Shared, Slot, StartReason};
+use crate::kernel::{OrderedMap, Shared, Slot, Span, StartReason};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, ListWatchScope};
 use crate::wire::cri::{ContainerId, CriCall, ProbeKind, ProbeOutcome, RuntimeReply, SandboxInfo};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
+use crate::wire::node_machine_messages::RuntimeIn;
 
 pub use admission::{AdmissionRejection, AdmissionRequests, check_pod_admission};
 pub use config::{Config, NodeProperties, SETTINGS};
@@ -92,6 +93,8 @@ pub struct Kubelet {
     reads_manifests: bool,
     /// Whether both the pods and the runtime's containers have been listed.
     is_synced: bool,
+    /// Whether the machine was told that its Node is deleted. It survives a crash, after which that is undone.
+    has_reported_deletion: bool,
 }
 
 impl Kubelet {
@@ -113,6 +116,7 @@ impl Kubelet {
             manifests: OrderedMap::new(),
             reads_manifests: false,
             is_synced: false,
+            has_reported_deletion: false,
         }
     }
 
@@ -169,6 +173,19 @@ impl Kubelet {
     pub fn on_runtime_start(&mut self, start: StartReason) {
         self.worker_cx.has_rebooted |=
             start == StartReason::Restart && !self.worker_cx.node.started;
+    }
+
+    /// Takes the machine out of the load balancers while its Node does not exist.
+    ///
+    /// Simplified: the machine stops answering their health checks. Upstream, the cloud's service controller
+    /// updates their backends, even if the kubelet does not see the deletion.
+    /// Source: kubernetes/cloud-provider:controllers/service/controller.go `syncNodes`.
+    fn report_node_deletion(&mut self, cx: &mut Cx<'_>, is_deleted: bool) {
+        if self.has_reported_deletion != is_deleted {
+            self.has_reported_deletion = is_deleted;
+            let message = RuntimeIn::NodeChanged { is_deleted };
+            cx.hand_over(self.worker_cx.facts.runtime, Span::ZERO, message);
+        }
     }
 
     /// Whether the machine registers as a Node.
@@ -276,7 +293,10 @@ impl Kubelet {
                 }
                 Incoming::Feed(NODE, feed) => {
                     let deltas = self.node_informer.apply(feed);
-                    deltas.for_each(|delta| self.worker_cx.on_node_update(cx, &delta));
+                    for delta in deltas {
+                        self.worker_cx.on_node_update(cx, &delta);
+                        self.report_node_deletion(cx, delta.new.is_none());
+                    }
                 }
                 Incoming::Events(input) => {
                     self.worker_cx.recorder.handle(cx, &mut self.worker_cx.client, input);

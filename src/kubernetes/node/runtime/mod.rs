@@ -145,6 +145,8 @@ pub struct Runtime {
     /// The last two replies to `ListPodSandboxStats`, newest first. They are kept to reuse their allocations.
     stats_replies: [sandbox_stats::StatsReply; 2],
     daemon_up: bool,
+    /// Whether the machine's Node is deleted, so that no load balancer uses it.
+    is_node_deleted: bool,
     /// Whether the kubelet was notified of low resources and has not checked since.
     pressure_reported: bool,
     /// Notifications queued while containerd is down.
@@ -174,6 +176,7 @@ impl Runtime {
             dns_cache: dns_resolver::DnsCache::default(),
             stats_replies: Default::default(),
             daemon_up: true,
+            is_node_deleted: false,
             pressure_reported: false,
             undelivered: Vec::new(),
         }
@@ -202,6 +205,7 @@ impl Runtime {
             RuntimeIn::Review(review) => self.serve_webhook_call(cx, review),
             RuntimeIn::Serve(serve) => self.serve_pod_request(cx, &serve),
             RuntimeIn::CheckHealth(service) => self.answer_health_check(cx, from, &service),
+            RuntimeIn::NodeChanged { is_deleted } => self.is_node_deleted = is_deleted,
             RuntimeIn::Listed(container, role, listing) => {
                 self.on_list_result(cx, (container, role), listing)
             }

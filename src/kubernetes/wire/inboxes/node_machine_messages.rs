@@ -47,6 +47,10 @@ pub enum RuntimeIn {
     Serve(Box<ServeRequest>),
     /// An external load balancer's health check for a Service. The reply, if any, is `TrafficIn::Healthy`.
     CheckHealth(ObjectKey),
+    /// The machine's Node was deleted, or was registered again.
+    NodeChanged {
+        is_deleted: bool,
+    },
     /// The result of a container's API requests.
     Listed(ContainerId, InformerGroup, ListOutcome),
     /// A message about the processes or files inside a container.
@@ -317,6 +321,7 @@ impl RuntimeIn {
             RuntimeIn::Review(_) => "AdmissionReview",
             RuntimeIn::Serve(_) => "Serve",
             RuntimeIn::CheckHealth(_) => "CheckHealth",
+            RuntimeIn::NodeChanged { .. } => "NodeChanged",
             RuntimeIn::Listed(..) => "Listed",
             RuntimeIn::Fault(_) => "Fault",
             RuntimeIn::Timer(_) => "Timer",
@@ -340,6 +345,9 @@ impl RuntimeIn {
             RuntimeIn::Resolved(query) => digest.fold(query.dial.request << 8 | 0xa6),
             RuntimeIn::Review(review) => review.digest(digest),
             RuntimeIn::CheckHealth(_) => digest.fold(0xa4),
+            RuntimeIn::NodeChanged { is_deleted } => {
+                digest.fold(u64::from(*is_deleted) << 8 | 0xa8)
+            }
             RuntimeIn::Listed(_, _, listing) => digest.fold((*listing as u64) << 8 | 0xa7),
             RuntimeIn::Fault(fault) => digest.fold(match fault.as_ref() {
                 RuntimeFault::CrashContainer { .. } => 0xb1,

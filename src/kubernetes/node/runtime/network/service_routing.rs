@@ -156,6 +156,9 @@ impl Runtime {
     ///
     /// Source: kubernetes/kubernetes:pkg/proxy/healthcheck/service_health.go.
     pub fn health_check_result(&self, service: &ObjectKey) -> Option<bool> {
+        if self.is_node_deleted {
+            return None;
+        }
         let target = self.rules.get(service)?;
         let balanced = target.service.ingress().next().is_some();
         let endpoints = || {

@@ -167,6 +167,9 @@ impl<'r> Explainer<'r> {
         if let Some(problem) = routed.and_then(|route| self.service_problem(&route.service)) {
             return vec![problem];
         }
+        if let Some(problem) = self.rules_of_deleted_node(request) {
+            return vec![problem];
+        }
         let current = self.loss_reason(request);
         let is_lasting =
             current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
@@ -278,6 +281,21 @@ impl<'r> Explainer<'r> {
         Some(
             self.problem(RequestDiagnosis::StaleRules, &[("pod", &name(Kind::Pod, key))])
                 .because(reason),
+        )
+    }
+
+    /// Reports the stale rules of a deleted Node at which a request entered. Its kube-proxy pod is deleted with it.
+    fn rules_of_deleted_node(&self, request: &RequestNote) -> Option<Finding> {
+        let pod = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
+        let node = &self.observation.directory.machine_of(request.asked?)?.name;
+        let deleted = self.node_problem(node)?;
+        if deleted.condition != Condition::NodeDeleted {
+            return None;
+        }
+        let entry = self.problem(RequestDiagnosis::EntryNode, &[("node", node)]).because([deleted]);
+        Some(
+            self.problem(RequestDiagnosis::StaleRules, &[("pod", &name(Kind::Pod, pod))])
+                .because([entry]),
         )
     }
 
