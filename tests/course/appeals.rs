@@ -70,6 +70,16 @@ fn a_strategy_is_judged_by_the_next_rollout() {
     }
 }
 
+/// With this request, the grader's test load needs more CPU than the nodes have.
+#[test]
+fn a_large_cpu_request_repairs_an_autoscaler() {
+    let (request, repair, _) = incident("autoscaler-no-request", 4);
+    let journal = repair.replace("=100m", "=1");
+    assert_ne!(journal, repair);
+    let report = grade(&request, &journal);
+    assert!(report.passed(), "{report:?}");
+}
+
 #[test]
 fn extreme_memory_values_pass_with_a_remark() {
     let (request, repair, _) = incident("autoscaler-no-request", 2);

@@ -179,6 +179,15 @@ fn deployment(name: &str, replicas: u64, spec: &Value) -> Value {
     }})
 }
 
+/// Pods that fill the CPU of both nodes, so that a probe can fail without any change to its own pod.
+fn busy_neighbors() -> Value {
+    let container = json!({
+        "name": "stress", "image": "polinux/stress", "command": ["stress", "--cpu", "8"],
+        "resources": {"requests": {"cpu": "3"}},
+    });
+    deployment("neighbor", 2, &json!({"containers": [container]}))
+}
+
 pub(crate) fn generate(seed: u64) -> String {
     let mut rng = ScenarioRng(Stream::new(seed, Slot(0), Purpose::named("scenario")));
     let mut objects = vec![
@@ -198,6 +207,10 @@ pub(crate) fn generate(seed: u64) -> String {
     let pod = json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "static"}, "spec": {"containers": [container]}});
     steps
         .push(format!("(at: \"20s\", do: put_manifest(\"n1\", {}))", format_inline_manifest(&pod)));
+    if seed.is_multiple_of(2) {
+        let manifest = format_inline_manifest(&busy_neighbors());
+        steps.push(format!("(at: \"{}s\", do: apply({manifest}))", rng.0.between(25, 90)));
+    }
     format!(
         r#"(
     title: "random", seed: {seed}, until: "160s",

@@ -41,6 +41,14 @@ struct NetworkStorage {
 }
 
 impl Cluster {
+    /// Lets every container use its CPU limit, however full its node is.
+    #[doc(hidden)]
+    pub fn disable_cpu_sharing(&mut self) {
+        for node in &mut self.nodes {
+            node.runtime.disable_cpu_sharing();
+        }
+    }
+
     pub(super) fn route_process(
         &mut self,
         cx: &mut Cx<'_>,

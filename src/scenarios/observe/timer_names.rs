@@ -51,6 +51,7 @@ pub(super) fn timer_name(msg: &Msg) -> &'static str {
             RuntimeTimer::Done(..) => "served",
             RuntimeTimer::Pulled(_) => "pulled",
             RuntimeTimer::Relist(..) => "list again",
+            RuntimeTimer::ShareCpu(_) => "share CPU",
         },
         Msg::Scheduler(SchedulerIn::Cycle(_)) => "cycle",
         Msg::Scheduler(SchedulerIn::Flush(_)) => "flush",

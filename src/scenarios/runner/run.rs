@@ -17,6 +17,7 @@ pub(super) mod shared_prefix;
 mod skip_inspection;
 mod steering;
 mod trial_jobs;
+mod unlimited_cpu;
 
 use std::sync::{Arc, OnceLock};
 

@@ -1,8 +1,10 @@
 //! The process of one container: its lifecycle, work, request queue and resource usage.
 //!
-//! CPU work uses a fluid model: each request adds its CPU time to a backlog, which drains at the CPU limit. A
-//! request starts immediately if there is spare capacity and queues otherwise. CPU usage is the amount
-//! drained.
+//! CPU work uses a fluid model: each request adds its CPU time to a backlog, which drains at the CPU limit, or at
+//! the container's share of a full node. A request starts immediately if there is spare capacity and queues
+//! otherwise. CPU usage is the amount drained.
+
+mod cpu_usage;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -19,6 +21,7 @@ use super::watches_required_by_image::UnsyncedBehavior;
 use crate::images::commands::{CommandBehavior, LoopbackBind};
 use crate::images::crash::Crash;
 use crate::images::{Catalog, rules};
+use cpu_usage::CpuUsage;
 
 /// The pod and sandbox of a container, and its index in the pod's spec.
 #[derive(Clone, Copy, Debug)]
@@ -113,25 +116,6 @@ pub(super) struct QueuedRequest {
     pub(super) done_at: SimTime,
 }
 
-/// CPU time accounting for one process.
-#[derive(Clone, Debug)]
-struct CpuUsage {
-    /// The available CPU, in millicores.
-    capacity: u64,
-    /// When the backlog will be empty.
-    busy_until: SimTime,
-    /// CPU time of all requests so far.
-    requested: Span,
-    /// The background CPU load since `background_since`, in millicores.
-    background: u64,
-    background_since: SimTime,
-    /// Background CPU time used up to `background_since`.
-    background_used: Span,
-    /// The total CPU time at the last measurement.
-    last_reported: Span,
-    last_reported_at: SimTime,
-}
-
 /// The maximum request queue length. Further requests get no response.
 /// Simplified: this single limit represents both the `listen(2)` backlog and the application's own queues.
 const MAX_QUEUE_LEN: usize = 10_000;
@@ -186,16 +170,7 @@ impl ContainerProcess {
             memory_limit: ContainerProcess::memory_limit_from_spec(spec),
             done: Timer::default(),
             queue: VecDeque::new(),
-            work: CpuUsage {
-                capacity: cpu_capacity(spec, machine_milli),
-                busy_until: SimTime::ZERO,
-                requested: Span::ZERO,
-                background,
-                background_since: SimTime::ZERO,
-                background_used: Span::ZERO,
-                last_reported: Span::ZERO,
-                last_reported_at: SimTime::ZERO,
-            },
+            work: CpuUsage::new(spec, machine_milli, background),
         }
     }
 
@@ -226,32 +201,13 @@ impl ContainerProcess {
         self.memory_limit
     }
 
-    /// Applies the limits of `spec` from `now` on.
-    ///
-    /// Simplified: the non-CPU waiting time of queued requests is rescaled too.
-    pub(super) fn set_limits(&mut self, now: SimTime, spec: &Container, machine_milli: u64) {
-        self.memory_limit = ContainerProcess::memory_limit_from_spec(spec);
-        let before = self.work.drain_rate();
-        self.work.background_used = self.work.background_cpu_time(now);
-        self.work.background_since = now;
-        self.work.capacity = cpu_capacity(spec, machine_milli);
-        let after = self.work.drain_rate();
-        let rescale =
-            |at: SimTime| if at > now { now + at.since(now).scaled(before, after) } else { at };
-        self.work.busy_until = rescale(self.work.busy_until);
-        for request in &mut self.queue {
-            request.done_at = rescale(request.done_at);
-        }
-    }
-
     pub(super) const fn is_running(&self) -> bool {
         matches!(self.state, RunState::Running { .. })
     }
 
     pub(super) fn mark_running(&mut self, since: SimTime) {
         self.state = RunState::Running { since };
-        self.work.background_since = since;
-        self.work.last_reported_at = since;
+        self.work.start(since);
     }
 
     pub(super) const fn running_since(&self) -> Option<SimTime> {
@@ -418,50 +374,6 @@ impl ContainerProcess {
     /// The queueing delay for a new request.
     pub(super) fn queueing_delay(&self, now: SimTime) -> Span {
         self.work.busy_until.since(now)
-    }
-
-    /// The CPU time used and the time elapsed since the last measurement.
-    pub(super) fn measure_cpu(&mut self, now: SimTime) -> (Span, Span) {
-        let used = self.work.total_cpu_time(now);
-        let sample =
-            (used.saturating_sub(self.work.last_reported), now.since(self.work.last_reported_at));
-        (self.work.last_reported, self.work.last_reported_at) = (used, now);
-        sample
-    }
-}
-
-/// The CPU available to a container, in millicores.
-fn cpu_capacity(spec: &Container, machine_milli: u64) -> u64 {
-    let limit = spec.resources.limits.get(&well_known_constants::CPU);
-    let limit = limit.and_then(|cpu| u64::try_from(cpu.milli_value()).ok());
-    limit.filter(|milli| *milli > 0).unwrap_or(machine_milli).max(1)
-}
-
-impl CpuUsage {
-    /// The CPU limit minus the background load, but at least a twentieth of the limit.
-    fn drain_rate(&self) -> u64 {
-        self.capacity.saturating_sub(self.background).max(self.capacity / 20).max(1)
-    }
-
-    /// Adds `cost` of CPU time and returns when it completes.
-    fn enqueue_cpu_work(&mut self, now: SimTime, cost: Span) -> SimTime {
-        let rate = self.drain_rate();
-        self.busy_until = self.busy_until.max(now) + cost.scaled(1000, rate);
-        self.requested += cost;
-        // A request runs on one thread, so it takes at least its own CPU time.
-        self.busy_until.max(now + cost.scaled(1000, rate.min(1000)))
-    }
-
-    /// Background CPU time up to `now`, capped by the limit.
-    fn background_cpu_time(&self, now: SimTime) -> Span {
-        let rate = self.background.min(self.capacity);
-        self.background_used + now.since(self.background_since).scaled(rate, 1000)
-    }
-
-    /// All CPU time used up to `now`.
-    fn total_cpu_time(&self, now: SimTime) -> Span {
-        let ahead = self.busy_until.since(now).scaled(self.drain_rate(), 1000);
-        self.requested.saturating_sub(ahead) + self.background_cpu_time(now)
     }
 }
 

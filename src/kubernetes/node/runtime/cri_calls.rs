@@ -226,6 +226,7 @@ impl Runtime {
         self.record_assumed_script(id);
         self.schedule_natural_exit(cx, id, since);
         self.check_memory_pressure(cx);
+        self.on_cpu_load_change(cx);
         self.notify_proxy(cx, id, true);
         self.start_informers(cx, id, false);
         let error = self.container_start_error(id);

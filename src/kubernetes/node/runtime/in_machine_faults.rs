@@ -107,6 +107,7 @@ impl Runtime {
                     self.change_process_behavior(cx, id, change);
                 }
                 self.check_memory_pressure(cx);
+                self.on_cpu_load_change(cx);
             }
             BehaviorChange::MoreFiles(count) => self.create_files(cx, pod, count),
             BehaviorChange::MoreProcesses(count) => self.start_processes(cx, pod, count),

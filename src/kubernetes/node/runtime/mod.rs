@@ -2,7 +2,7 @@
 //! processes, and the kernel's packet rules.
 //!
 //! Only shell scripts are executed. Each program is described by an `AppModel`: its startup time, shutdown time and
-//! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit.
+//! cost per request. CPU usage is derived from the requests served, which queue at the CPU limit or on a full node.
 //!
 //! A crash of this actor is a crash of the machine: containers and rules are lost, and images stay on disk.
 //! The `Daemon` fault stops only containerd: containers and rules keep working while CRI calls fail, as with
@@ -17,6 +17,7 @@
 //! | `config` | latencies, images, behaviour of applications |
 //! | `image_store` | the image store and pulls |
 //! | `container_process` | one container: lifecycle, work, CPU, queue |
+//! | `cpu_sharing` | the division of a full node's CPU among its containers |
 //! | `handler_specs` | probes and hooks from the container spec |
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
@@ -32,6 +33,7 @@
 mod actual_container_state;
 mod config;
 mod container_process;
+mod cpu_sharing;
 mod cri_calls;
 mod derive_program_model;
 mod dump_images;
@@ -70,6 +72,8 @@ pub use crate::wire::pod_network_routes::PodNetworkRoutes;
 pub use actual_container_state::PodActivity;
 pub use config::{AppModels, Config, ImageModel, ImageOverrides, SETTINGS};
 use container_process::ContainerProcess;
+#[doc(hidden)]
+pub use cpu_sharing::CpuShortage;
 pub use dump_images::DumpedImages;
 pub use dump_readiness::KnownHealthyContainers;
 use image_store::ImageStore;
@@ -138,6 +142,8 @@ pub struct Runtime {
     /// The sandboxes that have a probe that is expected to keep succeeding, with their pod UIDs.
     steady: OrderedMap<SandboxId, Uid>,
     lets_probes_sleep: bool,
+    cpu: cpu_sharing::CpuAccount,
+    shares_cpu: bool,
     last_host: u8,
     rules: Arc<ProxyRules>,
     balancer_state: service_routing::LoadBalancingState,
@@ -170,6 +176,8 @@ impl Runtime {
             upstream_calls: http_responses::UpstreamCalls::default(),
             steady: OrderedMap::new(),
             lets_probes_sleep: true,
+            cpu: cpu_sharing::CpuAccount::default(),
+            shares_cpu: true,
             last_host: 1,
             rules: Arc::default(),
             balancer_state: service_routing::LoadBalancingState::default(),
@@ -187,6 +195,7 @@ impl Runtime {
         let is_clean = start == StartReason::Boot || self.containers.is_empty();
         assert!(is_clean, "a machine boots with nothing running");
         self.resume_restored_containers(cx);
+        self.on_cpu_load_change(cx);
         self.init_proxy_state(cx);
         if start == StartReason::Restart {
             self.reply(cx, self.config.call, RuntimeReply::Available);
@@ -217,6 +226,7 @@ impl Runtime {
                 self.complete_due_requests(cx, container, ticket);
             }
             RuntimeIn::Timer(RuntimeTimer::Pulled(pull)) => self.finish_pull(cx, pull),
+            RuntimeIn::Timer(RuntimeTimer::ShareCpu(ticket)) => self.on_cpu_timer(cx, ticket),
             RuntimeIn::Timer(RuntimeTimer::Relist(container, role, ticket)) => {
                 self.relist(cx, (container, role), ticket)
             }
@@ -230,6 +240,7 @@ impl Runtime {
         self.containers.clear();
         self.upstream_calls = http_responses::UpstreamCalls::default();
         self.steady.clear();
+        self.cpu = cpu_sharing::CpuAccount::default();
         self.rules = Arc::default();
         self.balancer_state = service_routing::LoadBalancingState::default();
         self.dns_cache = dns_resolver::DnsCache::default();

@@ -11,7 +11,6 @@ use std::sync::Arc;
 use crate::api::{Pod, PodSpec, Str};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, ContainerIndex, RuntimeReply, SandboxId};
-use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 
 use super::Runtime;
 use super::container_process::ContainerProcess;
@@ -45,6 +44,7 @@ impl Runtime {
                 sandbox.pod = Arc::new(Pod { spec: new.into(), ..Pod::clone(&pod) });
             }
             running.iter().for_each(|container| self.apply_limits(cx, *container, spec));
+            self.on_cpu_load_change(cx);
         }
         self.reply(cx, self.config.call, RuntimeReply::Resized { pod: pod.metadata.uid, error });
     }
@@ -88,11 +88,6 @@ impl Runtime {
         let Some(container) = process.index.of(spec) else { return };
         let now = cx.now();
         process.set_limits(now, &container.bounded_by(spec), machine_milli);
-        if let Some(next) = process.queue.front() {
-            let wait = next.done_at.since(now);
-            process
-                .done
-                .arm(cx, wait, |ticket| RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into());
-        }
+        self.schedule_next_response(cx, id);
     }
 }

@@ -306,6 +306,8 @@ pub enum RuntimeTimer {
     Pulled(u32),
     /// A program relists, because its watches ended or a list failed.
     Relist(ContainerId, InformerGroup, TimerToken),
+    /// A full node divides its CPU among its containers again.
+    ShareCpu(TimerToken),
 }
 
 impl RuntimeIn {
@@ -363,6 +365,7 @@ impl RuntimeIn {
                 RuntimeTimer::Done(container, _) => u64::from(container.0) << 8 | 0xc2,
                 RuntimeTimer::Pulled(pull) => u64::from(*pull) << 8 | 0xc3,
                 RuntimeTimer::Relist(container, ..) => u64::from(container.0) << 8 | 0xc4,
+                RuntimeTimer::ShareCpu(_) => 0xc5,
             }),
         }
     }

@@ -86,6 +86,9 @@ impl Autoscaling {
         mut run: Run,
     ) -> Option<Replicas> {
         run.skip_causes();
+        // The test load grows with the pods' requests and passes through every tier, so it can exceed the nodes.
+        // It tests the autoscaler, and not the size of the cluster.
+        run.disable_cpu_sharing();
         // Manually added replicas are removed only after the downscale stabilization window.
         let calm = wait_for(&mut run, workload, Span::secs(MAX_WAIT_SECS.into()), &|now| {
             now.wanted.max(now.ready) < hpa.spec.max_replicas

@@ -64,6 +64,16 @@ fn raising_the_cpu_limit_speeds_up_queued_requests() {
 }
 
 #[test]
+fn a_smaller_share_prolongs_only_the_cpu_work_of_a_request() {
+    let mut process = process_with_cpu_limit(4000);
+    let (now, slow) = (SimTime::from_secs(2), Span::millis(300));
+    process.enqueue_request(now, Slot(9), 0, slow);
+    assert!(process.set_cpu_share(now, 100, slow));
+    let wait = process.model.wait_per_request + slow;
+    assert_eq!(process.queue[0].done_at, now + Span::millis(100) + wait);
+}
+
+#[test]
 fn process_listens_before_it_becomes_ready() {
     let process = process_with_cpu_limit(1000);
     let outcome_at = |at, probe| {

@@ -200,6 +200,7 @@ impl Runtime {
             let sandbox = process.sandbox;
             self.wake_probes(cx, sandbox);
         }
+        self.on_request_activity(cx, id);
     }
 
     /// Gets the HTTP status with which a container's server responds to a client's request. If the client has
@@ -286,6 +287,7 @@ impl Runtime {
         if enqueue(cx, id, process, client, request, slow) {
             self.wake_pod_probes(cx, id);
         }
+        self.on_request_activity(cx, id);
     }
 
     /// Finds the pod at an address and its container that listens on the port.
@@ -342,8 +344,15 @@ impl Runtime {
             let Some(request) = process.queue.pop_front() else { return };
             cx.send(request.client, TrafficIn::Served { request: request.number });
         }
+        self.schedule_next_response(cx, id);
+        self.on_request_activity(cx, id);
+    }
+
+    /// Sets a container's timer to the completion of its oldest queued request.
+    pub(crate) fn schedule_next_response(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
+        let Some(process) = self.containers.get_mut(&id) else { return };
         if let Some(next) = process.queue.front() {
-            let wait = next.done_at.since(now);
+            let wait = next.done_at.since(cx.now());
             process
                 .done
                 .arm(cx, wait, |ticket| RuntimeIn::Timer(RuntimeTimer::Done(id, ticket)).into());

@@ -337,6 +337,7 @@ impl Runtime {
         if process.queueing_delay(now) + slow > MAX_STEADY_LATENCY {
             self.wake_probes(cx, sandbox);
         }
+        self.on_request_activity(cx, id);
         if let Some(response) = &known {
             self.log_request(cx, id, &request, target.port, response);
         }

@@ -126,6 +126,7 @@ impl Runtime {
         let events = pod.advance(&self.config.catalog, now);
         let has_written = pod.files_version() != version;
         let mut changed = Vec::new();
+        let mut has_become_busy = false;
         for (id, shell) in pod.containers.iter_mut() {
             changed.extend(std::mem::take(&mut shell.servers.has_changed).then_some(*id));
             if self
@@ -135,7 +136,11 @@ impl Runtime {
                 && let Some(process) = self.containers.get_mut(id)
             {
                 process.set_busy(now, shell.schedule.is_busy);
+                has_become_busy |= shell.schedule.is_busy;
             }
+        }
+        if has_become_busy {
+            self.on_cpu_load_change(cx);
         }
         if has_written {
             self.notify_probes_may_fail(cx, sandbox, is_timer);

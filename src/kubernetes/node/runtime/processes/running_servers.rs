@@ -167,6 +167,7 @@ impl Runtime {
             self.check_memory_pressure(cx);
         }
         self.apply_settings(id, &settings);
+        self.on_cpu_load_change(cx);
         self.wake_pod_probes(cx, id);
         if let Some((program, reason)) = newest.zip(self.port_conflict(id)) {
             let now = cx.now();

@@ -205,6 +205,7 @@ crate::texts! {
         OnExit { tr: "{from}, bir konteynerin sürecinin bittiğini gördü.", en: "{from} saw the process of a container end." },
         OnServed { tr: "{from}, bir konteynerin müşteri isteklerini tamamladığını gördü.", en: "{from} saw a container finish requests of customers." },
         OnPulled { tr: "{from}, bir imajı indirmeyi bitirdi.", en: "{from} has pulled an image." },
+        OnShareCpu { tr: "{from}, işlemciyi konteynerler arasında paylaştırdı.", en: "{from} divided the CPU among its containers." },
         OnCycle { tr: "{from}, sıradaki pod için düğüm aradı.", en: "{from} looked for a node for the next pod." },
         OnFlush { tr: "{from}, yer bulamadığı podları yeniden kuyruğa aldı.", en: "{from} put the pods that found no node back into its queue." },
         OnCall { tr: "Bir müşteri yeni bir istek gönderdi.", en: "A customer sent a new request." },

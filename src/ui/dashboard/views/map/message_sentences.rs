@@ -205,6 +205,7 @@ const TIMER_SENTENCES: &[(&str, StepDescriptionText)] = &[
     ("run processes", StepDescriptionText::OnProcess),
     ("served", StepDescriptionText::OnServed),
     ("pulled", StepDescriptionText::OnPulled),
+    ("share CPU", StepDescriptionText::OnShareCpu),
     ("cycle", StepDescriptionText::OnCycle),
     ("flush", StepDescriptionText::OnFlush),
     ("call", StepDescriptionText::OnCall),
