@@ -328,20 +328,7 @@ impl Explainer<'_> {
                 Some(finding.caused_by(fault(&["slow_app"])))
             }
             PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => {
-                let limit = pod
-                    .spec
-                    .limits()
-                    .get(&names::CPU)
-                    .map_or_else(|| "-".to_owned(), ToString::to_string);
-                let span = self.span(delay);
-                let args = [args, &[("span", &span), ("limit", &limit)]].concat();
-                let field = "resources.limits.cpu";
-                let default = self.limit_range_default(pod, None, "cpu", "limit");
-                let finding = self
-                    .problem(PodDiagnosis::Overloaded, &args)
-                    .field(field)
-                    .because(default.map(|default| default.field(field)));
-                Some(finding.classified(Condition::PodOverloaded))
+                Some(self.overloaded_pod(pod, delay))
             }
             PodActivity::Fetches(_)
             | PodActivity::Starts(_)
