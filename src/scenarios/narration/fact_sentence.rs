@@ -15,7 +15,8 @@ pub use crate::aliases::narration_fact_sentence::*;
 /// Returns the severity and description of a fact.
 pub fn format_fact(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
     if fact.what == "fault" {
-        return fault_target::describe_fault(field(fact, "name"), field(fact, "target"), lang);
+        let name = fact.field("variant").unwrap_or_else(|| field(fact, "name"));
+        return fault_target::describe_fault(name, field(fact, "target"), lang);
     }
     if fact.what == "etcd.restored" {
         return etcd_restore_losses::describe_restore(fact, lang);

@@ -25,6 +25,7 @@ pub(super) fn describe_fault(name: &str, target: &str, lang: Lang) -> (LineSever
         return (LineSeverity::Act, format!("{name}: {target}"));
     };
     let tone = match description.effect {
+        FaultEffect::Silences if name == "off_from_start" => LineSeverity::Act,
         FaultEffect::Silences | FaultEffect::Cuts | FaultEffect::Harms | FaultEffect::Fails => {
             LineSeverity::Bad
         }

@@ -63,9 +63,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         }
         Note::Denied(denial) => describe_denial(denial),
         Note::Warned(text) => FactFields::new("access.warned").with_field("message", text),
-        Note::Fault { name, target, .. } => {
-            FactFields::new("fault").with_field("name", name).with_field("target", target)
-        }
+        Note::Fault { name, target, .. } => describe_fault(name, target),
         Note::Restored(restored) => etcd_restore_losses::describe_restore(restored),
         Note::Bookmark(name) => FactFields::new("bookmark").with_field("name", name),
         Note::Raft(_)
@@ -78,6 +76,17 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         | Note::EtcdClient(_)
         | Note::Because(_) => return None,
     })
+}
+
+/// Programs that read a trace find a crash or a recovery by `name`, so its special cases go into `variant`.
+fn describe_fault(name: &str, target: &str) -> FactFields {
+    let fields =
+        |name: &str| FactFields::new("fault").with_field("name", name).with_field("target", target);
+    match name {
+        "off_from_start" => fields("crash").with_field("variant", name),
+        "joining" => fields("recover").with_field("variant", name),
+        _ => fields(name),
+    }
 }
 
 fn describe_lost_request(request: &RequestNote, directory: &Directory) -> FactFields {

@@ -10,6 +10,7 @@ mod election_trial;
 mod etcd_load;
 mod etcd_member_faults;
 mod etcd_operations;
+mod joining_nodes;
 mod overlapping_faults;
 mod resolve_targets;
 
@@ -62,6 +63,8 @@ pub struct ActiveFaults {
     members: Vec<etcd_member_faults::ActiveMemberFault>,
     last_member_fault: u64,
     backups: OrderedMap<String, Backup>,
+    /// The kubelets of the machines that have been off since the run began.
+    unstarted_kubelets: Vec<Slot>,
 }
 
 impl ActiveFaults {
@@ -183,6 +186,7 @@ impl<'r> StepContext<'r> {
         slots: &[Slot],
     ) -> EventId {
         let machines = resolve_targets::machine_names(self.sim, slots);
+        let description = self.describe_joining_node(description, slots).unwrap_or(description);
         self.record_fault(description, target, slots, machines, Vec::new())
     }
 

@@ -27,14 +27,7 @@ pub struct Crash {
 
 impl StepAction for Crash {
     const NAME: LocalizedText = LocalizedText { tr: "çökme", en: "crash" };
-    const TOLD: &'static [FaultDescription] = &[
-        FaultDescription {
-            name: "crash",
-            effect: FaultEffect::Silences,
-            text: LocalizedText { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
-        },
-        NO_TARGET,
-    ];
+    const TOLD: &'static [FaultDescription] = &[CRASHED, NO_TARGET, OFF_FROM_START, JOINING];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -52,7 +45,7 @@ impl StepAction for Crash {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let slots = cx.strike(&Self::TOLD[0], &self.target.value);
+        let slots = cx.strike(&CRASHED, &self.target.value);
         if !matches!(self.target.value, FaultTarget::Runtime(_)) {
             slots.iter().for_each(|slot| cx.crash(*slot));
             return cx.ends(self.lasting, &recover::RECOVERED, FaultEnding::Start(slots));
@@ -99,6 +92,31 @@ impl StepAction for Crash {
         offers
     }
 }
+
+pub(crate) const CRASHED: FaultDescription = FaultDescription {
+    name: "crash",
+    effect: FaultEffect::Silences,
+    text: LocalizedText { tr: "arıza: {target} çöktü", en: "fault: {target} crashed" },
+};
+
+/// Reported instead of a crash for a node that has never run.
+pub(crate) const OFF_FROM_START: FaultDescription = FaultDescription {
+    name: "off_from_start",
+    effect: FaultEffect::Silences,
+    text: LocalizedText {
+        tr: "{target} başlangıçta kapalı", en: "{target} is off at the start"
+    },
+};
+
+/// Reported when such a node starts for the first time.
+pub(crate) const JOINING: FaultDescription = FaultDescription {
+    name: "joining",
+    effect: FaultEffect::Mends,
+    text: LocalizedText {
+        tr: "{target} açıldı, kümeye katılıyor",
+        en: "{target} is on, and is joining the cluster",
+    },
+};
 
 /// Reported when a step targets a leader or a pod's host that does not currently exist.
 pub(crate) const NO_TARGET: FaultDescription = FaultDescription {
