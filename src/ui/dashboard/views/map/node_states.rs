@@ -264,14 +264,14 @@ fn was_cordoned_before_fault(cx: &ViewContext<'_>, node: &Node) -> bool {
     cordon.and_then(|taint| taint.time_added).zip(fault).is_some_and(|(at, fault)| at.0 < fault.at)
 }
 
-/// Whether the machine went down by a graceful shutdown.
+/// Whether the machine went down by a graceful shutdown, or has never been on.
 fn was_shut_down(cx: &ViewContext<'_>, name: &str) -> bool {
     let last = last_crash(cx, name).and_then(|(_, id)| cx.seen.facts.get(id?));
     let world = cx.run.sim().world();
     // The cluster autoscaler deprovisions a machine before its Node is deleted.
     world.runtime_of(name).is_some_and(|slot| world.has_no_machine(slot))
         || last.is_some_and(|fact| {
-            matches!(fact.what, FactKind::Noted(Note::Fault { name: "off", .. }))
+            matches!(fact.what, FactKind::Noted(Note::Fault { name: "off" | "off_from_start", .. }))
         })
 }
 
