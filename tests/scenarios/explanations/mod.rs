@@ -2,6 +2,7 @@
 //! by replay.
 
 mod diagnosis;
+mod machines;
 mod reasons;
 mod roots;
 mod waits;
