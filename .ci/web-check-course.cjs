@@ -252,7 +252,7 @@ async function takeQuiz(page) {
   await checkSizes(page);
   await page.reload();
   await shows(page, "#sinama-1-1 .badge", "✓");
-  await page.locator(".sinama .skip").last().click();
+  await page.click("#sinama-1-4 .skip");
   await page.locator("footer").scrollIntoViewIfNeeded();
   await next(page, /→/);
   await page.waitForURL(/02-/);

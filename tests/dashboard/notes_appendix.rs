@@ -102,7 +102,7 @@ fn every_chapter_ends_with_its_recap() {
     }
     let mut app = open("01-orkestra-sefi", Lang::En);
     keys(&mut app, "g end enter");
-    assert!(screen_text(&mut app).contains("Copying a database is not enough"));
+    assert!(screen_text(&mut app).contains("finds its pods by their labels"));
 }
 
 #[test]
@@ -111,4 +111,16 @@ fn the_appendix_opens_at_its_beginning_on_a_small_screen() {
     app.resume_course(Some(NOTES_APPENDIX));
     let text = screen_text(&mut app);
     assert!(text.contains("Türkçe notlardan doğdu") && !text.contains("↑\n"), "{text}");
+}
+
+#[test]
+fn enter_opens_the_first_link_on_a_small_screen() {
+    for lang in [Lang::Tr, Lang::En] {
+        let options = DisplayOptions { lang, size: (80, 24), ..DisplayOptions::default() };
+        let mut app = App::new(options, LearnerProgress::default());
+        app.resume_course(Some(NOTES_APPENDIX));
+        keys(&mut app, "enter");
+        let text = screen_text(&mut app);
+        assert!(text.contains("Koşular (Enter") || text.contains("Replays (Enter"), "{text}");
+    }
 }

@@ -95,7 +95,9 @@ fn walk_route() -> (usize, [Pictures; 2]) {
             if *step == LessonStep::Summary {
                 break;
             }
-            if matches!(step, LessonStep::Watch(_)) {
+            // The labels of the opening picture are explained by the steps that follow it.
+            let is_opening = id == SHORT_COURSE[0] && index == 2;
+            if matches!(step, LessonStep::Watch(_)) && !is_opening {
                 keys(&mut app, "enter");
                 for (lesson, pictures) in lessons.iter().zip(&mut pictures) {
                     let (.., marks) = lesson.steps[index].scene().expect("a scene");
