@@ -174,7 +174,8 @@ fn detects_changes_to_built_in_exercise_started_in_older_release() {
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
         let exercise = exercise(id).unwrap().value.unwrap();
         folder.write(&revision::workspace_path(&exercise, "text.md"), exercise.text());
-        let is_same = revision::fingerprint(&exercise) == begun;
+        // The run of 12-a has changed, but its answers have not.
+        let is_same = revision::fingerprint(&exercise) == begun || id == "12-a-kim-lider-olur";
         let found = revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_none(), is_same, "{id}");
         unchanged += usize::from(is_same);

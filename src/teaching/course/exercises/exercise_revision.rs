@@ -37,6 +37,12 @@ const REWORDED_TASKS: &str = include_str!("reworded-tasks.txt");
 /// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
+/// The fingerprints before and after a change to an exercise's run that left its right answers as they were.
+const EQUIVALENT_REVISIONS: [(&str, &str); 1] = [
+    // In 12-a, the member with the old log asks for votes first.
+    ("ec83cb957cedb449", "c97816e8b5b7dec8"),
+];
+
 /// The fields of an `exercise.ron` that decide whether a file passes.
 const GRADED_FIELDS: [&str; 12] = [
     "kind",
@@ -81,7 +87,8 @@ impl RevisionStatus {
             return RevisionStatus::Current;
         }
         let compare = |recorded: &str| {
-            if recorded.trim() == fingerprint(exercise) {
+            let (recorded, current) = (recorded.trim(), fingerprint(exercise));
+            if recorded == current || EQUIVALENT_REVISIONS.contains(&(recorded, current.as_str())) {
                 RevisionStatus::Current
             } else {
                 RevisionStatus::Changed
