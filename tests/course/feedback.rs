@@ -80,3 +80,32 @@ fn an_unquoted_answer_is_shown_with_its_quotes() {
         assert!(exit == 3 && printed.contains(&format!("double quotes: \"{name}\"")), "{printed}");
     }
 }
+
+#[test]
+fn a_missing_or_late_namespace_is_named() {
+    let dir = test_dir("feedback-namespace");
+    let pod = "{apiVersion: v1, kind: Pod, metadata: {name: web, namespace: prod}, \
+               spec: {containers: [{name: web, image: nginx}]}}\n";
+    let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: prod}}\n";
+    let cases: [(&[&str], bool); 3] =
+        [(&[pod], true), (&[pod, namespace], true), (&[namespace, pod], false)];
+    for (objects, is_refused) in cases {
+        write_file(
+            &dir,
+            "alistirmalar/02-c-namespace/web.yaml",
+            &format!("---\n{}", objects.join("---\n")),
+        );
+        let (exit, printed) = run_prova("learn 02-c --once --json --lang en", &[], &dir);
+        assert_eq!(
+            (exit, printed.contains("namespace prod was not found")),
+            (1, is_refused),
+            "{printed}"
+        );
+    }
+}
+
+#[test]
+fn a_check_that_asks_for_a_percentage_shows_one() {
+    let printed = run_prova("learn 17-a --once --lang en", &[], &test_dir("feedback-percent")).1;
+    assert!(printed.contains("% answered"), "{printed}");
+}

@@ -20,6 +20,7 @@ use crate::scenario::{LoadOutcome, Overrides, load};
 use crate::simulation_texts::course::CourseMessage;
 use crate::simulation_texts::{Key as _, Lang};
 
+use super::failure_details::with_availability;
 use super::grading_runs::{Detail, run_checks_and_rules};
 use super::grading_seeds::check_seed;
 use super::grading_texts::GradingMessage;
@@ -418,8 +419,9 @@ pub(super) fn to_check_result(
                 failure_cause::describe_cause(fact, observation, lang)
             });
             let observed = describe_command_result(expectation, run, lang).unwrap_or_else(|| {
-                let observed = observed_values::describe_observed(observed, lang);
-                with_called_port(observed, expectation, run, lang)
+                let text = observed_values::describe_observed(observed, lang);
+                let text = with_availability(text, observed, expectation, lang);
+                with_called_port(text, expectation, run, lang)
             });
             let object = object_name
                 .or_else(|| expectations::object_of(expectation).map(ToString::to_string));

@@ -10,6 +10,7 @@ use crate::scenario::plan::Plan;
 use crate::simulation_texts::{Key as _, Lang};
 
 use super::exercise_attempt::FIRST_SEED;
+use super::failure_details::describe_refusal;
 use super::grading::{CheckResult, start_run, to_check_result};
 use super::grading_cases::{GradingRun, list_grading_runs};
 use super::grading_texts::GradingMessage;
@@ -216,6 +217,15 @@ fn grade_plan(
     let rules = evidence.as_ref().map(|evidence| check_rules(exercise, evidence, &lines, lang));
     lines.extend(rules.into_iter().flatten());
     lines.extend(redefined);
+    // A learner who edits manifests does not see them being applied. In an incident, kubectl prints the error.
+    if let Some(evidence) = &evidence
+        && !evidence.is_incident
+        && let Some(line) = lines.iter_mut().find(|line| !line.held)
+        && let Some(refusal) = describe_refusal(&evidence.run, lang)
+    {
+        line.seen =
+            if line.seen.is_empty() { refusal } else { format!("{}; {refusal}", line.seen) };
+    }
     if let Some((baseline, evidence)) = baseline.zip(evidence.as_ref()) {
         let broken = baseline.violations(exercise, &evidence.run, lang).into_iter();
         lines.extend(broken.map(|(name, text, observed)| {

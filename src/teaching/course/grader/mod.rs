@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `grading` | grades the learner's file |
 //! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra test cases and additional seeds |
+//! | `failure_details` | refused objects and percentages in a failed check |
 //! | `regrading` | what must not cost a working repair its mark |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `learner_program` | runs an exercise with the learner's program |
@@ -13,6 +14,7 @@
 
 mod common_mistakes;
 pub mod exercise_attempt;
+mod failure_details;
 pub mod grading;
 pub(super) mod grading_cases;
 pub(super) mod grading_runs;
