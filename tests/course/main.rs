@@ -25,6 +25,7 @@ mod learn;
 #[path = "../common/links.rs"]
 mod links;
 mod manifest_exercises;
+mod own_notes;
 mod own_numbers;
 mod practice;
 mod practice_diagnosis;

@@ -44,6 +44,7 @@ mod program;
 mod progress_0_9_0;
 mod random_input;
 mod remedies;
+mod route_progress;
 mod seeking;
 mod serving;
 mod sessions;

@@ -108,7 +108,12 @@ fn walk_route() -> (usize, [Pictures; 2]) {
             press(&mut app, if is_prompt { "esc" } else { "" });
             app.command(prova::dashboard::default_key_bindings::Command::Skip);
         }
-        assert_eq!(card(&mut app).page, "", "{id}: the summary and its choice fit one page");
+        if SHORT_COURSE.last() == Some(&id) {
+            press(&mut app, "enter");
+            assert_eq!(card(&mut app).page, "sayfa 2/2", "the ending has a page of its own");
+        } else {
+            assert_eq!(card(&mut app).page, "", "{id}: the summary and its choice fit one page");
+        }
         assert!(app.lessons().chapters[id].is_read, "{id}");
         // Only the first choice needs a key. After it, the short course is preselected.
         press(&mut app, if id.starts_with("03") { "1 enter" } else { "enter" });

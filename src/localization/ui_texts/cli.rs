@@ -67,7 +67,7 @@ crate::texts! {
         Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "Color theme: dark, light, high-contrast, colour-blind, 16-colours, monochrome" },
         Ascii { tr: "yalnızca ASCII karakterleri kullanır", en: "Use only ASCII characters" },
         Mouse { tr: "fare desteği: acik ya da kapali", en: "Mouse support: on or off" },
-        Lesson { tr: "koşunun yanında gösterilecek bölüm; ek-notlar, ders notları ekini açar", en: "Chapter of the book to show beside the run; ek-notlar opens the appendix on the notes" },
+        Lesson { tr: "koşunun yanında gösterilecek bölüm ya da Markdown dosyası; ek-notlar, ders notları ekini açar", en: "Chapter or Markdown file to show beside the run; ek-notlar opens the appendix on the notes" },
         Frame {
             tr: "Gösterge panelinin tek bir karesini metin, ANSI, SVG ya da düz cümleler olarak verir",
             en: "Render one screen of the dashboard as text, ANSI, SVG or plain sentences",

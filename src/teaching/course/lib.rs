@@ -61,7 +61,7 @@ pub use lessons::lesson_positions::former_bookmarks;
 pub use lessons::{block_commands, figure_steps, script_end};
 pub use lessons::{chapter, quiz};
 #[doc(hidden)]
-pub use lessons::{chapter_time, optional_sections};
+pub use lessons::{chapter_time, optional_sections, plain_notes};
 #[doc(hidden)]
 pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene_marks};
 pub use saved_progress::{learner_progress, progress_recovery};

@@ -2,7 +2,7 @@
 //! the current time.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage, ProseBlock, chapter_source, strip_checkbox};
+use crate::course::chapter::{ChapterPassage, ProseBlock, is_untranslated, strip_checkbox};
 use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::number_format;
@@ -232,9 +232,7 @@ impl<'r> LessonPanel<'r> {
             // Put the start hint first, so that a long introduction does not hide it.
             opening.push(Text::new(Role::Accent, self.words.text(DashboardText::LessonBegins)));
         }
-        if chapter_source(&self.lesson.head.id, lang)
-            .is_some_and(|(.., source_lang)| source_lang != lang)
-        {
+        if is_untranslated(&self.lesson.head.id, lang) {
             opening.push(Text::new(Role::Warning, GuidedPathText::Untranslated.text(lang)));
         }
         if let Some(first) = passages.first_mut() {

@@ -215,6 +215,12 @@ pub(crate) fn floor_to_tenth(at: SimTime) -> SimTime {
     SimTime::from_nanos(at.as_nanos() / 100_000_000 * 100_000_000)
 }
 
+/// Formats a time with exactly one decimal, so that a running clock keeps its width.
+pub(crate) fn format_tenths_clock(lang: Lang, at: SimTime) -> String {
+    let seconds = format!("{}.{}", at.as_secs(), at.as_nanos() / 100_000_000 % 10);
+    format!("{} s", crate::ui_texts::localize_decimal(lang, &seconds))
+}
+
 /// A mark on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimelineMark {

@@ -148,7 +148,6 @@ crate::texts! {
         NextChapter { tr: "Sıradaki bölüm: {title}", en: "Next chapter: {title}" },
         NextInBoth { tr: "Sıradaki bölüm (kısa kursta da): {title}", en: "Next, also in the short course: {title}" },
         ChooseRoute { tr: "Nereden devam edelim?", en: "Where do you want to go on?" },
-        ShortCourseDone { tr: "Kısa kurs burada bitiyor. Nereden devam edelim?", en: "This is the end of the short course. Where do you want to go on?" },
         ByShortCourse { tr: "Kısa kurs: {number}. {title}", en: "Short course: {number}. {title}" },
         ByBookOrder { tr: "Kitabın sırası: {number}. {title}", en: "Book order: {number}. {title}" },
         ToChapterList { tr: "Bölüm listesi: atladığınız bölümlerden birini seçin", en: "Chapter list: choose a chapter that you left out" },

@@ -45,12 +45,24 @@ pub struct Replay {
 pub fn notes_sections(lang: Lang) -> &'static [NotesSection] {
     static SECTIONS: [OnceLock<Vec<NotesSection>>; 2] = [OnceLock::new(), OnceLock::new()];
     SECTIONS[usize::from(lang == Lang::En)].get_or_init(|| {
-        let folder = if lang == Lang::En { "en/" } else { "" };
-        let text = embedded_assets::text(&format!("book/src/{folder}{NOTES_APPENDIX}.md"));
         let corrections = localized_corrections(lang);
-        let sections = text.unwrap_or_default().trim_start_matches('#').split("\n#");
-        sections.map(|text| parse_section(text, &corrections)).collect()
+        section_texts(lang).map(|text| parse_section(text, &corrections)).collect()
     })
+}
+
+/// The source of each section, without the first `#` of its heading.
+fn section_texts(lang: Lang) -> impl Iterator<Item = &'static str> {
+    let folder = if lang == Lang::En { "en/" } else { "" };
+    let text = embedded_assets::text(&format!("book/src/{folder}{NOTES_APPENDIX}.md"));
+    text.unwrap_or_default().trim_start_matches('#').split("\n#")
+}
+
+/// The headings of the course notes from which the appendix links to a chapter, without their marks.
+pub fn headings_covered_by(chapter: &str, lang: Lang) -> Vec<&'static str> {
+    let link = format!("]({chapter}.md");
+    let linking = section_texts(lang).filter(|text| text.contains(&link));
+    let headings = linking.filter_map(|text| text.strip_prefix("## ")?.split(['\n', '{']).next());
+    headings.map(|heading| heading.trim_start_matches(['✔', '✎', '＋']).trim()).collect()
 }
 
 /// Parses one section. `text` begins after the first `#` of the section's heading.

@@ -214,6 +214,14 @@ pub fn chapter_source(id: &str, lang: Lang) -> Option<(String, &'static str, Lan
     }
 }
 
+/// Whether a reader of `lang` is shown the Turkish text of a chapter. A teacher may write in any language, so a
+/// chapter counts as Turkish only if its front matter translates the title.
+#[doc(hidden)]
+pub fn is_untranslated(id: &str, lang: Lang) -> bool {
+    chapter_source(id, lang).is_some_and(|(.., source_lang)| source_lang != lang)
+        && localized_front_matter(id, lang).is_some_and(|head| head.name(lang) != head.title)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

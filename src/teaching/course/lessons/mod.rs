@@ -12,6 +12,7 @@
 //! | `optional_sections` | the sections that a learner may skip |
 //! | `chapter_time` | the time of a chapter's lesson, and of its exercises |
 //! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
+//! | `plain_notes` | a user's own notes, as Markdown without directives |
 //! | `option_order` | the order in which options are shown |
 
 #[doc(hidden)]
@@ -34,6 +35,8 @@ pub(super) mod markdown_to_blocks;
 pub mod option_order;
 #[doc(hidden)]
 pub mod optional_sections;
+#[doc(hidden)]
+pub mod plain_notes;
 pub mod quiz;
 #[doc(hidden)]
 pub mod quiz_gift;

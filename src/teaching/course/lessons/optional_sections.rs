@@ -1,6 +1,9 @@
 //! Finds the sections of a chapter that are marked optional.
 
+use std::sync::LazyLock;
+
 use super::directive_parser::{parse_all_directives, subslice_offset};
+use crate::assets::embedded_assets;
 
 /// The directive that marks a section as optional. It stands in the section's `## ` heading.
 pub const OPTIONAL_MARK: &str = "{{#secmeli}}";
@@ -28,13 +31,25 @@ pub fn optional_heading(section: &str) -> Option<&str> {
 
 /// The IDs of the exercises in a chapter's optional sections.
 pub fn optional_exercises(text: &str) -> Vec<&str> {
+    optional_arguments(text, "alistirma")
+}
+
+/// Whether an exercise stands in an optional section of its chapter.
+pub fn is_optional_exercise(id: &str) -> bool {
+    static IDS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+        let paths = embedded_assets::chapter_paths();
+        let chapters = paths.iter().filter_map(|path| embedded_assets::text(path));
+        chapters.flat_map(optional_exercises).collect()
+    });
+    IDS.contains(&id)
+}
+
+/// The arguments of each directive called `word` in a chapter's optional sections.
+pub fn optional_arguments<'t>(text: &'t str, word: &str) -> Vec<&'t str> {
     let sections = split_sections(text).into_iter();
     let optional = sections.filter(|section| optional_heading(section).is_some());
     let directives = optional.flat_map(parse_all_directives);
-    directives
-        .filter(|directive| directive.word == "alistirma")
-        .map(|directive| directive.args)
-        .collect()
+    directives.filter(|directive| directive.word == word).map(|directive| directive.args).collect()
 }
 
 #[cfg(test)]

@@ -14,7 +14,6 @@ use crossterm::event::{Event, KeyEventKind, MouseButton, MouseEvent, MouseEventK
 use ratatui::Terminal;
 use ratatui_crossterm::CrosstermBackend;
 
-use crate::course::notes_appendix::NOTES_APPENDIX;
 use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::cells::{ClickableRegion, draw};
 use crate::dashboard::default_key_bindings::Command;
@@ -28,7 +27,6 @@ use crate::scenario::source_from_arguments::scenario_source;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
 
-use crate::cli::chapter_argument::resolve_chapter;
 use crate::cli::environment::{command_line_args, explicit_language};
 use crate::cli::exercises::{learner_workspace, lesson_progress_file, user_data};
 use crate::cli::exit_codes::CliExit;
@@ -42,6 +40,7 @@ use crate::cli::shell_files::edit_file;
 use crate::cli::tui::colour_depth::{ColourDepth, colour_depth};
 use crate::cli::tui::exit_signals::ExitSignal;
 use crate::cli::tui::file_effects::{HostAction, TerminalHost};
+use crate::cli::tui::lesson_option::LessonOption;
 use crate::cli::tui::open_in_editor::open_file_in_editor;
 use crate::cli::tui::plain_text_mode;
 use crate::cli::tui::terminal_events::EventReader;
@@ -57,7 +56,7 @@ pub(crate) struct DashboardArgs {
     pub(crate) theme: Option<String>,
     pub(crate) ascii: bool,
     pub(crate) mouse: bool,
-    /// The chapter to show beside the run.
+    /// The chapter or the file of notes to show beside the run.
     pub(crate) lesson: Option<String>,
     /// The size in columns and rows, for use without a terminal.
     pub(crate) size: Option<(u16, u16)>,
@@ -181,10 +180,8 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         theme,
         size,
     };
-    let lesson = match args.lesson.as_deref() {
-        Some(NOTES_APPENDIX) if args.files.is_empty() => args.lesson.clone(),
-        name => name.map(|name| resolve_chapter(name, screen)).transpose()?,
-    };
+    let option = LessonOption::resolve(args.lesson.as_deref(), !args.files.is_empty(), screen)?;
+    let lesson = option.chapter();
     let (progress, warning) = learner_workspace::load_progress_or_warn(screen)?;
     let mut app = App::new(options, progress);
     app.set_lesson_progress(lesson_progress_file::load_lesson_progress());
@@ -213,6 +210,9 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
         if let Some(plan) = prepared.unchanged_plan() {
             app.set_unchanged_plan(plan);
         }
+    }
+    if let LessonOption::Notes { title, text } = &option {
+        app.show_own_notes(title, text);
     }
     if let Some(at) = &at {
         app.go(at).map_err(|error| {

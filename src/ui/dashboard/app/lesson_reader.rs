@@ -113,8 +113,11 @@ impl OpenScenario {
         self.is_reading || self.focus == Focus::Lesson
     }
 
-    /// The lesson panel's page: the chapter, or else the scenario's notes.
+    /// The lesson panel's page: the user's notes, the chapter, or else the scenario's notes.
     pub(super) fn lesson_page(&self, words: MessageFormatter<'_>) -> Page {
+        if let Some(notes) = &self.own_notes {
+            return notes.page(words.lang).clone();
+        }
         let page = self.with_lesson_reader(words, |reading| {
             reading.page_with_question(reading.question().filter(|_| self.notes_ask()))
         });
@@ -229,6 +232,7 @@ impl UiState {
         };
         let [panel] = panels else { return };
         if panel.page.picture().is_none() && !session.has_view_of_notes()
+            || session.own_notes.is_some()
             || session.comparison.is_some()
             || self.display.projector.is_some()
         {

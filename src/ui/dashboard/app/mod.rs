@@ -15,6 +15,7 @@
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
 //! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
+//! | `own_notes` | a user's Markdown file in the lesson panel |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
 //! | `changed_settings` | the effect of `--set` on the verdict and on remedies |
 //! | `replay_search` | the background search for the causes and remedies of an explanation |
@@ -36,6 +37,7 @@ mod lesson_reader;
 mod lessons;
 mod menus;
 mod open_scenario_state;
+mod own_notes;
 mod playback;
 mod replay_search;
 #[doc(hidden)]

@@ -144,6 +144,8 @@ pub(super) struct OpenScenario {
     pub(super) is_served: bool,
     /// The requested chapter id, and the language in which `lesson` was loaded.
     pub(super) lesson_source: (Option<String>, Lang),
+    /// The user's own notes, which replace the chapter and the scenario's notes.
+    pub(super) own_notes: Option<super::own_notes::OwnNotes>,
     /// The headline while a prediction is shown and future events must stay hidden.
     pub(super) prediction_headline: Option<String>,
     /// The time at which the current lesson step pauses playback.
@@ -224,6 +226,7 @@ impl OpenScenario {
             snapshot: None,
             is_served: false,
             lesson_source,
+            own_notes: None,
             prediction_headline: None,
             stop_at: None,
             scenes: super::scene_view::SceneState::default(),
@@ -365,7 +368,9 @@ impl OpenScenario {
 
     /// Whether the scenario has a lesson or notes.
     pub(super) fn has_notes(&self) -> bool {
-        self.lesson.is_some() || !self.timeline().run().plan().notes.trim().is_empty()
+        self.lesson.is_some()
+            || self.own_notes.is_some()
+            || !self.timeline().run().plan().notes.trim().is_empty()
     }
 
     /// Whether a detail page, filter, comparison or the causes panel is open.

@@ -4,6 +4,7 @@ use crate::course::exercise_schema::{ExerciseQuestion, localized_exercise};
 use crate::course::grading::{CheckResult, Submission};
 use crate::course::learner_answers::LearnerAnswer;
 use crate::course::{ExerciseAttempt, ExerciseState};
+use crate::dashboard::screen_model::floor_to_tenth;
 use crate::narration::number_format;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::{Key as _, localize_decimal};
@@ -116,7 +117,7 @@ impl TaskPanel<'_> {
             at: String::new(),
             text,
         };
-        let at = line.at.map(|at| number_format::compact_timestamp(lang, at));
+        let at = line.at.map(|at| number_format::compact_timestamp(lang, floor_to_tenth(at)));
         let expectation = match &at {
             Some(at) if line.held && line.sides.is_none() => {
                 let args = [("demand", line.demand.as_str()), ("at", at.as_str())];

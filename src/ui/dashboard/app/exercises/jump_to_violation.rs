@@ -9,6 +9,7 @@ use crate::dashboard::app::open_scenario_state::Branch;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, TaskItem};
 use crate::dashboard::page_model::{Role, Target};
+use crate::dashboard::screen_model::floor_to_tenth;
 use crate::dashboard::screen_model::{Focus, TimelineMark};
 use crate::dashboard::selectable_lines::LineSelection;
 use crate::kernel::SimTime;
@@ -127,7 +128,10 @@ impl Exercises {
             }
         }
         let detail = if line.sides.is_some() || line.held { &line.demand } else { &line.seen };
-        let args = [("at", number_format::compact_timestamp(lang, at)), ("seen", detail.clone())];
+        let args = [
+            ("at", number_format::compact_timestamp(lang, floor_to_tenth(at))),
+            ("seen", detail.clone()),
+        ];
         ui.notify(Role::Mark, ExercisePanelText::WentTo.fill(lang, &args));
         Some((at, line))
     }

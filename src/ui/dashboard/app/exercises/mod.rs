@@ -6,6 +6,7 @@ mod exercise_view;
 mod further_seeds;
 mod incident_review;
 mod jump_to_violation;
+mod lesson_exercise;
 mod open_exercise;
 mod open_incident;
 mod status_line;

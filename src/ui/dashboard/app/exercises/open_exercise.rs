@@ -14,6 +14,7 @@ use crate::course::exercise_attempt::FIRST_SEED;
 use crate::course::exercise_revision::RevisionStatus;
 use crate::course::exercise_schema::{ExerciseKind, ScenarioPart, localized_exercise};
 use crate::course::grading::{CheckResult, Submission};
+use crate::course::optional_sections::is_optional_exercise;
 use crate::course::{Exercise, ExerciseAttempt, ExerciseState, embedded_assets};
 use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::input::selection::PaneNavigation;
@@ -84,6 +85,8 @@ pub(super) struct ExerciseSession {
     pub(super) is_untried: bool,
     /// Whether the learner has answered the questions, but has not yet watched the run that they predicted.
     pub(super) has_unplayed_run: bool,
+    /// Whether the exercise is a step of a lesson, which then decides what comes before and after it.
+    pub(super) is_in_lesson: bool,
     /// The exercise revision detected from the learner's folder.
     folder: RevisionStatus,
     /// The revision detected from the folder and the last save.
@@ -123,6 +126,7 @@ impl Exercises {
             type_ahead: String::new(),
             is_untried: false,
             has_unplayed_run: false,
+            is_in_lesson: false,
             folder: RevisionStatus::Current,
             revision: RevisionStatus::Current,
         }));
@@ -246,6 +250,8 @@ impl Exercises {
             !exercise_session.exercise.chapter.is_empty()
                 && chapter(other) < chapter(id)
                 && self.progress.state(other) == ExerciseState::Skipped
+                && !exercise_session.is_in_lesson
+                && !is_optional_exercise(other)
         };
         let skipped: Vec<&str> =
             embedded_assets::exercise_ids().into_iter().filter(before).collect();
@@ -265,6 +271,9 @@ impl Exercises {
             ascii: ui.display.ascii,
         };
         let mut page = task.page();
+        if exercise_session.is_in_lesson {
+            super::lesson_exercise::relabel_next_link(&mut page, ui);
+        }
         // The review is inserted above the link to the next exercise, or else above the hints.
         let is_next = |block: &Block| matches!(block, Block::Chain(links) if links.iter().any(|link| matches!(link.target.as_ref().and_then(TaskItem::of), Some(TaskItem::Exercise(_)))));
         let mut review = self.review_blocks(ui);
@@ -314,6 +323,9 @@ impl Exercises {
         let pane = ui.session.as_ref().map_or(&exercise_session.pane, |session| &session.task_pane);
         let selected = pane.selected.as_ref().and_then(|stop| TaskItem::of(stop.target()?));
         if let Some(TaskItem::Exercise(id)) = selected {
+            if exercise_session.is_in_lesson {
+                return ui.notify(Role::Good, ui.words().text(ExercisePanelText::SolvedNow));
+            }
             return self.open_exercise_or_notify(ui, kubectl, &id);
         } else if let Some(TaskItem::Command(number)) = selected {
             return self.retry_from(ui, number);

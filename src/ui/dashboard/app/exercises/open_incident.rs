@@ -93,7 +93,7 @@ impl IncidentJournal {
 }
 
 impl Exercises {
-    pub(super) fn is_in_incident(&self) -> bool {
+    pub(crate) fn is_in_incident(&self) -> bool {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.incident.is_some())
     }
 

@@ -6,7 +6,7 @@ use crate::course::Exercise;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
-use crate::dashboard::screen_model::{Console, KeyHint, floor_to_tenth};
+use crate::dashboard::screen_model::{Console, KeyHint, floor_to_tenth, format_tenths_clock};
 use crate::kernel::{SimTime, Span};
 use crate::narration::number_format::{compact_duration, compact_timestamp};
 use crate::prompt_shell::{HostFiles, LineEditor, Output, Status, Workstation, screen_text};
@@ -397,7 +397,7 @@ impl KubectlPrompt {
         ui: &UiState,
         height: usize,
         placeholder: Option<String>,
-        is_in_lesson: bool,
+        is_in_course: bool,
     ) -> Option<Console> {
         let lang = ui.display.lang;
         let session = ui.session.as_ref().filter(|_| self.is_open)?;
@@ -409,7 +409,9 @@ impl KubectlPrompt {
         } else {
             (DashboardText::StateStands, KubectlPromptText::WaitsPaused)
         };
-        let at = if is_in_lesson {
+        let at = if is_in_course && session.playing {
+            format_tenths_clock(lang, session.now())
+        } else if is_in_course {
             compact_timestamp(lang, floor_to_tenth(session.now()))
         } else {
             ui.format_current_time()

@@ -1,15 +1,18 @@
 //! The last step of a chapter: its summary, and the choice between the short course and the book's order.
 
 use crate::course::chapter::ProseBlock;
+use crate::course::notes_appendix::headings_covered_by;
 use crate::course::recaps::recap;
 use crate::course::short_course::{SHORT_COURSE, short_course_chapter};
 use crate::dashboard::app::exercises::Exercises;
+use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::lesson_card::Paragraph;
 use crate::dashboard::lesson_prose::blocks_to_paragraphs;
 use crate::dashboard::page_model::{Role, Text};
-use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::chapter_end::{ChapterEndText, NEXT_ACTIVITIES};
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::LessonNavigator;
 use super::guided_answers::AnswerInputKind;
@@ -21,6 +24,8 @@ use super::home_page::{chapter_number, find_outline};
 const SHORT_COURSE_OPTION: usize = 0;
 const BOOK_ORDER_OPTION: usize = 1;
 pub(super) const ROUTE_OPTIONS: usize = 2;
+/// With more, the pointer to the course notes would not fit two rows of 80 columns.
+const HEADING_CHARS_MAX: usize = 80;
 
 impl LessonNavigator {
     /// Whether the short course and the book go on differently after the open chapter.
@@ -51,6 +56,18 @@ impl LessonNavigator {
         self.chapter_at_offset(1)
     }
 
+    /// Whether the summary is on its last page, and a chapter follows.
+    pub(super) fn enter_opens_chapter(
+        &self,
+        ui: &UiState,
+        kubectl: &KubectlPrompt,
+        exercises: &Exercises,
+    ) -> bool {
+        let last_page = self.step_pages(ui, kubectl, exercises).len().saturating_sub(1);
+        self.next_chapter().is_some()
+            && self.guide.as_ref().is_some_and(|guide| guide.page >= last_page)
+    }
+
     pub(super) fn previous_chapter(&self) -> Option<&'static str> {
         if self.follows_short_course() {
             return short_course_chapter(self.open_chapter_id()?, -1);
@@ -72,13 +89,28 @@ impl LessonNavigator {
             option(GuidedPathText::ByShortCourse, next),
             option(GuidedPathText::ByBookOrder, self.chapter_at_offset(1)),
         ];
-        let question = match next {
-            Some(_) => GuidedPathText::ChooseRoute,
-            None => GuidedPathText::ShortCourseDone,
-        };
         let options = option_paragraphs(ui, &guide.form, AnswerInputKind::SingleChoice, &options);
-        let mut paragraphs = vec![message_paragraph(ui, Role::Strong, question)];
+        let mut paragraphs = vec![message_paragraph(ui, Role::Strong, GuidedPathText::ChooseRoute)];
         paragraphs.extend(options.into_iter().map(Paragraph::joined_to_previous));
+        paragraphs
+    }
+
+    /// What the learner can do after the short course, their totals, and the commands to try next.
+    fn route_ending_paragraphs(&self, lang: Lang, exercises: &Exercises) -> Vec<Paragraph> {
+        let totals = self.course_totals(lang, exercises, |id| SHORT_COURSE.contains(&id));
+        let mut paragraphs = vec![
+            Paragraph::new(Text::new(Role::Title, ChapterEndText::RouteDone.text(lang))),
+            Paragraph::new(Text::plain(ChapterEndText::Skills.text(lang))),
+            Paragraph::new(Text::plain(totals)),
+            Paragraph::new(Text::new(Role::Strong, ChapterEndText::TryNext.text(lang))),
+        ];
+        for activity in NEXT_ACTIVITIES {
+            let command = Text::new(Role::Key, format!("{:<30}", activity.command));
+            let line = command.and(Role::Plain, activity.label.text(lang));
+            paragraphs.push(Paragraph::new(line).joined_to_previous());
+        }
+        // The ending shares one page with the choice that follows it.
+        paragraphs.iter_mut().for_each(|paragraph| paragraph.keep_with_next = true);
         paragraphs
     }
 
@@ -92,6 +124,7 @@ impl LessonNavigator {
         let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
         let recap = recap(id, lang).into_iter().map(|point| ProseBlock::Item(point.to_owned()));
         paragraphs.extend(blocks_to_paragraphs(&recap.collect::<Vec<_>>(), ui.display.size.0));
+        paragraphs.extend(notes_paragraph(id, lang));
         let before_scores = paragraphs.len();
         let names = [
             GuidedPathText::ColumnLesson,
@@ -99,9 +132,12 @@ impl LessonNavigator {
             GuidedPathText::ColumnExercises,
             GuidedPathText::ColumnQuiz,
         ];
-        let cells = find_outline(id)
-            .map(|outline| self.progress_cells(ui, exercises, outline))
-            .unwrap_or_default();
+        let mut cells = Vec::new();
+        if let Some(outline) = find_outline(id) {
+            cells.extend(self.lesson_cells(ui, outline));
+            let scores = self.chapter_scores(exercises, outline);
+            cells.extend(scores.map(|score| score.line(lang, ui.display.ascii)));
+        }
         for (name, text) in names.into_iter().zip(cells).filter(|(_, text)| !text.0.is_empty()) {
             let is_joined = paragraphs.len() > before_scores;
             paragraphs.push(Paragraph {
@@ -112,6 +148,9 @@ impl LessonNavigator {
         }
         let revisit = message_paragraph(ui, Role::Faint, GuidedPathText::Revisit);
         paragraphs.push(revisit.joined_to_previous());
+        if SHORT_COURSE.last() == Some(&id.as_str()) {
+            paragraphs.extend(self.route_ending_paragraphs(lang, exercises));
+        }
         if self.has_route_choice() {
             paragraphs.extend(self.route_choice_paragraphs(ui, guide));
         } else if let Some(next) = self.chapter_at_offset(1).and_then(find_outline) {
@@ -124,9 +163,29 @@ impl LessonNavigator {
             paragraphs.push(Paragraph::new(Text::new(Role::Strong, next)));
         } else {
             paragraphs.push(message_paragraph(ui, Role::Title, GuidedPathText::CourseDone));
-            paragraphs.push(Paragraph::new(Text::plain(self.course_totals(ui, exercises))));
+            paragraphs.push(Paragraph::new(Text::plain(self.course_totals(
+                lang,
+                exercises,
+                |_| true,
+            ))));
             paragraphs.push(message_paragraph(ui, Role::Plain, GuidedPathText::AfterCourse));
         }
         paragraphs
     }
+}
+
+/// Names the first headings of the course notes that a chapter covers, if it covers any.
+fn notes_paragraph(chapter: &str, lang: Lang) -> Option<Paragraph> {
+    let mut headings = headings_covered_by(chapter, lang).into_iter();
+    let mut list = headings.next()?.to_owned();
+    for heading in headings {
+        let longer = format!("{list} · {heading}");
+        if longer.chars().count() > HEADING_CHARS_MAX {
+            list.push_str(" …");
+            break;
+        }
+        list = longer;
+    }
+    let text = ChapterEndText::InNotes.fill(lang, &[("headings", list)]);
+    Some(Paragraph::new(Text::new(Role::Faint, text)).joined_to_previous())
 }

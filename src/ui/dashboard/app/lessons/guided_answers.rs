@@ -240,7 +240,7 @@ impl LessonNavigator {
     }
 
     fn begin_exercise(&mut self, cx: &mut LessonContext<'_>, id: &str) {
-        let error = cx.exercises.open(cx.ui, cx.kubectl, id).err();
+        let error = cx.exercises.open_in_lesson(cx.ui, cx.kubectl, id).err();
         if let Some(guide) = &mut self.guide {
             let attempts =
                 cx.exercises.progress().exercises.get(id).map_or(0, |record| record.attempts);

@@ -132,7 +132,9 @@ impl LessonNavigator {
             LessonStep::Question(_) if input.is_some() => GuidedPathText::BarAnswer,
             LessonStep::Watch(_) if guide.phase.is_watching() => GuidedPathText::BarForward,
             LessonStep::Kubectl(_) if has_run => GuidedPathText::BarPrompt,
-            LessonStep::Summary if self.next_chapter().is_some() => GuidedPathText::BarNextChapter,
+            LessonStep::Summary if self.enter_opens_chapter(ui, kubectl, exercises) => {
+                GuidedPathText::BarNextChapter
+            }
             LessonStep::Read(_)
             | LessonStep::Watch(_)
             | LessonStep::Kubectl(_)

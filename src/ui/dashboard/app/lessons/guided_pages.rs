@@ -1,6 +1,6 @@
 //! Builds the page content for each step of the guided path.
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::{ProseBlock, is_untranslated};
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
@@ -177,7 +177,7 @@ impl LessonNavigator {
         let mut paragraphs: Vec<Paragraph> =
             error.map(|error| Paragraph::new(Text::new(Role::Bad, error))).into_iter().collect();
         let is_read = matches!(guide.current_step(), LessonStep::Read(_));
-        if guide.lesson.lang != ui.display.lang && is_read {
+        if is_read && is_untranslated(&guide.lesson.front_matter.id, ui.display.lang) {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
         let has_heading = !guide.phase.is_watching() && self.figure_step_index().is_none();
@@ -431,7 +431,9 @@ fn build_prediction_paragraphs(
     let size = (columns, ui.display.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
     let with_context =
         |from: usize| [blocks_to_paragraphs(&blocks[from..], columns), paragraphs.clone()].concat();
-    let mut candidates = (0..blocks.len()).map(with_context);
+    // A short introduction would fit whole, and the chapter would open with the same page twice.
+    let first = if guide.step == 1 { blocks.len().saturating_sub(1).max(1) } else { 0 };
+    let mut candidates = (first..blocks.len()).map(with_context);
     candidates
         .find(|text| paginate(text, CardPlacement::Page, size).len() == 1)
         .unwrap_or_else(|| paragraphs.clone())

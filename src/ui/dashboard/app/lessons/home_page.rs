@@ -2,9 +2,10 @@
 
 use std::sync::{LazyLock, OnceLock};
 
-use crate::course::chapter::{FrontMatter, localized_front_matter};
+use crate::course::chapter::{FrontMatter, chapter_source, localized_front_matter};
 use crate::course::chapter_time::ChapterTime;
 use crate::course::lesson_progress::{AnswerOutcome, ChapterRecord};
+use crate::course::optional_sections::{optional_arguments, optional_exercises};
 use crate::course::scenario_translations::ScenarioTranslations;
 use crate::course::short_course::SHORT_COURSE;
 use crate::course::{
@@ -21,6 +22,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::LessonNavigator;
 use super::notes_pages::{notes_link, notes_page};
+use super::scores::Score;
 
 /// The chapter data shown in the overview.
 #[derive(Debug)]
@@ -32,6 +34,9 @@ pub(super) struct ChapterOutline {
     questions: Vec<String>,
     /// The ids of the exercises that are incidents.
     incidents: Vec<String>,
+    optional_predictions: Vec<&'static str>,
+    optional_questions: Vec<&'static str>,
+    optional_exercises: Vec<&'static str>,
     /// Computed on first use, because that parses all the chapter's exercises.
     time: OnceLock<ChapterTime>,
 }
@@ -39,6 +44,11 @@ pub(super) struct ChapterOutline {
 impl ChapterOutline {
     pub(super) fn title(&self, lang: Lang) -> &str {
         if lang == Lang::En { &self.english_title } else { &self.head.title }
+    }
+
+    fn exercise_score(&self, ids: &[String], exercises: &Exercises) -> Score {
+        let is_solved = |id: &str| exercises.progress().state(id) == ExerciseState::Done;
+        Score::count(ids, &self.optional_exercises, &is_solved)
     }
 
     pub(super) fn time(&self) -> ChapterTime {
@@ -116,13 +126,11 @@ impl LessonNavigator {
                 Text::plain(format!("{mark}{}", chapter_number(&head.id))),
                 Text::plain(outline.title(ui.display.lang)),
             ];
-            let [lesson, guesses, exercise_tally, quiz] =
-                self.progress_cells(ui, exercises, outline);
-            let solved = outline
-                .incidents
-                .iter()
-                .filter(|id| exercises.progress().state(id) == ExerciseState::Done);
-            let incidents = format_progress(ui, (solved.count(), outline.incidents.len()));
+            let [lesson, guesses] = self.lesson_cells(ui, outline);
+            let ascii = ui.display.ascii;
+            let [exercise_tally, quiz] =
+                self.chapter_scores(exercises, outline).map(|score| score.cell(ascii));
+            let incidents = outline.exercise_score(&outline.incidents, exercises).cell(ascii);
             cells.extend([lesson, guesses, exercise_tally, incidents, quiz]);
             let time = outline.time();
             let exercise_minutes = time.exercises.saturating_add(time.optional_exercises);
@@ -136,13 +144,8 @@ impl LessonNavigator {
         rows.collect()
     }
 
-    /// The learner's progress in a chapter's lesson, predictions, exercises and quiz.
-    pub(super) fn progress_cells(
-        &self,
-        ui: &UiState,
-        exercises: &Exercises,
-        outline: &ChapterOutline,
-    ) -> [Text; 4] {
+    /// The learner's progress in a chapter's lesson and in its predictions.
+    pub(super) fn lesson_cells(&self, ui: &UiState, outline: &ChapterOutline) -> [Text; 2] {
         let (lang, ascii, empty) = (ui.display.lang, ui.display.ascii, ChapterRecord::default());
         let record = self.lessons.chapters.get(&outline.head.id).unwrap_or(&empty);
         let lesson = match (record.is_read, record.reached) {
@@ -155,46 +158,43 @@ impl LessonNavigator {
                 Some(AnswerOutcome::Right) => text.and(Role::Good, "✔ "),
                 Some(AnswerOutcome::Wrong) => text.and(Role::Warning, "✖ "),
                 Some(AnswerOutcome::Made) => text.and(Role::Plain, "● "),
+                None if outline.optional_predictions.contains(&name.as_str()) => text,
                 None => text.and(Role::Waiting, "○ "),
             }
         });
-        let [exercises, quiz] =
-            self.chapter_scores(exercises, outline).map(|count| format_progress(ui, count));
-        [lesson, guesses, exercises, quiz]
+        [lesson, guesses]
     }
 
-    /// Returns `(done, total)` for a chapter's exercises and for its quiz questions.
-    fn chapter_scores(
+    /// The scores of a chapter's exercises and of its quiz.
+    pub(super) fn chapter_scores(
         &self,
         exercises: &Exercises,
         outline: &ChapterOutline,
-    ) -> [(usize, usize); 2] {
-        let (exercise_ids, questions) = (&outline.head.exercises, &outline.questions);
-        let solved =
-            exercise_ids.iter().filter(|id| exercises.progress().state(id) == ExerciseState::Done);
+    ) -> [Score; 2] {
         let answers = self.lessons.chapters.get(&outline.head.id).map(|record| &record.quiz);
-        let is_right = |id: &&String| {
-            answers.and_then(|answers| answers.get(*id)) == Some(&AnswerOutcome::Right)
-        };
+        let is_right =
+            |id: &str| answers.and_then(|answers| answers.get(id)) == Some(&AnswerOutcome::Right);
         [
-            (solved.count(), exercise_ids.len()),
-            (questions.iter().filter(is_right).count(), questions.len()),
+            outline.exercise_score(&outline.head.exercises, exercises),
+            Score::count(&outline.questions, &outline.optional_questions, &is_right),
         ]
     }
 
-    /// Summarizes the exercise and quiz scores of the whole course in one sentence.
-    pub(super) fn course_totals(&self, ui: &UiState, exercises: &Exercises) -> String {
-        type Score = (usize, usize);
-        let total = |pick: fn([Score; 2]) -> Score| {
-            let scores = chapter_outlines()
-                .iter()
-                .map(|outline| pick(self.chapter_scores(exercises, outline)));
-            let (done, all) = scores.fold((0, 0), |sum, score| (sum.0 + score.0, sum.1 + score.1));
-            format!("{done}/{all}")
-        };
-        let args =
-            [("exercises", total(|[score, _]| score)), ("questions", total(|[_, score]| score))];
-        GuidedPathText::CourseTotals.fill(ui.display.lang, &args)
+    /// Sums the exercise and quiz scores of the chapters whose ID is `included`.
+    pub(super) fn course_totals(
+        &self,
+        lang: Lang,
+        exercises: &Exercises,
+        included: fn(&str) -> bool,
+    ) -> String {
+        let (mut solved, mut answered) = (Score::default(), Score::default());
+        for outline in chapter_outlines().iter().filter(|outline| included(&outline.head.id)) {
+            let [exercise_score, quiz_score] = self.chapter_scores(exercises, outline);
+            solved.include(exercise_score);
+            answered.include(quiz_score);
+        }
+        let args = [("exercises", solved.total(lang)), ("questions", answered.total(lang))];
+        GuidedPathText::CourseTotals.fill(lang, &args)
     }
 
     /// The chapter where the learner left off, or else the first chapter with an unfinished exercise.
@@ -221,17 +221,6 @@ fn draft_chapters_note(ui: &UiState) -> Vec<Text> {
     vec![Text::new(Role::Faint, text)]
 }
 
-/// Formats `done/total` with a status icon. Empty if the total is 0.
-fn format_progress(ui: &UiState, (done, total): (usize, usize)) -> Text {
-    let role = match done {
-        _ if total == 0 => return Text::default(),
-        0 => Role::Waiting,
-        _ if done < total => Role::Starting,
-        _ => Role::Good,
-    };
-    Text::state(role, format!("{done}/{total}"), ui.display.ascii)
-}
-
 /// The chapters in order. Cached, because loading them takes longer than a frame.
 pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
     fn load_outline(id: &str) -> Option<ChapterOutline> {
@@ -241,12 +230,16 @@ pub(super) fn chapter_outlines() -> &'static [ChapterOutline] {
         let questions = quiz::chapter_quiz(id).and_then(|loaded| loaded.value).unwrap_or_default();
         let questions = questions.into_iter().map(|question| question.id).collect();
         let incidents = head.exercises.iter().filter(|id| is_incident(id)).cloned().collect();
+        let (_, text, _) = chapter_source(id, Lang::Tr)?;
         Some(ChapterOutline {
             head,
             english_title,
             predictions: lesson_steps::prediction_names(id),
             questions,
             incidents,
+            optional_predictions: optional_arguments(text, "tahmin"),
+            optional_questions: optional_arguments(text, "sinama"),
+            optional_exercises: optional_exercises(text),
             time: OnceLock::new(),
         })
     }

@@ -11,6 +11,7 @@ mod guided_path;
 mod guided_run;
 mod home_page;
 mod notes_pages;
+mod scores;
 
 use crate::course::lesson_progress::LessonProgress;
 

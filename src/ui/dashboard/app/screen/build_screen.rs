@@ -92,7 +92,7 @@ impl App {
             &self.ui,
             self.output_row_count(),
             self.lessons.input_placeholder(&self.ui),
-            self.lessons.is_active(),
+            self.lessons.is_active() || self.exercises.is_open(),
         );
         let status = self
             .exercises

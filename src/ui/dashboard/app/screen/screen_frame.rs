@@ -1,7 +1,7 @@
 //! The elements around the panels: run position, title, view tabs and timeline.
 
 use crate::dashboard::page_model::{Role, Text};
-use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip};
+use crate::dashboard::screen_model::{Tab, TimelineMark, TimelineStrip, format_tenths_clock};
 use crate::dashboard::views::{VIEWS, View};
 use crate::kernel::StableSort as _;
 use crate::narration::number_format;
@@ -58,16 +58,14 @@ impl App {
             None => DashboardText::PaceFacts.text(lang).to_owned(),
             Some(hundredths) => format_speed(hundredths, lang),
         };
-        let args = [
-            ("at", number_format::format_timestamp(lang, session.now())),
-            (
-                "end",
-                number_format::compact_duration(
-                    lang,
-                    session.timeline().end().since(crate::kernel::SimTime::ZERO),
-                ),
-            ),
-        ];
+        let mut end = session.timeline().end().since(crate::kernel::SimTime::ZERO);
+        let at = if self.exercises.is_in_incident() {
+            end = crate::kernel::Span::secs(end.as_secs());
+            format_tenths_clock(lang, session.now())
+        } else {
+            number_format::format_timestamp(lang, session.now())
+        };
+        let args = [("at", at), ("end", number_format::compact_duration(lang, end))];
         // Omit thousands separators: next to `64.501`, the comma in `60,000 s` would look like one too.
         let step = run.steps().to_string();
         let seed = run.sim().seed().to_string();
