@@ -4,6 +4,7 @@ import {} from "./panel/notices.js";
 import {} from "./lesson/listings.js";
 import {} from "./lesson/stages.js";
 import {} from "./lesson/quiz.js";
+import {} from "./lesson/ending.js";
 import { all, debounced, fill, find, make, say } from "./dom.js";
 import { load, on, send, state } from "./engine.js";
 import { keepInHistory } from "./memory.js";

@@ -23,3 +23,14 @@ on("progress", keep);
 addEventListener("pagehide", keep);
 // The dashboard or an earlier release wrote the files, or an earlier page left answers to record. Both need the engine.
 if (Prova.hasEngine && (record() && copy?.record !== record() || recall("outbox"))) send({ do: "layout" });
+
+/**
+ * Formats a chapter's solved exercises, with the optional ones apart.
+ * @param {HTMLElement} link The chapter's link in the list of chapters. @param {string[]} solved
+ */
+export function formatScore(link, solved) {
+  const optional = link.dataset.optional?.split(" ") ?? [];
+  const extra = solved.filter((id) => optional.includes(id)).length;
+  const required = `${solved.length - extra}/${Number(link.dataset.exercises) - optional.length}`;
+  return extra ? `${required} (+${extra} {{isteğe bağlı|optional}})` : required;
+}

@@ -1,11 +1,17 @@
 // The script of every page: shows the student's progress in the list of chapters, and where to go on.
 import { all, make, say } from "./dom.js";
-import { onProgress } from "./progress.js";
+import { remember } from "./memory.js";
+import { formatScore, onProgress } from "./progress.js";
+
+// A student who enters by the short course's table stays on that route, also in a new tab.
+for (const link of all("a.route-entry")) {
+  for (const type of ["click", "auxclick", "contextmenu"]) link.addEventListener(type, () => remember("short-course", true));
+}
 
 onProgress(({ last, chapters, exercises }) => {
   for (const link of all("a[data-exercises]")) {
     const id = link.getAttribute("href")?.replace(".html", "") ?? "";
-    const solved = Object.keys(exercises).filter((own) => exercises[own] === "done" && parseInt(own) === parseInt(id)).length;
+    const solved = Object.keys(exercises).filter((own) => exercises[own] === "done" && parseInt(own) === parseInt(id));
     const isRead = chapters[id]?.read;
     for (const start of id === last ? all(".start .primary") : []) {
       start.setAttribute("href", `${id}.html`);
@@ -13,9 +19,9 @@ onProgress(({ last, chapters, exercises }) => {
     }
     const notes = [
       isRead ? "✓ {{okundu|read}}" : id === last && "{{burada kaldınız|you are here}}",
-      solved > 0 && `${solved}/${link.dataset.exercises} {{çözüldü|solved}}`,
+      solved.length > 0 && `${formatScore(link, solved)} {{çözüldü|solved}}`,
     ].filter(Boolean);
     link.querySelector(".badge")?.remove();
-    if (notes.length) link.append(make("span", isRead || solved ? "badge good" : "badge", ` ${notes.join(" · ")}`));
+    if (notes.length) link.append(make("span", isRead || solved.length ? "badge good" : "badge", ` ${notes.join(" · ")}`));
   }
 });

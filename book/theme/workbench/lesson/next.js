@@ -3,12 +3,13 @@ import { all, find, make, reducedMotion, reveal } from "../dom.js";
 import { deliver, send, state } from "../engine.js";
 import { recall, remember } from "../memory.js";
 import { isSheetOpen, setPrimary, setSheet } from "../panel/panel.js";
-import { chapter } from "../progress.js";
+import { chapter, formatScore } from "../progress.js";
 import { currentScene, scenes } from "./scenes.js";
 
 const MARGIN = 16;
 /** The links to the next chapter. The short course has its own only where it leaves the book's order. */
 const [bookOrder, shortCourse] = [all("a[rel=next]").at(0), all("a.short-course").at(0)];
+const routeLabel = all("#route-end").length ? "{{Kısa kursu bitir|Finish the short course}}" : "{{Kısa kursla devam|On with the short course}}";
 /** @param {Element} node */
 export const boxOf = (node) => node.getBoundingClientRect();
 /** @param {HTMLElement} node */
@@ -46,7 +47,8 @@ async function finish(link) {
   const recorded = find("[aria-current=page]").dataset.exercises && deliver({ do: "read", chapter, finished: true });
   // The next chapter does not wait for the engine's download.
   if (state.progress) await recorded;
-  remember("finished", [parseInt(chapter), `${all(".alistirma .badge:not(:empty)").length}/${all(".alistirma").length}`]);
+  const done = all(".alistirma").filter((box) => box.querySelector(".badge:not(:empty)")).map((box) => box.id.replace("alistirma-", ""));
+  remember("finished", [parseInt(chapter), formatScore(find("[aria-current=page]"), done)]);
   if (shortCourse) remember("short-course", link === shortCourse);
   location.assign(link?.getAttribute("href") ?? "index.html");
 }
@@ -88,6 +90,6 @@ export function updateNext() {
   else if (isSheetOpen()) setPrimary("{{Okumaya dön|Back to the text}}", () => setSheet(false));
   else if (due) setPrimary(due.textContent, () => due.click());
   else if (boxOf(find(".komsu")).top > bottom) setPrimary("{{Devam|Next}} ↓", turnPage);
-  else if (shortCourse && recall("short-course")) setPrimary("{{Kısa kursla devam|On with the short course}} →", () => finish(shortCourse));
+  else if (shortCourse && recall("short-course")) setPrimary(`${routeLabel} →`, () => finish(shortCourse));
   else setPrimary("{{Bölümü bitir|Finish the chapter}} →", () => finish(bookOrder));
 }

@@ -1,11 +1,15 @@
-//! Renders the ways through the book: the table of the short course, and the notes on optional sections.
+//! Renders the ways through the book: the table and the ending of the short course, and the notes on optional sections.
 
 use crate::course::chapter_time::ChapterTime;
-use crate::course::optional_sections::{optional_heading, split_sections};
+use crate::course::optional_sections::{optional_arguments, optional_heading, split_sections};
 use crate::course::short_course::SHORT_COURSE;
 use crate::ui_texts::book_pages::BookPageText;
+use crate::ui_texts::dashboard::chapter_end::{ChapterEndText, NEXT_ACTIVITIES};
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::directive_expansion::escape;
+use crate::loading::directive_parser::parse_all_directives;
 use crate::loading::source_loader::{BookSources, ChapterSource};
 
 pub(super) fn chapter_time(chapter: &ChapterSource, book: &BookSources) -> ChapterTime {
@@ -27,13 +31,60 @@ pub(super) fn render_short_course(book: &BookSources) -> String {
         }
         let time = chapter_time(chapter, book);
         let minutes = [time.lesson, time.exercises, time.optional_exercises];
-        table +=
-            &row(&format!("[{}. {}]({}.md)", chapter.number(), front.title, front.id), minutes);
+        let title = format!("{}. {}", chapter.number(), escape(&front.title));
+        table += &row(
+            &format!("<a class=\"route-entry\" href=\"{}.html\">{title}</a>", front.id),
+            minutes,
+        );
         for (sum, minutes) in total.iter_mut().zip(minutes) {
             *sum = sum.saturating_add(minutes);
         }
     }
     table + &row(&format!("**{}**", BookPageText::Total.text(book.lang)), total) + "\n"
+}
+
+/// The arguments of the directives called `word` in the required sections of the short course.
+fn required_on_route<'b>(book: &'b BookSources, word: &str) -> Vec<&'b str> {
+    let mut ids = Vec::new();
+    for chapter in &book.chapters {
+        if SHORT_COURSE.contains(&chapter.front.id.as_str()) {
+            let optional = optional_arguments(&chapter.text, word);
+            let directives =
+                parse_all_directives(&chapter.text).filter(|directive| directive.word == word);
+            ids.extend(
+                directives.map(|directive| directive.args).filter(|id| !optional.contains(id)),
+            );
+        }
+    }
+    ids
+}
+
+/// Renders the ending of the short course if `chapter` is its last. The page's script fills in the totals, and
+/// links each activity to its page, because a site without the engine has neither progress nor those pages.
+pub(super) fn render_route_ending(chapter: &ChapterSource, book: &BookSources) -> String {
+    if SHORT_COURSE.last() != Some(&chapter.front.id.as_str()) {
+        return String::new();
+    }
+    let text = |key: ChapterEndText| escape(key.text(book.lang));
+    let counter = |word| {
+        format!("<b data-required=\"{}\"></b>", escape(&required_on_route(book, word).join(" ")))
+    };
+    let counters = [("exercises", counter("alistirma")), ("questions", counter("sinama"))];
+    let totals = GuidedPathText::CourseTotals.fill(book.lang, &counters);
+    let items = NEXT_ACTIVITIES.map(|activity| {
+        let label = text(activity.label);
+        format!(
+            "<li data-page=\"{}\"><span>{label}</span>: <kbd>{}</kbd></li>",
+            activity.page, activity.command
+        )
+    });
+    format!(
+        "\n\n<div class=\"note good\" id=\"route-end\"><b>{}</b><p>{}</p><p hidden>{totals}</p><p>{}</p><ul>{}</ul></div>\n",
+        text(ChapterEndText::RouteDone),
+        text(ChapterEndText::Skills),
+        text(ChapterEndText::TryNext),
+        items.concat(),
+    )
 }
 
 /// Adds a note below the heading of each optional section, with a link to the next required section.

@@ -32,9 +32,10 @@ pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let rest = course_routes::mark_optional_sections(rest, book.lang);
     let rest = expand_in_file(&glossary::insert_english_terms(&rest, book), &chapter.file, book);
     format!(
-        "{title}\n\n{}\n{}",
+        "{title}\n\n{}\n{}{}",
         render_byline(chapter, book),
-        collapse_corrections(&rest, book.lang)
+        collapse_corrections(&rest, book.lang),
+        course_routes::render_route_ending(chapter, book)
     )
 }
 

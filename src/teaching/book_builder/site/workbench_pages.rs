@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::course::embedded_assets::exercise_ids;
 use crate::course::exercise_schema::localized_exercise;
+use crate::course::optional_sections::optional_exercises;
 use crate::course::short_course::SHORT_COURSE;
 use crate::dashboard::app::App;
 use crate::ui_texts::book_pages::BookPageText;
@@ -79,7 +80,11 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         } else {
             String::new()
         };
-        page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}{route}"))
+        let optional = match optional_exercises(&chapter.text).as_slice() {
+            [] => String::new(),
+            ids => format!(" data-optional=\"{}\"", escape(&ids.join(" "))),
+        };
+        page.replace(&link, &format!("{link} data-exercises=\"{count}\"{early}{route}{optional}"))
     });
     // An appendix needs the workbench only if it has commands.
     let is_lesson = page.contains("<p class=\"kunye\"") || page.contains("<div class=\"komutlar\"");
