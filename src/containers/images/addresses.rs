@@ -207,6 +207,15 @@ pub fn is_internal(host: &str, is_known: &dyn Fn(&str) -> bool) -> bool {
         || is_known(last)
 }
 
+/// Whether a name that the cluster does not know may be a public site, if it is called by HTTPS on port 443. Calls
+/// between Services rarely have that form, and a top-level domain can be nearly any word.
+pub fn may_be_public_site(host: &str) -> bool {
+    let name = host.trim_end_matches('.').to_ascii_lowercase();
+    name.contains('.')
+        && !name.ends_with(".cluster.local")
+        && name.split('.').skip(1).all(|label| label != "svc")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

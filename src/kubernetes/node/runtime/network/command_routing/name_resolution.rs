@@ -9,7 +9,9 @@ use serde_json::Value;
 
 use crate::api::service::dns_service_key;
 use crate::api::{Kind, Object, ObjectKey, Pod, Service};
-use crate::images::addresses::{SearchList, ServiceName, has_own_resolver, is_internal};
+use crate::images::addresses::{
+    SearchList, ServiceName, has_own_resolver, is_internal, may_be_public_site,
+};
 use crate::runtime::Runtime;
 use crate::wire::dns;
 use crate::wire::ingress_routing_table::controller_for_image;
@@ -195,8 +197,10 @@ impl<'a> Router<'a, '_> {
             let peer = ObjectKey::new(pod.metadata.namespace.clone(), label);
             local.rules(&peer).is_some() || self.is_namespace(label)
         };
+        let is_https =
+            matches!(self.exchange.request, NetworkRequest::Http { tls: true, port: 443, .. });
         records.ok_or_else(|| {
-            if is_internal(name, &is_known) {
+            if is_internal(name, &is_known) && !(is_https && may_be_public_site(name)) {
                 NetworkReply::NoName
             } else {
                 self.external_host_reply()
