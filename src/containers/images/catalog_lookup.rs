@@ -96,6 +96,11 @@ fn scan_repositories(text: &str) -> impl Iterator<Item = &str> {
     list.map_or("", |(list, _)| list).split('"').skip(1).step_by(2)
 }
 
+fn mirrored_repository(image: &str) -> &str {
+    let name = repository(image);
+    if name.contains('/') { official_name(image).unwrap_or(name) } else { name }
+}
+
 fn parse_built_in(text: &str) -> Program {
     parse_catalog_entry::parse_program(text).expect("a test parses every built-in file")
 }
@@ -191,12 +196,15 @@ impl Catalog {
 
     /// Like `program`, but treats a mirror path such as `docker/library/NAME` as the official image.
     pub fn mirrored(&self, image: &str) -> &Program {
-        let name = repository(image);
-        self.program_for_repository(if name.contains('/') {
-            official_name(image).unwrap_or(name)
-        } else {
-            name
-        })
+        self.program_for_repository(mirrored_repository(image))
+    }
+
+    /// Whether one entry describes both images, and gives them the same volumes.
+    ///
+    /// Simplified: the entries that a user adds are told apart only by their volumes.
+    pub(crate) fn is_same_entry(&self, image: &str, other: &str) -> bool {
+        let entry = |image: &str| BUILT_IN.find(mirrored_repository(image)).map(|found| found.text);
+        entry(image) == entry(other) && self.image_volumes(image) == self.image_volumes(other)
     }
 
     /// The image's `VOLUME`s. The runtime mounts a new directory at each of them for the life of the container,

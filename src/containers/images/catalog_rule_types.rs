@@ -412,6 +412,9 @@ pub(crate) struct DataDirectory {
     pub(crate) moved_by: String,
     #[serde(default = "default_exit_code")]
     pub(crate) exit_code: u8,
+    /// Whether the rules about the data of databases do not apply to this directory.
+    #[serde(default)]
+    pub(crate) no_database: bool,
 }
 
 /// A directory that must be empty when a new database is initialized. It must not even contain `lost+found`.

@@ -1,5 +1,5 @@
 //! Where a known database keeps its data, and which versions can read that data. Any program whose catalogue entry
-//! has `volumes` or a `data_directory` counts as a database.
+//! has `volumes` or a `data_directory` counts as a database, unless that directory has `no_database`.
 
 use crate::api::Container;
 use crate::reference::tag;
@@ -23,6 +23,7 @@ pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<
     let volumes = catalog.image_volumes(&container.image);
     let (setting, defaults) = match &program.data_directory {
         None if program.volumes.is_empty() => return None,
+        Some(directory) if directory.no_database => return None,
         None => {
             // These are the options of MySQL, MariaDB and MongoDB.
             let option = setting_value(container, "--datadir");
@@ -69,7 +70,7 @@ pub fn uninitialized_data_directory<'c>(
 #[doc(hidden)]
 pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
     let program = catalog.mirrored(&container.image);
-    if program.volumes.is_empty() && program.data_directory.is_none() {
+    if data_directories(catalog, container).is_none() {
         return false;
     }
     let direct = program.direct_start.iter().flat_map(|start| &start.executables);
@@ -88,7 +89,7 @@ pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
 pub fn can_read_data_of(catalog: &Catalog, image: &str, writer: &str) -> bool {
     let (major, minor) = database_version(tag(image));
     let (old_major, old_minor) = database_version(tag(writer));
-    if major != old_major {
+    if major != old_major || !catalog.is_same_entry(image, writer) {
         return false;
     }
     if catalog.mirrored(image).is(ProgramModel::PostgresSettings) {
@@ -120,6 +121,9 @@ mod tests {
             ("postgres:16.3", "postgres:16.4", true),
             ("postgres:16.4", "postgres:16.3", true),
             ("postgres:16", "pgvector/pgvector:pg16", true),
+            ("postgres:16", "public.ecr.aws/docker/library/postgres:16", true),
+            ("bitnami/postgresql:16.4.0", "bitnamilegacy/postgresql:16.4.0", true),
+            ("bitnamilegacy/postgresql:16.4.0", "postgres:16.4", false),
             ("postgres:16", "postgres:17", false),
             ("postgres:16", "postgres:latest", false),
             ("postgres:9.5", "postgres:9.6", false),
