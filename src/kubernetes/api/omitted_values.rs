@@ -144,6 +144,15 @@ pub fn is_content_omitted(object: &Object) -> bool {
     is_placeholder(object.meta()) || object.texts().iter().any(|text| text == OMITTED_VALUE)
 }
 
+/// Whether two versions of a ConfigMap or Secret have the same keys and values.
+pub fn has_same_content(old: &Object, new: &Object) -> bool {
+    match (old, new) {
+        (Object::ConfigMap(old), Object::ConfigMap(new)) if old.data != new.data => false,
+        (Object::Secret(old), Object::Secret(new)) if old.data != new.data => false,
+        (_, _) => old.texts() == new.texts(),
+    }
+}
+
 /// The `envFrom` sources of a container whose values are unknown. `find` looks up ConfigMaps and Secrets.
 pub fn omitted_sources<'o>(
     container: &Container,

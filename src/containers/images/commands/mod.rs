@@ -29,6 +29,7 @@ mod data_directories;
 mod direct_start;
 mod dry_run;
 mod environment;
+mod equal_predictions;
 mod exits_without_command;
 mod failures;
 mod file_effects;

@@ -1,11 +1,11 @@
 //! Tracks the containers that worked in a cluster dump. This overrides the behavior inferred from the image or
 //! command, because that inference lacks the configuration that the dump omits. It also applies to later pods
-//! of the same workload, as long as only the image tag or the resource requests change.
+//! of the same workload, as long as nothing changes from which Prova predicts a failure.
 
 use std::cell::Cell;
 use std::sync::Arc;
 
-use crate::api::omitted_values::omitted_sources;
+use crate::api::omitted_values::{has_same_content, is_content_omitted, omitted_sources};
 use crate::api::pod_env::EnvFromSource;
 use crate::api::{
     Container, Kind, Object, ObjectKey, Pod, PodPhase, PodSpec, Resource as _, Service, Str, Uid,
@@ -16,7 +16,7 @@ use crate::wire::process_messages::referenced_objects;
 
 use super::Runtime;
 use super::derive_program_model::dependency_key;
-use crate::images::commands::ServiceDependency;
+use crate::images::commands::{ContainerImage, ServiceDependency};
 use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
@@ -80,6 +80,32 @@ fn mounts<'p>(pod: &'p Pod, container: &'p Container) -> Vec<(&'p Str, Vec<(Kind
             (&mount.mount_path, volume.flat_map(referenced_objects).collect())
         })
         .collect()
+}
+
+/// Whether each mount of `old` still provides the same files, and is as writable as before.
+fn has_same_volumes(pod: &Pod, new: &Container, old_pod: &Pod, old: &Container) -> bool {
+    let layout = |pod: &Pod, container: &Container, path: &Str| {
+        let mount = container.volume_mounts.iter().find(|mount| mount.mount_path == *path)?;
+        let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name)?;
+        let items = volume.config_map.as_ref().map(|source| source.items.clone());
+        let items = items.or(volume.secret.as_ref().map(|source| source.items.clone()));
+        Some((mount.sub_path.clone(), mount.read_only, items, volume.projected.clone()))
+    };
+    let before = mounts(old_pod, old);
+    before == mounts(pod, new)
+        && before.iter().all(|(path, _)| layout(old_pod, old, path) == layout(pod, new, path))
+}
+
+/// Whether two pods have the same network and resolve names in the same way.
+fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
+    let policy = |spec: &PodSpec| {
+        spec.rest.get("dnsPolicy").filter(|policy| **policy != "ClusterFirst").cloned()
+    };
+    new.host_network == old.host_network
+        && policy(new) == policy(old)
+        && ["dnsConfig", "hostAliases"]
+            .into_iter()
+            .all(|name| new.rest.get(name) == old.rest.get(name))
 }
 
 /// Whether a container has the program, ports and probes of its predecessor `old`, and has lost no variable.
@@ -159,9 +185,52 @@ impl KnownHealthyContainers {
             && env.iter().all(|var| old.env.contains(var))
     }
 
+    /// Whether a pod still has the other containers of `old_pod`, which may prepare the files of the container `name`
+    /// or answer its probes.
+    fn has_same_neighbors(&self, pod: &Pod, old_pod: &Pod, name: &Str) -> bool {
+        let before = old_pod.spec.init_containers.iter().chain(old_pod.spec.regular_containers());
+        let mut neighbors = before.filter(|old| {
+            old.name != *name && !self.injected.contains(&(old.name.clone(), old.image.clone()))
+        });
+        neighbors.all(|old| {
+            pod.spec.init_containers.iter().chain(&*pod.spec.containers).any(|new| {
+                (&new.name, &new.command, &new.args) == (&old.name, &old.command, &old.args)
+                    && new.ports == old.ports
+                    && has_same_volumes(pod, new, old_pod, old)
+            })
+        })
+    }
+
+    /// Whether a failure that Prova predicts for a container of a new template would also be predicted for its
+    /// predecessor, which has the same program and variables. Only then does the dump disprove it.
+    fn has_same_predictions(
+        &self,
+        catalog: &Catalog,
+        pod: &Pod,
+        index: ContainerIndex,
+        old_pod: &Pod,
+        old_index: ContainerIndex,
+    ) -> bool {
+        let image = ContainerImage::new(catalog, pod, index);
+        let old_image = ContainerImage::new(catalog, old_pod, old_index);
+        let Some((image, old_image)) = image.zip(old_image) else { return false };
+        let (new, old) = (image.container(), old_image.container());
+        let sources = mounts(pod, new).into_iter().flat_map(|(_, sources)| sources);
+        let files: Vec<String> = sources
+            .filter_map(|(kind, name)| self.config(pod, kind, name))
+            .filter(|object| !is_content_omitted(object))
+            .flat_map(Object::texts)
+            .collect();
+        new.post_start() == old.post_start()
+            && has_same_volumes(pod, new, old_pod, old)
+            && has_same_network(&pod.spec, &old_pod.spec)
+            && self.has_same_neighbors(pod, old_pod, &new.name)
+            && image.is_predicted_like(&old_image, &files)
+    }
+
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
     /// pod also has the same template.
-    fn find_ready(&self, pod: &Pod, index: ContainerIndex) -> Option<bool> {
+    fn find_ready(&self, catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Option<bool> {
         let new = index.of(&pod.spec).filter(|_| !self.pods.is_empty())?;
         (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
         if self.is_injected(pod, index) {
@@ -170,25 +239,36 @@ impl KnownHealthyContainers {
         let revision = |pod: &Pod| {
             (owner_uid(pod), pod.metadata.labels.get("controller-revision-hash").cloned())
         };
-        let matches = self.predecessors(pod, new).filter_map(|(old_pod, _, old)| {
+        let matches = self.predecessors(pod, new).filter_map(|(old_pod, at, old)| {
             let is_replica = revision(old_pod) == revision(pod) && old.image == new.image;
+            let has_same_predictions = || {
+                // The variables of both containers must be resolved alike.
+                let resolved = Container {
+                    env: new.env.clone(),
+                    env_from: new.env_from.clone(),
+                    ..old.clone()
+                };
+                let spec = old_pod.spec.with_container(at.into(), resolved).into();
+                let old_pod = Pod { spec, ..old_pod.clone() };
+                self.has_same_predictions(catalog, pod, index, &old_pod, ContainerIndex(at))
+            };
             (old_pod.is_ready()
                 && is_same_program(new, &old)
                 && self.has_same_env((pod, new), &old)
                 && old.resources.limits == new.resources.limits
-                && (is_replica || mounts(old_pod, &old) == mounts(pod, new)))
+                && (is_replica || has_same_predictions()))
             .then_some(is_replica)
         });
         matches.max()
     }
 
     /// Whether a container belongs to a healthy pod of the dump, or to a replica of one.
-    fn is_replica(&self, pod: &Pod, index: ContainerIndex) -> bool {
+    fn is_replica(&self, catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> bool {
         let mut indexes =
             (0..u16::MAX).map(ContainerIndex).take_while(|index| index.of(&pod.spec).is_some());
         let is_ephemeral = usize::from(index.0)
             >= pod.spec.init_containers.len() + pod.spec.regular_containers().len();
-        !is_ephemeral && indexes.any(|index| self.find_ready(pod, index) == Some(true))
+        !is_ephemeral && indexes.any(|index| self.find_ready(catalog, pod, index) == Some(true))
     }
 
     /// Whether a container's variables have the values that `original` would get from the dump.
@@ -202,7 +282,7 @@ impl KnownHealthyContainers {
     /// Whether these mounted objects still hold what the dump has.
     fn has_same_files(&self, objects: &[Object]) -> bool {
         objects.iter().all(|new| {
-            self.configs.get(&(new.kind(), new.key())).is_none_or(|old| old.texts() == new.texts())
+            self.configs.get(&(new.kind(), new.key())).is_none_or(|old| has_same_content(old, new))
         })
     }
 
@@ -264,10 +344,10 @@ impl Runtime {
         let (known, catalog) = (&self.known_healthy, &self.config.catalog);
         let is_disproved = known.disproves_failure(catalog, (pod, index), original);
         let has_same_files = || known.has_same_files(self.mounted_objects(sandbox));
-        let is_healthy = known.find_ready(pod, index).is_some()
+        let is_healthy = known.find_ready(catalog, pod, index).is_some()
             && (is_disproved != Some(false) || known.is_injected(pod, index))
             && has_same_files();
-        let inputs = known.is_replica(pod, index).then(|| {
+        let inputs = known.is_replica(catalog, pod, index).then(|| {
             let is_unchanged = known.has_dumped_env((pod, index), original)
                 && has_same_files()
                 && !self.needs_unreachable_service(pod, index);

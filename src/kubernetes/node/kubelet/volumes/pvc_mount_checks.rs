@@ -120,15 +120,17 @@ pub(crate) fn attach_timeout_message(volume: &Str) -> String {
 fn backing_storage(volume: &PersistentVolume) -> Option<Value> {
     let meta = &volume.metadata;
     let is_provisioned = meta.annotations.get(&PROVISIONED_BY).is_some();
-    let is_new = is_provisioned && meta.creation_timestamp.is_some_and(|time| !time.is_past());
+    if meta.creation_timestamp.is_none_or(|time| time.is_past()) {
+        return None;
+    }
     if let Some(path) = &volume.spec.host_path {
         let is_root_only = !is_provisioned && path.kind == "DirectoryOrCreate";
         let root_only = is_root_only.then(|| json!({"hostPath": {"type": path.kind}}));
-        return root_only.or_else(|| is_new.then(|| json!({"local": {"path": path.path}})));
+        return root_only.or_else(|| is_provisioned.then(|| json!({"local": {"path": path.path}})));
     }
     let options = meta.rest.at("/spec/mountOptions");
     let sets_mode = options.is_some_and(|options| options.to_string().contains("X-mount.mode="));
-    let fs_type = meta.rest.at("/spec/csi/fsType").filter(|_| is_new && !sets_mode)?;
+    let fs_type = meta.rest.at("/spec/csi/fsType").filter(|_| is_provisioned && !sets_mode)?;
     Some(json!({"csi": {"fsType": fs_type}}))
 }
 
