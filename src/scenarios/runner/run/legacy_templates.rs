@@ -1,12 +1,15 @@
-//! Turns on `legacy-templates` for the stored files that depend on how 0.2.0 handled pod templates.
+//! Keeps the pod names of stored files that depend on how an earlier release handled pod templates.
 //!
-//! That release stored a pod's defaults in its template and compared templates literally, so the same update
-//! could produce different pod names. Stored files do not record which release wrote them.
+//! Release 0.2.0 stored a pod's defaults in its template and compared templates literally, so the same update
+//! could produce different pod names. Releases up to 0.8.0 omitted every value of a cluster dump, which gives
+//! other template hashes. Stored files do not record which release wrote them.
 
 use std::sync::Arc;
 
+use crate::api::omitted_values::OMITTED_VALUE;
 use crate::api::{Kind, Object};
 use crate::kernel::{OrderedSet, SimTime, Span};
+use crate::scenario::dump::omit_in_workloads;
 use crate::scenario::generated_names::{LEGACY_TEMPLATES, find_generated_names};
 use crate::scenario::plan::Plan;
 use crate::scenario::steps::Action;
@@ -43,15 +46,66 @@ fn changes_resources(request: &SendRequest) -> bool {
         && ["limits", "requests"].iter().any(|field| body.contains(field))
 }
 
-/// Returns the plan to run, with `legacy-templates` turned on if needed. An explicit setting takes
-/// precedence.
+/// Returns the variant of the plan in whose trial run the fewest generated names are missing. An explicit
+/// `legacy-templates` setting takes precedence.
 pub(super) fn resolve(plan: Arc<Plan>, seed: Option<u64>) -> Arc<Plan> {
     let is_legacy = if plan.cluster.settings.contains_key(LEGACY_TEMPLATES) {
-        plan.has_legacy_templates()
+        Some(plan.has_legacy_templates())
     } else {
-        is_legacy_recording(&plan).unwrap_or_else(|| has_legacy_names(&plan, seed))
+        is_legacy_recording(&plan)
     };
-    if is_legacy { with_legacy_templates(&plan) } else { plan }
+    let mut best = if is_legacy == Some(true) { with_legacy_templates(&plan) } else { plan };
+    let has_variants = is_legacy.is_none() || best.cluster.snapshot.is_some();
+    if !has_variants
+        || !best.steps.iter().any(|step| may_change_template(&step.action.value, &step.objects))
+    {
+        return best;
+    }
+    let mut fewest = count_missing_names(best.clone(), seed);
+    if fewest == 0 {
+        return best;
+    }
+    let mut variants = Vec::new();
+    variants.extend(is_legacy.is_none().then(|| with_legacy_templates(&best)));
+    for omitted in with_omitted_values(&best) {
+        variants.push(omitted.clone());
+        variants.extend(is_legacy.is_none().then(|| with_legacy_templates(&omitted)));
+    }
+    for variant in variants {
+        let missing = count_missing_names(variant.clone(), seed);
+        if missing < fewest {
+            (best, fewest) = (variant, missing);
+        }
+        if fewest == 0 {
+            break;
+        }
+    }
+    best
+}
+
+/// The variants of a plan whose dump omits the values that the manifests repeat: first in the workloads that only
+/// steps apply, and then in all of them.
+fn with_omitted_values(plan: &Plan) -> Vec<Arc<Plan>> {
+    let Some(mut snapshot) = plan.cluster.snapshot.clone() else { return Vec::new() };
+    let id = |object: &Object| (object.kind(), object.key());
+    let first: OrderedSet<_> = plan.objects.iter().map(id).collect();
+    let later = plan.steps.iter().flat_map(|step| &step.objects).map(id);
+    let later: OrderedSet<_> = later.filter(|id| !first.contains(id)).collect();
+    let mut variants = Vec::new();
+    for applied in [later, first] {
+        let before = snapshot.clone();
+        omit_in_workloads(
+            &mut Arc::make_mut(&mut snapshot).objects,
+            &|workload| applied.contains(&id(workload)),
+            &|value| value != OMITTED_VALUE,
+        );
+        if snapshot != before {
+            let mut variant = plan.clone();
+            variant.cluster.snapshot = Some(snapshot.clone());
+            variants.push(Arc::new(variant));
+        }
+    }
+    variants
 }
 
 fn with_legacy_templates(plan: &Plan) -> Arc<Plan> {
@@ -71,16 +125,6 @@ fn is_legacy_recording(plan: &Plan) -> Option<bool> {
         let Action::Request(request) = &step.action.value else { return None };
         changes_resources(request).then(|| !request.path.value.contains(CURRENT_RULES))
     })
-}
-
-/// Whether the plan refers to generated names that exist only with `legacy-templates`. Compares the numbers
-/// of missing names in trial runs with and without that setting.
-fn has_legacy_names(plan: &Arc<Plan>, seed: Option<u64>) -> bool {
-    if !plan.steps.iter().any(|step| may_change_template(&step.action.value, &step.objects)) {
-        return false;
-    }
-    let missing = count_missing_names(plan.clone(), seed);
-    missing > 0 && count_missing_names(with_legacy_templates(plan), seed) < missing
 }
 
 fn may_change_template(action: &Action, objects: &[Object]) -> bool {

@@ -65,23 +65,12 @@ impl ManifestValues {
     pub(super) fn omit_in_other_workloads(&self, objects: &mut [Object]) {
         let namespaces: OrderedSet<&str> =
             self.places.values().flatten().map(|(namespace, _)| namespace.as_str()).collect();
-        let is_affected = |object: &Object| namespaces.contains(object.meta().namespace.as_str());
-        let by_uid: OrderedMap<Uid, Object> = objects
-            .iter()
-            .filter(|object| is_affected(object))
-            .map(|object| (object.meta().uid, object.clone()))
-            .collect();
-        for object in objects.iter_mut().filter(|object| is_affected(object)) {
-            let workload = std::iter::successors(Some(&*object), |owned| {
-                by_uid.get(&owned.meta().controller()?.uid)
-            })
-            .take(MAX_OWNER_CHAIN)
-            .find(|owner| HASHED_KINDS.contains(&owner.kind()));
-            if workload.is_some_and(|owner| !self.defined.contains(&(owner.kind(), owner.key()))) {
-                mark_object(object, &|_, value| {
-                    !value.is_empty() && self.places.contains_key(value)
-                });
-            }
+        let is_other = |workload: &Object| {
+            namespaces.contains(workload.meta().namespace.as_str())
+                && !self.defined.contains(&(workload.kind(), workload.key()))
+        };
+        if !namespaces.is_empty() {
+            omit_in_workloads(objects, &is_other, &|value| self.places.contains_key(value));
         }
     }
 
@@ -89,6 +78,28 @@ impl ManifestValues {
     /// would take an omitted value for a kept one.
     pub(crate) fn filler(&self) -> &'static str {
         FILLERS.into_iter().find(|filler| !self.places.contains_key(*filler)).unwrap_or(FILLERS[0])
+    }
+}
+
+/// Omits values from the selected Deployments, StatefulSets and DaemonSets, and from the objects that those own.
+#[doc(hidden)]
+pub fn omit_in_workloads(
+    objects: &mut [Object],
+    is_selected: &dyn Fn(&Object) -> bool,
+    is_omitted: &dyn Fn(&str) -> bool,
+) {
+    let owners = objects.iter().filter(|object| object.template().is_some());
+    let by_uid: OrderedMap<Uid, Object> =
+        owners.map(|object| (object.meta().uid, object.clone())).collect();
+    for object in objects {
+        let workload = std::iter::successors(Some(&*object), |owned| {
+            by_uid.get(&owned.meta().controller()?.uid)
+        })
+        .take(MAX_OWNER_CHAIN)
+        .find(|owner| HASHED_KINDS.contains(&owner.kind()));
+        if workload.is_some_and(is_selected) {
+            mark_object(object, &|_, value| !value.is_empty() && is_omitted(value));
+        }
     }
 }
 

@@ -16,6 +16,9 @@ use crate::yaml::{self, YamlDocument};
 /// The prefix that identifies annotations containing a compressed copy of an object.
 const GZIP_BASE64_PREFIX: &str = "H4sI";
 
+/// How a block scalar begins after it was blanked in the source.
+const BLANKED_BLOCK: &str = "\"\" ";
+
 /// A list whose items are Secrets but have no `kind` field.
 pub(super) const SECRET_LIST: &str = "SecretList";
 
@@ -152,6 +155,10 @@ impl<'k> Redactor<'k> {
         let part = (FileId::default(), file.whole());
         let mut documents = yaml::parse_yaml_documents(&file, part, &mut diagnostics);
         let [YamlDocument { root }] = documents.as_mut_slice() else { return None };
+        // A redacted source has the annotation in quotes, which a block scalar keeps as a part of its text.
+        if let Some(quoted) = root.text().filter(|inner| inner.starts_with('{')) {
+            return self.redact_last_applied(quoted, namespace);
+        }
         if diagnostics.iter().next().is_some() || root.get("kind").is_none() {
             return None;
         }
@@ -268,6 +275,7 @@ fn visit_object_copies(node: &mut SyntaxNode, field: SecretField<'_>, visit: Sec
     entries.retain_mut(|entry| {
         let text = entry.value.text().unwrap_or_default();
         let is_copy = entry.key == ANNOTATION_LAST_APPLIED.as_str()
+            || text.starts_with(BLANKED_BLOCK) && text.trim_end() == BLANKED_BLOCK.trim_end()
             || text.starts_with(GZIP_BASE64_PREFIX)
             || text.starts_with('{') && text.contains("\"spec\"");
         if is_copy {
@@ -372,6 +380,33 @@ mod tests {
     fn redacts_the_last_applied_configuration() {
         let text = format!("annotations:\n  {ANNOTATION_LAST_APPLIED}: '{{\"data\":\"gizli\"}}'\n");
         assert!(!redact(&text).0.contains("gizli"));
+    }
+
+    #[test]
+    fn redacted_block_scalars_are_read_as_the_same_objects() {
+        let read = |text: &str| {
+            let (mut files, kept) = (SourceFiles::new(), ManifestValues::default());
+            let id = files.add("dump.yaml", text);
+            let (documents, _) =
+                Redactor::for_dump(&kept).read_documents(&mut files, id, &mut Diagnostics::new());
+            (documents[0].root.json(), files.get(id).unwrap().text.clone())
+        };
+        for style in ["|", "|-", ">"] {
+            for copy in [
+                r#"{"kind":"Pod","spec":{"env":[{"name":"A","value":"gizli"}]}}"#,
+                r#"{"kind":"Secret","data":{"a":"gizli"},"spec":{}}"#,
+            ] {
+                let block = format!("{style}\n    {copy}\n");
+                let (first, source) = read(&format!(
+                    "annotations:\n  {ANNOTATION_LAST_APPLIED}: {block}  other: {block}keep: me\n"
+                ));
+                assert!(
+                    first.to_string().contains("kind") && !source.contains("gizli"),
+                    "{source}"
+                );
+                assert_eq!(read(&source).0, first, "{source}");
+            }
+        }
     }
 
     #[test]
