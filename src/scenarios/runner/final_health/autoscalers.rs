@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::Run;
-use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Str};
+use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, ObjectKey, Pod, Str};
 use crate::controllers::hpa::desired_replicas::{
     ABLE_TO_SCALE, AMBIGUOUS_SELECTOR, SCALING_ACTIVE,
 };
@@ -54,11 +54,26 @@ pub(super) fn check_autoscaler(
     })
 }
 
+/// The pod that an autoscaler's error message names, unless it is about to go away.
+pub(super) fn blamed_pod<'m>(
+    scaler: &HorizontalPodAutoscaler,
+    message: &str,
+    model: &'m CommittedState,
+) -> Option<&'m Pod> {
+    let name = message.rsplit_once(" Pod ")?.1;
+    let pod = model.get(Kind::Pod, &ObjectKey::new(&scaler.metadata.namespace, name))?;
+    let pod: &Pod = pod.as_kind::<Pod>()?;
+    (!pod.metadata.is_terminating()).then_some(pod)
+}
+
 fn find_missing_request(scaler: &HorizontalPodAutoscaler, model: &CommittedState) -> Option<Str> {
     let target = &scaler.spec.scale_target_ref;
     let key = ObjectKey::new(scaler.metadata.namespace.clone(), target.name.clone());
     let mut pods = model.pods_of(target.kind, &key);
     pods.retain(|pod| !pod.is_terminal() && !pod.metadata.is_terminating());
+    // The autoscaler measures every pod that the target's selector matches, also those of other workloads.
+    let active = scaler.status.conditions.get(&SCALING_ACTIVE);
+    pods.extend(active.and_then(|condition| blamed_pod(scaler, &condition.message, model)));
     let pods: Vec<_> = pods.into_iter().map(|pod| Arc::new(pod.clone())).collect();
     missing_request(scaler, &pods)
 }
