@@ -1,6 +1,7 @@
 //! Tests that a pod is Ready exactly when its readiness probe also succeeds when run with `exec` or `curl`, and
 //! that the verdict, `explain` and `curl` agree.
 
+mod dump_excuses;
 mod manifests_over_dump;
 mod omitted_values;
 mod routes;

@@ -31,9 +31,12 @@ const EPHEMERAL: &str = "{name: v, ephemeral: {volumeClaimTemplate: {spec: \
     {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}";
 
 fn start_churn_run(volumes: &str, expect: &str) -> Run {
-    let text = CHURN.replace("@volumes", volumes).replace("@expect", expect);
+    start_run(&CHURN.replace("@volumes", volumes).replace("@expect", expect))
+}
+
+fn start_run(text: &str) -> Run {
     let loaded =
-        load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", &*text));
+        load(&["s.ron"], &Overrides::default(), &InMemorySources::new().with("s.ron", text));
     let plan = Arc::new(loaded.value.expect("a valid scenario"));
     Run::new(plan, RunOptions::default()).expect("a checked plan is built")
 }
@@ -86,4 +89,30 @@ fn replaying_failed_run_restores_pruned_history_in_report() {
             .collect::<Vec<_>>()
     };
     assert_eq!(last_causes(&replay), last_causes(&unpruned));
+}
+
+#[test]
+fn pruning_preserves_the_findings_about_data_and_configuration() {
+    let steps = r##"steps: [(at: "61m", do: apply(inline(r#"
+{kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: db}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+---
+{kind: ConfigMap, apiVersion: v1, metadata: {name: db}, data: {POSTGRES_PASSWORD: a}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
+ template: {metadata: {labels: {app: db}}, spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: db}}],
+  containers: [{name: c, image: "postgres:16", envFrom: [{configMapRef: {name: db}}],
+   volumeMounts: [{name: v, mountPath: /var/lib/postgresql/data}]}]}}}}
+"#))),
+(at: "62m30s", do: write(of: "deployment/db", path: "/tmp/note", text: "a")),
+(at: "63m30s", do: restart("deployment/db")),
+(at: "64m30s", do: kubectl(r#"patch cm db -p '{"data":{"A":"b"}}'"#))]"##;
+    let mut run = start_run(&CHURN.replace("@volumes", "").replace("expect: [@expect]", steps));
+    run_until(&mut run, 59);
+    let full = run.clone().finish().verdict;
+    run_until(&mut run, 66);
+    assert!(run.seen().is_some_and(|observation| observation.facts.is_incomplete()));
+    let codes: Vec<_> = full.untested().map(|found| found.code).collect();
+    assert_eq!(codes, ["data-lost", "data-shared"]);
+    assert!(format!("{:?}", full.assumptions).contains("UnloadedConfigsWork"));
+    assert_eq!(run.finish().verdict, full);
 }

@@ -73,6 +73,7 @@ pub use crate::aliases::apiserver::*;
 pub use actor::ApiServer;
 pub use admission::{ObservedMutations, PodEdit, injection_requests};
 pub use admission_webhook_calls::WebhookNetwork;
+pub use auth::auth_flags::{FlagList, FlagValue};
 pub use auth::authorize::WebhookService;
 pub use config::{Config, SETTINGS};
 pub use flag_types::{Cidr, NodePortRange, PluginNames};

@@ -4,7 +4,7 @@ pub(super) mod jobs;
 pub(super) mod pod_groups;
 pub(super) mod roles;
 
-use crate::kernel::OrderedSet;
+use crate::scenario::ignored_objects::name_to_ignore;
 use crate::ui_texts::ask::findings::FindingText;
 
 use super::localize;
@@ -22,16 +22,14 @@ pub enum FailOn {
 }
 
 impl ClusterDumpStudy {
-    /// Returns an error if an `--ignore` name matches no object that an experiment could evaluate.
+    /// Returns an error if an `--ignore` name matches no object of the dump or the manifests.
     pub fn check_ignored_names(&self) -> Result<(), AskError> {
-        let workloads = self.settled_trial(1)?.survey.workloads.keys().map(|(_, key)| key.clone());
-        let objects = self.snapshot().objects.iter().filter(|object| {
-            pod_groups::KINDS.contains(&object.kind())
-                || object.pod_spec().is_some() && object.meta().controller().is_none()
-        });
-        let keys = workloads.chain(objects.map(|object| object.key()));
-        let known: OrderedSet<String> =
-            keys.flat_map(|key| [format!("{}/*", key.namespace), key.to_string()]).collect();
+        if self.options.ignore.is_empty() {
+            return Ok(());
+        }
+        let mut known = self.plan_with_manifests()?.ignorable_names();
+        let workloads = self.settled_trial(1)?.survey.workloads.keys();
+        known.extend(workloads.map(|(_, key)| name_to_ignore(key)));
         let Some(name) = self.options.ignore.iter().find(|name| !known.contains(*name)) else {
             return Ok(());
         };

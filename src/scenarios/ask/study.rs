@@ -188,10 +188,7 @@ impl ClusterDumpStudy {
     }
 
     pub(super) fn is_ignored(&self, key: &ObjectKey) -> bool {
-        let mut names = self.options.ignore.iter().filter_map(|pattern| pattern.split_once('/'));
-        names.any(|(namespace, name)| {
-            key.namespace == namespace && (name == "*" || key.name == name)
-        })
+        crate::scenario::ignored_objects::is_ignored(&self.options.ignore, key)
     }
 
     fn load(&self, script: &ScenarioScript, overrides: &Overrides) -> Result<Arc<Plan>, AskError> {

@@ -7,6 +7,7 @@ mod command_errors;
 mod comparison;
 mod expected_outage;
 mod fold_repeats;
+mod left_out;
 mod past_failures;
 mod quorum;
 mod unhealthy_objects;
@@ -30,6 +31,8 @@ use crate::simulation_texts::{Key as _, Lang};
 pub(super) use command_errors::with_order_hint;
 pub use comparison::{ComparisonText, RunComparison};
 pub use expected_outage::{failures_to_diagnose, lacks_outage};
+use left_out::LeftOutText;
+pub use left_out::{ignore_advice, ignored_lines};
 use past_failures::OutcomeText;
 pub(super) use past_failures::describe_past_failure;
 pub(super) use unhealthy_objects::{describe_job_obstacle, describe_unhealthy};
@@ -39,6 +42,14 @@ use super::{expectations, failure_cause, number_format, object_state, observed_v
 
 /// The first line of a verdict.
 pub fn headline(run: &Run, report: &RunReport, lang: Lang) -> String {
+    let (text, count) = (summarize_reasons(run, report, lang), report.verdict.ignored.len());
+    if count == 0 || !report.passed() {
+        return text;
+    }
+    LeftOutText::Headline.fill(lang, &[("verdict", text), ("count", count.to_string())])
+}
+
+fn summarize_reasons(run: &Run, report: &RunReport, lang: Lang) -> String {
     let verdict = &report.verdict;
     let is_unnamed = |cause: &VerdictCause| {
         matches!(
@@ -295,6 +306,16 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
             let names = list_objects(keys.iter().map(|key| (Kind::Service, key)), lang);
             VerdictStatusText::CallsAssumed.fill(lang, &[("names", names)])
         }
+        Assumption::ObjectsAreIgnored(names) => {
+            LeftOutText::Names.fill(lang, &[("names", names.join(", "))])
+        }
+        Assumption::UnloadedConfigsWork(objects) => {
+            let names: Vec<String> =
+                objects.iter().map(|(kind, key)| object_state::name(*kind, key)).collect();
+            LeftOutText::Unloaded.fill(lang, &[("names", names.join(", "))])
+        }
+        Assumption::NamesakesAreUnrelated(objects) => left_out::describe_namesakes(objects, lang),
+        Assumption::PodHistoryIsHarmless => LeftOutText::Large.text(lang).to_owned(),
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }

@@ -12,9 +12,11 @@ pub(crate) mod counterfactuals;
 mod data_locations;
 mod diagnosed_problems;
 mod dump_changes;
+mod dumped_programs;
 pub(crate) mod empty_expectations;
 mod eviction_loops;
 pub(crate) mod expectation_subject;
+mod ignored_causes;
 mod lost_references;
 mod lost_services;
 mod lost_sources;
@@ -26,6 +28,7 @@ mod relevant_caveats;
 mod uncalled_webhooks;
 mod unknown_objects;
 mod untested;
+mod untried_manifests;
 
 use crate::api::{Kind, ObjectKey, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
@@ -136,6 +139,10 @@ pub struct Verdict {
     pub remarks: Vec<VerdictCause>,
     /// The assumptions that the result depends on.
     pub assumptions: Vec<Assumption>,
+    /// The problems that would be reasons without the setting `ignore`.
+    #[doc(hidden)]
+    pub ignored: Vec<VerdictCause>,
+    ignored_names: Vec<String>,
 }
 
 impl Verdict {
@@ -174,9 +181,7 @@ impl Verdict {
         outcomes: &[ExpectationOutcome],
         violations: &[InvariantViolation],
     ) -> Verdict {
-        let (reasons, remarks) = (Vec::new(), Vec::new());
-        let assumptions = assumptions::collect_assumptions(run);
-        let mut verdict = Verdict { status: VerdictStatus::Passed, reasons, remarks, assumptions };
+        let mut verdict = Verdict::without_reasons(run);
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
         let mut caveats = CaveatSelector::new(run.plan()).restricted_to(run);
@@ -238,8 +243,25 @@ impl Verdict {
         verdict
     }
 
+    fn without_reasons(run: &Run) -> Verdict {
+        Verdict {
+            status: VerdictStatus::Passed,
+            reasons: Vec::new(),
+            remarks: Vec::new(),
+            assumptions: assumptions::collect_assumptions(run),
+            ignored: Vec::new(),
+            ignored_names: run.plan().ignored_names(),
+        }
+    }
+
+    /// Invariant: an ignored problem never changes the status, because later checks run only while that is good.
     fn add_reason(&mut self, status: VerdictStatus, cause: VerdictCause) {
-        if status != VerdictStatus::Passed {
+        if status == VerdictStatus::Passed {
+            return;
+        }
+        if self.ignores(&cause) {
+            self.ignored.push(cause);
+        } else {
             self.status = self.status.max(status);
             self.reasons.push(VerdictReason { status, cause });
         }

@@ -43,9 +43,13 @@ pub mod context;
 pub mod default_scenario;
 pub mod dump;
 pub mod expect;
+#[doc(hidden)]
+pub mod expectation_subjects;
 pub mod faults;
 #[doc(hidden)]
 pub mod generated_names;
+#[doc(hidden)]
+pub mod ignored_objects;
 #[doc(hidden)]
 pub mod inline_manifests;
 pub mod insert_source_entry;

@@ -8,6 +8,7 @@ mod fragments;
 mod from_dump;
 mod group_manifests_by_argument;
 mod loaded_dump;
+mod namespace_option;
 mod program_catalog_entries;
 mod read_source_files;
 mod redacted_diagnostics;
@@ -192,6 +193,8 @@ struct ScenarioLoader<'s> {
     cached_texts: OrderedMap<String, String>,
     /// The setting `service-node-port-range`, if it is given.
     node_port_range: Option<String>,
+    /// The setting `namespace`, if it is given.
+    namespace: Option<String>,
 }
 
 impl<'s> ScenarioLoader<'s> {
@@ -209,6 +212,7 @@ impl<'s> ScenarioLoader<'s> {
             manifest_values: ManifestValues::default(),
             cached_texts: OrderedMap::new(),
             node_port_range: None,
+            namespace: None,
         }
     }
 
@@ -271,6 +275,7 @@ impl<'s> ScenarioLoader<'s> {
 
     /// Loads manifests with the default cluster and expectations.
     fn load_without_scenario(&mut self, names: &[&str], overrides: &Overrides) -> Option<Plan> {
+        self.read_namespace(None, overrides);
         let others = self.extract_dump(names, None);
         let manifests = self.load_manifests(&others, overrides);
         let catalog = self.load_catalog(None);
@@ -332,6 +337,7 @@ impl<'s> ScenarioLoader<'s> {
         scenario.steps.extend(self.extras.steps.iter().cloned());
         scenario.expect.extend(self.extras.expect.iter().cloned().map(Spanned::bare));
         let from = (name, id);
+        self.read_namespace(Some(&scenario.cluster), overrides);
         let catalog = self.load_catalog(Some((from, &scenario.programs)));
         let more = if scenario.cluster.from.is_some() {
             more.to_vec()

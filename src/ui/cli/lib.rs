@@ -74,6 +74,7 @@ mod shared_options;
 mod shell_files;
 mod skipped_folders;
 mod tui;
+mod verdict_options;
 mod windows_support;
 
 use std::process::ExitCode;

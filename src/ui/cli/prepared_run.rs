@@ -24,9 +24,13 @@ pub(super) struct PreparedPlan {
 }
 
 impl PreparedPlan {
-    /// The `--set` and `--bug` options that change the run. `--assume-crds` only says how to read the input.
+    /// The `--set` and `--bug` options that change the run. The others only say how to read or judge the input.
     pub(super) fn changed_settings(&self) -> impl Iterator<Item = &String> {
-        self.overrides.settings.iter().filter(|setting| !setting.starts_with("assume-crds="))
+        const OTHERS: [&str; 3] = ["assume-crds=", "ignore=", "namespace="];
+        self.overrides
+            .settings
+            .iter()
+            .filter(|setting| !OTHERS.iter().any(|name| setting.starts_with(name)))
     }
 
     /// Loads the plan without its changed settings. Returns `None` if there are none.

@@ -48,7 +48,7 @@ pub(super) const APPLICATION: &str = r##"
 "##;
 
 /// The kinds of the usual dump, which has no ConfigMaps, Secrets or roles.
-const KINDS: &str = "ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,pdb,sa";
+const KINDS: &str = "ns,nodes,deploy,rs,sts,ds,job,cronjob,po,svc,ing,netpol,pdb,sa,pvc,pv";
 
 /// Changes after which everything still works, as kubectl commands.
 const HARMLESS: [&str; 9] = [

@@ -21,6 +21,7 @@ use crate::api::{
     Resource as _, Service, ServiceAccount, Str, TaintEffect, Time, Toleration,
     well_known_constants,
 };
+use crate::apiserver::{FlagList, FlagValue};
 use crate::controllers::controller_ref_manager::owner_reference;
 use crate::controllers::daemonset::node_eligibility::DaemonPodBuilder;
 use crate::controllers::deployment::replica_counts::{
@@ -50,6 +51,10 @@ pub struct Config {
     pub adapt_charts: bool,
     /// Whether a client without a `port` calls whichever port of its Service is first at that moment.
     pub(crate) clients_follow_ports: bool,
+    /// The objects that the verdict leaves out.
+    ignore: FlagList,
+    /// The namespace that the loader gives to manifests without one.
+    namespace: FlagValue,
 }
 
 /// Whether clusters have system pods by default.
@@ -62,6 +67,8 @@ impl Default for Config {
             assume_crds: false,
             adapt_charts: true,
             clients_follow_ports: false,
+            ignore: FlagList::default(),
+            namespace: FlagValue::default(),
         }
     }
 }
@@ -92,6 +99,8 @@ pub(super) const SETTINGS: &[Setting<Config>] = &[
         "clients-follow-ports",
         "Prova: whether clients follow a Service to another port"
     ),
+    setting!(Config, ignore, "ignore", "Prova: the objects that the verdict leaves out"),
+    setting!(Config, namespace, "namespace", "Prova: the namespace of manifests that have none"),
 ];
 
 /// The offset of the DNS Service's IP in the Service range.

@@ -21,6 +21,16 @@ codes! {
               "For each custom kind that the files do not define, `--assume-crds` adds a definition that accepts \
                every field. So the fields of those objects are not checked. Their controllers are not simulated.";
     }
+    OTHER_NAMESPACE = "P0224" {
+        "nesnenin ad alanı `{found}`, ama `--namespace` ile `{expected}` istendi",
+        "the object's namespace is `{found}`, but `--namespace` asks for `{expected}`";
+        help: "`metadata.namespace` alanını ya da `--namespace` seçeneğini kaldırın",
+              "remove `metadata.namespace`, or leave out `--namespace`";
+        page: "`--namespace` (`-n`) ya da `namespace` ayarı, ad alanı yazılmamış nesnelerin ad alanını belirler. \
+               Başka bir ad alanı belirten nesneyi `kubectl apply` gibi Prova da reddeder.",
+              "`--namespace` (`-n`), or the setting `namespace`, is the namespace of the objects that have none. \
+               Like `kubectl apply`, Prova refuses an object that states another one.";
+    }
     GENERATED_NAME = "P0222" {
         "`kubectl apply`, `generateName` kabul etmez; {kind} burada `kubectl create` kullanılmış gibi, {name} adıyla yaratılıyor",
         "`kubectl apply` refuses `generateName`; the {kind} is created here as by `kubectl create`, with the name {name}";

@@ -4,8 +4,12 @@ crate::texts! {
     /// Messages for findings, their causes, and the notes attached to their expectations.
     pub enum FindingText {
         NothingToIgnore {
-            tr: "`--ignore {name}` dökümdeki hiçbir iş yüküne, servise ya da bütçeye uymuyor",
-            en: "`--ignore {name}` matches no workload, Service or budget of the dump",
+            tr: "`--ignore {name}` dökümdeki ya da bildirim dosyalarındaki hiçbir nesneye uymuyor",
+            en: "`--ignore {name}` matches no object of the dump or the manifests",
+        },
+        OthersPlaced {
+            tr: "Yok sayılanlar dışında, yerleşemeyen pod yok.",
+            en: "Apart from the ignored workloads, no pod lacks a node.",
         },
         KeepsMinimum {
             tr: "{object} için en az {count} hazır pod var",

@@ -24,8 +24,10 @@ use crate::ask::{format_names, localize, shortage, survey};
 use crate::kernel::{OrderedSet, Span, StableSort as _};
 use crate::narration::object_state::explain_pod_not_ready;
 use crate::narration::shorten_messages::truncate_lines;
+use crate::narration::verdict::ignore_advice;
 use crate::runner::{VerdictStatus, each};
 use crate::ui_texts::Lang;
+use crate::ui_texts::ask::findings::FindingText;
 use crate::ui_texts::ask::{
     AnswerNoteText, AnswerSummaryText, AskQuestionText, AssumptionText, ProblemText,
 };
@@ -74,8 +76,8 @@ fn answer_question(
 }
 
 impl FitExperiment {
-    /// The workloads in the manifests. A CronJob is represented by one manually created Job.
-    fn workloads(&self) -> Vec<SurveyedWorkload> {
+    /// The workloads in the manifests that are not ignored. A CronJob is represented by one manually created Job.
+    fn workloads(&self, study: &ClusterDumpStudy) -> Vec<SurveyedWorkload> {
         let workload = |object: &Object| {
             let (kind, key) = (object.kind(), object.key());
             let is_suspended = || object.to_json()["spec"]["suspend"] == true;
@@ -93,7 +95,11 @@ impl FitExperiment {
             };
             Some(SurveyedWorkload::new(owner, class))
         };
-        self.objects.iter().filter_map(workload).collect()
+        self.objects
+            .iter()
+            .filter(|object| !study.is_ignored(&object.key()))
+            .filter_map(workload)
+            .collect()
     }
 
     /// Applies the manifests, runs until the cluster has settled, and returns the commands' errors.
@@ -124,7 +130,8 @@ impl FitExperiment {
             // A Job may need the other workloads.
             trial.run_until_settled();
         }
-        for object in self.objects.iter().filter(|object| object.kind() == Kind::CronJob) {
+        let cron_jobs = self.objects.iter().filter(|object| object.kind() == Kind::CronJob);
+        for object in cron_jobs.filter(|object| !study.is_ignored(&object.key())) {
             // Unlike `create_job`, this step sets the Job's name, so expectations can refer to it.
             let ObjectKey { namespace, name } = object.key();
             let command = format!("create job {name}-manual --from=cronjob/{name} -n {namespace}");
@@ -329,6 +336,40 @@ fn spec_if_degraded(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Val
     trial.committed_state().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
 }
 
+/// The first sentences of the answer. `placed` is the one for manifests that fit.
+fn summarize(
+    trial: &AskTrial,
+    outcome: &ExperimentOutcome,
+    errors: &[Str],
+    failed: &[String],
+    placed: String,
+    lang: Lang,
+) -> String {
+    let affected = trial
+        .survey
+        .evaluated_workloads()
+        .filter(|workload| outcome.has_failed_workload(workload))
+        .map(SurveyedWorkload::name);
+    let (affected, victims) =
+        (affected.collect::<Vec<_>>(), outcome.objects_in_states(&[WorkloadImpact::Preempted]));
+    let mut summary = if !errors.is_empty() {
+        localize!(lang, AnswerSummaryText::Refused)
+    } else if !failed.is_empty() {
+        localize!(lang, AnswerSummaryText::NotPlaced, names = format_names(failed, lang))
+    } else if !affected.is_empty() {
+        localize!(lang, AnswerSummaryText::Displaces, names = format_names(&affected, lang))
+    } else {
+        placed
+    };
+    if !victims.is_empty() {
+        summary = format!(
+            "{summary} {}",
+            localize!(lang, AnswerSummaryText::Preempts, names = format_names(victims, lang))
+        );
+    }
+    summary
+}
+
 impl Experiment for FitExperiment {
     fn title(&self, lang: Lang) -> String {
         localize!(lang, AskQuestionText::FitsTitle, file = self.name)
@@ -343,7 +384,11 @@ impl Experiment for FitExperiment {
         study: &ClusterDumpStudy,
         mut trial: AskTrial,
     ) -> Result<ExperimentOutcome, AskError> {
-        let (lang, workloads) = (study.lang, self.workloads());
+        let (lang, workloads) = (study.lang, self.workloads(study));
+        let has_ignored = self
+            .objects
+            .iter()
+            .any(|object| object.pod_spec().is_some() && study.is_ignored(&object.key()));
         let before: Vec<_> =
             workloads.iter().map(|workload| spec_if_degraded(&trial, workload)).collect();
         let errors = self.apply_manifests(study, &mut trial)?;
@@ -363,38 +408,19 @@ impl Experiment for FitExperiment {
             .collect();
         outcome.rows.retain(|row| !failed.contains(&row.object));
         self.explain_failure(&trial, &workloads, &errors, &mut outcome, lang);
-        let affected = trial
-            .survey
-            .evaluated_workloads()
-            .filter(|workload| outcome.has_failed_workload(workload))
-            .map(SurveyedWorkload::name);
-        let (affected, victims) =
-            (affected.collect::<Vec<_>>(), outcome.objects_in_states(&[WorkloadImpact::Preempted]));
-        let mut summary = if !errors.is_empty() {
-            localize!(lang, AnswerSummaryText::Refused)
-        } else if !failed.is_empty() {
-            localize!(lang, AnswerSummaryText::NotPlaced, names = format_names(&failed, lang))
-        } else if !affected.is_empty() {
-            localize!(lang, AnswerSummaryText::Displaces, names = format_names(&affected, lang))
+        let placed = if has_ignored {
+            localize!(lang, FindingText::OthersPlaced)
+        } else if workloads.is_empty() {
+            localize!(lang, AnswerSummaryText::NoWorkloads)
         } else {
-            localize!(
-                lang,
-                if workloads.is_empty() {
-                    AnswerSummaryText::NoWorkloads
-                } else {
-                    AnswerSummaryText::Placed
-                }
-            )
+            localize!(lang, AnswerSummaryText::Placed)
         };
-        if !victims.is_empty() {
-            summary = format!(
-                "{summary} {}",
-                localize!(lang, AnswerSummaryText::Preempts, names = format_names(victims, lang))
-            );
-        }
-        outcome.summary = summary;
+        outcome.summary = summarize(&trial, &outcome, &errors, &failed, placed, lang);
         if outcome.status == VerdictStatus::Passed {
             self.check_final_health(study, &trial, &mut outcome)?;
+        } else if outcome.status == VerdictStatus::Inconclusive {
+            let advice = ignore_advice(&trial.run, &trial.run.report(), lang);
+            outcome.notes.extend(advice.map(|advice| format!("{advice}.")));
         }
         outcome.summary.extend(study.inputs.skipped_folders.iter().map(|note| format!(" {note}")));
         if outcome.status != VerdictStatus::Failed && failed.is_empty() && trial.script.seed == 1 {

@@ -3,8 +3,9 @@
 //! Once pruning starts, facts have no causes, and only those needed by the verdict are kept. Recovering the
 //! rest requires a replay.
 
-use crate::api::{Kind, Object, Time};
-use crate::kernel::{ChunkedList, SimTime};
+use crate::api::omitted_values::has_same_content;
+use crate::api::{Kind, Object, ObjectKey, Time};
+use crate::kernel::{OrderedMap, SimTime};
 use crate::wire::Note;
 
 use super::{Fact, FactId, FactKind, FactStore};
@@ -14,7 +15,11 @@ use super::{Fact, FactId, FactKind, FactStore};
 pub(super) struct PrunedFacts {
     since: Time,
     /// Older facts that are kept because they are needed to decide whether the run passed.
-    retained: ChunkedList<(FactId, Fact), 64>,
+    retained: OrderedMap<FactId, Fact>,
+    /// The newest change of each existing pod and claim. It is retained if a step writes a file there.
+    versions: OrderedMap<(Kind, ObjectKey), (FactId, Fact)>,
+    /// The retained fact that last changed the content of each existing ConfigMap and Secret.
+    contents: OrderedMap<(Kind, ObjectKey), FactId>,
     /// The unread facts. `first` is the ID of the oldest one.
     recent: Vec<Fact>,
     first: u32,
@@ -34,14 +39,44 @@ impl PrunedFacts {
         if let Some(index) = id.0.checked_sub(self.first) {
             return self.recent.get(index as usize);
         }
-        let (found, fact) =
-            self.retained.get(self.retained.partition_point(|(other, _)| *other < id))?;
-        (*found == id).then_some(fact)
+        self.retained.get(&id)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (FactId, &Fact)> {
         let retained = self.retained.iter().map(|(id, fact)| (*id, fact));
         retained.chain((self.first..).map(FactId).zip(&self.recent))
+    }
+
+    /// Keeps a change for as long as it is the newest of its object, if the verdict may read it.
+    fn keep_newest(&mut self, id: FactId, fact: Fact) {
+        let FactKind::Changed(change) = &fact.what else { return };
+        let Some(new) = &change.new else { return };
+        let object = (change.kind, change.key.clone());
+        if matches!(change.kind, Kind::Pod | Kind::PersistentVolumeClaim) {
+            self.versions.insert(object, (id, fact));
+        } else if matches!(change.kind, Kind::ConfigMap | Kind::Secret)
+            && change.old.as_ref().is_none_or(|old| !has_same_content(old, new))
+        {
+            self.drop_newest(&object);
+            self.contents.insert(object, id);
+            self.retained.insert(id, fact);
+        }
+    }
+
+    fn drop_newest(&mut self, object: &(Kind, ObjectKey)) {
+        self.versions.remove(object);
+        if let Some(id) = self.contents.remove(object) {
+            self.retained.remove(&id);
+        }
+    }
+
+    /// Retains the current versions of a pod and of the claims in its namespace, which tell where its files are.
+    fn retain_storage_of(&mut self, pod: &ObjectKey) {
+        for ((kind, key), (id, fact)) in self.versions.iter() {
+            if key == pod || *kind != Kind::Pod && key.namespace == pod.namespace {
+                self.retained.insert(*id, fact.clone());
+            }
+        }
     }
 }
 
@@ -89,20 +124,32 @@ impl FactStore {
         let first = u32::try_from(self.facts.len()).unwrap_or(u32::MAX);
         let pruned = self.pruned.get_or_insert_with(|| PrunedFacts {
             since: Time(now),
-            retained: ChunkedList::default(),
+            retained: OrderedMap::new(),
+            versions: OrderedMap::new(),
+            contents: OrderedMap::new(),
             recent: Vec::new(),
             first,
         });
-        for mut fact in pruned.recent.drain(..) {
+        for fact in std::mem::take(&mut pruned.recent) {
             let id = FactId(pruned.first);
             pruned.first = pruned.first.saturating_add(1);
-            if is_needed_by_verdict(&fact, pruned.since) {
-                if let FactKind::Changed(change) = &mut fact.what {
-                    self.newest.insert((change.kind, change.key.clone()), id);
-                    // The verdict only checks whether the object existed.
-                    change.old = None;
+            if let FactKind::Noted(Note::Fault { name: "write", pods, .. }) = &fact.what {
+                pods.iter().for_each(|pod| pruned.retain_storage_of(pod));
+            }
+            let is_needed = is_needed_by_verdict(&fact, pruned.since);
+            if let FactKind::Changed(change) = &fact.what
+                && change.new.is_none()
+            {
+                let object = (change.kind, change.key.clone());
+                pruned.drop_newest(&object);
+                if is_needed {
+                    self.newest.insert(object, id);
                 }
-                pruned.retained.push((id, fact));
+            }
+            if is_needed {
+                pruned.retained.insert(id, fact);
+            } else {
+                pruned.keep_newest(id, fact);
             }
         }
     }

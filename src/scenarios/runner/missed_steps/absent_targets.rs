@@ -59,7 +59,7 @@ impl Arguments {
     pub(super) fn awaits_unknown_deletion(&self, run: &Run, observation: &Observation) -> bool {
         let is_deletion =
             self.value(&["--for"]).is_some_and(|value| value.eq_ignore_ascii_case("delete"));
-        if !is_deletion || run.is_large() || observation.facts.is_incomplete() {
+        if !is_deletion || run.is_large() {
             return false;
         }
         let selector =

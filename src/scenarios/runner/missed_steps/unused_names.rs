@@ -77,7 +77,7 @@ fn find_unused_pull_failure(
     if !used.iter().any(|image| matches_image(pattern, image)) {
         return Some(unused_image(MissReason::UnusedImage, pattern, &used));
     }
-    if run.is_large() || observation.facts.is_incomplete() || run.plan().by_hand.is_some() {
+    if run.is_large() || run.plan().by_hand.is_some() {
         return None;
     }
     let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);

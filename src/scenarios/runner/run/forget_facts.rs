@@ -16,7 +16,7 @@ impl Run {
     #[doc(hidden)]
     pub fn prune_facts(&mut self) {
         let now = self.now();
-        let Some(observation) = self.observation.as_mut() else { return };
+        let Some(observation) = self.seen() else { return };
         let deleted = observation.metrics.deleted.get(&Kind::Pod).copied().unwrap_or(0);
         if now >= SimTime::ZERO + MIN_RETENTION
             && deleted >= MIN_DELETED_PODS
@@ -24,7 +24,12 @@ impl Run {
         {
             let counts_events =
                 self.evaluator.needs_details() || self.pending_bookmarks.needs_details();
-            observation.forget(now, counts_events);
+            let mut history = std::mem::take(&mut self.replays.data_history);
+            history.read_facts(self);
+            self.replays.data_history = history;
+            if let Some(observation) = self.observation.as_mut() {
+                observation.forget(now, counts_events);
+            }
         }
     }
 

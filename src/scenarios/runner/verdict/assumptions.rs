@@ -62,13 +62,30 @@ pub enum Assumption {
     /// These Services are called because `through` lists them. Which variable holds their address is unknown.
     #[doc(hidden)]
     ServicesAreCalled(Vec<crate::api::ObjectKey>),
+    /// The objects with these names are not judged.
+    #[doc(hidden)]
+    ObjectsAreIgnored(Vec<String>),
+    /// No container of some workload has started with the present content of these ConfigMaps and Secrets.
+    #[doc(hidden)]
+    UnloadedConfigsWork(Vec<(Kind, crate::api::ObjectKey)>),
+    /// The manifests created objects in `default` that have the names of these dumped objects.
+    #[doc(hidden)]
+    NamesakesAreUnrelated(Vec<(Kind, crate::api::ObjectKey)>),
+    /// The cluster is too large for the checks that read the history of single pods.
+    #[doc(hidden)]
+    PodHistoryIsHarmless,
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
     let dns = run.sim().world().assumes_dns().then_some(Assumption::DnsResolves);
     let storage = has_external_storage(run).then_some(Assumption::ExternalStorageExists);
     let untried = crate::final_health::past_failures::untried_cron_jobs(run);
+    let ignored = run.plan().ignored_names();
     dns.into_iter()
+        .chain((!ignored.is_empty()).then_some(Assumption::ObjectsAreIgnored(ignored)))
+        .chain(super::untried_manifests::namesake_assumption(run))
+        .chain(super::untried_manifests::unloaded_config_assumption(run))
+        .chain(run.is_large().then_some(Assumption::PodHistoryIsHarmless))
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
         .chain(storage)
         .chain((!untried.is_empty()).then_some(Assumption::CronJobsWork(untried)))

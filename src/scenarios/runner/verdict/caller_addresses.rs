@@ -133,7 +133,7 @@ impl Verdict {
                 let name = object_name(Kind::Service, service);
                 let args =
                     [("client", client.name.as_str()), ("variable", &variable), ("service", &name)];
-                let found = Untested::new(code, |lang| text.fill(lang, &args));
+                let found = Untested::new(code, |lang| text.fill(lang, &args)).about(caller);
                 self.doubt_requests(run, (&client.name, until), is_retired, found);
             }
         }

@@ -10,8 +10,8 @@ use crate::simulation_texts::LocalizedText;
 use super::{Assumption, Verdict};
 
 const POLICY_CHANGED: LocalizedText = LocalizedText {
-    tr: "{object} eklendi, değişti ya da silindi; seçtiği podların hangi bağlantılara gerek duyduğu dökümden anlaşılmıyor. Bu bağlantıları senaryoda `traffic` ve bir beklentiyle sınayın",
-    en: "{object} was added, changed or deleted, and the dump does not show which connections the selected pods need. Test those in a scenario, with `traffic` and an expectation",
+    tr: "{object} eklendi, değişti ya da silindi; seçtiği podların hangi bağlantılara gerek duyduğu dökümden anlaşılmıyor. Bu bağlantıları senaryoda `traffic` ile sınayın",
+    en: "{object} was added, changed or deleted, and the dump does not show which connections the selected pods need. Test those in a scenario, with `traffic`",
 };
 
 /// The labels of a pod that has not ended, or of the pods that a workload creates.

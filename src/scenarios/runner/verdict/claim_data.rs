@@ -8,7 +8,7 @@ use crate::final_health::root_owner;
 use crate::images::Catalog;
 use crate::images::commands::can_read_data_of;
 use crate::kernel::{OrderedMap, OrderedSet};
-use crate::observe::{CommittedState, FactKind};
+use crate::observe::{FactId, FactKind};
 use crate::run::Run;
 use crate::runtime::WorkloadId;
 use crate::simulation_texts::LocalizedText;
@@ -16,6 +16,7 @@ use crate::simulation_texts::LocalizedText;
 use super::data_locations::{DataLocation, DataVolume, data_locations, may_run_server};
 use super::dump_changes::{indexed_containers, is_judged};
 use super::open_questions::object_name;
+use super::program_findings::top_owner;
 use super::{Untested, Verdict, VerdictCause, VerdictStatus};
 
 const VERSION_CHANGED: LocalizedText = LocalizedText {
@@ -27,8 +28,8 @@ const USER_CHANGED: LocalizedText = LocalizedText {
     en: "{object}: runAsUser has changed, and the new user may be denied access to the data on {volume}. Check who owns the files on the real volume",
 };
 const DATA_MOVED: LocalizedText = LocalizedText {
-    tr: "{object}: {volume} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin; bilerek yaptıysanız senaryoya bir beklenti yazın",
-    en: "{object}: {volume} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir. If that is intended, write an expectation",
+    tr: "{object}: {volume} artık eskisi gibi bağlanmıyor ya da veri dizini değişti; program eski verileri olmadan başlayabilir. claimName, mountPath, subPath alanlarını ve PGDATA, --datadir gibi ayarları denetleyin",
+    en: "{object}: {volume} is no longer mounted as before, or the data directory has changed, so the program may start without its data. Check claimName, mountPath, subPath and settings such as PGDATA or --datadir",
 };
 const DATA_SHARED: LocalizedText = LocalizedText {
     tr: "{object}: iki veritabanı sunucusu aynı anda {volume} üzerindeki aynı dizini kullandı; ikincisi başlamayabilir ya da verileri bozabilir. StatefulSet kullanın; volumeClaimTemplates her poda ayrı birim verir. Tek kopya ve strategy.type: Recreate ise yalnızca güncellemelerde korur",
@@ -46,11 +47,13 @@ fn may_have_files_open(pod: &Pod) -> bool {
 }
 
 /// The database that last started on some data.
+#[derive(Clone, Debug)]
 struct Writer {
     image: Str,
     user: Option<Value>,
 }
 
+#[derive(Clone, Debug)]
 struct Finding {
     text: LocalizedText,
     volume: DataVolume,
@@ -58,12 +61,13 @@ struct Finding {
     images: [Str; 2],
 }
 
-/// Follows the data of each workload through the pods that become ready.
-struct DataHistory<'r> {
-    catalog: &'r Catalog,
-    model: &'r CommittedState,
-    /// The pods that have been added, each with its images, which can change in place.
-    added: OrderedSet<(Uid, Vec<Str>)>,
+/// Follows the data of each workload through the pods that become ready. A long run updates it before it drops facts.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct DataHistory {
+    /// The first fact that has not been read, or `None` if the dump has not been read either.
+    next_fact: Option<u32>,
+    /// The existing pods that have been added, each with its images, which can change in place.
+    added: OrderedMap<Uid, Vec<Str>>,
     writers: OrderedMap<DataLocation, Writer>,
     /// Where each workload first had its data. Each pod of a StatefulSet has its own entry.
     first_locations: OrderedMap<WorkloadId, Vec<DataLocation>>,
@@ -78,26 +82,60 @@ struct DataHistory<'r> {
     moved_data: OrderedMap<WorkloadId, Finding>,
 }
 
-impl DataHistory<'_> {
-    fn add(&mut self, object: &Object, is_dumped: bool) {
+impl DataHistory {
+    /// Reads the facts that were recorded since the last call.
+    pub(crate) fn read_facts(&mut self, run: &Run) {
+        let Some(facts) = run.seen().map(|observation| &observation.facts) else { return };
+        if self.next_fact.is_none() {
+            for object in run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects) {
+                self.add(run, object, true);
+            }
+        }
+        let end = u32::try_from(facts.len()).unwrap_or(u32::MAX);
+        let start = self.next_fact.replace(end).unwrap_or(0);
+        for fact in (start..end).filter_map(|id| facts.get(FactId(id))) {
+            let FactKind::Changed(change) = &fact.what else { continue };
+            let pod = change.either().and_then(|object| object.as_kind::<Pod>());
+            if let Some(pod) = pod
+                && (change.new.is_none() || !may_have_files_open(pod))
+            {
+                self.running_servers.remove(&pod.metadata.uid);
+            }
+            if let Some(object) = &change.new {
+                self.add(run, object, false);
+            } else if let Some(pod) = pod {
+                self.added.remove(&pod.metadata.uid);
+            } else if change.kind == Kind::PersistentVolumeClaim {
+                self.forget(&change.key);
+            }
+        }
+    }
+
+    fn add(&mut self, run: &Run, object: &Object, is_dumped: bool) {
         let Some(pod) = object.as_kind::<Pod>().filter(|pod| pod.is_ready()) else { return };
-        let images = pod.spec.containers.iter().map(|container| container.image.clone());
-        if !self.added.insert((pod.metadata.uid, images.collect())) {
+        let (Some(observation), catalog) = (run.seen(), &run.plan().cluster.catalog) else {
+            return;
+        };
+        let images: Vec<Str> =
+            pod.spec.containers.iter().map(|container| container.image.clone()).collect();
+        if self.added.insert(pod.metadata.uid, images.clone()) == Some(images) {
             return;
         }
-        let workload = root_owner(pod, self.model);
+        // The result must not depend on whether the pod's ReplicaSet or Job still exists.
+        let workload = top_owner(run, &root_owner(pod, &observation.model));
         let (mut all, mut with_data) = (Vec::new(), Vec::new());
         let containers = indexed_containers(&pod.spec).skip(pod.spec.init_containers.len());
         for (position, (container, index)) in containers.enumerate() {
-            let (locations, is_database) = data_locations(self.catalog, pod, container, position);
+            let (locations, is_database) = data_locations(catalog, pod, container, position);
             for location in locations.iter().filter(|_| is_database) {
                 let user = index.secured(&pod.spec, "runAsUser").cloned();
-                let change = self.start(location, Writer { image: container.image.clone(), user });
+                let change =
+                    self.start(catalog, location, Writer { image: container.image.clone(), user });
                 if let Some(finding) = change.filter(|_| !is_dumped) {
                     self.changed_databases.entry(workload.clone()).or_insert(finding);
                 }
             }
-            if is_database && may_run_server(self.catalog, container) {
+            if is_database && may_run_server(catalog, container) {
                 for location in locations.iter().filter(|location| !location.has_sub_path_expr) {
                     if let Some(finding) = self.open(location, pod, is_dumped) {
                         self.shared_data.entry(workload.clone()).or_insert(finding);
@@ -127,10 +165,15 @@ impl DataHistory<'_> {
     }
 
     /// Records that a database has started on some data. Returns a finding if it may be unable to read that.
-    fn start(&mut self, location: &DataLocation, new: Writer) -> Option<Finding> {
+    fn start(
+        &mut self,
+        catalog: &Catalog,
+        location: &DataLocation,
+        new: Writer,
+    ) -> Option<Finding> {
         let (image, user) = (new.image.clone(), new.user.clone());
         let old = self.writers.insert(location.clone(), new)?;
-        let text = if !can_read_data_of(self.catalog, &image, &old.image) {
+        let text = if !can_read_data_of(catalog, &image, &old.image) {
             VERSION_CHANGED
         } else if user != old.user {
             USER_CHANGED
@@ -177,36 +220,8 @@ impl Verdict {
         let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
             return;
         };
-        let (model, cluster) = (&observation.model, &run.plan().cluster);
-        let mut history = DataHistory {
-            catalog: &cluster.catalog,
-            model,
-            added: OrderedSet::new(),
-            writers: OrderedMap::new(),
-            first_locations: OrderedMap::new(),
-            servers: OrderedMap::new(),
-            running_servers: OrderedSet::new(),
-            shared_in_dump: OrderedSet::new(),
-            changed_databases: OrderedMap::new(),
-            shared_data: OrderedMap::new(),
-            moved_data: OrderedMap::new(),
-        };
-        for object in cluster.snapshot.iter().flat_map(|dump| &dump.objects) {
-            history.add(object, true);
-        }
-        for (_, fact) in observation.facts.iter() {
-            let FactKind::Changed(change) = &fact.what else { continue };
-            if let Some(pod) = change.either().and_then(|object| object.as_kind::<Pod>())
-                && (change.new.is_none() || !may_have_files_open(pod))
-            {
-                history.running_servers.remove(&pod.metadata.uid);
-            }
-            if let Some(object) = &change.new {
-                history.add(object, false);
-            } else if change.kind == Kind::PersistentVolumeClaim {
-                history.forget(&change.key);
-            }
-        }
+        let (model, mut history) = (&observation.model, run.replays.data_history.clone());
+        history.read_facts(run);
         // A large cluster keeps no history of single pods, so the final state must show which ones stopped or started.
         let running = model.of::<Pod>().filter(|pod| may_have_files_open(pod));
         history.running_servers = running
@@ -214,7 +229,7 @@ impl Verdict {
             .filter(|uid| history.running_servers.contains(uid))
             .collect();
         for object in model.all(Kind::Pod) {
-            history.add(object, false);
+            history.add(run, object, false);
         }
         for (code, findings) in [
             ("database-changed", &history.changed_databases),
@@ -239,7 +254,7 @@ impl Verdict {
             ("old", finding.images[0].to_string()),
             ("new", finding.images[1].to_string()),
         ];
-        let found = Untested::new(code, |lang| finding.text.fill(lang, &args));
+        let found = Untested::new(code, |lang| finding.text.fill(lang, &args)).about(&id.1);
         self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
     }
 }

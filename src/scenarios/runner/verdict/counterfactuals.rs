@@ -15,6 +15,7 @@ use crate::scenario::Plan;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::{Run, RunOptions, Variation};
 
+use super::claim_data::DataHistory;
 use super::program_findings::subject_of_cause;
 use super::{Verdict, VerdictCause, VerdictStatus};
 
@@ -41,6 +42,8 @@ pub(crate) struct VerdictReplays {
     /// If the run is itself a replay, the workloads whose restarts no step excuses.
     inherited: Option<Vec<ObjectId>>,
     count: Arc<AtomicUsize>,
+    /// What the verdict has read from facts that were pruned since, which spares a replay.
+    pub(crate) data_history: DataHistory,
 }
 
 impl VerdictReplays {

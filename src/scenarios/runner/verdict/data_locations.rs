@@ -8,7 +8,7 @@ use crate::images::commands::{data_directories, is_database_server, with_predict
 use super::open_questions::object_name;
 
 /// A volume that outlives a pod.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum DataVolume {
     Claim(ObjectKey),
     HostPath { node: Str, path: Str },
@@ -35,7 +35,7 @@ impl DataVolume {
 }
 
 /// Where a container keeps data.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct DataLocation {
     pub(super) volume: DataVolume,
     /// The segments of the directory's path within the volume.

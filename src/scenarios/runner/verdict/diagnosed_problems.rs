@@ -6,22 +6,23 @@ use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::final_health::clients::has_stopped_unserved;
 use crate::final_health::dump_baseline::{dump_omits, dumped};
-use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump};
+use crate::final_health::{is_built_in_finalizer, is_unchanged_since_dump, root_owner};
 use crate::kernel::OrderedMap;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::dump::collect_config_refs;
+use crate::scenario::ignored_objects::is_ignored;
 use crate::simulation_texts::LocalizedText;
 use crate::written_data::{FileOutcome, database_with_lost_orders, written_files};
 use crate::{ClientLosses, HostFailure, Run, client_losses, failing_clients, ingress_matcher};
 
 use super::expectation_subject::build_requests_expectation;
 use super::open_questions::object_name;
-use super::program_findings::subject_of_cause;
+use super::program_findings::{subject_of_cause, top_owner};
 use super::{CaveatSelector, Untested, Verdict, VerdictCause, VerdictStatus};
 
 const DATA_LOST: LocalizedText = LocalizedText {
-    tr: "{object}: yazılan veri artık okunamıyor. Bu bilerek yapıldıysa senaryoya bir beklenti yazın",
-    en: "{object}: data that was written can no longer be read. If that is intended, write an expectation",
+    tr: "{object}: yazılan veri artık okunamıyor",
+    en: "{object}: data that was written can no longer be read",
 };
 const DELETION_BLOCKED: LocalizedText = LocalizedText {
     tr: "{object}: koşu bittiğinde bir finalizer silinmesini hâlâ engelliyor; --until ile koşuyu uzatın",
@@ -43,8 +44,19 @@ impl Verdict {
         text: LocalizedText,
         id: (Kind, &ObjectKey),
     ) {
+        self.add_question_of(id.1, code, text, id);
+    }
+
+    /// Adds a question that names the object `id`, and that is accepted by ignoring `owner`.
+    pub(super) fn add_question_of(
+        &mut self,
+        owner: &ObjectKey,
+        code: &'static str,
+        text: LocalizedText,
+        id: (Kind, &ObjectKey),
+    ) {
         let args = [("object", object_name(id.0, id.1))];
-        let found = Untested::new(code, |lang| text.fill(lang, &args));
+        let found = Untested::new(code, |lang| text.fill(lang, &args)).about(owner);
         self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
     }
 
@@ -94,8 +106,17 @@ impl Verdict {
             return;
         }
         let (model, files) = (&observation.model, written_files(run, observation));
-        if let Some(file) = files.iter().find(|file| file.outcome != FileOutcome::Readable) {
-            self.add_question("data-lost", DATA_LOST, (Kind::Pod, &file.writer.metadata.key()));
+        for file in files.iter().filter(|file| file.outcome != FileOutcome::Readable) {
+            let (_, owner) = top_owner(run, &root_owner(file.writer, model));
+            self.add_question_of(
+                &owner,
+                "data-lost",
+                DATA_LOST,
+                (Kind::Pod, &file.writer.metadata.key()),
+            );
+            if !is_ignored(&self.ignored_names, &owner) {
+                break;
+            }
         }
         if let Some(service) = database_with_lost_orders(run, observation) {
             self.add_question("data-lost", DATA_LOST, (Kind::Service, service));
@@ -159,7 +180,7 @@ impl Verdict {
             if let Some(((kind, key), _)) = unknown
                 && self.doubt_failures(run, &workload, &caveat)
             {
-                self.add_question("not-in-dump", NOT_IN_DUMP, (*kind, key));
+                self.add_question_of(&workload.1, "not-in-dump", NOT_IN_DUMP, (*kind, key));
             }
         }
     }

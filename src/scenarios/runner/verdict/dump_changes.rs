@@ -122,7 +122,8 @@ impl Verdict {
             ("field", field.to_owned()),
             ("source", object_name(kind, &key)),
         ];
-        let found = Untested::new("not-in-dump", |lang| PRIVILEGES_CHANGED.fill(lang, &args));
+        let found = Untested::new("not-in-dump", |lang| PRIVILEGES_CHANGED.fill(lang, &args))
+            .about(&workload.id.1);
         self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
     }
 }

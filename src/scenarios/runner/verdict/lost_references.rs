@@ -70,7 +70,8 @@ impl Verdict {
                 ("source", object_name(source.0, &source.1)),
                 ("key", key.to_owned()),
             ];
-            let found = Untested::new("reference-lost", |lang| text.fill(lang, &args));
+            let found = Untested::new("reference-lost", |lang| text.fill(lang, &args))
+                .about(&workload.key());
             self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(found));
         }
     }

@@ -10,8 +10,8 @@ use crate::simulation_texts::LocalizedText;
 use super::{Assumption, Verdict};
 
 const SERVICE_LOST: LocalizedText = LocalizedText {
-    tr: "{object} silindi, bir portunu yitirdi ya da hazır podu kalmadı; onu hangi programların çağırdığı dökümden anlaşılmıyor. Hiçbiri çağırmıyorsa senaryoya bir beklenti yazın",
-    en: "{object} was deleted, lost a port or was left without a ready pod, and the dump does not show which programs call it. If none does, write an expectation",
+    tr: "{object} silindi, bir portunu yitirdi ya da hazır podu kalmadı; onu hangi programların çağırdığı dökümden anlaşılmıyor",
+    en: "{object} was deleted, lost a port or was left without a ready pod, and the dump does not show which programs call it",
 };
 
 /// Whether one of the pods declares the target of a Service's port.

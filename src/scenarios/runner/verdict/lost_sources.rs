@@ -46,7 +46,7 @@ impl Verdict {
         for containers in workload.containers() {
             let lost = lost_sources(run, &workload.id.1.namespace, containers);
             for (kind, key) in lost.into_iter().filter(|_| is_judged(run, &workload.id)) {
-                self.add_question("not-in-dump", SOURCE_LOST, (kind, &key));
+                self.add_question_of(&workload.id.1, "not-in-dump", SOURCE_LOST, (kind, &key));
             }
         }
     }

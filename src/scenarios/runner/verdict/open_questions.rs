@@ -20,8 +20,8 @@ use crate::simulation_texts::{Key as _, LocalizedText, texts};
 use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
 
 const HELD: LocalizedText = LocalizedText {
-    tr: "{object}: {field} yüzünden pod şablonu bütün podlarda denenmedi. Bu bilerek yapıldıysa senaryoya bir beklenti yazın",
-    en: "{object}: because of {field}, its pod template was not tried in all its pods. If that is intended, write an expectation",
+    tr: "{object}: {field} yüzünden pod şablonu bütün podlarda denenmedi",
+    en: "{object}: because of {field}, its pod template was not tried in all its pods",
 };
 
 const UNDECIDED: LocalizedText = LocalizedText {
@@ -51,6 +51,7 @@ fn undecided(
         let question = text.fill(lang, &[("name", name)]);
         UNDECIDED.fill(lang, &[("object", object_name(id.0, &id.1)), ("question", question)])
     })
+    .about(&id.1)
 }
 
 impl JobQuestion {
@@ -103,7 +104,7 @@ impl Verdict {
                 holding_field(object, model).filter(|_| !is_unchanged_since_dump(run, object))?;
             let name = object_name(object.kind(), &object.key());
             let args = [("object", name.as_str()), ("field", field)];
-            Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)))
+            Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
         });
         let mut open = failing_liveness_probes(run, model);
         open.extend(undecided_jobs(run, model));

@@ -10,7 +10,6 @@ use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::final_health::dump_baseline::dumped;
 use crate::final_health::past_failures::PastFailure;
 use crate::images::commands::is_interpreter;
-use crate::images::reference::repository;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
@@ -20,6 +19,7 @@ use crate::scenario::target::FaultTarget;
 use crate::wire::ingress_annotations::{refused_path, unsimulated_annotations, unsimulated_path};
 use crate::wire::process_messages::referenced_objects;
 
+use super::dumped_programs::excuses_findings;
 use super::expectation_subject::{build_ready_expectation, build_requests_expectation, subject_of};
 use super::{Assumption, Verdict, VerdictCause, VerdictStatus};
 
@@ -33,12 +33,12 @@ const WORKLOAD_KINDS: [Kind; 7] = [
     Kind::CronJob,
 ];
 
-fn declared(run: &Run) -> impl Iterator<Item = &Object> {
+pub(super) fn declared(run: &Run) -> impl Iterator<Item = &Object> {
     run.plan().objects.iter().chain(run.plan().steps.iter().flat_map(|step| &step.objects))
 }
 
 /// An existing object, or the last state of an applied one.
-fn last_state<'r>(run: &'r Run, id: &WorkloadId) -> Option<&'r Object> {
+pub(super) fn last_state<'r>(run: &'r Run, id: &WorkloadId) -> Option<&'r Object> {
     let observation = run.seen()?;
     let removed = || Some(&observation.outcomes.applied.get(id)?.1.as_ref()?.object);
     observation.model.get(id.0, &id.1).or_else(removed)
@@ -101,32 +101,6 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
     })
 }
 
-/// Whether a workload still runs the programs that it runs in the cluster dump, with the same mounts and
-/// ServiceAccount, whose bindings nobody has changed. In a run without expectations they are assumed to work.
-pub(super) fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
-    let old = dumped(run, workload).filter(|_| run.plan().is_bare);
-    let [old, new] = [old, last_state(run, workload)].map(|object| {
-        let spec = object?.pod_spec()?;
-        let programs = spec.init_containers.iter().chain(&*spec.containers).map(|container| {
-            let Container { image, command, args, volume_mounts, .. } = container;
-            (repository(image), command, args, volume_mounts)
-        });
-        Some((programs.collect::<Vec<_>>(), &spec.service_account_name))
-    });
-    let is_rebound = |account: &Str| {
-        let binds = |object: &&Object| {
-            let subjects = object.meta().rest.get("subjects").and_then(|all| all.as_array());
-            subjects.into_iter().flatten().any(|subject| subject["name"] == account.as_str())
-        };
-        let dump = run.plan().cluster.snapshot.iter().flat_map(|dump| &dump.objects);
-        declared(run).any(|object| binds(&object))
-            || dump
-                .filter(binds)
-                .any(|old| last_state(run, &(old.kind(), old.key())).filter(binds).is_none())
-    };
-    old == new && old.is_some_and(|(_, account)| !is_rebound(account))
-}
-
 /// For a workload of the cluster dump, a container and a new word of its command that names a file which the dump
 /// omits.
 fn omitted_file<'r>(run: &'r Run, workload: &WorkloadId) -> Option<(&'r Str, &'r Str)> {
@@ -174,7 +148,7 @@ pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
         });
         let (expects_failures, script) = script_caveats(run, &workload, &findings);
         let (skipped, guessed) = (skipped.or(expects_failures), guessed.or(script));
-        let is_skipped = skipped.is_some() && !has_dumped_programs(run, &workload);
+        let is_skipped = skipped.is_some() && !excuses_findings(run, &workload, &findings);
         let Some(caveat) = skipped.or(guessed) else { continue };
         let is_expected =
             run.plan().expect.iter().any(|expected| caveat.turns(&expected.value, false));

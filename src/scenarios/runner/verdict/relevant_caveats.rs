@@ -8,8 +8,10 @@ use crate::observe::{FactKind, Observation};
 use crate::run::Run;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::expect::Expectation;
+use crate::scenario::ignored_objects::is_ignored;
 use crate::scenario::plan::Plan;
 
+use super::ignored_causes::object_of_caveat;
 use super::{VerdictStatus, expectation_subject};
 
 /// Tracks the relevant caveats while a plan's expectations are evaluated.
@@ -82,9 +84,12 @@ impl<'p> CaveatSelector<'p> {
     fn is_inconclusive(&mut self, expected: &Expectation, is_broken: bool) -> bool {
         let mut is_open = false;
         for number in &self.deciding {
-            if self.plan.doubts[*number].turns(expected, is_broken) {
+            let caveat = &self.plan.doubts[*number];
+            if caveat.turns(expected, is_broken) {
                 self.relevant.insert(*number);
-                is_open = true;
+                let is_accepted = object_of_caveat(caveat)
+                    .is_some_and(|key| is_ignored(&self.plan.ignored_names(), &key));
+                is_open |= !is_accepted;
             }
         }
         is_open

@@ -1,6 +1,7 @@
 //! Findings about the parts of a scenario that tested nothing. Any such finding turns a passing verdict into
 //! an inconclusive one.
 
+use crate::api::ObjectKey;
 use crate::judge::ExpectationOutcome;
 use crate::run::Run;
 use crate::scenario::source::Span;
@@ -30,6 +31,8 @@ pub struct Untested {
     pub suggestion: Option<String>,
     /// The map key that the finding is about. It is stored because a plan has no source locations for keys.
     key: Option<String>,
+    /// The object for which `--ignore` accepts the finding.
+    pub(super) object: Option<ObjectKey>,
     turkish: String,
     english: String,
 }
@@ -45,6 +48,7 @@ impl Untested {
             span: None,
             suggestion: None,
             key: None,
+            object: None,
             turkish,
             english,
         }
@@ -61,6 +65,10 @@ impl Untested {
     #[must_use]
     pub fn at(self, span: Span) -> Untested {
         Untested { span: Some(span).filter(|span| *span != Span::default()), ..self }
+    }
+
+    pub(super) fn about(self, object: &ObjectKey) -> Untested {
+        Untested { object: Some(object.clone()), ..self }
     }
 
     pub(crate) fn at_key(self, key: String) -> Untested {

@@ -5,7 +5,7 @@ use super::impossible_mounts::MountContext;
 use super::missing_files::find_missing_file;
 use super::network_policy_unspecified_caller::awaited_services;
 use super::object_index::ObjectIndex;
-use super::predict_generated_secrets::is_placeholder_secret;
+use super::predict_generated_secrets::is_placeholder_config;
 use super::{Caveat, CaveatKind};
 use crate::api::job::CompletionMode;
 use crate::api::pod_env::EnvVar;
@@ -107,7 +107,7 @@ pub(super) fn inline_mounted_script<'o>(
     let argv: Vec<&str> = argv.collect();
     let file = Str::from(find_script_path(&argv)?);
     let (kind, name, key) = find_mounted_file_source(&file, container, spec)?;
-    let text = find(kind, name).filter(|object| !is_placeholder_secret(object))?.text_of(&key)?;
+    let text = find(kind, name).filter(|object| !is_placeholder_config(object))?.text_of(&key)?;
     let first = text.lines().next().filter(|line| line.starts_with("#!"));
     // Without a command the image's entrypoint runs, and the file may be its configuration.
     let is_run = !container.command.is_empty() || is_shell(argv[0]) || file.ends_with(".sh");

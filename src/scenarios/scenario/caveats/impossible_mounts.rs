@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::host_volumes::VolumeBindings;
 use super::object_index::ObjectIndex;
-use super::predict_generated_secrets::is_placeholder_secret;
+use super::predict_generated_secrets::is_placeholder_config;
 use crate::api::pod_volumes::{KeyToPath, Volume, VolumeMount};
 use crate::api::{Container, Kind, Object, ObjectKey, PodSpec, Str};
 use crate::images::Program;
@@ -48,7 +48,7 @@ struct VolumeFiles<'m> {
 impl VolumeFiles<'_> {
     /// Whether the file names are known from the manifests.
     fn has_known_file_names(&self) -> bool {
-        !self.items.is_empty() || !is_placeholder_secret(self.source)
+        !self.items.is_empty() || !is_placeholder_config(self.source)
     }
 
     fn path_kind(&self, path: &str) -> Option<FsEntryKind> {

@@ -23,9 +23,9 @@ const PLACEHOLDER_DATA: &str = "made";
 
 const PLACEHOLDER_ANNOTATION: &str = "prova/stand-in";
 
-/// Whether this is a placeholder for a generated Secret, whose keys are unknown.
-pub(super) fn is_placeholder_secret(object: &Object) -> bool {
-    object.kind() == Kind::Secret && object.meta().annotations.get(PLACEHOLDER_ANNOTATION).is_some()
+/// Whether this is a placeholder for a ConfigMap or Secret, whose keys are unknown.
+pub(super) fn is_placeholder_config(object: &Object) -> bool {
+    object.meta().annotations.get(PLACEHOLDER_ANNOTATION).is_some()
 }
 
 /// A Secret that a program creates during the run.

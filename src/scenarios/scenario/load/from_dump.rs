@@ -148,6 +148,7 @@ impl ScenarioLoader<'_> {
     /// Adds the catalog and the dump's state and caveats to the plan.
     pub(super) fn finish_plan(&mut self, mut plan: Plan, catalog: crate::images::Catalog) -> Plan {
         plan.cluster.catalog = catalog;
+        plan.remove_ignored_expectations();
         if let Some((dump, names)) = self.dump.take() {
             plan.cluster.start_from_dump(&dump, names);
             plan.doubts.extend(unreadable_dump_objects::skipped_object_caveats(&self.diagnostics));

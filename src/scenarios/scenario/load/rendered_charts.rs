@@ -43,6 +43,7 @@ impl ScenarioLoader<'_> {
         scenario: Option<&Scenario>,
         overrides: &Overrides,
     ) {
+        self.set_namespace(first);
         let cluster = scenario.map(|scenario| &scenario.cluster);
         // Do not adapt the manifests of a recorded step, which must apply the same objects as in the live
         // session.

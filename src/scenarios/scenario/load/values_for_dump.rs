@@ -2,6 +2,7 @@
 //! manifests that were exported from a cluster.
 
 use super::ScenarioLoader;
+use super::namespace_option::takes_namespace;
 use crate::api::Kind;
 use crate::api::omitted_values::{PLACEHOLDER_ANNOTATION, looks_omitted};
 use crate::api::well_known_constants::NS_DEFAULT;
@@ -45,15 +46,17 @@ impl ScenarioLoader<'_> {
                 values.add(item, flag.filter(|_| namespace == NS_DEFAULT).unwrap_or(namespace));
             }
         };
-        add(loader.load_arguments(names, &[], 0), None);
+        let namespace = self.namespace.as_deref();
+        add(loader.load_arguments(names, &[], 0), namespace);
         if let Some((scenario, from)) = scenario {
             for entry in &scenario.apply {
-                add(loader.load_apply_entry(from, entry), None);
+                add(loader.load_apply_entry(from, entry), namespace);
             }
             // The live session read its dump before it knew the steps that it recorded.
             for step in scenario.steps.iter().filter(|step| !is_recorded(step)) {
                 if let Some(entry) = step_manifest(&step.action.value) {
-                    add(loader.load_apply_entry(from, entry), namespace_flag(step));
+                    let flag = if takes_namespace(step) { namespace } else { namespace_flag(step) };
+                    add(loader.load_apply_entry(from, entry), flag);
                 }
             }
         }
@@ -68,7 +71,11 @@ impl ScenarioLoader<'_> {
     ) -> Option<Vec<Manifest>> {
         let entry = step_manifest(&step.action.value)?;
         if !is_recorded(step) {
-            return Some(self.load_apply_entry(from, entry));
+            let mut manifests = self.load_apply_entry(from, entry);
+            if takes_namespace(step) {
+                self.set_namespace(&mut manifests);
+            }
+            return Some(manifests);
         }
         let values = std::mem::take(&mut self.manifest_values);
         let manifests = self.load_apply_entry(from, entry);

@@ -27,7 +27,7 @@ use crate::cli::reports::recording_format::RecordingWriter;
 use crate::cli::reports::{junit, output_files, print_verdict, run_summary};
 use crate::cli::run_playback_loop::{DeliveredFactPruner, RunReader, advance_run};
 use crate::cli::run_setup::{load_inputs, start_run};
-use crate::cli::{number_format, shared_options};
+use crate::cli::{number_format, shared_options, verdict_options};
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "run", alias: "calistir", define, run };
@@ -41,6 +41,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
         .arg(shared_options::kustomize_arg(lang))
         .args(shared_options::override_args(lang))
+        .args(verdict_options::args(lang))
         .arg(option(lang, ("trace", "iz"), "DOSYA", HelpText::Trace))
         .arg(option(lang, ("record", "kayit"), "DOSYA", HelpText::Record))
         .arg(junit.help(MinorCommandText::Junit.text(lang)))
@@ -59,24 +60,41 @@ fn parse_run_args(matches: &ArgMatches) -> RunArgs {
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    let args = &parse_run_args(matches);
+    let mut args = parse_run_args(matches);
+    let settings = verdict_options::parse_settings(matches);
+    args.overrides.settings.extend(settings.iter().flatten().cloned());
+    let (args, error) = (&args, settings.err());
     let result = match &args.junit {
-        Some(name) => run_with_junit(name, args, screen),
-        None => load_prepared_plan(args, screen)
+        Some(name) => run_with_junit(name, args, error, screen),
+        None => load_prepared_plan(args, error, screen)
             .and_then(|prepared| run_and_report(&prepared, args, screen))
             .map(|(exit, _)| exit),
     };
     result.unwrap_or_else(|exit| exit)
 }
 
-fn load_prepared_plan(args: &RunArgs, screen: &mut CliScreen) -> Result<PreparedPlan, CliExit> {
-    load_inputs(&args.files, &args.overrides, args.json, screen)
+fn load_prepared_plan(
+    args: &RunArgs,
+    option_error: Option<String>,
+    screen: &mut CliScreen,
+) -> Result<PreparedPlan, CliExit> {
+    let prepared = load_inputs(&args.files, &args.overrides, args.json, screen)?;
+    let error =
+        option_error.or_else(|| verdict_options::unknown_name_error(&prepared.plan, screen.lang));
+    let Some(error) = error else { return Ok(prepared) };
+    screen.error(&error);
+    Err(CliExit::Usage)
 }
 
 /// Writes the report even if there is no verdict, so that CI never reads a stale one.
-fn run_with_junit(name: &str, args: &RunArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
+fn run_with_junit(
+    name: &str,
+    args: &RunArgs,
+    option_error: Option<String>,
+    screen: &mut CliScreen,
+) -> Result<CliExit, CliExit> {
     let mut file = output_files::open_junit(name, args, screen)?;
-    let loaded = load_prepared_plan(args, screen);
+    let loaded = load_prepared_plan(args, option_error, screen);
     if let Ok(prepared) = &loaded {
         output_files::check_junit_is_not_input(
             name,

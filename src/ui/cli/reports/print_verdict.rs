@@ -337,7 +337,8 @@ fn print_other_reasons(
     let more =
         (shown.len() < remarks.len()).then(|| VerdictStatusText::MoreLines.fill(lang, &hidden));
     let texts = shown.into_iter().map(|remark| locator.describe(remark, run, report, lang));
-    for text in texts.chain(more) {
+    let ignored = words::ignored_lines(run, report, lang);
+    for text in texts.chain(more).chain(ignored).chain(words::ignore_advice(run, report, lang)) {
         screen.write_wrapped("  · ", &text, CliTextStyle::Warning, 4);
     }
 }

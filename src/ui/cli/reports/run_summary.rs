@@ -165,6 +165,9 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         "remarks": remarks_json(prepared, run, report, lang),
         "again": prepared.rerun_command(report.seed),
     });
+    let ignored = report.verdict.ignored.iter();
+    value["ignored"] =
+        ignored.map(|cause| words::describe_cause(cause, run, report, lang)).collect();
     add_findings(&mut value, prepared, report, lang);
     if let Some(observation) = run.seen() {
         let remarks = report.verdict.remarks.iter();

@@ -6,9 +6,12 @@ use crate::ask::outcome::ExperimentOutcome;
 use crate::ask::script::ScenarioScript;
 use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::trial::AskTrial;
-use crate::narration::verdict::describe_cause;
-use crate::runner::{VerdictCause, VerdictReason, VerdictStatus};
+use crate::narration::verdict::{
+    describe_assumption, describe_cause, ignore_advice, ignored_lines,
+};
+use crate::runner::{Assumption, VerdictReason, VerdictStatus};
 use crate::scenario::default_scenario::default_duration;
+use crate::scenario::ignored_objects::IGNORE_SETTING;
 use crate::ui_texts::ask::{AnswerSummaryText, ProblemText};
 
 use super::FitExperiment;
@@ -26,23 +29,45 @@ impl FitExperiment {
         let until = trial.start + default_duration(catalog, &mut self.objects.iter());
         // The base steps take the dump's unhealthy nodes down, for which the manifests are not to blame.
         let steps = trial.script.steps.iter().skip(study.base.steps.len()).cloned().collect();
-        let script = ScenarioScript {
+        let mut script = ScenarioScript {
             until: Some(until.max(trial.now())),
             steps,
             expect: Vec::new(),
             ..trial.script.clone()
         };
+        if !study.options.ignore.is_empty() {
+            script.settings.insert(IGNORE_SETTING.to_owned(), study.options.ignore.join(","));
+        }
         let mut run = study.start_run(study.load_plan(&script)?, script.seed)?;
         let (report, lang) = (run.finish(), study.lang);
-        let reasons = || report.verdict.reasons.iter().filter(|reason| !is_ignored(study, reason));
-        // The earlier, shorter run of `fits` has already judged the caveats, so here they do not decide the status.
-        let deciding = reasons().filter(|reason| !matches!(reason.cause, VerdictCause::Caveat(_)));
-        let Some(status) = deciding.map(|reason| reason.status).max() else { return Ok(()) };
+        let untried = report.verdict.assumptions.iter().filter(|assumption| {
+            matches!(
+                assumption,
+                Assumption::UnloadedConfigsWork(_)
+                    | Assumption::NamesakesAreUnrelated(_)
+                    | Assumption::PodHistoryIsHarmless
+            )
+        });
+        let ignored = ignored_lines(&run, &report, lang);
+        let notes = untried
+            .map(|assumption| describe_assumption(assumption, lang))
+            .chain(ignored.iter().map(|line| redact_values(line, &self.objects)))
+            .chain(ignore_advice(&run, &report, lang));
+        outcome.notes.extend(notes.map(|note| format!("{note}.")));
+        let status = report.verdict.status;
+        if status == VerdictStatus::Passed {
+            return Ok(());
+        }
         let describe = |reason: &VerdictReason| {
             redact_values(&describe_cause(&reason.cause, &run, &report, lang), &self.objects)
         };
-        let lines: Vec<String> =
-            reasons().filter(|reason| reason.status == status).map(describe).collect();
+        let lines: Vec<String> = report
+            .verdict
+            .reasons
+            .iter()
+            .filter(|reason| reason.status == status)
+            .map(describe)
+            .collect();
         (outcome.status, outcome.script) = (status, script);
         outcome.found_a_bug = report.verdict.found_a_bug();
         if status == VerdictStatus::Failed {
@@ -55,9 +80,4 @@ impl FitExperiment {
         }
         Ok(())
     }
-}
-
-fn is_ignored(study: &ClusterDumpStudy, reason: &VerdictReason) -> bool {
-    matches!(&reason.cause, VerdictCause::Object(_, key, _) | VerdictCause::Past(_, key, _)
-        if study.is_ignored(key))
 }

@@ -1,6 +1,8 @@
 //! Loads the manifests for the `fits` question, and builds placeholders for referenced objects that the dump
 //! omits.
 
+use std::sync::Arc;
+
 use serde_json::{Value, json};
 
 use crate::api::omitted_values::{PLACEHOLDER_ANNOTATION, shown_json};
@@ -10,24 +12,31 @@ use crate::ask::study::{AskError, ClusterDumpStudy};
 use crate::ask::{localize, survey};
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::scenario::load::{assumed_definitions, load_manifests};
-use crate::scenario::plan::APPLY_AT;
+use crate::scenario::plan::{APPLY_AT, Plan};
 use crate::scenario::source::ReadError;
 use crate::ui_texts::diagnostics::charts::{self, ChartText};
 
 use super::FitExperiment;
 
-impl FitExperiment {
-    pub(super) fn load(study: &ClusterDumpStudy, name: String) -> Result<FitExperiment, AskError> {
+impl ClusterDumpStudy {
+    /// A plan with one step for each file of manifests.
+    pub(crate) fn plan_with_manifests(&self) -> Result<Arc<Plan>, AskError> {
         let step = |file: &String| ScriptStep {
             at: APPLY_AT,
             action: ScriptAction::Apply(file.clone()),
             note: String::new(),
         };
-        let steps = study.inputs.manifests.iter().map(step).collect();
+        let steps = self.inputs.manifests.iter().map(step).collect();
         // Add a placeholder expectation. A plan without expectations would produce warnings intended for a
         // different type of verdict.
         let expect = vec!["eventually(that: leader(etcd))".to_owned()];
-        let plan = study.load_plan(&ScenarioScript { steps, expect, ..study.base.clone() })?;
+        self.load_plan(&ScenarioScript { steps, expect, ..self.base.clone() })
+    }
+}
+
+impl FitExperiment {
+    pub(super) fn load(study: &ClusterDumpStudy, name: String) -> Result<FitExperiment, AskError> {
+        let plan = study.plan_with_manifests()?;
         let objects: Vec<Object> =
             plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
         if objects.is_empty() {
@@ -54,6 +63,7 @@ impl FitExperiment {
                     if subject.namespace.is_empty() { "default" } else { &subject.namespace };
                 ObjectKey::new(namespace, subject.name.as_str())
             })
+            .filter(|key| !study.is_ignored(key))
             .collect();
         let (stubs, remarks) = (build_stubs(study, &objects), loader_remarks(study));
         Ok(FitExperiment { name, files, remarks, objects, stubs, unsimulated })
@@ -80,6 +90,8 @@ fn build_stubs(study: &ClusterDumpStudy, objects: &[Object]) -> Vec<(String, Val
         let mut json = json!({"apiVersion": "v1", "kind": kind.name(), "metadata": metadata});
         if let Some(data) = object.to_json().get("data") {
             json["data"] = shown_json(data.clone());
+        }
+        if kind != Kind::ServiceAccount {
             json["metadata"]["annotations"] = json!({ PLACEHOLDER_ANNOTATION: "true" });
         }
         (survey::workload_name(&(kind, key)), json)

@@ -5,7 +5,7 @@ use crate::api::{Kind, Object, ObjectKey, Pod, Resource as _};
 use crate::images::reference::public_pull_error;
 use crate::run::Run;
 use crate::scenario::caveats::{Caveat, CaveatKind};
-use crate::verdict::program_findings::has_dumped_programs;
+use crate::verdict::dumped_programs::excuses_caveat;
 
 /// Whether the caveat applies to this run. A caveat about new nodes requires an unschedulable pod, and a
 /// caveat about an unavailable image requires a node that must pull the image.
@@ -46,7 +46,7 @@ pub(super) fn is_superseded(caveat: &Caveat, run: &Run) -> bool {
     caveat.is_prediction()
         && run.seen().is_some_and(|seen| !seen.model.pods_of(subject.kind, &key).is_empty())
         || [CaveatKind::Fails, CaveatKind::Ends, CaveatKind::Forbidden].contains(&caveat.turn)
-            && (dumped.any(is_awaited) || has_dumped_programs(run, &(subject.kind, key.clone())))
+            && (dumped.any(is_awaited) || excuses_caveat(run, &(subject.kind, key.clone()), caveat))
 }
 
 fn needs_node(pod: &Pod) -> bool {

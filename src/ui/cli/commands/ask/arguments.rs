@@ -10,6 +10,7 @@ use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
 use crate::cli::shared_options::{integer_value, is_set, string_value, string_values};
+use crate::cli::verdict_options::read_ignored_names;
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::ui_texts::ask::AskCommandText;
@@ -226,20 +227,6 @@ fn find_question(
         ));
     }
     Ok(spec)
-}
-
-/// Returns the names given with `--ignore` and the names in the `--ignore-file` file. In that file, `#`
-/// starts a comment.
-fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, String> {
-    let mut names = string_values(matches, "ignore");
-    if let Some(file) = string_value(matches, "ignore-file") {
-        let text = std::fs::read_to_string(&file)
-            .map_err(|error| format!("--ignore-file {file}: {error}"))?;
-        let lines = text.trim_start_matches('\u{feff}').lines();
-        let lines = lines.filter_map(|line| line.split('#').next());
-        names.extend(lines.flat_map(str::split_whitespace).map(str::to_owned));
-    }
-    Ok(names)
 }
 
 fn parse_options(

@@ -1,0 +1,44 @@
+//! Decides which problems `--ignore` takes out of a verdict. A written expectation, a refused command and a
+//! client's requests belong to no object, so they always count.
+
+use crate::api::ObjectKey;
+use crate::kernel::OrderedSet;
+use crate::scenario::caveats::Caveat;
+use crate::scenario::ignored_objects::{is_ignored, name_to_ignore};
+
+use super::{Verdict, VerdictCause, VerdictStatus};
+
+/// The object that a caveat affects. The caveat about unreadable objects of a dump stands for all of them.
+pub(super) fn object_of_caveat(caveat: &Caveat) -> Option<ObjectKey> {
+    let subject = caveat.subject();
+    (!caveat.is_left_out())
+        .then(|| ObjectKey::new(subject.namespace.as_str(), subject.name.as_str()))
+}
+
+fn object_of_cause(cause: &VerdictCause) -> Option<ObjectKey> {
+    if let VerdictCause::Object(_, key, _) | VerdictCause::Past(_, key, _) = cause {
+        Some(key.clone())
+    } else if let VerdictCause::Caveat(caveat) = cause {
+        object_of_caveat(caveat)
+    } else if let VerdictCause::Untested(untested) = cause {
+        untested.object.clone()
+    } else {
+        None
+    }
+}
+
+impl Verdict {
+    pub(super) fn ignores(&self, cause: &VerdictCause) -> bool {
+        object_of_cause(cause).is_some_and(|key| is_ignored(&self.ignored_names, &key))
+    }
+
+    /// The names with which `--ignore` accepts the reasons of an inconclusive verdict.
+    #[doc(hidden)]
+    pub fn names_to_ignore(&self) -> OrderedSet<String> {
+        if self.status != VerdictStatus::Inconclusive {
+            return OrderedSet::new();
+        }
+        let objects = self.reasons.iter().filter_map(|reason| object_of_cause(&reason.cause));
+        objects.map(|key| name_to_ignore(&key)).collect()
+    }
+}

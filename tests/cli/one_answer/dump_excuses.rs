@@ -1,0 +1,232 @@
+//! Tests what a dump and `--ignore` excuse in `run` and `fits`, and that a pass says what it did not try.
+
+use std::path::PathBuf;
+
+use super::routes::write_dump;
+use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
+
+const APPLICATION: &str = r#"
+{kind: ConfigMap, apiVersion: v1, metadata: {name: site}, data: {default.conf: "server { listen 80; }"}}
+---
+{kind: ConfigMap, apiVersion: v1, metadata: {name: rules}, data: {prometheus.yml: "global: {}"}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
+ template: {metadata: {labels: {app: web, release: one}}, spec: {volumes: [{name: v, configMap: {name: site}}],
+  containers: [{name: c, image: "nginx:1.27", volumeMounts: [{name: v, mountPath: /etc/nginx/conf.d}],
+   env: [{name: MODE, value: live}], readinessProbe: {tcpSocket: {port: 80}}}]}}}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: cache}, spec: {selector: {matchLabels: {app: cache}},
+ template: {metadata: {labels: {app: cache}}, spec: {volumes: [{name: v, emptyDir: {}}],
+  initContainers: [{name: i, image: "busybox:1.36", command: [touch, /v/ready], volumeMounts: [{name: v, mountPath: /v}]}],
+  containers: [{name: c, image: "redis:7.2", volumeMounts: [{name: v, mountPath: /state}],
+   readinessProbe: {exec: {command: [bash, -c, "test -f /state/ready"]}}}]}}}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: metrics}, spec: {selector: {matchLabels: {app: metrics}},
+ template: {metadata: {labels: {app: metrics, release: one}}, spec: {volumes: [{name: v, configMap: {name: rules}}],
+  containers: [{name: c, image: "prom/prometheus:v2.55.0", args: [--config.file=/etc/prometheus/prometheus.yml],
+   volumeMounts: [{name: v, mountPath: /etc/prometheus}]}]}}}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: api}, spec: {selector: {matchLabels: {app: api}},
+ template: {metadata: {labels: {app: api}}, spec: {
+  containers: [{name: c, image: "shop/api:1", ports: [{containerPort: 8080}], readinessProbe: {tcpSocket: {port: 8080}}}]}}}}
+"#;
+
+/// A text of the application, and its replacement.
+type Edit = (&'static str, &'static str);
+
+const ROLLOUT: Edit = ("release: one", "release: two");
+const WRONG_PORT: Edit = ("{port: 8080}", "{port: 8000}");
+const NO_BASH: Edit = ("redis:7.2", "redis:7.2-alpine");
+const NO_SEMICOLON: Edit = ("listen 80;", "listen 80");
+
+const MISTAKES: [Edit; 9] = [
+    NO_BASH,
+    WRONG_PORT,
+    NO_SEMICOLON,
+    ("{prometheus.yml:", "{prometheus.yaml:"),
+    ("{default.conf:", "{default.txt:"),
+    ("env:", "securityContext: {readOnlyRootFilesystem: true}, env:"),
+    ("env:", "securityContext: {runAsUser: 1000}, env:"),
+    ("env:", "lifecycle: {postStart: {exec: {command: [cat, /absent]}}}, env:"),
+    (
+        "configMap: {name: site}",
+        "configMap: {name: site, items: [{key: default.conf, path: a.txt}]}",
+    ),
+];
+const HARMLESS: [Edit; 4] = [
+    ("redis:7.2", "redis:7.4"),
+    ("nginx:1.27", "nginx:1.28"),
+    ("v2.55.0", "v2.55.1"),
+    ("\"shop/api:1\",", "\"shop/api:2\", securityContext: {runAsUser: 7},"),
+];
+
+const RUN: &str = "run dump.yaml new.yaml -q --until 90s";
+const FITS: &str = "ask dump.yaml fits new.yaml --seeds 1";
+const ROUTES: [&str; 4] =
+    ["run new.yaml -q --until 90s", RUN, "run dump.yaml maps.yaml new.yaml -q --until 90s", FITS];
+
+/// The exit code of a command line, and its outputs on one line.
+fn call(dir: &PathBuf, line: &str) -> (i32, String) {
+    let done = prova(&["--lang", "en"].into_iter().chain(line.split(' ')).collect::<Vec<_>>(), dir);
+    let text = stdout_text(&done) + &stderr_text(&done);
+    (process_exit_code(&done), text.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+#[track_caller]
+fn assert_call(dir: &PathBuf, line: &str, code: i32, phrase: &str) -> String {
+    let (actual, text) = call(dir, line);
+    assert!(actual == code && text.contains(phrase), "{line}: {actual}: {text}");
+    text
+}
+
+fn dumped(name: &str) -> PathBuf {
+    let dir = folder(name);
+    write_dump(&dir, APPLICATION);
+    let maps =
+        prova(&["kubectl", "app.yaml", "--at", "90s", "--", "get", "cm", "-Ao", "yaml"], &dir);
+    std::fs::write(dir.join("maps.yaml"), stdout_text(&maps)).unwrap();
+    dir
+}
+
+fn write_edited(dir: &std::path::Path, edits: &[Edit]) {
+    let mut text = APPLICATION.to_owned();
+    for (old, new) in edits {
+        assert!(text.contains(old), "{old}");
+        text = text.replace(old, new);
+    }
+    std::fs::write(dir.join("new.yaml"), text).unwrap();
+}
+
+#[test]
+fn a_mistake_that_stops_a_plain_run_passes_neither_over_the_dump_nor_in_fits() {
+    let (dir, mut passed) = (dumped("excuses-mistakes"), Vec::new());
+    for mistake in MISTAKES {
+        write_edited(&dir, &[ROLLOUT, mistake]);
+        let passing = ROUTES.into_iter().filter(|route| ![1, 7].contains(&call(&dir, route).0));
+        passed.extend(passing.map(|route| (mistake.1, route)));
+    }
+    assert!(passed.is_empty(), "{passed:#?}");
+}
+
+#[test]
+fn any_edits_pass_by_all_routes_or_by_none() {
+    let dir = dumped("excuses-property");
+    let mistake = proptest::option::of(proptest::sample::select(&MISTAKES[..]));
+    let inputs = (mistake, proptest::sample::subsequence(HARMLESS.to_vec(), 1..=4));
+    let mut runner = proptest::test_runner::TestRunner::new(crate::size::proptest_config(2, 60));
+    let result = runner.run(&inputs, |(mistake, harmless)| {
+        write_edited(&dir, &[mistake.as_slice(), &harmless[..], &[ROLLOUT]].concat());
+        assert_eq!(ROUTES.map(|route| call(&dir, route).0 == 0), [mistake.is_none(); 4]);
+        Ok(())
+    });
+    result.unwrap();
+    write_edited(&dir, &HARMLESS);
+    assert_eq!(ROUTES.map(|route| call(&dir, route).0), [0; 4]);
+}
+
+#[test]
+fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
+    let dir = dumped("excuses-ignore");
+    for route in [RUN, FITS] {
+        let accepting = format!("{route} --ignore default/new");
+        let renamed = ("api}", "new}");
+        write_edited(&dir, &[WRONG_PORT, renamed]);
+        assert_call(&dir, route, 7, "--ignore default/new");
+        assert_call(&dir, &accepting, 0, "Ignored: Deployment/default/new");
+        assert_call(&dir, &format!("{accepting}w"), 2, "matches no object");
+        write_edited(&dir, &[WRONG_PORT, renamed, NO_BASH]);
+        assert_call(&dir, &accepting, 1, "cache");
+        assert_call(&dir, &format!("{accepting} --ignore default/cache"), 0, "Ignored: ");
+    }
+}
+
+#[test]
+fn a_pass_names_the_configuration_that_no_pod_has_loaded() {
+    let dir = dumped("excuses-untried");
+    write_edited(&dir, &[NO_SEMICOLON]);
+    for route in &ROUTES[1..] {
+        assert_call(&dir, route, 0, "configmap/site. To try it");
+    }
+    write_edited(&dir, &[ROLLOUT]);
+    assert!(!assert_call(&dir, RUN, 0, "").contains("not tried"));
+}
+
+#[test]
+fn fits_assumes_the_files_of_a_config_map_that_the_dump_omits() {
+    let dir = dumped("excuses-assumed");
+    write_edited(
+        &dir,
+        &[("metrics}", "new}"), ("configMap: {name: rules}", "configMap: {name: other}")],
+    );
+    assert_call(&dir, FITS, 0, "other");
+}
+
+#[test]
+fn the_namespace_option_applies_manifests_to_their_namesakes_and_is_recorded() {
+    let dir = folder("excuses-namespace");
+    let namespace = "{kind: Namespace, apiVersion: v1, metadata: {name: shop}}\n---";
+    let objects = APPLICATION.replace("metadata: {name:", "metadata: {namespace: shop, name:");
+    write_dump(&dir, &format!("---\n{namespace}{objects}"));
+    write_edited(&dir, &[]);
+    assert_call(&dir, RUN, 0, "`-n shop`");
+    // The dump keeps the manifest's variables, so no pod of `web` is replaced.
+    assert_call(&dir, &format!("{RUN} -n shop"), 0, "site. To try it");
+    write_edited(&dir, &[WRONG_PORT]);
+    assert_call(&dir, &format!("{RUN} -n shop --ignore shop/api --record r.jsonl"), 0, "Ignored: ");
+    assert_call(&dir, "replay r.jsonl", 0, "");
+    assert_call(&dir, "run app.yaml -n default", 3, "P0224");
+
+    let page = include_str!("../../../book/manual/your-own-cluster.md");
+    let recipe =
+        page.lines().find_map(|line| line.strip_prefix("    prova run cluster.yaml deploy/"));
+    let recipe = format!("run dump.yaml new.yaml{}", recipe.unwrap().replace(" --lang en", ""));
+    for (accepted, code) in [("", 7), ("shop/api # checked\n", 0)] {
+        std::fs::write(dir.join("accepted.txt"), accepted).unwrap();
+        assert_call(&dir, &recipe, code, "shop/api");
+    }
+}
+
+#[test]
+fn a_pod_name_from_before_a_later_apply_is_valid_with_omitted_and_with_kept_values() {
+    let dir = dumped("excuses-names");
+    let write = |steps: &str| {
+        let update = r#"(at: "10s", do: set_image("deployment/web", "nginx:1.28"))"#;
+        let text = format!(
+            r#"(title: "t", until: "2m", cluster: (from: "dump.yaml"), steps: [{update}, {steps}])"#
+        );
+        std::fs::write(dir.join("s.ron"), text).unwrap();
+    };
+    let apply = r#"(at: "80s", do: apply("app.yaml"))"#;
+    let names = ["", apply].map(|steps| {
+        write(steps);
+        let text = call(&dir, "kubectl s.ron --at 60s -- get po -l app=web -o name").1;
+        text.split(' ').next().unwrap().to_owned()
+    });
+    assert_ne!(names[0], names[1]);
+    for name in names {
+        write(&format!(r#"(at: "60s", do: kubectl("delete {name}")), {apply}"#));
+        assert_call(&dir, "run s.ron -q", 0, "");
+    }
+}
+
+#[test]
+fn a_host_path_volume_of_the_dump_is_not_taken_for_a_new_one() {
+    let volume = "{kind: PersistentVolume, apiVersion: v1, metadata: {name: data}, spec: {storageClassName: manual, \
+        accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, hostPath: {path: /srv, type: Directory}}}\n---\n\
+        {kind: PersistentVolumeClaim, apiVersion: v1, metadata: {name: data}, spec: {storageClassName: manual, \
+        accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let workload = "---\n{kind: StatefulSet, apiVersion: apps/v1, metadata: {name: a}, spec: {selector: {matchLabels: {app: a}}, \
+        template: {metadata: {labels: {app: a}}, spec: {volumes: [{name: v, persistentVolumeClaim: {claimName: data}}], \
+        containers: [{name: c, image: 'prom/prometheus:v2.55.0', volumeMounts: [{name: v, mountPath: /prometheus}]}]}}}}";
+    let dir = folder("excuses-volume");
+    write_dump(&dir, &format!("---\n{volume}\n{workload}"));
+    let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
+    assert!(dump.contains("type: Directory\n"));
+    std::fs::write(
+        dir.join("dump.yaml"),
+        dump.replace("type: Directory\n", "type: DirectoryOrCreate\n"),
+    )
+    .unwrap();
+    std::fs::write(dir.join("new.yaml"), workload.replace("55.0", "55.1")).unwrap();
+    assert_call(&dir, RUN, 0, "");
+}
