@@ -8,3 +8,4 @@ mod invalid;
 mod one_error;
 #[path = "../common/size.rs"]
 pub mod size;
+mod step_examples;

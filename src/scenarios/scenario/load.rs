@@ -13,6 +13,7 @@ mod program_catalog_entries;
 mod read_source_files;
 mod redacted_diagnostics;
 mod rendered_charts;
+mod step_examples;
 mod value_suggestions;
 mod values_for_dump;
 
@@ -40,6 +41,8 @@ pub use fragments::{parse_action, parse_action_with_objects, parse_live_action, 
 pub use loaded_dump::LoadedDump;
 #[doc(hidden)]
 pub use rendered_charts::assumed_definitions;
+#[doc(hidden)]
+pub use step_examples::add_step_examples;
 
 #[doc(hidden)]
 pub use crate::aliases::scenario_load::*;
@@ -65,7 +68,7 @@ impl<T> LoadOutcome<T> {
             .into_iter()
             .map(|error| value_suggestions::add_suggestion(error, &files))
             .collect();
-        LoadOutcome { value, files, diagnostics }
+        LoadOutcome { value, diagnostics: add_step_examples(diagnostics, &files), files }
     }
 
     /// Whether any diagnostic is an error.

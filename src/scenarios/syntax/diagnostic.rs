@@ -5,9 +5,15 @@
 
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::limits;
-use crate::simulation_texts::Lang;
 use crate::simulation_texts::diagnostics::{CodeText, SecondaryLabel};
+use crate::simulation_texts::{Lang, LocalizedText};
 use crate::source::SourceLocation;
+
+/// The name of the argument that holds an example of correct input, with which the help text ends.
+#[doc(hidden)]
+pub const EXAMPLE_ARG: &str = "correct_example";
+const EXAMPLE: LocalizedText =
+    LocalizedText { tr: "örnek: {correct_example}", en: "example: {correct_example}" };
 
 /// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -94,6 +100,15 @@ impl Diagnostic {
     /// Formats the message in `lang`.
     pub fn message(&self, lang: Lang) -> String {
         self.code.message.fill(lang, &self.words(lang))
+    }
+
+    /// Formats the help text and the example in `lang`, if there are any.
+    #[doc(hidden)]
+    pub fn help_text(&self, lang: Lang) -> Option<String> {
+        let has_example = self.args.iter().any(|(name, _)| *name == EXAMPLE_ARG);
+        let texts = self.code.help.into_iter().chain(has_example.then_some(EXAMPLE));
+        let texts: Vec<String> = texts.map(|text| text.fill(lang, &self.words(lang))).collect();
+        (!texts.is_empty()).then(|| texts.join("; "))
     }
 
     /// Adds suggested corrections.

@@ -44,6 +44,23 @@ pub fn find_similar_words<'a>(
     near.take(3).map(|(_, candidate)| candidate.to_owned()).collect()
 }
 
+/// Returns the three candidates that are nearest to `word`, even if none is similar. Similar ones come first,
+/// and then those that share a part with it, as `drain` does with `node_drain`.
+#[doc(hidden)]
+pub fn find_nearest_words<'a>(word: &str, candidates: &[&'a str]) -> Vec<&'a str> {
+    let similar = find_similar_words(word, candidates.iter().copied());
+    let folded: String = fold_case_and_diacritics(word).chars().take(80).collect();
+    let mut ranked = Vec::new();
+    for candidate in candidates {
+        let rank = similar.iter().position(|other| other == candidate).unwrap_or(similar.len());
+        let shares_part = candidate.split('_').any(|part| folded.contains(part));
+        let distance = strsim::osa_distance(&folded, candidate);
+        ranked.push((rank, !folded.contains(candidate), !shares_part, distance, *candidate));
+    }
+    ranked.sort_unstable();
+    ranked.into_iter().take(3).map(|(.., candidate)| candidate).collect()
+}
+
 /// Returns whether one word refers to an upper bound and the other to a lower bound. Suggesting one for the
 /// other would reverse the user's intent.
 fn are_opposite_bounds(a: &str, b: &str) -> bool {

@@ -53,8 +53,8 @@ pub fn render_diagnostic(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lan
         let word = DiagnosticHeading::Suggestion.text(lang);
         let _ = writeln!(out, "{:margin$} = {word}: {}", "", words.join(", "));
     }
-    if let Some(help) = diagnostic.code.help {
-        let text = to_single_line(&help.fill(lang, &args));
+    if let Some(help) = diagnostic.help_text(lang) {
+        let text = to_single_line(&help);
         let _ = writeln!(out, "{:margin$} = {}: {text}", "", DiagnosticHeading::Help.text(lang));
     }
     out
@@ -132,7 +132,7 @@ pub fn to_json(diagnostic: &Diagnostic, files: &SourceFiles, lang: Lang) -> Valu
     value["code"] = json!(diagnostic.code.code);
     value["severity"] = json!(severity_key(diagnostic.severity));
     value["message"] = json!(diagnostic.message(lang));
-    value["help"] = json!(diagnostic.code.help.map(|help| help.fill(lang, &args)));
+    value["help"] = json!(diagnostic.help_text(lang));
     value["suggestions"] = json!(diagnostic.suggestions);
     value["related"] = Value::Array(related);
     value

@@ -2,7 +2,7 @@
 
 use serde::de::DeserializeOwned;
 
-use super::ScenarioLoader;
+use super::{ScenarioLoader, step_examples};
 use crate::api::Object;
 use crate::check::{LiveClusterState, NameInventory, ScenarioChecker};
 use crate::diagnostic::{Diagnostics, Severity};
@@ -85,7 +85,12 @@ fn parse_value<T: DeserializeOwned>(text: &str, root: &str, lang: Lang) -> Resul
         let tree = ron::parse_ron_file(&file, id, &mut diagnostics)?;
         let mut cx = DeserializeContext::new(&file, id);
         let value: Option<T> = deserializer::deserialize_node(&tree, root, &mut cx);
-        diagnostics.extend(std::mem::take(&mut cx.found));
+        for mut error in std::mem::take(&mut cx.found) {
+            if root == step_examples::ACTION_FIELD {
+                step_examples::add_example(&mut error, &tree);
+            }
+            diagnostics.push(error);
+        }
         value
     });
     let errors = diagnostics.has_errors();
@@ -103,12 +108,8 @@ fn first_error(diagnostics: Diagnostics, files: &SourceFiles, lang: Lang) -> Str
         let text = first.suggestions.join("`, `");
         parts.push(format!("{}: `{text}`", DiagnosticHeading::Suggestion.text(lang)));
     }
-    if let Some(help) = first.code.help {
-        parts.push(format!(
-            "{}: {}",
-            DiagnosticHeading::Help.text(lang),
-            help.fill(lang, &first.words(lang))
-        ));
+    if let Some(help) = first.help_text(lang) {
+        parts.push(format!("{}: {help}", DiagnosticHeading::Help.text(lang)));
     }
     parts.join("; ").replace(char::is_control, " ")
 }

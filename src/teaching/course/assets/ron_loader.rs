@@ -3,33 +3,15 @@
 use serde::de::DeserializeOwned;
 
 use crate::scenario::diagnostic::{Diagnostic, Diagnostics, Severity};
+use crate::scenario::load::add_step_examples;
 use crate::scenario::source::{FileId, ReadError, SourceFiles, Sources};
 use crate::scenario::syntax_tree::SyntaxNode;
 use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::{LoadOutcome, ron};
-use crate::simulation_texts::Key as _;
 use crate::simulation_texts::diagnostics::unreadable_files as file_texts;
-
-use crate::grader::grading_texts::GradingMessage;
 
 #[doc(hidden)]
 pub use crate::aliases::ron_loader::*;
-
-/// Syntax examples of the steps used in exercises, shown after an argument error.
-const STEP_EXAMPLES: [&str; 12] = [
-    r#"partition([etcd(1)], [etcd(2), etcd(3)], for: "30s")"#,
-    r#"slow_link(node("n1"), node("n2"), latency: "80ms")"#,
-    r#"slow_disk(etcd(1), "800ms")"#,
-    r#"crash(node("n2"), for: "30s")"#,
-    r#"recover(node("n2"))"#,
-    r#"pause(etcd(1), for: "30s")"#,
-    r#"drain("n2")"#,
-    r#"cordon("n2")"#,
-    r#"scale("deployment/web", 5)"#,
-    r#"delete("pod/web")"#,
-    r#"set_image("deployment/web", "shop/web:v2")"#,
-    r#"etcdctl("put color blue")"#,
-];
 
 /// The files loaded so far and their diagnostics.
 #[derive(Default)]
@@ -80,7 +62,8 @@ impl RonLoader {
 
     pub(crate) fn finish<T>(self, value: Option<T>) -> LoadOutcome<T> {
         let value = value.filter(|_| !self.diagnostics.has_errors());
-        LoadOutcome { value, files: self.files, diagnostics: self.diagnostics.into_sorted() }
+        let diagnostics = add_step_examples(self.diagnostics.into_sorted(), &self.files);
+        LoadOutcome { value, files: self.files, diagnostics }
     }
 }
 
@@ -102,17 +85,5 @@ pub fn render_load_errors<T>(
         .filter(|diagnostic| diagnostic.severity == Severity::Error)
         .cloned()
         .collect();
-    let mut text = crate::scenario::render_diagnostics::render_all_with_summary(
-        &failures,
-        &loaded.files,
-        lang,
-    );
-    for example in STEP_EXAMPLES {
-        let word = example.split('(').next().unwrap_or_default();
-        if [".", "`"].iter().any(|end| text.contains(&format!(".do.{word}{end}"))) {
-            let example = GradingMessage::Example.fill(lang, &[("example", example)]);
-            text = format!("{}\n{example}\n", text.trim_end());
-        }
-    }
-    text
+    crate::scenario::render_diagnostics::render_all_with_summary(&failures, &loaded.files, lang)
 }

@@ -5,7 +5,7 @@
 
 use crate::api::{Object, Service};
 use crate::scenario::LoadOutcome;
-use crate::scenario::diagnostic::{Diagnostic, PlaceholderValue, Severity};
+use crate::scenario::diagnostic::{Diagnostic, EXAMPLE_ARG, PlaceholderValue, Severity};
 use crate::scenario::load::parse_action_with_objects;
 use crate::scenario::plan::Plan;
 use crate::scenario::schema::{ManifestSource, Scenario};
@@ -324,6 +324,8 @@ fn relocate_diagnostics(loaded: &mut LoadOutcome<Submission>, paths: &[String]) 
     };
     let is_hidden = |diagnostic: &Diagnostic| diagnostic.place.file == FileId(0);
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| is_hidden(diagnostic)) {
+        // The learner cannot see or change the scenario's steps.
+        diagnostic.args.retain(|(name, _)| *name != EXAMPLE_ARG);
         let is_named = |name: &&String| {
             diagnostic
                 .args

@@ -98,7 +98,6 @@ crate::texts! {
         NoNewPermissions { tr: "Kimse, görevin gerektirmediği bir izin kazanmaz", en: "Nobody gains a permission that the task does not call for" },
         OldAnswerCounts { tr: "YAML dosyalarına dokunmadığınız için eski yanıtınız denetleniyor: {old}", en: "You have not changed the YAML files, so your earlier answer is graded: {old}" },
         ManifestsCount { tr: "YAML dosyaları denetleniyor; {old} dikkate alınmıyor.", en: "The YAML files are graded; {old} is ignored." },
-        Example { tr: "örnek: {example}", en: "example: {example}" },
 
         InvalidLine { tr: "her satır kubectl, sleep, at ya da request ile başlamalıdır", en: "each line must begin with kubectl, sleep, at or request" },
         InvalidDuration { tr: "bir süre yazın, örneğin 30 ya da 2m", en: "write a duration, such as 30 or 2m" },

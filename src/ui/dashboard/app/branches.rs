@@ -27,7 +27,7 @@ use super::ui_state::UiState;
 /// Formats the message followed by the suggestions, or by the help text if there are none.
 fn format_diagnostic_line(diagnostic: &Diagnostic, lang: Lang) -> String {
     let detail = if diagnostic.suggestions.is_empty() {
-        diagnostic.code.help.map(|help| help.fill(lang, &diagnostic.words(lang)))
+        diagnostic.help_text(lang)
     } else {
         Some(format!(
             "{}: {}",
