@@ -230,7 +230,20 @@ fn server_side_apply(cx: &mut Context<'_>, item: &ResourceInfo) -> Result<Value>
         }
     })?;
     match upgrade_managed_fields(cx, item, applied.clone()).catch_failure()? {
-        Ok(true) => cx.patch(&target, "kubectl", APPLY_PATCH, &item.object),
+        // The first apply has changed the object, so a failure of the second is only a warning.
+        // Source: kubernetes/kubectl:pkg/cmd/apply/apply.go `warningMigrationReapplyFailed`.
+        Ok(true) => {
+            match cx.patch(&target, "kubectl", APPLY_PATCH, &item.object).catch_failure()? {
+                Ok(object) => Ok(object),
+                Err(error) => {
+                    cx.eprintln(format!(
+                    "Warning: failed to re-apply configuration after performing Server-Side Apply \
+                     migration. This is non-fatal and will be retried next time you apply. Error: {error}"
+                ));
+                    Ok(applied)
+                }
+            }
+        }
         Ok(false) => Ok(applied),
         Err(error) => {
             cx.eprintln(format!(
