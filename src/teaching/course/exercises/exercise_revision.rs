@@ -38,9 +38,14 @@ const REWORDED_TASKS: &str = include_str!("reworded-tasks.txt");
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
 /// The fingerprints before and after a change to an exercise's run that left its right answers as they were.
-const EQUIVALENT_REVISIONS: [(&str, &str); 1] = [
+const EQUIVALENT_REVISIONS: [(&str, &str); 5] = [
     // In 12-a, the member with the old log asks for votes first.
     ("ec83cb957cedb449", "c97816e8b5b7dec8"),
+    // In 21-b, 21-c, 21-x and 22-y, the Gateway API is also served as v1beta1.
+    ("ea624384a7def07e", "6e6872e13342ce05"),
+    ("037e884b6324f8ee", "06c9db1b7e10a13d"),
+    ("9021b6bf623e09ad", "c16e975ab6d9087c"),
+    ("624b2c62937d590a", "9449de91b220f02f"),
 ];
 
 /// The fields of an `exercise.ron` that decide whether a file passes.
