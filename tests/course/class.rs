@@ -32,7 +32,10 @@ fn csv_grades_escape_formula_like_names() {
          can,0,2,invalid,not-graded\n\
          deniz,0,2,missing,missing\n"
     );
-    assert_eq!((code, output), (0, expected));
+    let remarks = output.strip_prefix(&expected).expect(&output);
+    let subjects = Vec::from_iter(remarks.lines().filter_map(|line| line.split(':').next()));
+    assert_eq!(code, 0);
+    assert!(subjects.ends_with(&["can, 05-b", "can, 05-d", "deniz"]), "{output}");
 }
 
 #[test]

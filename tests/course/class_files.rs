@@ -17,7 +17,7 @@ fn blank(code: ExamCode) -> String {
     ExamFile::start(code, 1_000).to_text()
 }
 
-fn zip_of(entries: impl IntoIterator<Item = (String, Vec<u8>)>) -> Vec<u8> {
+pub(crate) fn zip_of(entries: impl IntoIterator<Item = (String, Vec<u8>)>) -> Vec<u8> {
     let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
     let options = SimpleFileOptions::default().compression_method(zip::CompressionMethod::Stored);
     for (name, content) in entries {
@@ -27,11 +27,11 @@ fn zip_of(entries: impl IntoIterator<Item = (String, Vec<u8>)>) -> Vec<u8> {
     archive.finish().unwrap().into_inner()
 }
 
-fn entry(name: &str, text: &str) -> (String, Vec<u8>) {
+pub(crate) fn entry(name: &str, text: &str) -> (String, Vec<u8>) {
     (name.to_owned(), text.as_bytes().to_vec())
 }
 
-fn patch(bytes: &mut [u8], from: &[u8], to: &[u8]) {
+pub(crate) fn patch(bytes: &mut [u8], from: &[u8], to: &[u8]) {
     while let Some(start) = bytes.windows(from.len()).position(|window| window == from) {
         bytes[start..start + to.len()].copy_from_slice(to);
     }
@@ -142,7 +142,7 @@ fn an_entry_that_is_not_unpacked_leaves_its_student_ungraded_with_the_cause() {
         entry("all/Can Ak/work.json", &blank(codes[1])),
         entry("/Ece Su/work.json", &blank(codes[2])),
         entry("all/Efe Tan/work.json", "intact"),
-        entry(&format!("all/Nil Al/{}.json", "n".repeat(300)), &blank(codes[4])),
+        entry(&format!("all/Nil Al/{}.json", "n".repeat(3_000)), &blank(codes[4])),
         entry("all/Oya Ay/early.json", &blank(codes[5])),
         entry(&format!("all/Oya Ay/{}", codes[5].file_name()), &" ".repeat(9 << 20)),
     ]));
@@ -180,7 +180,7 @@ fn an_exercise_that_is_not_unpacked_is_not_graded() {
 fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
     let dir = test_dir("class-files-deep");
     let answer = "alistirmalar/01-b-gece-nobeti/answer.ron";
-    write_file(&dir, &format!("in/ada/1/2/3/4/5/{answer}"), "(");
+    write_file(&dir, &format!("in/ada/{}{answer}", "1/".repeat(16)), "(");
     write_file(&dir, &format!("in/can/1/2/3/{answer}"), "(");
     write_file(&dir, "in/ece/1/2/3/4/5/notes.txt", "");
     let (_, printed) = run_prova("grade in --csv --lang en", &[], &dir);
@@ -188,7 +188,7 @@ fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
         printed.contains("ada,0,1,not-graded\ncan,0,1,invalid\nece,0,1,missing\n"),
         "{printed}"
     );
-    assert!(printed.contains("alistirmalar is nested too deeply"), "{printed}");
+    assert!(printed.contains("/1: not read, because it is nested too deeply"), "{printed}");
     #[cfg(unix)]
     for locked in ["can", "can/1/2/3/alistirmalar", &format!("can/1/2/3/{answer}")] {
         use std::os::unix::fs::PermissionsExt as _;
@@ -249,7 +249,7 @@ fn a_failed_write_or_a_signal_leaves_no_table_and_no_submission() {
     };
     let (exit, printed) = run(r#"ulimit -f 0; exec "$0" "$@""#);
     assert!(exit == Some(6) && printed.contains("cannot be unpacked into"), "{printed}");
-    let wait = "while kill -0 $! && ! test -d tmp/*/Ada*; do :; done";
+    let wait = "while kill -0 $! && ! test -f tmp/*/1.json; do :; done";
     assert_eq!(run(&format!(r#""$0" "$@" & {wait}; kill $!; wait $!"#)).0, Some(143));
 }
 

@@ -161,13 +161,9 @@ crate::texts! {
             tr: "arşivden çıkarılmadı, çünkü klasörü 5.000 dosya ya da 64 MiB sınırını aşıyor; arşivi kendiniz açın",
             en: "not unpacked, because its folder exceeds the limit of 5,000 files or 64 MiB; unpack the archive yourself",
         },
-        TooDeep {
-            tr: "bu klasör çok derinde olduğu için okunmadı; sınav dosyasını üst klasörlerden birine taşıyın",
-            en: "this folder is nested too deeply and was not read; move the exam file further up",
-        },
         MayBeUnread {
-            tr: "dosyası bulunamadı, ama sahibi belirlenemeyen şu dosya bu öğrencinin olabilir: {remark}",
-            en: "no file was found, but this file of an unknown owner may be the student's: {remark}",
+            tr: "çalışması bulunamadı, ama sahibi belirlenemeyen şu dosya bu öğrencinin olabilir: {remark}",
+            en: "no work was found, but this file of an unknown owner may be the student's: {remark}",
         },
         MoreRemarks { tr: "{count} açıklama daha var", en: "and {count} more remark(s)" },
         RevealHelp {

@@ -8,8 +8,8 @@ crate::texts! {
             en: "Grade every student in a folder into one table",
         },
         Folder {
-            tr: "öğrenci klasörlerini içeren klasör; her birinde `alistirmalar` bulunmalı",
-            en: "A folder with one subfolder for each student, which holds `alistirmalar`",
+            tr: "her öğrencinin klasörünü ya da zip dosyasını içeren klasör veya zip dosyası",
+            en: "A folder or zip file that holds a folder or zip file for each student",
         },
         Exercises {
             tr: "kimliklerin ilk karakterleri: 04 14-b; verilmezse en az bir öğrencinin başladığı alıştırmalar",
@@ -27,14 +27,43 @@ crate::texts! {
             en: "{passed} passed  {failed} failed  ! unreadable  - not handed in  ? not graded",
         },
         NoWork { tr: "`alistirmalar` klasörü yok", en: "has no folder `alistirmalar`" },
-        WorkspaceTooDeep {
-            tr: "{folder} çok derinde olduğu için okunmadı; onu üst klasörlerden birine taşıyın",
-            en: "{folder} is nested too deeply and was not read; move it further up",
+        TooDeep {
+            tr: "çok derinde olduğu için okunmadı; üst klasörlerden birine taşıyın",
+            en: "not read, because it is nested too deeply; move it further up",
         },
-        SeveralWorkspaces {
-            tr: "{graded} klasörü notlandırıldı; şunlarda da `alistirmalar` var, ama notlandırılmadı: {others}",
-            en: "the folder {graded} was graded; these also hold `alistirmalar` and were not: {others}",
+        SeveralCopies {
+            tr: "{graded} klasörünün notu geçerli; aynı alıştırmanın üzerinde çalışılmış başka kopyaları da var: {others}",
+            en: "the mark is that of {graded}; these copies of the exercise also have work: {others}",
         },
+        LooseFile {
+            tr: "alıştırmanın beklediği yerde ya da adda olmadığı için notlandırılmadı; dosyayı özgün adıyla alıştırmanın klasörüne koyun ya da öğrenciden `alistirmalar` klasörünün tamamını isteyin",
+            en: "not graded, because no exercise has a file of this name in this place; put it into the exercise's folder under its original name, or ask the student for the whole folder `alistirmalar`",
+        },
+        NoOwner {
+            tr: "{file} hiçbir öğrencinin klasöründe olmadığı için okunmadı",
+            en: "{file} was not read, because it is in no student's folder",
+        },
+        DamagedZip {
+            tr: "bu zip arşivi bozuk ya da eksik; öğrenciden yeniden isteyin",
+            en: "this zip archive is damaged or incomplete; ask the student for it again",
+        },
+        UnlistedZip {
+            tr: "bu zip arşivi ya 5.000 dosya sınırını aşıyor ya da bozuk; arşivi kendiniz açın ya da öğrenciden yeniden isteyin",
+            en: "this zip archive exceeds the limit of 5,000 files, or is damaged; unpack it yourself, or ask the student for it again",
+        },
+        ClassLimit {
+            tr: "sınıfın arşivleri toplam 2 GiB sınırını aştığı için açılmadı; bu arşivi ayrıca notlandırın",
+            en: "not unpacked, because the class's archives exceed the limit of 2 GiB; grade this archive separately",
+        },
+        CannotCopy {
+            tr: "{folder} geçici klasöre kopyalanamadı: {reason}",
+            en: "{folder} cannot be copied to the temporary folder: {reason}",
+        },
+        NoLongerPasses {
+            tr: "bu klasördeki yanıt artık geçmiyor; öğretmeniniz de böyle görecek",
+            en: "the answer in this folder no longer passes, and that is what your teacher will see",
+        },
+        AnswerElsewhere { tr: "yanıtınız bu klasörde yok", en: "your answer is not in this folder" },
         NotRun {
             tr: "öğrencinin programını çalıştırmak için --run-programs ekleyin",
             en: "add --run-programs to run the student's program",

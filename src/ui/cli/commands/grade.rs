@@ -4,17 +4,20 @@ mod archive;
 mod copied_journals;
 mod exam_files;
 mod exams;
+mod exercise_folders;
+mod exercises;
+mod grading_process;
 mod html_report;
 mod html_task;
 mod student_names;
 mod students;
+mod submissions;
 pub(super) mod table;
 
 use std::path::Path;
 
 use clap::{ArgAction, ArgMatches};
 use indicatif::ProgressBar;
-use serde_json::Value;
 
 use crate::course::embedded_assets;
 use crate::ui_texts::cli::{CliMessage, HelpText};
@@ -29,21 +32,17 @@ use crate::cli::exercises::{grade_workspace, learn_subcommands};
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::atomic_write::resolve_symlinks;
 use crate::cli::output::console::CliScreen;
-use crate::cli::output::io_error_messages;
+use crate::cli::output::temporary_dirs::exit_if_interrupted;
 use crate::cli::shared_options;
-use archive::Submissions;
-use students::{Student, SubprocessGrader};
+use exercises::{StudentGrader, StudentGrades};
+use grading_process::SubprocessGrader;
+use students::{Class, Student};
+use submissions::{Submissions, is_zip_file};
 
 use crate::cli::environment::env_var;
 
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "grade", alias: "notlandir", define, run };
-
-/// A student's grades, one for each exercise, in the output format of `learn --once --json`.
-struct StudentGrades {
-    student: Student,
-    grades: Vec<Value>,
-}
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let exercises = positional_arg(lang, "exercises", "ALIŞTIRMA", GradeCommandText::Exercises);
@@ -115,14 +114,16 @@ fn check_outputs(
 fn grade_submissions(matches: &ArgMatches, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let submissions = Submissions::open(&folder, lang)
+    let is_exam =
+        matches.contains_id("exam") || Path::new(&folder).is_file() && !is_zip_file(&folder);
+    let graded = if is_exam { Graded::Exam } else { Graded::Exercises };
+    let submissions = Submissions::open(&folder, graded, lang)
         .map_err(|error| report_error(&error, CliExit::Io, screen))?;
-    let is_exam = submissions.root().is_file() || matches.contains_id("exam");
     if matches.contains_id(if is_exam { "exercises" } else { "secret" }) {
         return Err(report_error(ExamText::NeedsCodes.text(lang), CliExit::Usage, screen));
     }
-    check_outputs(if is_exam { Graded::Exam } else { Graded::Exercises }, matches, screen)?;
-    for remark in table::limit_remarks(&submissions.skipped_remarks(lang), lang) {
+    check_outputs(graded, matches, screen)?;
+    for remark in table::limit_remarks(&submissions.skipped, lang) {
         screen.error(&remark);
     }
     if is_exam {
@@ -139,20 +140,14 @@ fn grade_exercises(
 ) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let students = students::find_students(submissions, lang).map_err(|error| {
-        report_error(
-            &format!("{folder}: {}", io_error_messages::describe_io_error(&error, lang)),
-            CliExit::Io,
-            screen,
-        )
-    })?;
-    if !students.iter().any(Student::has_work) {
+    let found = students::find_students(submissions);
+    if !found.students.values().any(Student::has_handed_in) {
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
     }
     let ids =
-        select_exercises(&shared_options::string_values(matches, "exercises"), &students, screen)?;
+        select_exercises(&shared_options::string_values(matches, "exercises"), &found, screen)?;
     let exercises = ids.iter().map(|id| learn_subcommands::load_exercise(id, screen));
     let exercises = exercises.collect::<Result<Vec<_>, CliExit>>()?;
     let class = shared_options::string_value(matches, "class")
@@ -166,26 +161,24 @@ fn grade_exercises(
         wants_reviews,
         lang,
     };
-    let progress = progress_bar(students.len() * ids.len(), screen);
-    let row = |student: Student| {
-        let grades = exercises.iter().map(|exercise| grader.grade(&student, exercise));
-        let grades = grades.inspect(|_| progress.inc(1)).collect();
-        StudentGrades { student, grades }
-    };
-    let mut rows: Vec<StudentGrades> = students.into_iter().map(row).collect();
+    let progress = progress_bar(found.students.len() * ids.len(), screen);
+    let mut rows = Vec::new();
+    for (name, student) in &found.students {
+        let grader = StudentGrader { submissions, student, grader: &grader };
+        rows.push(grader.grade(name, &exercises, &|| progress.inc(1)));
+    }
     progress.finish_and_clear();
     for (column, exercise) in exercises.iter().enumerate() {
         if exercise.incident.is_some() {
             copied_journals::mark_copies(&mut rows, column, exercise, lang);
         }
     }
-    for Student { workspace, other_workspaces, .. } in rows.iter_mut().map(|row| &mut row.student) {
-        workspace
-            .iter_mut()
-            .chain(other_workspaces)
-            .for_each(|path| *path = submissions.shown_path(path));
+    // A signal also ends the grading processes or removes their files, so the grades would be incomplete.
+    exit_if_interrupted();
+    for path in found.unassigned {
+        let remark = GradeCommandText::NoOwner.fill(lang, &[("file", submissions.shown(path))]);
+        screen.error(&table::replace_control_chars(&remark));
     }
-    submissions.exit_if_interrupted();
     write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
 }
 
@@ -200,16 +193,15 @@ fn write_grades(
     if matches.get_flag("json") {
         table_file::write_text(
             value("out"),
-            &table::json_line(&table::to_json(ids, rows, has_class_seeds)),
+            &table::json_line(&table::to_json(ids, rows, has_class_seeds, lang)),
             &[&folder],
             screen,
         )?;
     } else if matches.get_flag("csv") || matches.contains_id("out") {
         table_file::write_table(&table::to_csv(ids, rows), &[&folder], matches, screen)?;
-        let notices = rows.iter().filter_map(|row| row.student.workspace_notice(lang));
-        let notices = notices.chain(rows.iter().flat_map(table::review_remarks));
-        let notices = notices.chain(rows.iter().flat_map(|row| table::unread_remarks(row, lang)));
-        notices.for_each(|notice| screen.error(&notice));
+        for remark in rows.iter().flat_map(|row| table::remarks(row, lang)) {
+            screen.error(&remark);
+        }
     } else {
         table::print_table(ids, rows, screen);
     }
@@ -228,7 +220,7 @@ fn write_grades(
 /// at least one student has started.
 fn select_exercises(
     prefixes: &[String],
-    students: &[Student],
+    class: &Class<'_>,
     screen: &mut CliScreen,
 ) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
@@ -239,7 +231,7 @@ fn select_exercises(
         return Err(report_error(&text, CliExit::Usage, screen));
     }
     ids.retain(|id| match prefixes {
-        [] => students.iter().any(|student| student.has_started(id)),
+        [] => class.students.values().any(|student| student.folders.contains_key(id)),
         _ => prefixes.iter().any(|prefix| id.starts_with(prefix)),
     });
     Ok(ids)

@@ -1,168 +1,345 @@
-//! Unpacks a zip of submissions, such as Moodle's, into a temporary folder.
+//! Unpacks the zip of a class, such as Moodle's, and the students' own zip files into a temporary folder.
 //!
-//! An entry that cannot be unpacked is recorded with its error, so that it affects only that student's grade.
-//! Any other error, such as a full disk, causes the whole archive to be rejected.
+//! An entry that cannot be unpacked is recorded with its cause, so that it affects only that student's grade.
+//! Only a damaged zip of the whole class, or a failed write, stops the grading.
+//!
+//! Invariant: unpacked files are named by number. An entry's name therefore cannot lead out of the temporary
+//! folder, and need not be a valid or distinct file name on this system.
 
+use std::cell::Cell;
 use std::fs::File;
-use std::io::{self, ErrorKind, Read as _, Write as _};
+use std::io::{self, BufReader, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
+use tempfile::TempDir;
 use zip::result::ZipError;
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::ui_texts::exam_command::ExamText;
+use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::exam_files::MAX_FILE_BYTES;
-use super::student_names::shared_depth;
-use crate::cli::output::atomic_write::is_contained_path;
+use super::student_names::{moodle_folder, shared_depth};
+use super::submissions::{
+    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, has_extension, is_ignored, join,
+    leading,
+};
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::temporary_dirs::uninterrupted;
 use crate::cli::windows_support::display_path;
 
-/// The size limit for each top-level folder of the archive, below any folders that all entries share.
-const MAX_FOLDER_BYTES: u64 = 64 << 20;
-const MAX_FOLDER_FILES: u64 = 5_000;
+/// The limits for one student, summed over all levels of archives.
+const MAX_STUDENT_BYTES: u64 = 64 << 20;
+const MAX_STUDENT_FILES: u64 = 5_000;
 const MAX_TOTAL_BYTES: u64 = 2 << 30;
-/// The write errors caused by an entry's name. All others are treated as disk errors.
-const NAME_ERRORS: [ErrorKind; 5] = [
-    ErrorKind::AlreadyExists,
-    ErrorKind::InvalidFilename,
-    ErrorKind::InvalidInput,
-    ErrorKind::IsADirectory,
-    ErrorKind::NotADirectory,
-];
+/// How many of a student's zip files may lie inside each other.
+const MAX_NESTING: usize = 4;
+const MAX_PATH_BYTES: usize = 2_048;
+/// How much may be read to list a student's zip file. The library keeps the whole list in memory.
+const MAX_LISTING_BYTES: usize = 4 << 20;
 
-type Archive = zip::ZipArchive<io::BufReader<File>>;
+type Archive<'b> = zip::ZipArchive<LimitedReader<'b>>;
 
-/// The submitted work: a folder, one file, or the contents of an archive.
-pub(super) struct Submissions {
-    name: String,
-    unpacked: Option<tempfile::TempDir>,
-    /// The entries of the zip file that were not unpacked, by their relative paths, with the causes.
-    pub(super) skipped: Vec<(PathBuf, ExamText)>,
+/// A file whose reads fail once `budget` bytes have been read.
+struct LimitedReader<'b> {
+    file: BufReader<File>,
+    budget: &'b Cell<usize>,
 }
 
-impl Submissions {
-    /// Errors: why the archive cannot be read or unpacked.
-    pub(super) fn open(name: &str, lang: Lang) -> Result<Submissions, String> {
-        let mut submissions =
-            Submissions { name: name.to_owned(), unpacked: None, skipped: Vec::new() };
-        let path = Path::new(name);
-        if !path.is_file()
-            || !path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("zip"))
-        {
-            return Ok(submissions);
+impl Read for LimitedReader<'_> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.budget.get() == 0 {
+            return Err(io::ErrorKind::FileTooLarge.into());
         }
+        let count = self.file.read(buffer)?;
+        self.budget.set(self.budget.get().saturating_sub(count));
+        Ok(count)
+    }
+}
+
+impl Seek for LimitedReader<'_> {
+    fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
+        self.file.seek(position)
+    }
+
+    fn stream_position(&mut self) -> io::Result<u64> {
+        self.file.stream_position()
+    }
+}
+
+/// An entry of a zip file, before it is unpacked.
+struct Member {
+    index: usize,
+    path: String,
+    /// The size that the archive declares.
+    size: u64,
+    is_folder: bool,
+    /// Why the entry must not be unpacked.
+    refusal: Option<ExamText>,
+}
+
+#[derive(Default)]
+struct Usage {
+    bytes: u64,
+    files: u64,
+}
+
+pub(super) struct Unpacker<'n> {
+    /// The class's folder or zip file.
+    name: &'n str,
+    lang: Lang,
+    /// The temporary folder. It is created for the first file.
+    pub(super) folder: Option<TempDir>,
+    written_files: usize,
+    total_bytes: u64,
+    /// The number of folders above those of the students, once it is known.
+    shared_depth: Option<usize>,
+    usage_by_student: OrderedMap<String, Usage>,
+}
+
+impl<'n> Unpacker<'n> {
+    pub(super) fn new(name: &'n str, lang: Lang) -> Self {
+        Unpacker {
+            name,
+            lang,
+            folder: None,
+            written_files: 0,
+            total_bytes: 0,
+            shared_depth: None,
+            usage_by_student: OrderedMap::new(),
+        }
+    }
+
+    /// Unpacks the class's zip file, but not the archives in it.
+    pub(super) fn unpack_class(&mut self) -> Result<Vec<Entry>, String> {
+        let (name, lang) = (self.name, self.lang);
         let refusal = |cause: ExamText| cause.fill(lang, &[("file", name)]);
-        let file = File::open(path).map_err(|error| wrap_read_error(name, error).text(lang))?;
-        // In a truncated archive, the library may find a student's nested zip file at a nonzero offset.
-        let archive =
-            Archive::new(io::BufReader::new(file)).ok().filter(|archive| archive.offset() == 0);
-        let mut archive = archive.ok_or_else(|| refusal(ExamText::DamagedArchive))?;
+        let file = File::open(name).map_err(|error| wrap_read_error(name, error).text(lang))?;
+        let budget = Cell::new(usize::MAX);
+        let mut archive =
+            open_archive(file, &budget).ok_or_else(|| refusal(ExamText::DamagedArchive))?;
         if archive.is_empty() {
             return Err(refusal(ExamText::EmptyArchive));
         }
-        let write_failure = |error: io::Error| {
-            let (folder, reason) =
-                (display_path(&std::env::temp_dir()), describe_io_error(&error, lang));
-            ExamText::CannotUnpack
-                .fill(lang, &[("file", name), ("folder", &folder), ("reason", &reason)])
-        };
-        let folder = uninterrupted(|dirs| {
-            let folder = tempfile::Builder::new().prefix("prova-grade-").tempdir();
-            folder.inspect(|folder| dirs.push(folder.path().to_owned()))
-        });
-        submissions.unpacked = Some(folder.map_err(write_failure)?);
-        if submissions.unpack(&mut archive).map_err(write_failure)? > MAX_TOTAL_BYTES {
+        let mut members = list_members(&mut archive);
+        let files = members.iter().filter(|member| !member.is_folder && member.refusal.is_none());
+        self.shared_depth = Some(shared_depth(files.map(|member| Path::new(&member.path))));
+        for member in &mut members {
+            let student = self.student_of(&member.path);
+            self.charge(&student, member);
+        }
+        if self.total_bytes > MAX_TOTAL_BYTES {
             return Err(refusal(ExamText::ArchiveTooLarge));
         }
-        Ok(submissions)
+        members.into_iter().map(|member| self.unpack_member(&mut archive, member)).collect()
     }
 
-    pub(super) fn root(&self) -> &Path {
-        self.unpacked.as_ref().map_or(Path::new(&self.name), tempfile::TempDir::path)
-    }
-
-    /// Ends the process if a signal has arrived. The grades are then incomplete, because the signal also
-    /// ends the grading processes or removes their files, so they must not be written.
-    pub(super) fn exit_if_interrupted(&self) {
-        if self.unpacked.is_some() {
-            uninterrupted(|_| ());
+    /// Replaces each archive among the entries with its contents, or with the reason why it stays closed.
+    pub(super) fn unpack_students(&mut self, listed: Vec<Entry>) -> Result<Vec<Entry>, String> {
+        let zips = listed.iter().filter(|entry| has_extension(&entry.path, &["zip"]));
+        self.shared_depth.get_or_insert_with(|| shared_depth(zips.map(|zip| Path::new(&zip.path))));
+        let mut entries = Vec::new();
+        for entry in listed {
+            let student = self.student_of(&entry.path);
+            let mut pending = vec![(entry, 0)];
+            while let Some((mut entry, nesting)) = pending.pop() {
+                if has_extension(&entry.path, &ARCHIVE_EXTENSIONS) {
+                    let inner = self.unpack_archive(&mut entry, &student, nesting)?;
+                    pending.extend(inner.into_iter().rev().map(|entry| (entry, nesting + 1)));
+                }
+                entries.push(entry);
+            }
         }
+        Ok(entries)
     }
 
-    /// Replaces the temporary folder in a text with the name of the archive.
-    pub(super) fn shown(&self, text: &str) -> String {
-        text.replace(&display_path(self.root()), &display_path(Path::new(&self.name)))
-    }
-
-    pub(super) fn shown_path(&self, path: &Path) -> PathBuf {
-        self.shown(&display_path(path)).into()
-    }
-
-    /// A remark for each entry that was not unpacked.
-    pub(super) fn skipped_remarks(&self, lang: Lang) -> Vec<String> {
-        let remark = |(path, cause): &(PathBuf, ExamText)| {
-            format!("{}: {}", display_path(&Path::new(&self.name).join(path)), cause.text(lang))
+    /// Returns the entries of a student's archive, and records in `outer` whether these are all.
+    fn unpack_archive(
+        &mut self,
+        outer: &mut Entry,
+        student: &str,
+        nesting: usize,
+    ) -> Result<Vec<Entry>, String> {
+        let (lang, mut entries) = (self.lang, Vec::new());
+        let budget = Cell::new(MAX_LISTING_BYTES);
+        let opened = match &outer.content {
+            Content::Folder | Content::Unopened(_) => return Ok(entries),
+            Content::Unread(cause) => Err(cause.as_str()),
+            Content::File(_) if nesting >= MAX_NESTING || !has_extension(&outer.path, &["zip"]) => {
+                Err(ExamText::Archive.text(lang))
+            }
+            Content::File(file) => open_student_zip(file, &budget, lang),
         };
-        self.skipped.iter().map(remark).collect()
-    }
-
-    /// Unpacks the entries and returns their total size. Stops as soon as the size exceeds `MAX_TOTAL_BYTES`.
-    fn unpack(&mut self, archive: &mut Archive) -> io::Result<u64> {
-        let mut entries: Vec<(usize, String)> =
-            (0..archive.len()).map(|index| (index, entry_name(archive, index))).collect();
-        entries.retain(|(_, name)| !name.starts_with("__MACOSX/"));
-        // Unpack exam files and workspaces first, so that other uploaded files do not exhaust the limits.
-        entries.stable_sort_by_key(|(_, name)| {
-            let is_work =
-                name.contains("exam-") && name.ends_with(".json") || name.contains(WORKSPACE_DIR);
-            (!is_work, name.matches('/').count())
-        });
-        let files = entries.iter().filter(|(_, name)| !name.ends_with('/'));
-        let depth = shared_depth(files.map(|(_, name)| Path::new(name)));
-        let (mut usage, mut total) = (OrderedMap::<Option<&str>, (u64, u64)>::new(), 0);
-        for (index, name) in &entries {
-            let (bytes, files) = usage.entry(name.split('/').nth(depth)).or_default();
-            *files += 1;
-            let content = match () {
-                () if !is_contained_path(name) => Err(ExamText::EntryOutside),
-                () if *files > MAX_FOLDER_FILES => Err(ExamText::EntryOverLimit),
-                () => read_entry(archive, *index, MAX_FOLDER_BYTES - *bytes),
-            };
-            let size = content.as_ref().map_or(0, |content| content.len() as u64);
-            (*bytes, total) = (*bytes + size, total + size);
-            if total > MAX_TOTAL_BYTES {
+        let mut archive = match opened {
+            Ok(archive) => archive,
+            Err(cause) => {
+                outer.content = Content::Unopened(cause.to_owned());
+                return Ok(entries);
+            }
+        };
+        outer.content = Content::Folder;
+        for mut member in list_members(&mut archive) {
+            member.path = join(&outer.path, &member.path);
+            self.charge(student, &mut member);
+            if self.total_bytes > MAX_TOTAL_BYTES {
+                outer.content = Content::Unopened(GradeCommandText::ClassLimit.text(lang).into());
                 break;
             }
-            let cause = match content.map(|content| write_entry(self.root(), name, &content)) {
-                Ok(Err(error)) if is_name_error(&error, self.root()) => Some(ExamText::EntryName),
-                Ok(written) => written.map(|()| None)?,
-                Err(cause) => Some(cause),
-            };
-            let cause = cause.filter(|_| !name.ends_with('/'));
-            self.skipped.extend(cause.map(|cause| (name.trim_start_matches('/').into(), cause)));
+            // These causes may apply to thousands of entries, so they are recorded once for the archive.
+            if let Some(cause @ (ExamText::EntryOverLimit | ExamText::EntryEncrypted)) =
+                member.refusal
+            {
+                outer.content = Content::Unopened(cause.text(lang).to_owned());
+            } else {
+                entries.push(self.unpack_member(&mut archive, member)?);
+            }
         }
-        Ok(total)
+        Ok(entries)
+    }
+
+    /// The folder or file whose limits apply to `path`.
+    fn student_of(&self, path: &str) -> String {
+        let depth = self.shared_depth.unwrap_or(0);
+        moodle_folder(path).unwrap_or_else(|| leading(path, depth + 1)).to_owned()
+    }
+
+    /// Counts a member against the limits, and sets its refusal if it exceeds one.
+    fn charge(&mut self, student: &str, member: &mut Member) {
+        let usage = self.usage_by_student.entry(student.to_owned()).or_default();
+        usage.files += 1;
+        if usage.files > MAX_STUDENT_FILES {
+            member.refusal = Some(ExamText::EntryOverLimit);
+        }
+        if member.refusal.is_some() {
+            return;
+        }
+        if member.size > MAX_FILE_BYTES && !has_extension(&member.path, &ARCHIVE_EXTENSIONS) {
+            member.refusal = Some(ExamText::TooLarge);
+        } else if member.size > MAX_STUDENT_BYTES - usage.bytes {
+            member.refusal = Some(ExamText::EntryOverLimit);
+        } else {
+            usage.bytes += member.size;
+            self.total_bytes += member.size;
+        }
+    }
+
+    fn unpack_member(
+        &mut self,
+        archive: &mut Archive<'_>,
+        member: Member,
+    ) -> Result<Entry, String> {
+        let lang = self.lang;
+        if member.is_folder {
+            return Ok(Entry { path: member.path, content: Content::Folder });
+        }
+        if member.path.matches('/').count() > MAX_DEPTH {
+            let content = Content::Unread(GradeCommandText::TooDeep.text(lang).to_owned());
+            return Ok(Entry { path: member.path, content });
+        }
+        let content = match read_member(archive, &member) {
+            Err(cause) => Content::Unread(cause.text(lang).to_owned()),
+            Ok(bytes) => Content::File(self.write(&member, &bytes).map_err(|error| {
+                let (folder, reason) =
+                    (display_path(&std::env::temp_dir()), describe_io_error(&error, lang));
+                ExamText::CannotUnpack
+                    .fill(lang, &[("file", self.name), ("folder", &folder), ("reason", &reason)])
+            })?),
+        };
+        Ok(Entry { path: member.path, content })
+    }
+
+    fn write(&mut self, member: &Member, bytes: &[u8]) -> io::Result<PathBuf> {
+        let folder = self.folder.take().map_or_else(create_temporary_folder, Ok)?;
+        self.written_files += 1;
+        let extension = if has_extension(&member.path, &["json"]) { "json" } else { "bin" };
+        let name = format!("{}.{extension}", self.written_files);
+        let file = self.folder.insert(folder).path().join(name);
+        uninterrupted(|_| std::fs::write(&file, bytes))?;
+        Ok(file)
     }
 }
 
-fn is_name_error(error: &io::Error, root: &Path) -> bool {
-    // A build for Windows can get "not found" for a name that is too long.
-    NAME_ERRORS.contains(&error.kind()) || error.kind() == ErrorKind::NotFound && root.is_dir()
+/// Creates a folder that is also removed if a signal ends the process.
+pub(super) fn create_temporary_folder() -> io::Result<TempDir> {
+    uninterrupted(|dirs| {
+        let folder = tempfile::Builder::new().prefix("prova-grade-").tempdir();
+        folder.inspect(|folder| dirs.push(folder.path().to_owned()))
+    })
 }
 
-fn entry_name(archive: &mut Archive, index: usize) -> String {
-    // Try to decode the name as UTF-8 first, because many programs write UTF-8 without setting the zip flag.
-    let entry = archive.by_index_raw(index).ok();
-    let raw = entry.and_then(|entry| String::from_utf8(entry.name_raw().to_vec()).ok());
-    let name = raw.or_else(|| archive.name_for_index(index).map(from_turkish_code_page));
-    let name = name.unwrap_or_default().replace('\\', "/");
-    // Some zip programs write `?` for a Turkish letter, and Windows forbids it in file names.
-    if cfg!(windows) { name.replace('?', "_") } else { name }
+/// Lists a zip file within the budget, and then lifts the budget.
+fn open_archive(file: File, budget: &Cell<usize>) -> Option<Archive<'_>> {
+    let archive = Archive::new(LimitedReader { file: BufReader::new(file), budget }).ok()?;
+    budget.set(usize::MAX);
+    // In a truncated archive, the library may find a nested zip file at a nonzero offset.
+    (archive.offset() == 0).then_some(archive)
+}
+
+fn open_student_zip<'b>(
+    file: &Path,
+    budget: &'b Cell<usize>,
+    lang: Lang,
+) -> Result<Archive<'b>, &'static str> {
+    if file.metadata().is_ok_and(|metadata| metadata.len() > MAX_STUDENT_BYTES) {
+        return Err(ExamText::EntryOverLimit.text(lang));
+    }
+    match File::open(file).ok().and_then(|file| open_archive(file, budget)) {
+        Some(archive) => Ok(archive),
+        None if budget.get() == 0 => Err(GradeCommandText::UnlistedZip.text(lang)),
+        None => Err(GradeCommandText::DamagedZip.text(lang)),
+    }
+}
+
+fn list_members(archive: &mut Archive<'_>) -> Vec<Member> {
+    let mut members =
+        Vec::from_iter((0..archive.len()).map(|index| describe_member(archive, index)));
+    members.retain(|member| !member.path.is_empty() && !is_ignored(&member.path));
+    // Unpack what looks like work first, so that other uploaded files do not exhaust the limits.
+    members.stable_sort_by_key(|Member { path, .. }| {
+        let is_work =
+            path.contains("exam-") && path.ends_with(".json") || path.contains(WORKSPACE_DIR);
+        let may_be_work = has_extension(path, &["json", "ron", "yaml", "txt", "zip"]);
+        (!is_work, !may_be_work, path.matches('/').count())
+    });
+    members
+}
+
+fn describe_member(archive: &mut Archive<'_>, index: usize) -> Member {
+    let mut name = archive.name_for_index(index).map(from_turkish_code_page).unwrap_or_default();
+    let (mut size, mut refusal) = (0, Some(ExamText::EntryDamaged));
+    if let Ok(entry) = archive.by_index_raw(index) {
+        // Many programs write UTF-8 without setting the zip flag.
+        name = String::from_utf8(entry.name_raw().to_vec()).unwrap_or(name);
+        size = entry.size();
+        refusal = entry.encrypted().then_some(ExamText::EntryEncrypted);
+    }
+    let name = name.replace('\\', "/");
+    if name.starts_with('/') || name.split('/').any(|part| part == "..") {
+        refusal = Some(ExamText::EntryOutside);
+    } else if name.len() > MAX_PATH_BYTES {
+        refusal = Some(ExamText::EntryName);
+    }
+    let parts: Vec<&str> = name.split('/').filter(|part| !["", ".", ".."].contains(part)).collect();
+    Member { index, path: parts.join("/"), size, is_folder: name.ends_with('/'), refusal }
+}
+
+/// Errors: why the entry cannot be unpacked.
+fn read_member(archive: &mut Archive<'_>, member: &Member) -> Result<Vec<u8>, ExamText> {
+    if let Some(cause) = member.refusal {
+        return Err(cause);
+    }
+    let entry = match archive.by_index(member.index) {
+        Ok(entry) if entry.is_symlink() => return Err(ExamText::EntryIsLink),
+        Ok(entry) => entry,
+        Err(ZipError::UnsupportedArchive(_)) => return Err(ExamText::EntryCompression),
+        Err(_) => return Err(ExamText::EntryDamaged),
+    };
+    let mut bytes = Vec::with_capacity(usize::try_from(member.size).unwrap_or(0));
+    // Limit the number of bytes read, because the size declared in the archive may be false.
+    let is_read = entry.take(member.size + 1).read_to_end(&mut bytes).is_ok();
+    (is_read && bytes.len() as u64 == member.size).then_some(bytes).ok_or(ExamText::EntryDamaged)
 }
 
 /// Corrects the Turkish letters of a name in code page 857, 850 or 1254, which the zip library has decoded as
@@ -171,40 +348,4 @@ fn from_turkish_code_page(name: &str) -> String {
     let pairs =
         || "ìÿ₧ƒªº╒τ╟≡╨²▌÷╓■▐ⁿ▄Γε√╢╫Ω┬╬█".chars().zip("ıİŞşĞğıçÇğĞıİöÖşŞüÜâîûÂÎÛÂÎÛ".chars());
     name.chars().map(|ch| pairs().find(|pair| pair.0 == ch).map_or(ch, |pair| pair.1)).collect()
-}
-
-/// Errors: why the entry cannot be unpacked. `room` is its folder's remaining quota in bytes.
-fn read_entry(archive: &mut Archive, index: usize, room: u64) -> Result<Vec<u8>, ExamText> {
-    let entry = match archive.by_index(index) {
-        Ok(entry) if entry.is_symlink() => return Err(ExamText::EntryIsLink),
-        Ok(entry) => entry,
-        Err(ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED)) => {
-            return Err(ExamText::EntryEncrypted);
-        }
-        Err(ZipError::UnsupportedArchive(_)) => return Err(ExamText::EntryCompression),
-        Err(_) => return Err(ExamText::EntryDamaged),
-    };
-    let (size, mut content) = (entry.size(), Vec::new());
-    if size > MAX_FILE_BYTES.min(room) {
-        return Err(if size > MAX_FILE_BYTES {
-            ExamText::TooLarge
-        } else {
-            ExamText::EntryOverLimit
-        });
-    }
-    // Limit the number of bytes read, because the size declared in the archive may be false.
-    let is_read = entry.take(size + 1).read_to_end(&mut content).is_ok();
-    (is_read && content.len() as u64 == size).then_some(content).ok_or(ExamText::EntryDamaged)
-}
-
-fn write_entry(root: &Path, name: &str, content: &[u8]) -> io::Result<()> {
-    let path = root.join(name);
-    // A write during the clean-up after a signal would create the temporary folder again.
-    uninterrupted(|_| {
-        if name.ends_with('/') {
-            return std::fs::create_dir_all(&path);
-        }
-        std::fs::create_dir_all(path.parent().unwrap_or(root))?;
-        File::create_new(&path)?.write_all(content)
-    })
 }

@@ -8,7 +8,6 @@ use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::StudentGrades;
-use crate::cli::read_text_file;
 
 /// Adds the field `same_journal_as` to every student's grade for one exercise. If a student's journal matches
 /// another student's, also adds a remark to the grade.
@@ -18,11 +17,8 @@ pub(super) fn mark_copies(
     exercise: &Exercise,
     lang: Lang,
 ) {
-    let read = |row: &StudentGrades| {
-        let path = row.student.workspace.as_ref()?.join(exercise.desk_file());
-        path.is_file().then(|| read_text_file::read(path).ok())?
-    };
-    let texts: Vec<String> = rows.iter().map(|row| read(row).unwrap_or_default()).collect();
+    let journal = |row: &mut StudentGrades| row.journals.remove(&exercise.id).unwrap_or_default();
+    let texts: Vec<String> = rows.iter_mut().map(journal).collect();
     let journals: Vec<Vec<&str>> = texts.iter().map(|text| significant_lines(text)).collect();
     for index in 0..rows.len() {
         // Compare by prefix if the original passed, so that a copy is detected even if further writes were
@@ -35,7 +31,7 @@ pub(super) fn mark_copies(
         };
         let names: Vec<String> = (0..rows.len())
             .filter(|other| *other != index && (contains(index, *other) || contains(*other, index)))
-            .map(|other| rows[other].student.name.clone())
+            .map(|other| rows[other].name.clone())
             .collect();
         let grade = &mut rows[index].grades[column];
         if !names.is_empty()

@@ -15,11 +15,11 @@ use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
-use super::archive::Submissions;
 use super::exam_files::{HandIn, assign_files, read_exam_file};
+use super::grading_process::SubprocessGrader;
 use super::html_report::{self, StudentReport};
 use super::html_task::{TaskReport, items, text_of};
-use super::students::SubprocessGrader;
+use super::submissions::Submissions;
 use super::table::{csv_line, json_line, limit_remarks, replace_control_chars};
 use super::{progress_bar, report_error};
 use crate::cli::commands::exam::class_list::{ListedStudent, STUDENT_COLUMNS, read_class_list};
@@ -28,8 +28,8 @@ use crate::cli::commands::table_file;
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
+use crate::cli::output::temporary_dirs::exit_if_interrupted;
 use crate::cli::shared_options;
-use crate::cli::windows_support::display_path;
 
 /// Moodle's default maximum grade.
 const DEFAULT_TOTAL: usize = 100;
@@ -96,17 +96,13 @@ pub(super) fn grade_exams(
         hand_in.choose_file(&grader, &points);
         let parts = grade_parts(&mut hand_in, &grader, matches);
         progress.inc(1);
-        hand_in.remarks.iter_mut().for_each(|remark| *remark = submissions.shown(remark));
-        hand_in.file.iter_mut().for_each(|(path, _)| *path = submissions.shown_path(path));
         ExamGrade::new(hand_in, parts, &points, lang)
     };
     let grades: Vec<ExamGrade> = class.into_par_iter().map(grade).collect();
     progress.finish_and_clear();
-    submissions.exit_if_interrupted();
-    let unassigned: Vec<String> =
-        unassigned.iter().map(|remark| submissions.shown(remark)).collect();
+    exit_if_interrupted();
     let exit = write_grades((&grades, &points), &unassigned, matches, screen)?;
-    let reported = limit_remarks(&submissions.skipped_remarks(lang), lang);
+    let reported = limit_remarks(&submissions.skipped, lang);
     let lines = unassigned.iter().map(|remark| replace_control_chars(remark));
     lines
         .filter(|line| !matches.get_flag("json") && !reported.contains(line))
@@ -164,8 +160,8 @@ fn grade_parts(
                     .then(|| format!("--details-for={}", key.unwrap_or("-"))),
                 secret.map(|secret| format!("--secret={secret}")),
             ];
-            let parts =
-                grader.grade_exam_file(path, &Vec::from_iter(options.into_iter().flatten()));
+            let parts = grader
+                .grade_exam_file(&path.on_disk, &Vec::from_iter(options.into_iter().flatten()));
             parts.unwrap_or_else(|error| {
                 vec![json!({"result": "not-graded", "why": error.to_string()}); count]
             })
@@ -265,7 +261,7 @@ fn to_html(grades: &[ExamGrade], points: &[usize], lang: Lang) -> String {
             name: student.full_label(),
             marks: grade.point_cells("?"),
             result: Some(grade.result()),
-            source: file.as_ref().map_or_else(|| code.to_string(), |(path, _)| display_path(path)),
+            source: file.as_ref().map_or_else(|| code.to_string(), |(path, _)| path.shown.clone()),
             remarks: remarks.clone(),
             tasks: requests.iter().zip(&grade.parts).enumerate().map(task).collect(),
         }
@@ -438,7 +434,7 @@ impl ExamGrade {
         json!({
             "name": name, "idnumber": id, "email": email, "username": username, "code": code.to_string(),
             "result": self.result(), "points": self.total(), "parts": self.parts, "remarks": self.remarks,
-            "file": file.map(|(path, _)| path.to_string_lossy()),
+            "file": file.map(|(path, _)| &path.shown),
             "started": file.map(|(_, file)| file.started()), "saved": file.map(|(_, file)| file.saved()),
         })
     }

@@ -41,6 +41,12 @@ pub(super) fn shared_depth<'p>(paths: impl Iterator<Item = &'p Path>) -> usize {
     depths.fold(first.iter().count(), usize::min)
 }
 
+/// The start of a path, up to the folder or file that Moodle has named after a student.
+pub(super) fn moodle_folder(path: &str) -> Option<&str> {
+    let word = path.find(MOODLE_WORD)?;
+    Some(path[word..].find('/').map_or(path, |length| &path[..word + length]))
+}
+
 /// The exam code in a file's name.
 pub(super) fn code_in_name(path: &Path) -> Option<ExamCode> {
     find_code(&folded_words(&path.file_name()?.to_string_lossy())).map(|(_, code)| code)

@@ -3,15 +3,15 @@
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::kernel::OrderedSet;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::StudentGrades;
+use super::exercise_folders::short_id;
 use super::html_report::{self, StudentReport};
-use super::html_task::TaskReport;
+use super::html_task::{TaskReport, items, text_of};
 use crate::cli::output::console::CliScreen;
 
 /// The number of exercise columns in a text table. Further exercises go into another table.
@@ -30,20 +30,26 @@ fn needs_review(grade: &Value) -> bool {
     grade["solution_shown"] == true || grade["same_journal_as"].get(0).is_some()
 }
 
-/// One line for each of a student's grades that needs review.
-pub(super) fn review_remarks(row: &StudentGrades) -> impl Iterator<Item = String> {
-    row.grades.iter().filter(|grade| needs_review(grade)).map(|grade| {
-        let remarks = grade["remarks"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        let (id, remarks) = (grade["id"].as_str().unwrap_or_default(), Vec::from_iter(remarks));
-        replace_control_chars(&format!("* {}, {id}: {}", row.student.name, remarks.join("; ")))
-    })
-}
-
-/// The distinct reasons why a student's files were not read.
-pub(super) fn unread_remarks(row: &StudentGrades, lang: Lang) -> Vec<String> {
-    let remark = |(_, cause): &(String, String)| format!("{}: {cause}", row.student.name);
-    let remarks: OrderedSet<String> = row.student.unread.iter().map(remark).collect();
-    limit_remarks(&Vec::from_iter(remarks), lang)
+/// The remarks on a student's files and grades, which every form of output carries.
+pub(super) fn remarks(row: &StudentGrades, lang: Lang) -> Vec<String> {
+    let name = &row.name;
+    let on_files = limit_remarks(&row.file_remarks, lang);
+    let mut lines: Vec<String> = on_files.iter().map(|text| format!("{name}: {text}")).collect();
+    let listed = &row.file_remarks[..row.file_remarks.len().min(MAX_REMARKS)];
+    for grade in &row.grades {
+        let (id, reason) = (text_of(&grade["id"]), text_of(&grade["why"]));
+        let remarks: Vec<&str> = items(&grade["remarks"]).map(text_of).collect();
+        if !remarks.is_empty() {
+            let mark = if needs_review(grade) { "* " } else { "" };
+            lines.push(format!("{mark}{name}, {id}: {}", remarks.join("; ")));
+        }
+        if let Some(first_line) = reason.lines().next()
+            && !listed.iter().any(|remark| remark == reason)
+        {
+            lines.push(format!("{name}, {}: {first_line}", short_id(id)));
+        }
+    }
+    lines.iter().map(|line| replace_control_chars(line)).collect()
 }
 
 fn passed_count(row: &StudentGrades) -> usize {
@@ -51,13 +57,17 @@ fn passed_count(row: &StudentGrades) -> usize {
 }
 
 /// Formats the grades in the `prova.class/1` schema.
-pub(super) fn to_json(ids: &[&str], rows: &[StudentGrades], has_class_seeds: bool) -> Value {
+pub(super) fn to_json(
+    ids: &[&str],
+    rows: &[StudentGrades],
+    has_class_seeds: bool,
+    lang: Lang,
+) -> Value {
     let student = |row: &StudentGrades| {
-        let others = row.student.other_workspaces.iter().map(|path| path.to_string_lossy());
         json!({
-            "name": row.student.name, "handed_in": row.student.has_work(),
-            "folder": row.student.workspace.as_ref().map(|path| path.to_string_lossy()),
-            "other_folders": others.collect::<Vec<_>>(),
+            "name": row.name, "handed_in": row.has_handed_in, "remarks": remarks(row, lang),
+            "folder": row.workspaces.first(),
+            "other_folders": row.workspaces.get(1..).unwrap_or_default(),
             "passed": passed_count(row), "of": ids.len(), "exercises": row.grades,
         })
     };
@@ -87,14 +97,15 @@ pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> Strin
                 grade,
             }
         };
-        let reasons =
-            row.grades.iter().filter_map(|grade| grade["why"].as_str().map(str::to_owned));
+        // A remark has only the first line of an error.
+        let reasons = row.grades.iter().map(|grade| text_of(&grade["why"]));
+        let errors = reasons.filter(|reason| reason.contains('\n')).map(str::to_owned);
         StudentReport {
-            name: row.student.name.clone(),
+            name: row.name.clone(),
             marks: vec![format!("{} / {}", passed_count(row), ids.len())],
             result: None,
             source: String::new(),
-            remarks: review_remarks(row).chain(reasons).collect(),
+            remarks: remarks(row, lang).into_iter().chain(errors).collect(),
             tasks: ids.iter().zip(&row.grades).map(task).collect(),
         }
     };
@@ -109,7 +120,7 @@ pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
         String::from('\u{feff}') + &csv_line([&["student", "passed", "of"], ids].concat());
     for row in rows {
         let (passed, total) = (passed_count(row).to_string(), ids.len().to_string());
-        let start = [row.student.name.as_str(), &passed, &total];
+        let start = [row.name.as_str(), &passed, &total];
         text += &csv_line(start.into_iter().chain(row.grades.iter().map(grade_result)));
     }
     text
@@ -163,15 +174,17 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     let lang = screen.lang;
     let (heading, total) =
         (GradeCommandText::Student.text(lang), GradeCommandText::Passed.text(lang));
-    let names: Vec<String> =
-        rows.iter().map(|row| replace_control_chars(&row.student.name)).collect();
+    let names: Vec<String> = rows.iter().map(|row| replace_control_chars(&row.name)).collect();
     let width = names.iter().map(|name| name.width()).fold(heading.width(), usize::max);
     let pad =
         |text: &str, to: usize| format!("{text}{}", " ".repeat(to.saturating_sub(text.width())));
-    let short = |id: &str| id.splitn(3, '-').take(2).collect::<Vec<_>>().join("-");
     for start in (0..ids.len().max(1)).step_by(EXERCISES_PER_TABLE) {
-        let labels: Vec<String> =
-            ids.iter().skip(start).take(EXERCISES_PER_TABLE).map(|id| short(id)).collect();
+        let labels: Vec<String> = ids
+            .iter()
+            .skip(start)
+            .take(EXERCISES_PER_TABLE)
+            .map(|id| short_id(id).to_owned())
+            .collect();
         screen.write_line(&format!(
             "{}  {}  {}",
             pad(heading, width),
@@ -191,24 +204,8 @@ pub(super) fn print_table(ids: &[&str], rows: &[StudentGrades], screen: &mut Cli
     }
     let marks = ["passed", "failed"].map(|result| (result, result_symbol(result, screen)));
     screen.write_line(&GradeCommandText::Legend.fill(lang, &marks));
-    for (row, name) in rows.iter().zip(&names) {
-        row.student.workspace_notice(lang).iter().for_each(|notice| screen.write_line(notice));
-        review_remarks(row).for_each(|remark| screen.write_line(&remark));
-        if ids.is_empty() {
-            unread_remarks(row, lang).iter().for_each(|remark| screen.write_line(remark));
-        }
-        if !row.student.has_work() {
-            screen.write_line(&format!("{name}: {}", GradeCommandText::NoWork.text(lang)));
-        }
-        for (grade, id) in row.grades.iter().zip(ids) {
-            if let Some(reason) = grade["why"].as_str().and_then(|reason| reason.lines().next()) {
-                screen.write_line(&format!(
-                    "{name}, {}: {}",
-                    short(id),
-                    replace_control_chars(reason)
-                ));
-            }
-        }
+    for remark in rows.iter().flat_map(|row| remarks(row, lang)) {
+        screen.write_line(&remark);
     }
 }
 

@@ -1,0 +1,183 @@
+//! Recognizes the folders of exercises among the submitted files, and copies one into a workspace for grading.
+
+use std::cell::OnceCell;
+use std::io::{self, ErrorKind};
+use std::path::Path;
+
+use tempfile::TempDir;
+
+use crate::course::Exercise;
+use crate::course::embedded_assets::{self, WORKSPACE_DIR};
+use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, fingerprint, is_current_task};
+use crate::course::exercise_schema::load_embedded_exercise;
+use crate::course::review::SOLVED_FILE;
+use crate::dashboard::hosting::PROGRESS_FILE;
+use crate::kernel::{OrderedMap, OrderedSet};
+
+use super::archive::create_temporary_folder;
+use super::submissions::{Submissions, file_name, has_extension, parent};
+use crate::cli::output::temporary_dirs::uninterrupted;
+
+const PROGRAM_FILE: &str = "src/main.rs";
+
+/// The ID of the exercise in each recognized folder, by the folder's path.
+pub(super) type ExerciseFolders<'s> = OrderedMap<&'s str, &'static str>;
+
+struct KnownExercise {
+    id: &'static str,
+    exercise: Exercise,
+    fingerprint: String,
+}
+
+pub(super) fn find_exercise_folders(submissions: &Submissions) -> ExerciseFolders<'_> {
+    let (ids, known) = (embedded_assets::exercise_ids(), OnceCell::new());
+    let load = |id: &&'static str| {
+        let exercise = load_embedded_exercise(id)?.value?;
+        Some(KnownExercise { id, fingerprint: fingerprint(&exercise), exercise })
+    };
+    let (mut folders, mut renamed) = (ExerciseFolders::new(), OrderedSet::new());
+    for entry in &submissions.entries {
+        let folder = parent(entry.path.strip_suffix(PROGRAM_FILE).unwrap_or(&entry.path));
+        let named = [folder, &entry.path]
+            .into_iter()
+            .find_map(|folder| Some((folder, *ids.iter().find(|id| **id == file_name(folder))?)));
+        if let Some((folder, id)) = named {
+            folders.insert(folder, id);
+        } else if is_source(&entry.path) && !folder.is_empty() {
+            renamed.insert(folder);
+        }
+    }
+    for folder in renamed {
+        let known = known.get_or_init(|| Vec::from_iter(ids.iter().filter_map(load)));
+        if let Some(id) = recognize(submissions, folder, known) {
+            folders.insert(folder, id);
+        }
+    }
+    folders
+}
+
+/// Tells which exercise a renamed folder holds: by the files that Prova wrote into it, or else by a name such
+/// as `03-x` or `03-x-name (2)`.
+fn recognize(
+    submissions: &Submissions,
+    folder: &str,
+    known: &[KnownExercise],
+) -> Option<&'static str> {
+    let revision = submissions.read(folder, FINGERPRINT_FILE).unwrap_or_default();
+    let task = submissions.read(folder, TASK_FILE);
+    let name = file_name(folder).to_lowercase();
+    let tests: [&dyn Fn(&KnownExercise) -> bool; 3] = [
+        &|known| known.fingerprint == revision.trim(),
+        &|known| task.as_ref().is_some_and(|task| is_current_task(&known.exercise, task)),
+        &|known| name.contains(known.id) || name.trim_end_matches(".zip") == short_id(known.id),
+    ];
+    tests.iter().find_map(|test| {
+        let mut matches = known.iter().filter(|known| test(known));
+        let first = matches.next()?;
+        matches.next().is_none().then_some(first.id)
+    })
+}
+
+/// The chapter and the letter of an exercise, such as `14-b`.
+pub(super) fn short_id(id: &str) -> &str {
+    id.match_indices('-').nth(1).map_or(id, |(end, _)| &id[..end])
+}
+
+/// Whether a grade may depend on this file, unlike on a screenshot.
+pub(super) fn is_source(path: &str) -> bool {
+    has_extension(path, &["ron", "yaml", "yml", "json", "txt", "rs", "toml"])
+}
+
+/// The names of the files in an exercise's folder that hold the student's answer.
+pub(super) fn answer_files(exercise: &Exercise) -> Vec<String> {
+    if exercise.program.is_some() {
+        return vec![PROGRAM_FILE.to_owned()];
+    }
+    let folder = format!("{WORKSPACE_DIR}/{}/", exercise.id);
+    let paths = exercise.watched_files();
+    let names = paths.iter().filter_map(|path| path.strip_prefix(&folder));
+    names.chain(exercise.incident.as_ref().map(|_| SOLVED_FILE)).map(str::to_owned).collect()
+}
+
+/// Whether a readable answer in this folder differs from the starter files.
+pub(super) fn has_work(submissions: &Submissions, folder: &str, exercise: &Exercise) -> bool {
+    let is_starter_program = |text: &str| {
+        ["main.rs", "main.en.rs"].iter().any(|name| {
+            let starter =
+                embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, name));
+            starter.is_some_and(|starter| starter.lines().eq(text.lines()))
+        })
+    };
+    answer_files(exercise).iter().filter_map(|name| submissions.read(folder, name)).any(|text| {
+        !text.trim().is_empty() && !exercise.is_starter_text(&text) && !is_starter_program(&text)
+    })
+}
+
+/// Copies an exercise's folder, and the progress that belongs to it, to where `prova learn` expects them.
+pub(super) fn create_workspace(
+    submissions: &Submissions,
+    folder: &str,
+    id: &str,
+) -> io::Result<TempDir> {
+    let workspace = create_temporary_folder()?;
+    for entry in submissions.below(folder) {
+        let Some(file) = entry.file() else { continue };
+        let name = format!("{WORKSPACE_DIR}/{id}{}", &entry.path[folder.len()..]);
+        if let Err(error) = copy_file(file, workspace.path(), &name)
+            && is_source(&name)
+            && error.kind() != ErrorKind::InvalidFilename
+        {
+            return Err(error);
+        }
+    }
+    let above = parent(parent(folder));
+    // The progress beside the students' folders is the teacher's own.
+    if (!above.is_empty() || parent(folder) == WORKSPACE_DIR)
+        && let Some(file) = submissions.find(above, PROGRESS_FILE).and_then(|entry| entry.file())
+    {
+        copy_file(file, workspace.path(), PROGRESS_FILE)?;
+    }
+    Ok(workspace)
+}
+
+fn copy_file(file: &Path, workspace: &Path, name: &str) -> io::Result<()> {
+    if cfg!(windows) && !name.split('/').all(is_valid_on_windows) {
+        return Err(ErrorKind::InvalidFilename.into());
+    }
+    let target = workspace.join(name);
+    // A write during the clean-up after a signal would create the temporary folder again.
+    uninterrupted(|_| {
+        std::fs::create_dir_all(target.parent().unwrap_or(workspace))?;
+        // Unlike `fs::copy`, this does not copy a read-only attribute, or replace a file of the same name.
+        io::copy(&mut std::fs::File::open(file)?, &mut std::fs::File::create_new(&target)?)
+            .map(drop)
+    })
+}
+
+/// Whether Windows takes this name for an ordinary file of exactly that name, and not for a drive, a stream or
+/// a device.
+fn is_valid_on_windows(name: &str) -> bool {
+    let stem = name.split('.').next().unwrap_or(name).trim_end().to_ascii_uppercase();
+    let port = stem.strip_suffix(char::is_numeric);
+    let is_device = ["CON", "PRN", "AUX", "NUL", "CONIN$", "CONOUT$"].contains(&stem.as_str())
+        || matches!(port, Some("COM" | "LPT"));
+    !is_device
+        && !name.ends_with(['.', ' '])
+        && !name.contains(|ch: char| ch.is_control() || "<>:\"\\|?*".contains(ch))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn drives_streams_and_devices_are_no_file_names_on_windows() {
+        for name in ["C:", "a.ron:b", "nul", "Aux .yaml", "com1.txt", ".. ", "a.ron.", "a\\b", "a?"]
+        {
+            assert!(!is_valid_on_windows(name), "{name}");
+        }
+        for name in ["answer.ron", ".solution-shown", "Alıştırma 1", "config.yaml", "com.yaml"] {
+            assert!(is_valid_on_windows(name), "{name}");
+        }
+    }
+}

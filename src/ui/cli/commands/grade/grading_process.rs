@@ -1,0 +1,126 @@
+//! Grades one exercise or exam file in a process of its own.
+
+#![expect(clippy::disallowed_methods, reason = "a time limit on a process needs a thread")]
+
+use std::io::{self, Read as _};
+use std::path::Path;
+use std::process::{Command, Stdio};
+use std::sync::mpsc;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::course::Exercise;
+use crate::ui_texts::grade_command::GradeCommandText;
+use crate::ui_texts::{Key as _, Lang};
+
+use crate::cli::exercises::grade_workspace;
+
+/// The timeout for grading one exercise or exam file.
+const TIME_LIMIT: Duration = Duration::from_secs(600);
+
+/// Runs `prova learn ID --once --json` in a student's directory. Each grade gets its own process, so that one
+/// student's files cannot crash or stall the grading of others.
+pub(super) struct SubprocessGrader {
+    pub(super) class: Option<String>,
+    pub(super) course: Option<String>,
+    pub(super) runs_programs: bool,
+    /// Whether to generate a review of the student's commands in each incident. Each review runs in a
+    /// separate process, so that its failure cannot affect a grade.
+    pub(super) wants_reviews: bool,
+    pub(super) lang: Lang,
+}
+
+impl SubprocessGrader {
+    pub(super) fn grade_exercise(
+        &self,
+        workspace: &Path,
+        exercise: &Exercise,
+    ) -> io::Result<Value> {
+        let run = |is_review| self.run_grading_process(workspace, &exercise.id, is_review);
+        let mut grade = run(false)?;
+        if self.wants_reviews && exercise.incident.is_some() {
+            let mut reviewed = run(true).unwrap_or_default();
+            for field in ["review", "commands"] {
+                grade[field] = reviewed[field].take();
+            }
+        }
+        Ok(grade)
+    }
+
+    fn run_grading_process(&self, folder: &Path, id: &str, is_review: bool) -> io::Result<Value> {
+        let mut command =
+            self.build_command(&["learn", id, "--once", &format!("--review={is_review}")])?;
+        command.current_dir(folder);
+        self.run_for_report(command, |report| {
+            report["exercises"].as_array()?.iter().find(|grade| grade["id"] == id).cloned()
+        })
+    }
+
+    /// Grades an exam file, and returns the result of each part. `options` are passed to `prova grade`.
+    pub(super) fn grade_exam_file(
+        &self,
+        file: &Path,
+        options: &[String],
+    ) -> io::Result<Vec<Value>> {
+        let run = |is_review: bool| {
+            let mut command = self.build_command(&["grade", &format!("--review={is_review}")])?;
+            command.args(options).arg(std::path::absolute(file)?);
+            self.run_for_report(command, |report| {
+                report["students"][0]["parts"].as_array().cloned()
+            })
+        };
+        let mut parts = run(false)?;
+        let reviewed = self.wants_reviews.then(|| run(true).ok()).flatten().unwrap_or_default();
+        parts
+            .iter_mut()
+            .zip(reviewed)
+            .for_each(|(part, mut reviewed)| part["review"] = reviewed["review"].take());
+        Ok(parts)
+    }
+
+    /// Runs `command`, parses the last line of its output as JSON, and extracts a value with `select`.
+    ///
+    /// Errors: the process's output, if `select` finds nothing in its last line.
+    fn run_for_report<T>(
+        &self,
+        mut command: Command,
+        select: impl FnOnce(&Value) -> Option<T>,
+    ) -> io::Result<T> {
+        let (mut output, writer) = io::pipe()?;
+        let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+        // Drop the command, because it keeps the write end of the pipe open.
+        drop(command);
+        let (sender, receiver) = mpsc::channel();
+        std::thread::spawn(move || {
+            let mut bytes = Vec::new();
+            sender.send(output.read_to_end(&mut bytes).map(|_| bytes))
+        });
+        let Ok(bytes) = receiver.recv_timeout(TIME_LIMIT) else {
+            child.kill().and_then(|()| child.wait())?;
+            let seconds = TIME_LIMIT.as_secs().to_string();
+            return Err(io::Error::other(
+                GradeCommandText::TooSlow.fill(self.lang, &[("seconds", seconds)]),
+            ));
+        };
+        let status = child.wait()?.to_string();
+        let mut text = String::from_utf8_lossy(&bytes?).into_owned();
+        if text.trim().is_empty() {
+            text = GradeCommandText::ProcessEnded.fill(self.lang, &[("status", status)]);
+        }
+        let report =
+            text.lines().next_back().and_then(|line| serde_json::from_str::<Value>(line).ok());
+        report.as_ref().and_then(select).ok_or_else(|| io::Error::other(text.trim().to_owned()))
+    }
+
+    fn build_command(&self, args: &[&str]) -> io::Result<Command> {
+        let mut command = Command::new(std::env::current_exe()?);
+        let lang = if self.lang == Lang::En { "en" } else { "tr" };
+        command.args(args).args(["--json", "--lang", lang]).stdin(Stdio::null());
+        command.envs(self.class.iter().map(|class| (grade_workspace::CLASS_ENV_VAR, class)));
+        if let Some(course) = &self.course {
+            command.arg("--course").arg(std::path::absolute(course)?);
+        }
+        Ok(command)
+    }
+}
