@@ -19,6 +19,7 @@ pub mod incidents;
 pub mod learn_line_mode;
 pub mod minor_commands;
 pub mod output_files;
+pub mod own_course;
 pub mod serve;
 #[doc(hidden)]
 pub mod setting_terms;

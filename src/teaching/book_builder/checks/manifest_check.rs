@@ -9,7 +9,7 @@ use crate::api::Object;
 use crate::kernel::{SimTime, Span};
 use crate::runner::Timeline;
 use crate::scenario::diagnostic::Diagnostics;
-use crate::scenario::source::{InMemorySources, SourceFiles};
+use crate::scenario::source::{InMemorySources, SourceFiles, Sources};
 use crate::scenario::syntax_tree::{SyntaxNode, Value};
 use crate::scenario::yaml;
 use crate::ui_texts::book_listings::ListingText;
@@ -17,7 +17,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use crate::BookError;
 use crate::loading::listings::{Listings, ManifestListing, PageProblem};
-use crate::loading::source_loader::{BookSources, ProjectDirectory, scenario_file};
+use crate::loading::source_loader::{BookSources, scenario_file};
 use crate::scenario_runs::kubectl_transcripts::{
     build_extended_timeline, indent_output, run_kubectl,
 };
@@ -32,7 +32,11 @@ const BOOT_TIME: SimTime = SimTime::from_secs(6);
 const PREREQUISITES: [&str; 3] = ["CustomResourceDefinition", "PriorityClass", "RuntimeClass"];
 
 impl BookSources {
-    pub(crate) fn check_manifests(&self, pages: &[(&str, Listings<'_>)]) -> Vec<BookError> {
+    pub(crate) fn check_manifests(
+        &self,
+        pages: &[(&str, Listings<'_>)],
+        sources: &(dyn Sources + Sync),
+    ) -> Vec<BookError> {
         let jobs = pages.iter().flat_map(|(file, listings)| {
             listings.manifests.iter().map(move |manifest| (*file, manifest, &listings.manifests))
         });
@@ -50,7 +54,8 @@ impl BookSources {
         let jobs = jobs.into_iter().map(|job| (job, empty.clone())).collect();
         let errors = self.runs.parallel_map(jobs, |((file, manifest, page), empty)| {
             let cluster = empty.map_err(|error| (manifest.line, error));
-            let checked = cluster.and_then(|cluster| self.check_manifest(manifest, page, cluster));
+            let checked =
+                cluster.and_then(|cluster| self.check_manifest(manifest, page, cluster, sources));
             checked.err().map(|problem| BookError::in_file(file, problem))
         });
         errors.into_iter().flatten().collect()
@@ -61,11 +66,11 @@ impl BookSources {
         manifest: &ManifestListing<'_>,
         page: &[ManifestListing<'_>],
         mut cluster: Timeline,
+        sources: &dyn Sources,
     ) -> Result<(), PageProblem> {
         let mut applied = Vec::new();
         if let Some(scenario) = &manifest.scenario {
-            let plan =
-                load_plan(&scenario_file(scenario), (None, &[]), &ProjectDirectory(&self.root));
+            let plan = load_plan(&scenario_file(scenario), (None, &[]), sources);
             let plan = plan.map_err(|error| (manifest.line, error))?;
             let later = plan.steps.iter().flat_map(|step| &step.objects);
             applied.extend(plan.objects.iter().chain(later).map(Object::to_json));

@@ -42,6 +42,8 @@ pub(crate) struct Listings<'t> {
     /// The blocks, each with its [`block_key`].
     pub(crate) blocks: Vec<(String, KubectlBlock)>,
     pub(crate) problems: Vec<PageProblem>,
+    /// The lines of manifests that are too wide for the book.
+    pub(crate) wide_lines: Vec<PageProblem>,
 }
 
 impl<'t> Listings<'t> {
@@ -80,7 +82,7 @@ impl<'t> Listings<'t> {
         for (line, width) in (line..).zip(yaml.lines().map(|text| text.chars().count())) {
             if width > MAX_COLUMNS {
                 let args = [("width", width.to_string()), ("most", MAX_COLUMNS.to_string())];
-                self.problems.push((line, ListingText::TooWide.fill(lang, &args)));
+                self.wide_lines.push((line, ListingText::TooWide.fill(lang, &args)));
             }
         }
         self.manifests.push(ManifestListing { name, scenario, yaml, line });

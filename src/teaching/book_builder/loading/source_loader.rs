@@ -213,7 +213,8 @@ impl BookSources {
             self.check_directives(file, text, &mut report, &mut claims);
             let is_finished =
                 self.chapters.iter().any(|chapter| chapter.file == file && !chapter.front.draft);
-            let listings = Listings::parse(text, self.lang).problems;
+            let Listings { problems, wide_lines, .. } = Listings::parse(text, self.lang);
+            let listings = problems.into_iter().chain(wide_lines);
             let issues = check_directives(text, is_finished, self).into_iter().chain(listings);
             report.faults.extend(issues.map(|problem| BookError::in_file(file, problem)));
         }

@@ -14,13 +14,14 @@ use crate::kernel::{SimTime, Span};
 use crate::prompt_shell::{Output, Status, Workstation};
 use crate::runner::{KubectlProgress, KubectlSession, RunOptions, Timeline};
 use crate::scenario::plan::Plan;
+use crate::scenario::source::Sources;
 use crate::ui_texts::book_listings::ListingText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::scenario_measurements::{load_plan, to_sim_time};
 use crate::BookError;
 use crate::loading::listings::{KubectlBlock, Listings, ManifestListing, PageProblem};
-use crate::loading::source_loader::{BookSources, ProjectDirectory, page_name, scenario_file};
+use crate::loading::source_loader::{BookSources, page_name, scenario_file};
 
 /// The timeout of one command, in simulated time.
 const COMMAND_TIMEOUT: Span = Span::mins(15);
@@ -53,9 +54,10 @@ struct KubectlBlockJob<'s> {
 }
 
 impl BookSources {
-    pub(super) fn record_transcripts(
+    pub(crate) fn record_transcripts(
         &self,
         pages: &[(&str, Listings<'_>)],
+        sources: &(dyn Sources + Sync),
         errors: &mut Vec<BookError>,
     ) -> Transcripts {
         let mut by_scenario: BTreeMap<&str, Vec<KubectlBlockJob<'_>>> = BTreeMap::new();
@@ -67,9 +69,8 @@ impl BookSources {
         }
         let results =
             self.runs.parallel_map(by_scenario.into_iter().collect(), |(scenario, jobs)| {
-                let mut shared =
-                    load_plan(&scenario_file(scenario), (None, &[]), &ProjectDirectory(&self.root))
-                        .and_then(|plan| Ok((plan.until, build_extended_timeline(plan, true)?)));
+                let mut shared = load_plan(&scenario_file(scenario), (None, &[]), sources)
+                    .and_then(|plan| Ok((plan.until, build_extended_timeline(plan, true)?)));
                 let run_job = |job| {
                     let result = match &mut shared {
                         Ok((end, timeline)) => run_kubectl_block(&job, timeline, *end, self.lang),
@@ -153,7 +154,7 @@ fn fork_at(
 }
 
 /// Resolves a bookmark name or a time literal. Returns `None` if it is after `end`.
-fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTime> {
+pub(crate) fn resolve_time(timeline: &mut Timeline, at: &str, end: SimTime) -> Option<SimTime> {
     let bookmarks = &timeline.run().plan().bookmarks;
     let Some(number) = bookmarks.iter().position(|bookmark| bookmark.name.value == at) else {
         return at.parse().ok().map(to_sim_time).filter(|time| *time <= end);

@@ -104,8 +104,9 @@ impl BookSources {
         let pages = self.pages().filter(|(file, _)| self.is_selected(file));
         let pages: Vec<_> =
             pages.map(|(file, text)| (file, Listings::parse(text, self.lang))).collect();
-        results.transcripts = self.record_transcripts(&pages, &mut errors);
-        errors.extend(self.check_manifests(&pages));
+        let disk = ProjectDirectory(&self.root);
+        results.transcripts = self.record_transcripts(&pages, &disk, &mut errors);
+        errors.extend(self.check_manifests(&pages, &disk));
         (self.stages, self.played) = (chapters, results);
         self.faults.extend(errors);
     }

@@ -65,7 +65,8 @@ fn is_checkout() -> bool {
 }
 
 /// Whether a teacher wrote this file.
-pub(crate) fn is_by_teacher(path: &str) -> bool {
+#[doc(hidden)]
+pub fn is_by_teacher(path: &str) -> bool {
     is_custom(path) && !is_checkout()
 }
 

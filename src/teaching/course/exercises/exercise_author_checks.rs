@@ -78,8 +78,17 @@ pub fn verify_exercises(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
 /// Returns the parse errors in the lessons and quizzes of a custom course.
 pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
     let custom = |paths: Vec<String>| {
-        let paths = paths.into_iter().filter(|path| embedded_assets::is_custom(path));
-        paths.filter_map(|path| Some((embedded_assets::text(&path)?, path)))
+        paths.into_iter().flat_map(|path| {
+            let english = path.rsplit_once('/').map(|(folder, name)| format!("{folder}/en/{name}"));
+            let paths =
+                english.into_iter().chain([path]).filter(|path| embedded_assets::is_custom(path));
+            let mut files = Vec::from_iter(
+                paths.filter_map(|path| Some((embedded_assets::text(&path)?, path))),
+            );
+            // A file that exists only in English is loaded under both names.
+            files.dedup_by_key(|(text, _)| *text);
+            files
+        })
     };
     let lessons = custom(embedded_assets::chapter_paths())
         .map(|(text, path)| ron_loader::render_load_errors(&chapter::parse(&path, text), lang));

@@ -13,6 +13,7 @@ use crate::scenario::{Overrides, limits};
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::course::CourseMessage;
 use crate::ui_texts::incidents::IncidentText;
+use crate::ui_texts::own_course::OwnCourseText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::{SubcommandSpec, dashboard};
@@ -24,7 +25,7 @@ use crate::cli::exercises::learn_subcommands::{
 };
 use crate::cli::exercises::{
     grade_workspace, incident_review, incident_shell, learner_program_runner, learner_workspace,
-    line_mode, repair_progress,
+    line_mode, repair_progress, verify_chapters,
 };
 use crate::cli::exit_codes::CliExit;
 use crate::cli::output::console::CliScreen;
@@ -307,12 +308,11 @@ fn exercises_with_prefix(
     screen: &mut CliScreen,
 ) -> Result<Vec<&'static str>, CliExit> {
     let mut ids = embedded_assets::exercise_ids();
-    let is_custom = |id: &&str| {
-        embedded_assets::is_custom(&embedded_assets::exercise_file_path(id, "exercise.ron"))
-    };
     match prefix {
         Some(prefix) => ids.retain(|id| id.starts_with(prefix)),
-        None if ids.iter().any(is_custom) => ids.retain(is_custom),
+        None if ids.iter().any(|id| is_custom_exercise(id)) => {
+            ids.retain(|id| is_custom_exercise(id))
+        }
         None => {}
     }
     if ids.is_empty() {
@@ -320,6 +320,10 @@ fn exercises_with_prefix(
         select_exercise(prefix, &LearnerProgress::default(), screen)?;
     }
     Ok(ids)
+}
+
+fn is_custom_exercise(id: &str) -> bool {
+    embedded_assets::is_custom(&embedded_assets::exercise_file_path(id, "exercise.ron"))
 }
 
 fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliExit> {
@@ -330,13 +334,19 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
         screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Usage);
     }
-    let ids = exercises_with_prefix(args.id.as_deref(), screen)?;
+    let prefix = args.id.as_deref();
+    let chapters = verify_chapters::custom_chapters(prefix.unwrap_or_default());
+    let has_exercises = embedded_assets::exercise_ids().iter().any(|id| match prefix {
+        Some(prefix) => id.starts_with(prefix),
+        None => is_custom_exercise(id),
+    });
+    let is_only_chapters = !has_exercises && !chapters.is_empty();
+    let ids = if is_only_chapters { Vec::new() } else { exercises_with_prefix(prefix, screen)? };
     let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
-    for id in crate::dashboard::hosting::chapter_ids() {
-        let is_selected = args.id.as_deref().is_none_or(|prefix| id.starts_with(prefix));
-        if is_selected && embedded_assets::is_custom(&format!("book/src/{id}.md")) {
-            errors.extend(crate::dashboard::app::scene_view::verify_scenes(&id, screen.lang));
-        }
+    errors.extend(verify_chapters::verify_chapters(&chapters, screen.lang));
+    if !chapters.is_empty() {
+        let args = [("count", chapters.len().to_string())];
+        screen.write_line(&OwnCourseText::Checked.fill(screen.lang, &args));
     }
     errors.extend(exercise_author_checks::verify_exercises(&ids, seeds, screen.lang));
     for text in &errors {

@@ -35,8 +35,25 @@ pub(crate) fn load_course(folder: &str, screen: &mut CliScreen) -> Result<(), Cl
         screen.error(&format!("{}: {text}", CliMessage::Error.text(screen.lang)));
         return Err(CliExit::Io);
     }
+    add_english_only_chapters(&mut texts);
     embedded_assets::set_custom_course(texts);
     Ok(())
+}
+
+/// Lets a chapter that exists only in `en/`, and its quiz, serve the readers of both languages.
+fn add_english_only_chapters(texts: &mut OrderedMap<String, String>) {
+    let names = texts.keys().filter_map(|path| path.strip_prefix("book/src/en/"));
+    for name in Vec::from_iter(names.map(str::to_owned)) {
+        if embedded_assets::text(&format!("book/src/{name}")).is_some() {
+            continue;
+        }
+        let quiz = format!("{}.ron", name.split(['-', '.']).next().unwrap_or_default());
+        for (folder, name) in [("book/src", name), ("book/quizzes", quiz)] {
+            if let Some(text) = texts.get(&format!("{folder}/en/{name}")).cloned() {
+                texts.entry(format!("{folder}/{name}")).or_insert(text);
+            }
+        }
+    }
 }
 
 /// Reads the files under `dir`, which ends with a slash, keyed by their paths in the course.

@@ -13,4 +13,5 @@ mod print_verdict;
 pub(super) mod repair_progress;
 pub(super) mod started_revision;
 pub(super) mod user_data;
+pub(super) mod verify_chapters;
 pub(super) mod watcher;
