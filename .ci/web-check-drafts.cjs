@@ -1,6 +1,10 @@
-// Called by web-check.cjs: typed text survives a page's button, a reload and a second tab.
+// Called by web-check.cjs: typed text survives a page's button, a reload and a second tab, and reaches the teacher.
 "use strict";
 const assert = require("node:assert/strict");
+const { execFileSync } = require("node:child_process");
+const fs = require("node:fs");
+const os = require("node:os");
+const path = require("node:path");
 
 /** @typedef {import("playwright-core").Page} Tab */
 
@@ -143,4 +147,89 @@ async function keepTypedText(visitor, base) {
   await typist.context().close();
 }
 
-module.exports = { keepTypedText };
+/** @typedef {{id: string, file: string}} Exercise */
+const TICKETS = { id: "01-a-sefe-devredin", file: "bilet.yaml" };
+const SERVICE = { id: "09-a-bos-rehber", file: "servis.yaml" };
+
+/** Saves one of the course's versions of a file in the dashboard. @param {Tab} page @param {string} base @param {Exercise} exercise @param {"start" | "solution"} version */
+async function saveAnswer(page, base, { id, file }, version) {
+  const text = fs.readFileSync(path.join(__dirname, "../scenarios/exercises", id, version, file), "utf8");
+  await page.goto("about:blank");
+  await page.goto(`${base}dashboard.html#exercise=${id}`);
+  await page.click("#edit");
+  await page.click(".cm-content");
+  await page.keyboard.press("ControlOrMeta+a");
+  await page.keyboard.insertText(`# my ${version}\n${text}`);
+  await page.click("#editor-save");
+  /** @param {string[]} nameAndPattern */
+  const isStored = ([name, pattern]) => new RegExp(pattern).test(localStorage.getItem(`prova:file:${name}`) ?? "");
+  await page.waitForFunction(isStored, [`alistirmalar/${id}/${file}`, `# my ${version}`]);
+  if (version === "solution") await page.waitForFunction(isStored, [".prova/ilerleme.ron", `"${id}": \\(\\s*state: done`]);
+}
+
+/** @param {Tab} page @param {string} file */
+async function exportWork(page, file) {
+  await page.click("#files");
+  const [download] = await Promise.all([page.waitForEvent("download"), page.click("#export")]);
+  await download.saveAs(file);
+}
+
+/** Each student's name and results. @param {string} program @param {string} folder @param {string} input */
+function grade(program, folder, input) {
+  const env = { ...process.env, XDG_DATA_HOME: path.join(folder, "data") };
+  /** @type {{students: {name: string, exercises: {result: string}[]}[]}} */
+  const report = JSON.parse(execFileSync(program, ["grade", input, "--json"], { cwd: folder, env, encoding: "utf8" }));
+  return report.students.map(({ name, exercises }) => [name, ...exercises.map(({ result }) => result)].join(" "));
+}
+
+/** @param {Tab} page @param {string} base @param {string} hasText */
+async function badgeShows(page, base, hasText) {
+  await page.goto(`${base}01-orkestra-sefi.html`);
+  await page.locator("[id^=alistirma-01-a] .badge", { hasText }).waitFor({ state: "attached" });
+}
+
+/** @param {Tab} page @param {string} base @param {string} file */
+async function importSolution(page, base, file) {
+  await page.goto(`${base}dashboard.html#home`);
+  await page.locator("html[data-live]").waitFor({ state: "attached" });
+  await page.click("#files");
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.click("#import")]);
+  await chooser.setFiles(file);
+  const warning = page.locator("#messages > [data-topic=import]", { hasText: `${TICKETS.file}.eski` });
+  await warning.waitFor();
+  await page.click("#home");
+  // The page asks for its address half a second after a frame, which must not dismiss the warning.
+  await page.waitForTimeout(2000);
+  assert.equal(await warning.count(), 1, "the warning of an import stays");
+  await warning.locator("button").click();
+  await warning.waitFor({ state: "detached" });
+}
+
+/** @param {() => Promise<Tab>} visitor @param {string} base @param {string | undefined} program */
+async function handInWork(visitor, base, program) {
+  const [page, folder] = [await visitor(), fs.mkdtempSync(path.join(os.tmpdir(), "prova-web-"))];
+  const [solved, edited] = ["ada.zip", "ben.zip"].map((name) => path.join(folder, "class", name));
+  try {
+    for (const exercise of [TICKETS, SERVICE]) await saveAnswer(page, base, exercise, "solution");
+    await exportWork(page, solved);
+    if (program) assert.deepEqual(grade(program, folder, solved), ["ada passed passed"]);
+    console.log(program ? "  solved two exercises, and prova grade passed the untouched export" : "  nothing is graded: no native program was named");
+    await badgeShows(page, base, "✓ solved");
+
+    await saveAnswer(page, base, TICKETS, "start");
+    await exportWork(page, edited);
+    await page.locator("#messages > [data-topic=export]", { hasText: `no longer pass: ${TICKETS.id}.` }).waitFor();
+    await badgeShows(page, base, "the present answer fails");
+    if (program) assert.deepEqual(grade(program, folder, "class"), ["ada passed passed", "ben failed passed"]);
+    console.log("  broke a solved answer, and was warned by the export and by the badge");
+
+    await importSolution(page, base, solved);
+    await badgeShows(page, base, "✓ solved");
+    console.log("  got the solution back from an import, whose warning stayed until it was closed");
+  } finally {
+    fs.rmSync(folder, { recursive: true });
+  }
+  await page.context().close();
+}
+
+module.exports = { handInWork, keepTypedText };

@@ -12,7 +12,7 @@ const { chromium } = require("playwright-core");
 // An older release, because the newer one needs a command that Firefox ESR lacks.
 const { firefox } = require("playwright-esr");
 const { takeCourse, useCards } = require("./web-check-course.cjs");
-const { keepTypedText } = require("./web-check-drafts.cjs");
+const { handInWork, keepTypedText } = require("./web-check-drafts.cjs");
 const { readRaftChapters } = require("./web-check-raft.cjs");
 const { playTour } = require("./web-check-tour.cjs");
 
@@ -297,6 +297,7 @@ server.listen(0, "127.0.0.1", async () => {
       "tour laptop": () => course(browser, served, "", LAPTOP, playTour),
       "drafts http": () => course(browser, served, "en/", LAPTOP, keepTypedText),
       "firefox http": () => courseInFirefox(served),
+      "handin http": () => course(browser, served, "en/", LAPTOP, handInWork),
       "dashboard http": () => journey(browser, served),
       "dashboard file": () => journey(browser, local),
     }).filter(([name]) => new RegExp(process.env.ONLY ?? "").test(name));

@@ -204,7 +204,10 @@ spec:
   const exportAll = async () => {
     const loaded = await tools().catch(failed);
     const entries = [...storage.files].map(([name, text]) => [name, new TextEncoder().encode(text)]);
-    if (loaded) download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
+    if (!loaded) return;
+    download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
+    // The dialog would hide the warning about solved exercises that no longer pass.
+    if ((await send("export"))?.outputs.some((output) => output.do === "message")) $("files-dialog").close();
   };
 
   /** A session names its files as seen from its folder. */

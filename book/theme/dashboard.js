@@ -230,7 +230,7 @@
   };
 
   const OUTPUTS = {
-    message: ({ text, bad, anyway }) => message({ text, bad, action: anyway && [words.anyway, () => send({ link: { fragment: anyway, anyway: true } })] }),
+    message: ({ text, bad, anyway }, topic) => message({ text, bad, topic, action: anyway && [words.anyway, () => send({ link: { fragment: anyway, anyway: true } })] }),
     edit: ({ name, files: own }) => files.edit("exercise", name, own),
     repair: ({ name, text }) => files.repair(name, text),
     edit_object: ({ name, text }) => files.edit("object", name, [{ name, text }]),
@@ -313,16 +313,19 @@
       }
     }
     rememberSession(response.writes);
-    for (const output of response.outputs) OUTPUTS[output.do]?.(output);
+    // What an import or an export has to say is not replaced by the engine's other messages.
+    const topic = request.dashboard?.import ? "import" : request.dashboard === "export" ? "export" : "engine";
+    for (const output of response.outputs) OUTPUTS[output.do]?.(output, topic);
     schedule();
     return response;
   };
 
   const send = (dashboard) => {
-    if (dashboard.link || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
+    if (dashboard === "export") dismiss("export");
+    if (Object.hasOwn(dashboard, "link") || dashboard.add || dashboard.input?.button === "lessons") dismiss("engine");
     if (dashboard.add) isFromLink = false;
-    // A file or a link that comes while the engine loads waits for it.
-    return !engine && (dashboard.add || dashboard.import || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
+    // A command, a file or a link that comes while the engine loads waits for it.
+    return !engine && (typeof dashboard === "string" || dashboard.add || dashboard.import || dashboard.link) ? started.then(() => call({ dashboard })) : call({ dashboard });
   };
 
   const input = (pressed, isRepeat = false) => {

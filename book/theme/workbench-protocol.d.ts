@@ -300,6 +300,8 @@ declare namespace Workbench {
     /** By id. What was never touched is absent. */
     chapters: Record<string, { read: boolean; guesses: Record<string, number>; quiz: Record<string, boolean> }>;
     exercises: Record<string, ExerciseState>;
+    /** The solved exercises whose present files are not known to pass. */
+    answers?: Record<string, "checking" | "failing">;
   }
 
   interface Engine {

@@ -40,9 +40,12 @@ for (const box of all(".alistirma")) {
   fill(link.parentElement, link);
   box.classList.add("brief");
   endWithSentence(box);
-  onProgress(({ exercises }) => {
+  onProgress(({ exercises, answers }) => {
     const isDone = exercises[id] === "done";
-    say(badge, isDone ? "✓ {{çözüldü|solved}}" : "");
+    const warnings = { checking: "{{yeniden denetleniyor…|checking again…}}", failing: "✖ {{çözülmüştü, ama şimdiki yanıt geçmiyor|solved earlier, but the present answer fails}}" };
+    const warning = answers?.[id] && warnings[answers[id]];
+    badge.className = warning ? "badge hint" : "badge good";
+    say(badge, warning ?? (isDone ? "✓ {{çözüldü|solved}}" : ""));
     say(link, `${isDone ? "{{Yeniden aç:|Reopen}}" : "{{Alıştırmayı aç:|Open exercise}}"} ${id.split("-", 2).join("-")}`);
     link.classList.toggle("due", !isDone && exercises[id] !== "skipped");
   });

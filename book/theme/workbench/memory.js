@@ -12,6 +12,18 @@ export function stored(key) {
   }
 }
 
+/** A short text that changes with the stored values whose keys begin with `prefix`, or "" without any. @param {string} prefix */
+export function checksum(prefix) {
+  try {
+    const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix)).sort();
+    let sum = 0;
+    for (const letter of keys.map((key) => key + stored(key)).join("")) sum = Math.imul(sum ^ letter.charCodeAt(0), 16777619);
+    return keys.length ? String(sum) : "";
+  } catch {
+    return "";
+  }
+}
+
 /** @param {string} name */
 export function recall(name) {
   try {

@@ -1,9 +1,9 @@
 // The student's progress. The record is the program's two files; a copy of the engine's summary spares pages the wait.
 import { on, send, state } from "./engine.js";
-import { recall, remember, stored } from "./memory.js";
+import { checksum, recall, remember, stored } from "./memory.js";
 
 export const chapter = document.querySelector("[aria-current=page]")?.getAttribute("href")?.replace(".html", "") ?? "";
-const record = () => ["ilerleme", "dersler"].map((name) => stored(`prova:file:.prova/${name}.ron`)).join("");
+const record = () => ["ilerleme", "dersler"].map((name) => stored(`prova:file:.prova/${name}.ron`)).join("") + checksum("prova:file:alistirmalar/");
 const copy = recall("progress");
 
 /** @returns {Workbench.Progress} */
@@ -16,6 +16,9 @@ export function onProgress(show) {
   show(progress());
   on("progress", show);
 }
+
+// The page that kept the copy was left before it had checked an edited answer.
+if (Prova.hasEngine && Object.values(progress().answers ?? {}).includes("checking")) send({ do: "layout" });
 
 const keep = () => state.progress && record() && remember("progress", { record: record(), summary: state.progress });
 on("progress", keep);

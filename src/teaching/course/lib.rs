@@ -52,9 +52,9 @@ pub use exercises::{
 };
 #[doc(hidden)]
 pub use exercises::{exercise_revision, incident_journal, typed_answers};
-pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 #[doc(hidden)]
-pub use grader::{grading_seeds, grading_texts};
+pub use grader::{answer_recheck, grading_seeds, grading_texts};
+pub use grader::{exercise_attempt, grading, learner_program, prediction_checks};
 #[doc(hidden)]
 pub use lessons::lesson_positions::former_bookmarks;
 #[doc(hidden)]

@@ -17,6 +17,7 @@ use crate::frame;
 use crate::grader::IncrementalGrader;
 use crate::link_limits::STEPS_MAX;
 use crate::protocol::{PageCommand, PageInput, PageRequest, StartRequest};
+use crate::solved_answers::SolvedAnswers;
 use crate::store::BrowserStore;
 
 /// The maximum elapsed real time that one tick processes, in milliseconds.
@@ -27,6 +28,7 @@ pub(crate) struct BrowserHost {
     pub(crate) app: App,
     pub(crate) store: BrowserStore,
     pub(crate) grader: IncrementalGrader,
+    pub(crate) solved_answers: SolvedAnswers,
     pub(crate) outputs: Vec<PageCommand>,
     /// The expected state digest at the target time of the link that is being opened.
     pub(crate) expected_digest: Option<String>,
@@ -71,6 +73,7 @@ impl BrowserHost {
             app: App::new(options, prova_course::LearnerProgress::default()),
             store: BrowserStore::new(start.files),
             grader: IncrementalGrader::default(),
+            solved_answers: SolvedAnswers::default(),
             outputs: Vec::new(),
             expected_digest: None,
             link_steps: start.link_steps.unwrap_or(STEPS_MAX).min(STEPS_MAX),
@@ -125,6 +128,7 @@ impl BrowserHost {
             PageRequest::Download => self.download_session(),
             PageRequest::Add { files, purpose } => self.add_files(files, purpose),
             PageRequest::Import(files) => self.import_uploads(files),
+            PageRequest::Export => self.check_export(),
             PageRequest::Check { name, text } => self.validate_text(&name, &text),
             PageRequest::Save { name, text } => self.write_and_grade_file(&name, &text),
             PageRequest::Edited(text) => self.finish_kubectl_edit(text),

@@ -25,6 +25,7 @@ mod link_limits;
 mod moments;
 mod progress;
 mod protocol;
+mod solved_answers;
 mod store;
 mod texts;
 mod workbench;

@@ -2,13 +2,18 @@
 //!
 //! Invariant: a stored file is never overwritten, only merged or renamed as a backup.
 
+use std::collections::BTreeSet;
+
+use prova_course::answer_recheck::answer_passes;
 use prova_course::embedded_assets::{self, WORKSPACE_DIR};
+use prova_course::exercise_schema::load_embedded_exercise;
 use prova_course::learner_progress::{VERSION, parse};
 use prova_course::lesson_progress::LessonProgress;
 use prova_course::progress_recovery::recover_progress;
 use prova_course::{LearnerProgress, practice};
 use prova_dashboard::hosting::{self, LESSONS_FILE, PROGRESS_FILE};
 use prova_scenario::format_version::NewerFormatVersion;
+use prova_scenario::source::InMemorySources;
 use prova_ui_texts::Key as _;
 
 use crate::host::BrowserHost;
@@ -48,6 +53,11 @@ fn stored_name(name: &str) -> Option<String> {
         [EDITOR_MANIFEST, ..] => Some(EDITOR_MANIFEST.to_owned()),
         _ => None,
     }
+}
+
+/// The ID of the exercise to which a stored file belongs.
+fn exercise_of(name: &str) -> Option<&str> {
+    name.strip_prefix(WORKSPACE_DIR)?.split('/').nth(1)
 }
 
 impl BrowserHost {
@@ -141,15 +151,15 @@ impl BrowserHost {
 
     /// Merges files from the CLI or from an export into browser storage.
     pub(crate) fn import_files(&mut self, files: Vec<(String, String)>) {
-        let (lang, mut lines, mut imported, mut is_bad) = (self.lang(), Vec::new(), 0, false);
+        let (lang, mut lines, mut imported, mut is_bad) =
+            (self.lang(), Vec::new(), Vec::new(), false);
         for (name, text) in files {
             let is_copy = file_name(&name).contains(".bozuk");
             let outcome = match (progress_file_for(&text).filter(|_| !is_copy), stored_name(&name))
             {
                 (Some(kind), _) => self.import_progress(kind, &text),
                 (None, Some(stored)) => {
-                    lines.extend(self.import_user_file(&stored, &text));
-                    imported += 1;
+                    imported.push((stored, text));
                     continue;
                 }
                 (None, None) => WebMessage::NotImported,
@@ -157,8 +167,13 @@ impl BrowserHost {
             is_bad |= outcome != WebMessage::Merged;
             lines.push(outcome.fill(lang, &[("file", &name)]));
         }
-        if imported > 0 {
-            lines.push(WebMessage::Imported.fill(lang, &[("count", imported.to_string())]));
+        let preferred = self.exercises_solved_by_import(&imported);
+        for (name, text) in &imported {
+            let is_preferred = exercise_of(name).is_some_and(|id| preferred.contains(id));
+            lines.extend(self.import_user_file(name, text, is_preferred));
+        }
+        if !imported.is_empty() {
+            lines.push(WebMessage::Imported.fill(lang, &[("count", imported.len().to_string())]));
         }
         self.show_message(lines.join("\n"), is_bad);
     }
@@ -187,12 +202,46 @@ impl BrowserHost {
         WebMessage::Merged
     }
 
-    /// Stores an imported file. On a conflict, uses another name and returns a notice.
-    fn import_user_file(&mut self, name: &str, text: &str) -> Option<String> {
-        if self.store.user_text(name).is_none_or(|current| current == text) {
+    fn has_other_text(&self, name: &str, text: &str) -> bool {
+        self.store.user_text(name).is_some_and(|current| current != text)
+    }
+
+    /// The exercises whose imported answer passes, while the stored one does not.
+    fn exercises_solved_by_import<'f>(&self, files: &'f [(String, String)]) -> BTreeSet<&'f str> {
+        let conflicts = files.iter().filter(|(name, text)| self.has_other_text(name, text));
+        let mut ids: BTreeSet<&str> = conflicts.filter_map(|(name, _)| exercise_of(name)).collect();
+        ids.retain(|id| {
+            let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value) else {
+                return false;
+            };
+            let mut merged = InMemorySources::new();
+            for (name, text) in self.store.files_in(&format!("{WORKSPACE_DIR}/{id}/")) {
+                merged = merged.with(name.clone(), text.clone());
+            }
+            for (name, text) in files.iter().filter(|(name, _)| exercise_of(name) == Some(*id)) {
+                merged = merged.with(name.clone(), text.clone());
+            }
+            let record = self.app.progress().exercises.get(*id);
+            let solved_by = record.map_or("", |record| &record.solved_by);
+            !answer_passes(&exercise, &self.store, solved_by)
+                && answer_passes(&exercise, &merged, solved_by)
+        });
+        ids
+    }
+
+    /// Stores an imported file. On a conflict, gives another name to the stored file if the imported one
+    /// `is_preferred`, or else to the imported one, and returns a notice.
+    fn import_user_file(&mut self, name: &str, text: &str, is_preferred: bool) -> Option<String> {
+        let has_conflict = self.has_other_text(name, text);
+        if is_preferred || !has_conflict {
+            let backup =
+                if has_conflict { self.store.rename_with_suffix(name, ".eski") } else { None };
             self.store.store_file_only(name, text);
             self.grader.on_file_changed(name, &mut self.app, &self.store, false);
-            return None;
+            return Some(
+                WebMessage::ImportPreferred
+                    .fill(self.lang(), &[("file", name), ("aside", &backup?)]),
+            );
         }
         let preferred = format!("{name}.gelen");
         let is_known = self.store.text(&preferred) == Some(text);

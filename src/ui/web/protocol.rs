@@ -98,6 +98,8 @@ pub(crate) enum PageRequest {
     },
     /// Merges progress and exercise files into the stored ones.
     Import(Vec<Upload>),
+    /// The page has exported the stored files, and asks for a warning if solved exercises no longer pass.
+    Export,
     /// Requests diagnostics for the text in the editor.
     Check {
         name: String,

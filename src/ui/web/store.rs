@@ -14,6 +14,8 @@ use prova_scenario::text_encoding::decode;
 #[derive(Debug, Default)]
 pub(crate) struct BrowserStore {
     files: BTreeMap<String, String>,
+    /// Counts the changes of `files`.
+    version: u64,
     /// The files with writes or deletions that the page has not persisted yet.
     changed: BTreeSet<String>,
     /// The unmodified starter files. They are persisted only when a file in their folder first changes, so
@@ -33,6 +35,16 @@ impl BrowserStore {
 
     pub(crate) fn text(&self, name: &str) -> Option<&str> {
         self.files.get(name).map(String::as_str)
+    }
+
+    pub(crate) fn version(&self) -> u64 {
+        self.version
+    }
+
+    /// The name and text of each file in `folder`, which ends with a slash.
+    pub(crate) fn files_in(&self, folder: &str) -> Vec<(&String, &String)> {
+        let from_folder = self.files.range(folder.to_owned()..);
+        from_folder.take_while(|(name, _)| name.starts_with(folder)).collect()
     }
 
     /// The text of a file, unless it is an unmodified starter file.
@@ -80,11 +92,13 @@ impl BrowserStore {
     }
 
     pub(crate) fn remove(&mut self, name: &str) {
+        self.version += 1;
         self.changed.extend(self.files.remove_entry(name).map(|(name, _)| name));
     }
 
     /// Records a change that the browser has already persisted.
     pub(crate) fn update_cache(&mut self, name: &str, text: Option<String>) {
+        self.version += 1;
         self.starter_files.remove(name);
         match text {
             Some(text) => self.files.insert(name.to_owned(), text),
@@ -146,7 +160,7 @@ impl FileStore for BrowserStore {
     }
 
     fn replace(&mut self, name: &str, text: &str) -> Result<(), Infallible> {
-        self.files.insert(name.to_owned(), text.to_owned());
+        self.update_cache(name, Some(text.to_owned()));
         self.starter_files.insert(name.to_owned());
         Ok(())
     }

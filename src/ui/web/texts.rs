@@ -114,6 +114,14 @@ prova_ui_texts::texts! {
         },
         Merged { tr: "{file} buradaki ilerlemeyle birleştirildi.", en: "{file} was merged with the progress here." },
         Imported { tr: "İçe aktarılan dosya sayısı: {count}", en: "Files imported: {count}" },
+        ImportPreferred {
+            tr: "İçe aktarılan yanıt alıştırmayı çözdüğü için {file} onunla değiştirildi; buradaki dosyanın yeni adı: {aside}",
+            en: "The imported answer solves the exercise, so it is now in {file}; the file that was here is {aside}",
+        },
+        ExportFails {
+            tr: "Şu alıştırmaları daha önce çözmüştünüz, ama dışa aktarılan dosyaları artık geçmiyor: {names}. Öğretmeniniz bu dosyaları notlandıracak; düzeltip yeniden dışa aktarın.",
+            en: "You solved these exercises earlier, but their exported files no longer pass: {names}. Your teacher will grade these files, so repair them and export again.",
+        },
         ImportConflict {
             tr: "Buradaki {file} farklı olduğu için korundu; içe aktarılan dosyanın adı: {aside}",
             en: "{file} differs here and was kept; the imported file is {aside}",

@@ -7,11 +7,14 @@
 //! | `failure_details` | refused objects and percentages in a failed check |
 //! | `regrading` | what must not cost a working repair its mark |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
+//! | `answer_recheck` | whether a solved exercise's present files still pass |
 //! | `learner_program` | runs an exercise with the learner's program |
 //! | `prediction_checks` | compares predictions with outcomes |
 //! | `common_mistakes` | detection of common mistakes |
 //! | `grading_texts` `verdict_wording` | grader messages; rewording of verdicts for the learner |
 
+#[doc(hidden)]
+pub mod answer_recheck;
 mod common_mistakes;
 pub mod exercise_attempt;
 mod failure_details;

@@ -2,6 +2,7 @@
 //! which line mode also uses.
 
 use crate::course;
+use crate::course::answer_recheck::answer_passes;
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, first_seed, grade_with_seed};
 use crate::course::exercise_schema::{Exercise, ExerciseKind, ExpectedAnswer, localized_exercise};
@@ -11,6 +12,7 @@ use crate::course::grading_seeds::find_failing_seed;
 use crate::course::learner_progress::{ExerciseState, LearnerProgress};
 use crate::course::{Submission, grade_submission, load_submission, ron_loader};
 use crate::ui_texts::course::CourseMessage;
+use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::incidents::IncidentText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -75,7 +77,29 @@ pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
         let state = state_label(progress.state(id)).text(lang);
         let minutes =
             CourseMessage::Minutes.fill(lang, &[("minutes", exercise.minutes.to_string())]);
-        screen.write_line(&format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title));
+        let mut line = format!("    {state:<8} {id:<34} {} ({minutes})", exercise.title);
+        if let Some(warning) = hand_in_warning(&exercise, progress) {
+            line += &screen.styled(&format!(" ! {}", warning.text(lang)), CliTextStyle::Warning);
+        }
+        screen.write_line(&line);
+    }
+}
+
+/// Says why a teacher who grades this folder would not find a solved exercise solved.
+fn hand_in_warning(exercise: &Exercise, progress: &LearnerProgress) -> Option<GradeCommandText> {
+    let record = progress.exercises.get(&exercise.id)?;
+    // Outside a workspace, the list shows the progress that was made in other folders.
+    let is_workspace = std::path::Path::new(embedded_assets::WORKSPACE_DIR).is_dir();
+    if record.state != ExerciseState::Done || !is_workspace {
+        return None;
+    }
+    let disk = InputSources::new(exercise.lang);
+    if answer_passes(exercise, &disk, &record.solved_by) {
+        None
+    } else if exercise.learner_text(&disk).is_empty() {
+        Some(GradeCommandText::AnswerElsewhere)
+    } else {
+        Some(GradeCommandText::NoLongerPasses)
     }
 }
 

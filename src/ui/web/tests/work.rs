@@ -245,3 +245,50 @@ fn a_phone_shows_the_whole_headline_and_the_hop_that_fails() {
     let rows = page.frame["rows"].to_string();
     assert!(rows.contains("know yet.") && rows.contains("\" database \""), "{}", page.screen());
 }
+
+const QUESTIONS: &str = "01-b-gece-nobeti";
+const ANSWER: &str = "alistirmalar/01-b-gece-nobeti/answer.ron";
+
+fn page_with_answers(answers: &[&str]) -> TestPage {
+    let mut page = TestPage::open("exercise=01-b");
+    for text in answers {
+        page.send(json!({"save": {"name": ANSWER, "text": text}}));
+    }
+    TestPage::with_files(page.files, "home")
+}
+
+#[test]
+fn an_export_warns_only_of_a_solved_exercise_that_no_longer_passes() {
+    let right = exercise_file(QUESTIONS, "solution.ron");
+    let mut page = page_with_answers(&[right]);
+    for (text, is_failing) in [
+        (right.to_owned(), false),
+        (right.replace("siz", "küme"), true),
+        (format!("// A note.\n{right}"), false),
+    ] {
+        page.send(json!({"save": {"name": ANSWER, "text": text}}));
+        page.outputs.clear();
+        page.send(json!("export"));
+        assert_eq!(json!(page.outputs).to_string().contains(QUESTIONS), is_failing, "{text}");
+    }
+}
+
+#[test]
+fn an_import_prefers_the_answer_that_passes_and_keeps_the_other() {
+    let right = exercise_file(QUESTIONS, "solution.ron");
+    let (wrong, also_right) = (right.replace("siz", "küme"), format!("// A note.\n{right}"));
+    let (wrong, also_right) = (wrong.as_str(), also_right.as_str());
+    for (here, there, suffix, aside) in [
+        (vec![wrong], vec![right], "eski", wrong),
+        (vec![also_right, wrong], vec![right], "eski", wrong),
+        (vec![right], vec![right, wrong], "gelen", wrong),
+        (vec![right], vec![also_right], "gelen", also_right),
+    ] {
+        let (mut page, other) = (page_with_answers(&here), page_with_answers(&there));
+        let uploads = other.files.iter().rev().map(|(name, text)| upload_json(name, text));
+        page.send(json!({"import": Vec::from_iter(uploads)}));
+        let backup = format!("{ANSWER}.{suffix}");
+        assert_eq!([&page.files[ANSWER], &page.files[&backup]], [right, aside]);
+        assert!(page.read_message_text().contains(&backup));
+    }
+}

@@ -165,6 +165,9 @@ impl Workbench {
         let exercises = self.host.app.progress().exercises.iter();
         let exercises: Value =
             exercises.map(|(id, record)| (id, state_name(record.state))).collect();
-        json!({ "last": lessons.last, "chapters": chapters.collect::<Value>(), "exercises": exercises })
+        json!({
+            "last": lessons.last, "chapters": chapters.collect::<Value>(), "exercises": exercises,
+            "answers": self.host.solved_answers.view(),
+        })
     }
 }

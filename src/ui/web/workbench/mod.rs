@@ -170,7 +170,12 @@ impl Workbench {
         let lang = self.host.lang();
         match request {
             Request::Layout(layout) => self.set_layout(layout),
-            Request::Tick { millis } => self.tick(millis),
+            Request::Tick { millis } => {
+                if self.wake_millis().is_none() {
+                    self.host.advance_answer_check();
+                }
+                self.tick(millis);
+            }
             Request::Scene(requested) => self.show_scene(*requested)?,
             Request::Exercise { id } => self.open_exercise(&id)?,
             Request::Practice { topic, level, seed } => {

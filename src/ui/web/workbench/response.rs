@@ -10,6 +10,7 @@ impl Workbench {
         self.settle();
         self.request_replays();
         self.advance_fork();
+        self.host.refresh_solved_answers();
         let exercise = self.exercise_view();
         self.echo_news(&exercise);
         let is_repaired =
@@ -39,10 +40,12 @@ impl Workbench {
             parts.push(("selection", json!(self.selection_view())));
         }
         self.events.extend(self.host.outputs.drain(..).map(|output| json!(output)));
+        let has_idle_work =
+            self.host.app.is_replaying() || self.host.next_unchecked_answer().is_some();
         let mut response = json!({
             "writes": self.host.store.take_writes(),
             "events": std::mem::take(&mut self.events),
-            "wake": self.wake_millis().or(self.host.app.is_replaying().then_some(0)).or(self.exam_millis_left()),
+            "wake": self.wake_millis().or(has_idle_work.then_some(0)).or(self.exam_millis_left()),
             "terminal": self.terminal.update(&self.host.app),
         });
         for (name, part) in parts {

@@ -35,7 +35,11 @@ fn a_manifest_passes_only_after_the_last_seed_and_only_while_it_is_right() {
         prova_dashboard::exercise_panel::SeedResults::all()
     );
     assert_eq!(bench.state["progress"]["exercises"]["09-a-bos-rehber"], "done");
+    let answers =
+        |bench: &Bench| bench.reload(json!({"do": "layout"})).state["progress"]["answers"].clone();
+    assert_eq!(answers(&bench), json!({}));
     bench.send(save(&start["text"]));
+    assert_eq!(answers(&bench), json!({"09-a-bos-rehber": "failing"}));
     assert_eq!(bench.verdict()["status"], "failed");
     assert!(bench.state["exercise"]["debrief"].is_null());
 }
