@@ -1,0 +1,282 @@
+//! Tests that the same work earns the same mark however it is wrapped, and that no zero lacks a reason.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use std::path::Path;
+
+use prova::course::embedded_assets;
+use prova::course::exam::ExamFile;
+use serde_json::Value;
+
+use crate::class_files::{entry, patch, zip_of};
+use crate::exams::repaired;
+use crate::handed_in::issue_codes;
+use crate::teachers::{run_prova, test_dir, write_file};
+
+const EXERCISE: &str = "01-b-gece-nobeti";
+
+type File = (String, Vec<u8>);
+
+/// A student's file: its path below `alistirmalar`, and its text before and after the work.
+struct Work {
+    path: String,
+    untouched: String,
+    solved: String,
+}
+
+/// The files of each way to hand in, and the file that a remark must name. `@` stands for the student, `+` for
+/// the solved file, `-` for the untouched one, and `>` leads into a zip file.
+const GRADED: [(&str, &str); 17] = [
+    ("@/alistirmalar/+", ""),
+    ("@_41_assignsubmission_file/alistirmalar.zip>alistirmalar/+", ""),
+    ("@_42_assignsubmission_file/odev.ZIP>+", ""),
+    ("@_43_assignsubmission_file_odev.zip>+", ""),
+    ("@.zip>alistirmalar/+", ""),
+    ("@/alistirmalar/alistirmalar/+", ""),
+    ("@/Alıştırmalar/+", ""),
+    ("@/alistirmalar/- @/final.zip>alistirmalar/+", ""),
+    ("@/a.zip>- @/b/+", ""),
+    ("@/a.zip>b.zip>+", ""),
+    ("@/mac.zip>alistirmalar/+", ""),
+    ("@/windows.zip>Al####rmalar/+", ""),
+    ("@/a.zip>C:/aux/what?./+", ""),
+    ("@/1/2/3/4/5/6/+", ""),
+    ("@/+ @/final.rar", "final.rar"),
+    ("@/+ @/password.zip>+", "password.zip"),
+    ("@/+ @/cut.zip>+", "cut.zip"),
+];
+const NOT_GRADED: [(&str, &str); 8] = [
+    ("@/final.rar", "final.rar: this is an archive; unpack it"),
+    ("@.rar", ".rar: this is an archive; unpack it"),
+    ("@/- @/final.rar", "final.rar"),
+    ("@/password.zip>+", "password.zip: not unpacked, because it is encrypted"),
+    ("@/- @/password.zip>+", "password.zip"),
+    ("@/cut.zip>+", "cut.zip: this zip archive is damaged"),
+    ("@/a.zip>../../+", "contains .."),
+    ("@/1.zip>2.zip>3.zip>4.zip>5.zip>+", "5.zip: this is an archive"),
+];
+
+fn student_id(index: usize) -> String {
+    (2_600 + index).to_string()
+}
+
+fn build_file(shape: &str, work: &Work) -> File {
+    let Some((name, inner)) = shape.split_once('>') else {
+        let Some(folder) = shape.strip_suffix(['+', '-']) else { return entry(shape, "Rar!") };
+        let text = if shape.ends_with('+') { &work.solved } else { &work.untouched };
+        return entry(&format!("{folder}{}", work.path), text);
+    };
+    let (path, content) = build_file(inner, work);
+    let mut bytes = match name.rsplit('/').next().unwrap() {
+        "mac.zip" => zip_of([entry(&format!("__MACOSX/{path}"), "\0\u{5}"), (path, content)]),
+        "windows.zip" => zip_of([(path.replace('/', "\\"), content)]),
+        _ => zip_of([(path, content)]),
+    };
+    patch(&mut bytes, b"####", b"\x8d\x9ft\x8d");
+    if name.ends_with("password.zip") {
+        // The lowest bit of the flags marks an entry as encrypted.
+        let directory = bytes.windows(4).position(|window| window == b"PK\x01\x02").unwrap();
+        bytes[6] |= 1;
+        bytes[directory + 8] |= 1;
+    } else if name.ends_with("cut.zip") {
+        bytes.truncate(bytes.len() / 2);
+    }
+    (name.to_owned(), bytes)
+}
+
+/// Writes the class as the folder `class`, and as `class.zip`.
+fn write_class(files: Vec<File>, dir: &Path) {
+    for (name, bytes) in &files {
+        let path = dir.join("class").join(name);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, bytes).unwrap();
+    }
+    std::fs::write(dir.join("class.zip"), zip_of(files)).unwrap();
+}
+
+fn students(line: &str, dir: &Path) -> Vec<Value> {
+    let (exit, printed) = run_prova(&format!("grade {line} --json --lang en"), &[], dir);
+    assert_eq!(exit, 0, "{printed}");
+    let report: Value = serde_json::from_str(printed.lines().next().unwrap()).unwrap();
+    report["students"].as_array().unwrap().clone()
+}
+
+/// Each student's name and first result.
+fn results(line: &str, dir: &Path) -> Vec<String> {
+    let result = |row: &Value| format!("{} {}", row["name"], row["exercises"][0]["result"]);
+    students(line, dir).iter().map(|row| result(row).replace('"', "")).collect()
+}
+
+fn check_shapes(work_of: &dyn Fn(usize) -> Work, inputs: &[&str], tasks: &str, dir: &Path) {
+    let shapes = [&GRADED[..], &NOT_GRADED].concat();
+    let mut files = Vec::new();
+    for (index, (shape, _)) in shapes.iter().enumerate() {
+        let (shape, work) = (shape.replace('@', &student_id(index)), work_of(index));
+        files.extend(shape.split(' ').map(|file| build_file(file, &work)));
+    }
+    write_class(files, dir);
+    for input in inputs {
+        let rows = students(input, dir);
+        assert_eq!(rows.len(), shapes.len(), "{rows:?}");
+        for (index, (row, (shape, remark))) in rows.iter().zip(&shapes).enumerate() {
+            let result = if index < GRADED.len() { "passed" } else { "not-graded" };
+            assert_eq!(row[tasks][0]["result"], result, "{input}, {shape}: {row}");
+            assert!(row["remarks"].to_string().contains(remark), "{input}, {shape}: {row}");
+            assert!(!row.to_string().contains("prova-grade-"), "{row}");
+        }
+    }
+}
+
+fn exercise_work() -> Work {
+    let text = |file| embedded_assets::text(&embedded_assets::exercise_file_path(EXERCISE, file));
+    let [untouched, solved] = ["start.ron", "solution.ron"].map(|file| text(file).unwrap().into());
+    Work { path: format!("{EXERCISE}/answer.ron"), untouched, solved }
+}
+
+fn exercise_files(shapes: &str) -> Vec<File> {
+    shapes.split(' ').map(|shape| build_file(shape, &exercise_work())).collect()
+}
+
+#[test]
+fn a_solved_exercise_passes_in_every_readable_shape() {
+    check_shapes(
+        &|_| exercise_work(),
+        &["class", "class.zip"],
+        "exercises",
+        &test_dir("shapes-exercise"),
+    );
+}
+
+#[test]
+fn a_solved_exam_earns_its_points_in_every_readable_shape() {
+    let dir = test_dir("shapes-exam");
+    let ids = Vec::from_iter((0..GRADED.len() + NOT_GRADED.len()).map(student_id));
+    let codes = issue_codes(&format!("idnumber\n{}\n", ids.join("\n")), &dir);
+    let work_of = |index: usize| Work {
+        path: codes[index].file_name(),
+        untouched: ExamFile::start(codes[index], 2_000).to_text(),
+        solved: repaired(codes[index]).to_text(),
+    };
+    check_shapes(&work_of, &["class.zip --exam codes.csv"], "parts", &dir);
+}
+
+#[test]
+fn a_renamed_folder_is_recognized_and_a_misplaced_file_is_not_a_zero() {
+    let (dir, work) = (test_dir("shapes-renamed"), exercise_work());
+    run_prova("learn 01-b --reset", &[], &dir);
+    let wrong = work.solved.replace("siz", "küme");
+    let mut files = exercise_files("e/- f/a/- g/b/+");
+    for (folder, name) in [("a/ödev", "revision.txt"), ("b", "text.md")] {
+        let bytes = std::fs::read(dir.join(format!("alistirmalar/{EXERCISE}/{name}"))).unwrap();
+        files.push((format!("{folder}/{name}"), bytes));
+    }
+    let renamed = format!("e/{}.txt", work.path);
+    for path in ["a/ödev/answer.ron", "b/answer.ron", "c/01-B/answer.ron", "d/web.yaml", &renamed]
+    {
+        files.push(entry(path, &work.solved));
+    }
+    files.extend(["f/b", "g/a"].map(|folder| entry(&format!("{folder}/{}", work.path), &wrong)));
+    write_class(files, &dir);
+    assert_eq!(
+        results("class", &dir).join(", "),
+        "a passed, b passed, c passed, d not-graded, e not-graded, f failed, g passed"
+    );
+    let rows = students("class", &dir);
+    assert_eq!(rows[5]["folder"], "class/f/b");
+    assert!(rows[6]["remarks"].to_string().contains("also have work: class/g/a/"), "{rows:?}");
+}
+
+#[test]
+fn an_export_is_one_student_and_a_wrapped_class_is_several() {
+    let dir = test_dir("shapes-wrapped");
+    for (shapes, expected) in [
+        ("alistirmalar/+ manifest.yaml .prova/dersler.ron", "work passed"),
+        ("class/ada/+ class/ben.zip>- class/can/notes.pdf", "ada passed, ben failed, can missing"),
+        (
+            "ada/.prova/ilerleme.ron alistirmalar/+ ben/web.yaml",
+            "ada missing, alistirmalar passed, ben not-graded",
+        ),
+        ("ada/alistirmalar/- ada/final.zip>+", "ada passed"),
+        (
+            "x/A_1_assignsubmission_file/+ x/B_2_assignsubmission_file/- can/+",
+            "A_1_assignsubmission_file passed, B_2_assignsubmission_file failed, can passed",
+        ),
+    ] {
+        std::fs::write(dir.join("work.zip"), zip_of(exercise_files(shapes))).unwrap();
+        assert_eq!(results("work.zip", &dir).join(", "), expected);
+    }
+}
+
+#[test]
+fn every_form_of_output_carries_the_same_remarks() {
+    let dir = test_dir("shapes-remarks");
+    let shapes = "ada/+ ada/old.rar ben.7z can/notes.pdf ece/a/+ ece/b/+ nil.yaml oya.pdf";
+    write_class(exercise_files(shapes), &dir);
+    let rows = students("class", &dir);
+    let remarks = Vec::from_iter(rows.iter().map(|row| row["remarks"][0].as_str().unwrap()));
+    assert_eq!(remarks.len(), 5);
+    for options in ["--html page", "--csv", "--out table", "--out table --moodle"] {
+        let printed = run_prova(&format!("grade class --lang en {options}"), &[], &dir).1;
+        assert!(remarks.iter().all(|remark| printed.contains(remark)), "{options}: {printed}");
+        assert!(printed.contains("class/oya.pdf was not read"), "{options}: {printed}");
+    }
+    let page = std::fs::read_to_string(dir.join("page")).unwrap();
+    for remark in remarks {
+        assert!(page.contains(remark.split(['`', '\'']).next().unwrap()), "{remark}: {page}");
+    }
+}
+
+/// A zip file whose entries each declare 8 MiB.
+fn declared_zip(names: impl Iterator<Item = String>) -> Vec<u8> {
+    let mut bytes = zip_of(names.map(|name| entry(&name, "")));
+    for start in 0..bytes.len() {
+        if bytes[start..].starts_with(b"PK\x01\x02") {
+            bytes[start + 24..start + 28].copy_from_slice(&(8_u32 << 20).to_le_bytes());
+        }
+    }
+    bytes
+}
+
+#[test]
+fn limits_count_across_a_students_archives_and_cost_nobody_else() {
+    let dir = test_dir("shapes-limits");
+    let many = zip_of((0..2_600).map(|number| entry(&format!("{number}/"), "")));
+    let large = declared_zip((0..5).map(|number| number.to_string()));
+    let long = zip_of((0..100).map(|number| entry(&format!("{number:050000}"), "")));
+    let twice =
+        |bytes: &Vec<u8>| zip_of(["a.zip", "b.zip"].map(|name| (name.into(), bytes.clone())));
+    let mut files = exercise_files("f.zip>+");
+    let archives = [twice(&many), twice(&large), long, many, large];
+    files.extend(('a'..).zip(archives).map(|(name, bytes)| (format!("{name}.zip"), bytes)));
+    write_class(files, &dir);
+    for input in ["class", "class.zip"] {
+        assert_eq!(
+            results(input, &dir).join(", "),
+            "a not-graded, b not-graded, c not-graded, d missing, e missing, f passed"
+        );
+    }
+    let huge = declared_zip((0..300).map(|number| format!("{number}/a")));
+    std::fs::write(dir.join("huge.zip"), huge).unwrap();
+    let (exit, printed) = run_prova("grade huge.zip --lang en", &[], &dir);
+    assert!(exit == 6 && printed.contains("more than 2 GiB"), "{printed}");
+}
+
+#[test]
+fn the_list_warns_only_while_a_solved_exercise_would_not_pass() {
+    let (dir, work) = (test_dir("shapes-list"), exercise_work());
+    let file = format!("alistirmalar/{}", work.path);
+    let list = || run_prova("learn --list --lang en", &[], &dir).1;
+    write_file(&dir, &file, &work.solved);
+    assert_eq!(run_prova("learn 01-b --once", &[], &dir).0, 0);
+    for (text, is_failing) in [
+        (work.solved.clone(), false),
+        (format!("// A note.\r\n{}", work.solved), false),
+        (work.solved.replace("siz", "küme"), true),
+        ("(".to_owned(), true),
+    ] {
+        write_file(&dir, &file, &text);
+        assert_eq!(list().contains("no longer passes"), is_failing, "{text}");
+    }
+    std::fs::remove_file(dir.join(file)).unwrap();
+    assert!(list().contains("not in this folder"));
+}
