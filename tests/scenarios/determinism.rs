@@ -86,6 +86,7 @@ fn every_scenario_is_deterministic() {
 
 /// Each line of the file has a scenario, and a hash of the pods outside `kube-system` that existed at the end
 /// of that scenario in release 0.3.0. Remove a line only if you change that scenario's own files.
+/// The line of `admission-webhook` is from 0.10.0, which corrected when a silent node is noticed.
 #[test]
 fn every_scenario_ends_with_the_pod_names_of_release_0_3_0() {
     let pinned = include_str!("../compatibility/0.3.0/pod-names.txt");
