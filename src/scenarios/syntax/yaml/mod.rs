@@ -5,6 +5,7 @@ mod block_scanner;
 mod block_sections;
 mod json_reader;
 mod merge_keys;
+pub(crate) mod missing_separator;
 pub(crate) mod missing_space;
 mod plain_scalars;
 mod reader;

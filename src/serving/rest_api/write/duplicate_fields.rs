@@ -62,7 +62,7 @@ fn find_in_yaml(text: &str) -> Vec<String> {
         let key: String = file.slice(found.place.span).chars().take(MAX_PATH_CHARS).collect();
         format!("key {key:?} already set in map")
     };
-    let duplicates = diagnostics.iter().filter(|found| found.code.code == YAML_DUPLICATE_KEY.code);
+    let duplicates = diagnostics.iter().filter(|found| *found.code == YAML_DUPLICATE_KEY);
     duplicates.take(MAX_MESSAGES).map(message).collect()
 }
 

@@ -5,7 +5,7 @@ use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::{SecondaryLabel, input, yaml_syntax};
 use crate::source::{SourceLocation, Span};
 use crate::syntax_tree::{MapEntry, SyntaxNode, Value};
-use crate::yaml::{merge_keys, plain_scalars};
+use crate::yaml::{merge_keys, missing_separator, plain_scalars};
 
 /// Up to this many keys, comparing a new one with each is faster than keeping an index.
 const MAX_UNINDEXED_KEYS: usize = 32;
@@ -14,6 +14,7 @@ impl TreeBuilder<'_> {
     /// Adds a finished value to the open collection, or completes the document.
     pub(super) fn attach_value(&mut self, node: SyntaxNode) {
         let location = |span| SourceLocation { file: self.id, span };
+        let is_top_level = self.stack.len() == 1;
         let Some(frame) = self.stack.last_mut() else {
             self.finished = true;
             self.documents.push(YamlDocument { root: node });
@@ -53,6 +54,13 @@ impl TreeBuilder<'_> {
                         Diagnostic::warning(&yaml_syntax::YAML_DUPLICATE_KEY, location(key_span));
                     let warning = warning.arg("key", text.as_str());
                     self.diagnostics.push(warning.also(location(first), SecondaryLabel::FirstHere));
+                    if is_top_level
+                        && text == "kind"
+                        && !self.file.text[frame.start..].starts_with('{')
+                    {
+                        self.diagnostics
+                            .extend(missing_separator::warning(self.id, entries, key_span));
+                    }
                 }
                 entries.push(MapEntry { key: text, key_span, value: node });
             }

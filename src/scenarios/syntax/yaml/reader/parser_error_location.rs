@@ -82,6 +82,12 @@ impl TreeBuilder<'_> {
         } else if before.ends_with('\t') && info.contains("must be followed") {
             code = &yaml_syntax::YAML_TAB_VALUE;
             span = Span::new(offset - 1, offset);
+        } else if std::ptr::eq(code, &yaml_syntax::YAML_TAB)
+            && info.contains("scalar")
+            && let Some(tab) = find_indenting_tab(&self.file.text[offset..self.part.end])
+        {
+            // The parser reports the start of the value that it was reading, which is on an earlier line.
+            span = self.char_span(offset + tab);
         } else if self.file.text[offset..self.part.end].trim_start().is_empty()
             && offset > self.part.start
         {
@@ -115,4 +121,17 @@ impl TreeBuilder<'_> {
         let length = self.file.text[offset..].chars().next().map_or(0, char::len_utf8);
         Span::new(offset, offset + length)
     }
+}
+
+/// The offset of the first tab in the indentation of a line that has content.
+fn find_indenting_tab(text: &str) -> Option<usize> {
+    let mut start = 0;
+    for line in text.split_inclusive('\n') {
+        let (rest, content) = (line.trim_start_matches(' '), line.trim_start());
+        if rest.starts_with('\t') && !content.is_empty() && !content.starts_with('#') {
+            return Some(start + line.len() - rest.len());
+        }
+        start += line.len();
+    }
+    None
 }

@@ -117,3 +117,42 @@ fn core_tags_are_resolved() {
     assert_eq!(root.get("b").and_then(SyntaxNode::int), Some(80));
     assert!(output.contains("P0112"), "{output}");
 }
+
+#[test]
+fn tab_is_reported_on_its_own_line() {
+    for (text, location) in [
+        ("a:\n  - b: c\n\td: e\n", "a.yaml:3:1"),
+        ("a:\n  b:\n    c: ğ\n\n  \td: e\n", "a.yaml:5:3"),
+        ("a:\r\n  b: c\r\n\td: e\r\n", "a.yaml:3:1"),
+        ("a:\n\tb: c\n\td: e\n", "a.yaml:2:"),
+    ] {
+        let (_, output, _) = parse(text);
+        assert!(output.contains("P0102") && output.contains(location), "{text:?}: {output}");
+    }
+}
+
+#[test]
+fn second_kind_is_one_warning_at_the_start_of_its_object() {
+    for object in [
+        "apiVersion: v1\nkind: A\ndata: 1\n",
+        "kind: A\napiVersion: v1\ndata: 1\n",
+        "apiVersion: v1\ndata: 1\nkind: A\n",
+    ] {
+        let (documents, output, _) = parse(&object.repeat(2));
+        assert_eq!((documents.len(), output.matches("warning[").count()), (1, 1), "{output}");
+        assert!(output.contains("`---`") && output.contains("--> a.yaml:4:1"), "{output}");
+    }
+    for text in ["a:\n  kind: A\n  kind: B\n", "{kind: A, kind: B}"] {
+        assert!(parse(text).1.contains("written twice"), "{text}");
+    }
+}
+
+#[test]
+fn missing_separator_replaces_only_the_errors_of_the_object_before_it() {
+    let (_, output, _) = parse("kind: A\na:\n-\tb\nkind: B\nc:\n-\td\n");
+    let errors: Vec<&str> = output.lines().filter(|line| line.starts_with("error[")).collect();
+    assert!(
+        matches!(errors[..], [first, second] if first.contains("`---`") && second.contains("P0114")),
+        "{output}"
+    );
+}
