@@ -7,10 +7,10 @@ pub(super) fn command_line_args() -> Vec<String> {
     std::env::args_os().map(|arg| arg.to_string_lossy().into_owned()).collect()
 }
 
-/// Selects the language before anything is printed. `--lang` takes precedence over the environment, and the
-/// default is Turkish.
-pub(super) fn detect_language(args: &[String]) -> Lang {
-    explicit_language(args).unwrap_or_default()
+/// Selects the language before anything is printed. `--lang` takes precedence over the environment, and that
+/// over the stored language. The default is Turkish.
+pub(super) fn detect_language(args: &[String], stored: Option<Lang>) -> Lang {
+    explicit_language(args).or(stored).unwrap_or_default()
 }
 
 /// The language set by `--lang` or `PROVA_LANG`, if any.
@@ -34,4 +34,17 @@ pub(super) fn explicit_language(args: &[String]) -> Option<Lang> {
 /// The value of an environment variable, unless it is unset or empty.
 pub(super) fn env_var(name: &str) -> Option<String> {
     std::env::var_os(name)?.into_string().ok().filter(|value| !value.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stored_language_applies_unless_one_is_given() {
+        // The environment of the test may have `PROVA_LANG`.
+        let expected = explicit_language(&[]).unwrap_or(Lang::En);
+        assert_eq!(detect_language(&[], Some(Lang::En)), expected);
+        assert_eq!(detect_language(&["--lang=tr".to_owned()], Some(Lang::En)), Lang::Tr);
+    }
 }

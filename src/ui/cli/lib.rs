@@ -77,6 +77,7 @@ mod tui;
 mod verdict_options;
 mod windows_support;
 
+use std::io::IsTerminal as _;
 use std::process::ExitCode;
 
 use crate::narration::{expectations, number_format, object_state, observed_values};
@@ -89,7 +90,10 @@ use output::console::CliScreen;
 /// Parses the command line, runs the command and returns its exit code.
 pub fn main() -> ExitCode {
     let args: Vec<String> = environment::command_line_args();
-    let lang = environment::detect_language(&args);
+    // Output that a program reads must not depend on a key that was once pressed in the dashboard.
+    let stored =
+        if std::io::stdout().is_terminal() { exercises::user_data::load_language() } else { None };
+    let lang = environment::detect_language(&args, stored);
     panic_hook::install_hook(lang, commands::storm::reproduction_hint);
     tui::exit_signals::ignore_sigxfsz();
     windows_support::with_large_stack(|| dispatch(&args, lang)).into()

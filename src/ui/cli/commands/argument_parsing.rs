@@ -95,7 +95,10 @@ mod tests {
 
     #[test]
     fn last_language_option_wins() {
-        assert_eq!(detect_language(&split_args("prova --lang en run x")), Lang::En);
-        assert_eq!(detect_language(&split_args("prova run x --dil=en --lang=tr")), Lang::Tr);
+        assert_eq!(detect_language(&split_args("prova --lang en run x"), None), Lang::En);
+        assert_eq!(
+            detect_language(&split_args("prova run x --dil=en --lang=tr"), Some(Lang::En)),
+            Lang::Tr
+        );
     }
 }
