@@ -78,11 +78,19 @@ impl Context<'_> {
     pub(crate) fn credential(&self) -> Result<Credential> {
         let (config, context) = (&self.args.kubeconfig, self.args.context());
         let mut user = self.args.get_str("context");
+        // Until a kubeconfig is saved, there is one context for each user, if the users are known.
+        let users = &self.replay.users;
+        let exists = if config.is_null() {
+            users.is_empty() || users.iter().any(|name| name == user)
+        } else {
+            !context.is_null()
+        };
+        if !exists && !user.is_empty() {
+            return fail(format!("context {} does not exist", quote(user)));
+        }
         if !config.is_null() {
             let server = entry(config, "cluster", context.str_at("cluster")).str_at("server");
-            if context.is_null() && !user.is_empty() {
-                return fail(format!("context {} does not exist", quote(user)));
-            } else if server != SERVER {
+            if server != SERVER {
                 return Err(connection_refused(server));
             }
             user = context.str_at("user");
