@@ -36,6 +36,7 @@ mod processes;
 #[path = "../common/program.rs"]
 mod program;
 mod prompt_options;
+mod prompt_steps;
 mod proxies_and_tokens;
 mod replayed;
 mod serve;

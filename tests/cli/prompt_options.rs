@@ -64,7 +64,7 @@ const TO_THE_API: &[Row] = &[
         r#"curl -X DELETE -H "$json" -d '{"dryRun":["All"]}' $api/configmaps/keep; k get cm"#,
         "\nkeep ",
     ),
-    ("d", r#"curl -X DELETE -d '{"dryRun":["All"]}' $api/configmaps/keep"#, r#""code":415"#),
+    ("d", r#"curl -X DELETE -d '{"dryRun":["All"]}' $api/configmaps/keep"#, r#""code": 415"#),
     (
         "d",
         r#"echo '{"metadata":{"name":"a"}}' | curl -H "$json" -d @- $api/configmaps; k get cm a"#,
@@ -79,16 +79,16 @@ const TO_THE_API: &[Row] = &[
     (
         "post-data",
         r#"wget -qO- --header "$json" --post-data '{"metadata":{"name":"c"}}' $api/configmaps"#,
-        r#""name":"c""#,
+        r#""name": "c""#,
     ),
     (
         "H",
         r#"curl -X PATCH -H 'Content-Type: application/merge-patch+json' -d '{"data":{"k":"v"}}' $api/configmaps/a"#,
-        r#""k":"v""#,
+        r#""k": "v""#,
     ),
     ("H", "curl -H 'Accept: application/yaml' $api/configmaps/keep", "kind: ConfigMap"),
     ("H", "curl -H 'Authorization: Bearer sesame' $api/pods", r#"User \"deniz\" cannot list"#),
-    ("H", "curl -H 'Authorization: Bearer wrong' $api/pods", r#""code":401"#),
+    ("H", "curl -H 'Authorization: Bearer wrong' $api/pods", r#""code": 401"#),
     ("H", "curl -H 'Impersonate-User: ayse' $api/pods", r#"User \"ayse\" cannot list"#),
     (
         "H",
@@ -109,6 +109,16 @@ const TO_THE_API: &[Row] = &[
         "\"ayse\"",
     ),
     ("context", "kubectl --context kubernetes-admin auth whoami", "kubernetes-admin"),
+    ("context", "kubectl --context staging get pods", "context \"staging\" does not exist"),
+    ("k", "curl -k https://127.0.0.1:6443/api/v1/pods", r#"User \"system:anonymous\" cannot"#),
+    (
+        "k",
+        "curl -k -H 'Authorization: Bearer sesame' https://localhost:6443/api",
+        "\n  \"kind\": \"APIVersions\"",
+    ),
+    ("k", "curl -k https://cp-1:6443", "answers only at https://127.0.0.1:6443"),
+    ("f", "curl -f localhost:6443/api", "returned error: 400"),
+    ("s", "curl -s $api/pods?pretty=false", r#""kind":"PodList""#),
     ("n", "kubectl -n kube-public get pods", "in kube-public namespace"),
     ("h", "kubectl delete configmap keep -h > /dev/null; kubectl get configmap", "\nkeep "),
     ("cacert", "curl --cacert none https://$node:81; echo code=$?", "code=77"),
@@ -134,6 +144,7 @@ const TO_A_SILENT_POD: &[Row] = &[
 /// `$url` is a ConfigMap, which must outlast these rows.
 const REFUSED: &[Row] = &[
     ("k", "curl -k -X DELETE https://$url", "`kubectl proxy: https://` is not simulated"),
+    ("X", "curl -X DELETE https://localhost:6443/${url#*/}", "add -k"),
     ("H", "curl -H Impersonate-Uid:1 -X DELETE $url", "Impersonate-Uid` is not simulated"),
     ("H", "curl -H X-Tea:1 ${url%/*/*}/pods/web/proxy/", "X-Tea` is not simulated"),
     ("X", "curl -X DELETE localhost:8001//${url#*/}", "//PATH` is not simulated"),

@@ -74,7 +74,6 @@ crate::texts! {
             en: "cannot reach {server}: {reason}; is `prova serve` running?",
         },
         BadDuration { tr: "`{word}` bir süre değil; örnek: 30s, 2m30s", en: "`{word}` is not a duration; example: 30s, 2m30s" },
-        NoComment { tr: "adım yorum içeremez", en: "a step cannot contain a comment" },
         IsPaused { tr: "{now} · duraklatıldı", en: "{now} · paused" },
         Plays { tr: "{now} · oynatılıyor, hız: {speed}", en: "{now} · playing at speed {speed}" },
         InThePast { tr: "geçmiş bir anda; ulaşılan en ileri an: {furthest}", en: "in the past; simulated up to {furthest}" },

@@ -14,8 +14,8 @@ crate::texts! {
             en: "The cluster is ready. Try: kubectl get nodes · commands: help · quit: exit",
         },
         Help {
-            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  etcdctl         etcd'ye doğrudan bağlanır; komutları için: etcdctl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
-            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  etcdctl         talks to etcd directly; for its commands: etcdctl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort tail\n  tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
+            tr: "Bu kabuk kümenin dışındaki bir iş istasyonunda çalışır.\n  kubectl, k      yerleşik kubectl; komutları için: kubectl --help\n  etcdctl         etcd'ye doğrudan bağlanır; komutları için: etcdctl --help\n  sleep 30        saati ilerletir\n  rewind 30       saati geri alır (yalnızca prova shell içinde)\n  :do ADIM        arıza çıkarır: :do crash(node(\"n1\")) (vaka ve sınav dışında)\n  watch KOMUT     komutu Ctrl-C'ye basılana kadar yineler\n  vi, nano DOSYA  dosyayı düzenleyicide açar\n  save DOSYA      oturumdaki dosyayı diske yazar\n  curl, wget, nc  NodePort, LoadBalancer, Ingress ve port-forward'a ulaşır\nAyrıca: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort sudo\n  tail tar tee test touch tr uniq wc which xargs\nDeğişkenler, döngüler, |, >, <<EOF, $(…) ve & kullanılabilir.",
+            en: "This shell runs on a workstation outside the cluster.\n  kubectl, k      the built-in kubectl; for its commands: kubectl --help\n  etcdctl         talks to etcd directly; for its commands: etcdctl --help\n  sleep 30        moves the clock on\n  rewind 30       moves the clock back (only in prova shell)\n  :do STEP        a fault: :do crash(node(\"n1\")) (not in incidents and exams)\n  watch COMMAND   repeats the command until Ctrl-C\n  vi, nano FILE   opens the file in the editor\n  save FILE       writes a file of the session to the disk\n  curl, wget, nc  reach node ports, load balancers, Ingresses and port-forward\nAlso: awk base64 basename cat cd chmod clear cp cut date diff echo env exit\n  export grep head kill ls mkdir mv printf ps pwd read rm sed seq sh sort sudo\n  tail tar tee test touch tr uniq wc which xargs\nVariables, loops, |, >, <<EOF, $(…) and & work.",
         },
         Usage { tr: "kullanım: {example}", en: "usage: {example}" },
         NotSimulated { tr: "`{what}` benzetilmiyor. {advice}", en: "`{what}` is not simulated. {advice}" },
@@ -24,9 +24,23 @@ crate::texts! {
         UseCommonOptions { tr: "Yalnızca yaygın seçenekler var; bunu çıkarıp deneyin.", en: "Only the common options are; try without it." },
         UseEtcdctlHelp { tr: "Buradaki komutlar ve seçenekler için: etcdctl --help", en: "For the commands and options here, type: etcdctl --help" },
         UseEtcdctlAtPrompt { tr: "etcdctl'yi kubectl exec olmadan, doğrudan bu kabukta çalıştırın: etcdctl member list", en: "Run etcdctl at this prompt, without kubectl exec: etcdctl member list" },
-        UseRestoreStep {
-            tr: "Yedekten dönmek için senaryoya snapshot_restore(\"DOSYA\") adımını ekleyin (örnek: prova run etcd-backup). Veritabanının boyutu ve revizyonu için: etcdctl endpoint status -w json",
-            en: "To restore a snapshot, add the step snapshot_restore(\"FILE\") to the scenario (example: prova run etcd-backup). For the database's size and revision: etcdctl endpoint status -w json",
+        UseRestoreStep { tr: "Yedekten dönmek için şunu yazın:\n  :do {step}", en: "To restore a snapshot, type:\n  :do {step}" },
+        UseStep {
+            tr: "Makineler ve süreçleri bir adımla durdurulur ya da başlatılır. Örneğin:\n  :do {step}",
+            en: "A step stops or starts a machine or one of its processes. For example:\n  :do {step}",
+        },
+        StepReadsFile {
+            tr: "Buradaki bir adım dosya okuyamaz; kubectl apply -f DOSYA kullanın ya da bildirimi inline(…) içine yazın.",
+            en: "A step cannot read a file here; use kubectl apply -f FILE, or write the manifest in inline(…).",
+        },
+        UseInsecure { tr: "Sertifikalar denetlenmez; komuta -k ekleyin.", en: "Certificates are not checked; add -k." },
+        UseApiAddress {
+            tr: "API sunucusu bu kabuktan yalnızca https://127.0.0.1:6443 adresinde ya da kubectl proxy üzerinden yanıt verir.",
+            en: "From this shell, the API server answers only at https://127.0.0.1:6443, or through kubectl proxy.",
+        },
+        UseEndpointStatus {
+            tr: "Veritabanının boyutu ve revizyonu için: etcdctl endpoint status -w json",
+            en: "For the database's size and revision: etcdctl endpoint status -w json",
         },
         EtcdctlHelp {
             tr: "Komutlar:\n{commands}\nÜyelerin adları etcd-1, etcd-2, …, kimlikleri 1, 2, … biçimindedir. Adres, kimlik, lider olup olmadığı ve dönem için:\n  etcdctl endpoint status --cluster | cut -d, -f1,2,9,11\nYeter çoğunluk yokken --cluster çalışmaz; üyeleri --endpoints ile sıralayın.",
@@ -42,8 +56,8 @@ crate::texts! {
             en: "etcdctl: no member listens at {endpoint}; the members are at: {endpoints}",
         },
         RunHasEnded {
-            tr: "etcdctl: senaryo sona erdi; önce zamanı geri alın",
-            en: "etcdctl: the run has ended; go back in time first",
+            tr: "senaryo sona erdi; önce zamanı geri alın",
+            en: "the run has ended; go back in time first",
         },
         UseWorkingFolder { tr: "Dosyalarınız ~ ve /tmp altındadır.", en: "Your files are in ~ and /tmp." },
         UseClusterAddress {

@@ -5,7 +5,7 @@ mod generated_secrets;
 use prova_apimachinery::message::{Request, Response};
 use prova_rest_api::{RequestOutcome, ResponseStream};
 
-use crate::kernel::{OrderedMap, Span};
+use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::scenario::steps::Action;
 use crate::scenario::steps::request::SendRequest;
 
@@ -49,6 +49,7 @@ pub struct OpenClientRequests {
     secrets: generated_secrets::GeneratedSecrets,
     /// The typed command that is journaled with the clients' writes.
     command: Option<String>,
+    deadline: Option<SimTime>,
 }
 
 impl OpenClientRequests {
@@ -61,6 +62,12 @@ impl OpenClientRequests {
     #[doc(hidden)]
     pub fn set_typed_command(&mut self, command: Option<String>) {
         self.command = command;
+    }
+
+    /// Sets the time beyond which a write does not move a paused clock, because a client may give up then.
+    #[doc(hidden)]
+    pub const fn set_deadline(&mut self, deadline: Option<SimTime>) {
+        self.deadline = deadline;
     }
 
     /// Queues a request with a caller-assigned ID.
@@ -163,7 +170,7 @@ impl OpenClientRequests {
         let step = timeline.run().mark_template_rules(step);
         let (action, words) = (timeline.actions().len(), step.written());
         timeline.act(UserAction::new(Action::Request(step), words));
-        let end = timeline.end();
+        let end = self.deadline.map_or(timeline.end(), |deadline| deadline.min(timeline.end()));
         let until = if is_paused { end } else { end.min(timeline.run().now() + MAX_WRITE_ADVANCE) };
         while timeline.run().response_for(action).is_none() && timeline.step_to(until) {}
         action

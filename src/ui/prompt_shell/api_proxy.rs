@@ -1,8 +1,8 @@
-//! The requests that `kubectl proxy` passes to the API server, and their responses.
+//! The requests that reach the API server at its own address or through `kubectl proxy`, and their responses.
 //!
 //! Source: kubernetes/kubectl:pkg/proxy/proxy_server.go `DefaultHostAcceptRE`, `DefaultPathRejectRE`.
 
-use prova_apimachinery::message::{Caller, Request, Response};
+use prova_apimachinery::message::{Caller, Credential, Request, Response};
 use prova_kubectl::bearer_credential;
 use prova_rest_api::network::to_api_request;
 use prova_shell::{NetworkReply, NetworkRequest};
@@ -11,6 +11,9 @@ use super::network::LOOPBACK;
 
 /// The start of the name of what the proxy does not simulate.
 pub(super) const COMMAND: &str = "kubectl proxy";
+/// The address of the API server in the kubeconfig.
+pub(super) const SERVER: &str = "https://127.0.0.1:6443";
+pub(super) const SERVER_PORT: u16 = 6443;
 
 /// The headers that a request to a pod may have: those that `curl` and `wget` add themselves, and those that
 /// the API server consumes. Simplified: a pod gets only `User-Agent`.
@@ -31,7 +34,11 @@ pub(super) fn leads_to_pod(target: &str) -> bool {
     matches!(core_subresource(target), Some(("pods" | "services", "proxy")))
 }
 
-/// Converts a client's request. `caller` is the identity with which the proxy was started.
+fn opens_session(target: &str) -> bool {
+    matches!(core_subresource(target), Some(("pods", "exec" | "attach")))
+}
+
+/// Converts a request to the proxy. `caller` is the identity with which the proxy was started.
 ///
 /// Errors: the reply to a request that is not sent.
 pub(super) fn to_request(
@@ -44,32 +51,55 @@ pub(super) fn to_request(
             name.eq_ignore_ascii_case("Host")
                 && !matches!(value.split(':').next(), Some("localhost" | LOOPBACK))
         };
-        let is_dropped = |(name, _): &&(String, String)| {
-            !HEADERS_TO_PODS.split(' ').any(|known| name.eq_ignore_ascii_case(known))
-        };
         if *tls {
             return Err(not_simulated("https://"));
         }
-        // A saved session could not hold a write to such a path.
-        if path.starts_with("//") {
-            return Err(not_simulated("//PATH"));
-        }
-        if headers.iter().any(is_foreign_host)
-            || matches!(core_subresource(path), Some(("pods", "exec" | "attach")))
-        {
-            let (content_type, body) = ("text/plain".to_owned(), b"Forbidden\n".to_vec());
-            return Err(to_reply(Response {
-                status: 403,
-                content_type,
-                body,
-                ..Response::default()
-            }));
-        }
-        if let Some((name, _)) = headers.iter().find(is_dropped).filter(|_| leads_to_pod(path)) {
-            return Err(not_simulated(name));
+        if headers.iter().any(is_foreign_host) || opens_session(path) {
+            return Err(text_reply(403, "Forbidden\n"));
         }
     }
-    to_api_request(request, caller.clone(), bearer_credential).map_err(|what| not_simulated(&what))
+    convert(request, caller.clone()).map_err(|what| not_simulated(&what))
+}
+
+/// Converts a request to the API server's own address, where a caller without a token is anonymous.
+///
+/// Errors: the reply to a request that is not sent.
+pub(super) fn to_direct_request(request: &NetworkRequest) -> Result<Request, NetworkReply> {
+    let not_simulated = |what: &str| NetworkReply::NotSimulated(format!("{SERVER}: {what}"));
+    if let NetworkRequest::Http { tls, path, .. } = request {
+        if !tls {
+            return Err(text_reply(400, "Client sent an HTTP request to an HTTPS server.\n"));
+        }
+        if opens_session(path) {
+            return Err(not_simulated("exec, attach"));
+        }
+    }
+    let anonymous = Caller { credential: Credential::Anonymous, ..Caller::default() };
+    convert(request, anonymous).map_err(|what| not_simulated(&what))
+}
+
+/// Errors: what is not simulated.
+fn convert(request: &NetworkRequest, caller: Caller) -> Result<Request, String> {
+    if let NetworkRequest::Http { path, headers, .. } = request {
+        let is_dropped = |(name, _): &&(String, String)| {
+            !HEADERS_TO_PODS.split(' ').any(|known| name.eq_ignore_ascii_case(known))
+        };
+        // A saved session could not hold a write to such a path.
+        if path.starts_with("//") {
+            return Err("//PATH".to_owned());
+        }
+        if leads_to_pod(path)
+            && let Some((name, _)) = headers.iter().find(is_dropped)
+        {
+            return Err(name.clone());
+        }
+    }
+    to_api_request(request, caller, bearer_credential)
+}
+
+fn text_reply(status: u16, text: &str) -> NetworkReply {
+    let (content_type, body) = ("text/plain".to_owned(), text.as_bytes().to_vec());
+    to_reply(Response { status, content_type, body, ..Response::default() })
 }
 
 pub(super) fn to_reply(response: Response) -> NetworkReply {

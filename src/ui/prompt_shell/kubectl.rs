@@ -11,9 +11,12 @@ use crate::kernel::{SimTime, Span};
 use crate::runner::{KubectlProgress, KubectlSession, Timeline};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::text_encoding::decode;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
 
 use super::files::{HOME, KUBECONFIG, host_name};
 use super::programs::{Job, Program, Turn};
+use super::step_advice::StepAdvice;
 use super::{HostFiles, Recipient, Workstation, kubectl_text, refusals};
 
 /// The number of kubectl commands that one command line can start without delay. After that it starts only
@@ -141,9 +144,15 @@ impl Workstation {
         let lines = stdout.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         let (first, last) =
             stdout.split_at(if progress == KubectlProgress::Exited(0) { 0 } else { lines });
-        let advice = |output: &[u8]| refusals::etcd_tool_advice(output, self.lang);
-        let advice =
-            advice(stderr.as_bytes()).or_else(|| advice(&stdout)).filter(|_| !self.is_incident);
+        let is_refused = |tool| {
+            refusals::is_refused_in_pod(tool, stderr.as_bytes())
+                || refusals::is_refused_in_pod(tool, &stdout)
+        };
+        if is_refused("etcdutl") {
+            self.step_advice = Some(StepAdvice::Restore(self.network.line.clone()));
+        }
+        let advice = (is_refused("etcdctl") && !self.is_incident)
+            .then(|| format!("[prova] {}\n", ShellText::UseEtcdctlAtPrompt.text(self.lang)));
         let stderr = self.translate(&stderr) + &advice.unwrap_or_default();
         let outputs =
             [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];

@@ -12,9 +12,12 @@
 //! | `minikube` | `minikube ip` and `minikube service --url` |
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `etcdctl` | etcdctl as a process |
+//! | `steps` | `:do`, and the journaling of steps |
+//! | `step_advice` | the `:do` line that replaces a refused command |
+//! | `shell_events` | the events of the shell's processes |
 //! | `network` | requests to the cluster and to forwarded ports |
 //! | `output` | what a command prints |
-//! | `api_proxy` | what `kubectl proxy` sends to the API server |
+//! | `api_proxy` | requests to the API server, directly or through `kubectl proxy` |
 //! | `assumed_images` | the note that an image is only assumed to exist |
 //! | `refusals` | messages about what is not simulated |
 //! | `windows_paths` | the hint for a path with backslashes |
@@ -45,12 +48,15 @@ mod output;
 mod programs;
 mod refusals;
 mod settings;
+mod shell_events;
+mod step_advice;
+mod steps;
 mod typed_command;
 mod windows_paths;
 
 use std::collections::BTreeMap;
 
-use prova_shell::{Event, Flavour, Host, Lookup, Pid, ProcessTable, Spawn, Stdin, Stream, signals};
+use prova_shell::{Flavour, Host, Lookup, Pid, ProcessTable, Spawn, Stdin, signals};
 
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::course::Exercise;
@@ -68,6 +74,7 @@ pub use output::{Output, screen_text};
 use programs::{Job, PROGRAMS, Program};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::LineEditor;
+pub use steps::parse_typed_step;
 pub use typed_command::kubectl_text;
 
 /// The virtual time between two polls of a command that waits for the cluster.
@@ -150,6 +157,8 @@ pub struct Workstation {
     image_note: assumed_images::ImageNote,
     /// Whether the user has been told, for the current command line, that a pod does not read a body.
     is_body_noted: bool,
+    /// The advice for the last refusal, until the cluster's names are filled in.
+    step_advice: Option<step_advice::StepAdvice>,
 }
 
 impl Workstation {
@@ -184,6 +193,7 @@ impl Workstation {
             windows_paths: Vec::new(),
             image_note: assumed_images::ImageNote::Idle,
             is_body_noted: false,
+            step_advice: None,
         };
         workstation.restart_shell();
         workstation
@@ -227,7 +237,7 @@ impl Workstation {
         reading.or((self.status == Status::Ready).then_some("$ "))
     }
 
-    /// Sends a line of input. Returns it as the shell received it.
+    /// Sends a line of input. Returns it with the `kubectl` that it may omit.
     pub fn enter_line(&mut self, line: &str) -> String {
         let is_command = self.status == Status::Ready;
         if is_command {
@@ -240,7 +250,9 @@ impl Workstation {
         if is_command {
             self.network.on_command_line(&line, self.table.process_count() > 1);
         }
-        self.table.write_stdin(self.shell, format!("{line}\n").as_bytes());
+        let quoted = if is_command { steps::quote_step(&line) } else { None };
+        self.table
+            .write_stdin(self.shell, format!("{}\n", quoted.as_ref().unwrap_or(&line)).as_bytes());
         self.on_input();
         line
     }
@@ -384,6 +396,7 @@ impl Workstation {
         self.files.seek(now);
         self.note_assumed_image(timeline);
         let mut is_active = self.run_processes();
+        self.note_step_advice(timeline.run());
         self.stop_interrupted_steps(timeline);
         for pid in self.jobs.keys().copied().collect::<Vec<_>>() {
             is_active |= self.recipient.is_none() && self.run_job(pid, timeline);
@@ -450,44 +463,5 @@ impl Workstation {
         let is_active = !progress.events.is_empty();
         progress.events.into_iter().for_each(|event| self.handle_event(event));
         is_active
-    }
-
-    fn handle_event(&mut self, event: Event) {
-        match event {
-            Event::Output { session, stream, bytes } => match (self.watch_of(session), stream) {
-                (Some(watch), _) => watch.append(&bytes),
-                (None, Stream::Stdout) => self.output.push(Output::Stdout(bytes)),
-                (None, Stream::Stderr) => {
-                    let text = screen_text(&bytes);
-                    self.output.push(Output::Stderr(bytes));
-                    self.hint_at_windows_path(&text);
-                    if std::mem::take(&mut self.network.is_name_unknown) {
-                        self.note(ShellText::OutsideCluster.text(self.lang));
-                    }
-                }
-            },
-            Event::Prompt { continuation: true, .. } => "> ".clone_into(&mut self.label),
-            Event::Exited { session, code } if session == self.shell => self.exit_code = Some(code),
-            Event::Network { id, request, .. } => self.send_request(id, &request),
-            Event::External { pid, argv, env, cwd, .. } => {
-                let command = Spawn { argv, env, cwd, stdin: Stdin::Closed };
-                self.jobs.insert(pid, Job { pid, command, program: Program::New, answer: None });
-            }
-            Event::Cancelled { pid } => {
-                self.network.close_ports(pid);
-                self.jobs.remove(&pid).into_iter().for_each(|job| self.on_job_cancelled(job));
-            }
-            Event::NotSimulated { session, what } => {
-                self.note(&refusals::describe(&what, self.lang));
-                self.hint_at_windows_path(&what.to_string());
-                self.watch_of(session).into_iter().for_each(|watch| watch.is_refused = true);
-            }
-            Event::Prompt { .. }
-            | Event::Exited { .. }
-            | Event::Signalled { .. }
-            | Event::Assumed { .. }
-            | Event::Skipped { .. }
-            | Event::ProgramStarted { .. } => {}
-        }
     }
 }

@@ -5,7 +5,7 @@ use std::task::Poll;
 
 use prova_apimachinery::message::{Caller, Request, Response};
 use prova_kubectl::IoReply;
-use prova_rest_api::network::{decode_reply, encode_request};
+use prova_rest_api::network::{decode_reply, encode_request, indent_json, is_pretty_print};
 use prova_shell::{NetworkReply, NetworkRequest, Pid};
 
 use crate::api_proxy;
@@ -21,8 +21,8 @@ pub(super) const LOOPBACK: &str = "127.0.0.1";
 #[derive(Debug, Default)]
 pub(super) struct Network {
     clients: OpenClientRequests,
-    /// The requests in flight, each with the local port that it went through.
-    pending: BTreeMap<u64, Option<u16>>,
+    /// The requests in flight.
+    pending: BTreeMap<u64, Destination>,
     listeners: BTreeMap<u16, Listener>,
     /// Whether a host name was not resolved, and the command has not reported that yet.
     pub(super) is_name_unknown: bool,
@@ -32,6 +32,19 @@ pub(super) struct Network {
     has_background_job: bool,
     /// Whether that line sent the latest request.
     is_from_line: bool,
+}
+
+/// Where a request went, which decides how its response is read.
+#[derive(Clone, Copy, Debug)]
+enum Destination {
+    /// This port of a node, a load balancer or an Ingress.
+    Cluster(u16),
+    /// A pod, through this local port of `kubectl port-forward`.
+    Forwarded(u16),
+    /// The API server, or a pod behind its `proxy` subresource.
+    Api { is_indented: bool },
+    /// The API server's port, for a connection without a request.
+    ApiPort,
 }
 
 #[derive(Debug)]
@@ -81,15 +94,63 @@ impl Network {
     pub(super) fn close_ports(&mut self, pid: Pid) {
         self.listeners.retain(|_, listener| listener.pid != pid);
     }
+
+    /// Errors: the reply to a request that is not sent.
+    fn route(&mut self, request: &NetworkRequest) -> Result<(Request, Destination), NetworkReply> {
+        let (host, port) = request.destination();
+        let is_connect = matches!(request, NetworkRequest::Connect { .. });
+        let has_port = is_connect || matches!(request, NetworkRequest::Http { .. });
+        if !has_port || !["localhost", LOOPBACK, "0.0.0.0", "::1", "[::1]"].contains(&host) {
+            return Ok((encode_request(request), Destination::Cluster(port)));
+        }
+        let api_request = if let Some(listener) = self.listeners.get_mut(&port) {
+            listener.backlog.push(IoReply::Connection(port));
+            if is_connect {
+                return Err(NetworkReply::Connected { address: LOOPBACK.to_owned() });
+            }
+            if let Some(forward) = &listener.forward {
+                let Request { body, content_type, .. } = encode_request(request);
+                return Ok((
+                    Request { body, content_type, ..forward.clone() },
+                    Destination::Forwarded(port),
+                ));
+            }
+            api_proxy::to_request(request, &listener.caller)?
+        } else if port != api_proxy::SERVER_PORT {
+            return Err(NetworkReply::Refused { address: LOOPBACK.to_owned() });
+        } else if is_connect {
+            // Any response shows that the port is open.
+            return Ok((Request::new("GET", "/version"), Destination::ApiPort));
+        } else {
+            api_proxy::to_direct_request(request)?
+        };
+        let is_indented =
+            is_pretty_print(&api_request) && !api_proxy::leads_to_pod(&api_request.target);
+        Ok((api_request, Destination::Api { is_indented }))
+    }
+
+    fn read_response(&mut self, destination: Destination, mut response: Response) -> NetworkReply {
+        match destination {
+            Destination::Cluster(_) => decode_reply(&response),
+            Destination::Forwarded(port) => match self.listeners.get_mut(&port) {
+                Some(listener) => listener.relay(&response),
+                None => decode_reply(&response),
+            },
+            Destination::Api { is_indented } => {
+                if is_indented {
+                    indent_json(&mut response);
+                }
+                api_proxy::to_reply(response)
+            }
+            Destination::ApiPort => NetworkReply::Connected { address: LOOPBACK.to_owned() },
+        }
+    }
 }
 
 impl Listener {
-    fn relay(&mut self, response: Response) -> NetworkReply {
+    fn relay(&mut self, response: &Response) -> NetworkReply {
         let address = LOOPBACK.to_owned();
-        if self.forward.is_none() {
-            return api_proxy::to_reply(response);
-        }
-        let reply = decode_reply(&response);
+        let reply = decode_reply(response);
         if let NetworkReply::Http { status, headers, body, .. } = reply {
             NetworkReply::Http { address, status, headers, body }
         } else if let NetworkReply::Refused { .. } = reply {
@@ -104,76 +165,55 @@ impl Listener {
 
 impl Workstation {
     pub(super) fn send_request(&mut self, id: u64, request: &NetworkRequest) {
-        let (host, port) = match request {
-            NetworkRequest::Connect { host, port } | NetworkRequest::Http { host, port, .. } => {
-                (host, Some(*port))
-            }
-            NetworkRequest::Resolve { name: host } | NetworkRequest::Ping { host } => (host, None),
-        };
         self.network.is_from_line =
-            !self.network.has_background_job || self.network.line.contains(host.as_str());
-        let local_port = port.filter(|_| {
-            ["localhost", LOOPBACK, "0.0.0.0", "::1", "[::1]"].contains(&host.as_str())
-        });
-        let (mut encoded, address) = (encode_request(request), LOOPBACK.to_owned());
-        let mut is_body_ignored =
-            matches!(request, NetworkRequest::Http { body, .. } if !body.is_empty());
-        if let Some(port) = local_port {
-            let Some(listener) = self.network.listeners.get_mut(&port) else {
-                return self.table.answer(id, NetworkReply::Refused { address });
-            };
-            listener.backlog.push(IoReply::Connection(port));
-            let NetworkRequest::Http { path, .. } = request else {
-                return self.table.answer(id, NetworkReply::Connected { address });
-            };
-            encoded = match &listener.forward {
-                Some(forward) => Request {
-                    body: encoded.body,
-                    content_type: encoded.content_type,
-                    ..forward.clone()
-                },
-                None => {
-                    is_body_ignored &= api_proxy::leads_to_pod(path);
-                    match api_proxy::to_request(request, &listener.caller) {
-                        Ok(request) => request,
-                        Err(reply) => return self.table.answer(id, reply),
-                    }
-                }
-            };
-        }
-        if is_body_ignored && !std::mem::replace(&mut self.is_body_noted, true) {
+            !self.network.has_background_job || self.network.line.contains(request.destination().0);
+        let (encoded, destination) = match self.network.route(request) {
+            Ok(routed) => routed,
+            Err(reply) => return self.table.answer(id, reply),
+        };
+        let has_body = matches!(request, NetworkRequest::Http { body, .. } if !body.is_empty());
+        let is_for_pod = !matches!(destination, Destination::Api { .. })
+            || api_proxy::leads_to_pod(&encoded.target);
+        if has_body && is_for_pod && !std::mem::replace(&mut self.is_body_noted, true) {
             self.note(ShellText::BodyIgnored.text(self.lang));
         }
-        self.network.pending.insert(id, local_port);
+        self.network.pending.insert(id, destination);
         self.network.clients.enqueue_request(id, encoded);
     }
 
     /// Polls the requests in flight. Returns whether any of them was answered.
     pub(super) fn poll_network(&mut self, timeline: &mut Timeline) -> bool {
-        let Network { clients, pending, listeners, is_name_unknown, line, is_from_line, .. } =
-            &mut self.network;
+        let Network { clients, pending, line, is_from_line, .. } = &mut self.network;
         let count = pending.len();
-        if count > 0 {
-            let line = is_from_line.then_some(line.as_str());
-            clients.set_typed_command(line.and_then(|line| network_text(line, timeline.run())));
+        if count == 0 {
+            return false;
         }
-        for (id, output) in if count == 0 { Vec::new() } else { clients.poll(timeline, true) } {
-            let Some(port) = pending.remove(&id) else { continue };
-            clients.cancel(id);
-            let reply = match (output, port.and_then(|port| listeners.get_mut(&port))) {
-                (ClientOutput::Response(response), Some(listener)) => listener.relay(response),
-                (ClientOutput::Response(response), None) => decode_reply(&response),
-                (ClientOutput::Refused, _) => {
-                    NetworkReply::Refused { address: LOOPBACK.to_owned() }
+        let line = is_from_line.then_some(line.as_str());
+        clients.set_typed_command(line.and_then(|line| network_text(line, timeline.run())));
+        // A command's timeout must expire before a later answer reaches it.
+        clients.set_deadline(self.wake_at);
+        for (id, output) in clients.poll(timeline, true) {
+            let Some(destination) = self.network.pending.remove(&id) else { continue };
+            self.network.clients.cancel(id);
+            let reply = match output {
+                ClientOutput::Response(response) => {
+                    self.network.read_response(destination, response)
                 }
-                (ClientOutput::Head(_) | ClientOutput::Data(_) | ClientOutput::End, _) => {
+                ClientOutput::Refused => NetworkReply::Refused { address: LOOPBACK.to_owned() },
+                ClientOutput::Head(_) | ClientOutput::Data(_) | ClientOutput::End => {
                     NetworkReply::NotSimulated("?watch, ?follow".to_owned())
                 }
             };
-            *is_name_unknown = matches!(reply, NetworkReply::NoName | NetworkReply::NoServer);
+            if matches!(destination, Destination::Cluster(api_proxy::SERVER_PORT))
+                && matches!(reply, NetworkReply::Refused { .. })
+            {
+                self.note(ShellText::UseApiAddress.text(self.lang));
+            }
+            self.network.is_name_unknown =
+                matches!(reply, NetworkReply::NoName | NetworkReply::NoServer);
             self.table.answer(id, reply);
         }
-        self.branches.extend(clients.take_branches());
-        pending.len() != count
+        self.branches.extend(self.network.clients.take_branches());
+        self.network.pending.len() != count
     }
 }

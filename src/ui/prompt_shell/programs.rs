@@ -18,11 +18,12 @@ use crate::ui_texts::shell::ShellText;
 use super::etcdctl::EtcdctlProcess;
 use super::files::host_name;
 use super::kubectl::KubectlProcess;
+use super::step_advice::StepAdvice;
 use super::{HostFiles, Output, Recipient, Workstation};
 
-pub(super) const PROGRAMS: [&str; 15] = [
+pub(super) const PROGRAMS: [&str; 17] = [
     "kubectl", "k", "sleep", "watch", "vi", "vim", "nano", "save", "rewind", "clear", "help",
-    "yardim", "yardım", "minikube", "etcdctl",
+    "yardim", "yardım", "minikube", "etcdctl", ":do", ":eylem",
 ];
 
 /// The maximum duration of a `sleep`. It is also used for `sleep infinity`.
@@ -139,6 +140,7 @@ impl Workstation {
         match job.name() {
             "kubectl" | "k" => self.start_kubectl(job, timeline),
             "etcdctl" => self.start_etcdctl(job, timeline),
+            ":do" | ":eylem" => self.run_step(job, timeline).unwrap_or_else(|turn| turn),
             "sleep" => self.start_sleep(job),
             "watch" => self.start_watch(job),
             "vi" | "vim" | "nano" => self.edit(job),
@@ -160,7 +162,7 @@ impl Workstation {
         }
     }
 
-    fn usage(&self, example: &str) -> Turn {
+    pub(super) fn usage(&self, example: &str) -> Turn {
         Turn::Fail(2, ShellText::Usage.fill(self.lang, &[("example", example)]))
     }
 
@@ -265,6 +267,7 @@ impl Workstation {
         let path = absolute_path(&job.command.cwd, name);
         let fail =
             |error: &dyn std::fmt::Display| Turn::Fail(1, format!("{program}: {name}: {error}"));
+        self.step_advice = StepAdvice::for_file(&path, &path);
         let old = match self.read_file(&path) {
             Poll::Pending => return Turn::Blocked,
             Poll::Ready(Ok(bytes)) => bytes,

@@ -2,27 +2,35 @@
 
 use prova_shell::NotSimulated;
 
+use crate::api_proxy;
 use crate::programs::PROGRAMS;
 use crate::scenario::did_you_mean::find_similar_words;
+use crate::step_advice::NODE_COMMANDS;
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
 /// The suffix of the built-in kubectl's error for an unsupported command.
 const KUBECTL_REFUSAL: &str = " is not built in; use kubectl with `prova serve`";
 
-pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
+pub(super) fn describe(what: &NotSimulated, is_incident: bool, lang: Lang) -> String {
     let subject = what.to_string();
     let advice = match what {
         NotSimulated::Feature { command, .. } if command == "minikube" => {
             ShellText::UseMinikubeEquivalents
         }
         NotSimulated::Feature { .. } if subject.starts_with("etcdctl snapshot ") => {
-            ShellText::UseRestoreStep
+            ShellText::UseEndpointStatus
         }
         NotSimulated::Feature { command, .. } if command == "etcdctl" => ShellText::UseEtcdctlHelp,
+        NotSimulated::Feature { .. } if subject.starts_with("curl https:// ") => {
+            ShellText::UseInsecure
+        }
         NotSimulated::Feature { .. } | NotSimulated::Output(_) => ShellText::UseCommonOptions,
         NotSimulated::File(_) => ShellText::UseWorkingFolder,
-        NotSimulated::Host(_) if subject.starts_with(super::api_proxy::COMMAND) => {
+        NotSimulated::Host(_)
+            if subject.starts_with(api_proxy::COMMAND)
+                || subject.starts_with(api_proxy::SERVER) =>
+        {
             ShellText::UseCommonOptions
         }
         NotSimulated::Host(_) => ShellText::UseClusterAddress,
@@ -30,8 +38,10 @@ pub(super) fn describe(what: &NotSimulated, lang: Lang) -> String {
             "jq" | "yq" => ShellText::UseJsonPath,
             "docker" | "podman" | "crictl" | "nerdctl" => ShellText::UsePods,
             "helm" | "kustomize" => ShellText::UseRenderedManifests,
-            "kind" | "kubeadm" | "ssh" | "systemctl" | "journalctl" => ShellText::UseNodeObjects,
-            "etcdutl" => ShellText::UseRestoreStep,
+            "kind" | "kubeadm" | "journalctl" => ShellText::UseNodeObjects,
+            word if NODE_COMMANDS.contains(&word) => ShellText::UseNodeObjects,
+            "etcdutl" if !is_incident => ShellText::UseEndpointStatus,
+            "etcdutl" => ShellText::UseHelp,
             "less" | "more" => ShellText::UseHead,
             word if prova_kubectl::is_verb(word) => ShellText::UseKubectl,
             word => match find_similar_program(word) {
@@ -51,14 +61,9 @@ fn find_similar_program(word: &str) -> Option<String> {
     find_similar_words(word, names).into_iter().next()
 }
 
-/// What to use instead, if `output` has a container's refusal of one of etcd's tools.
-pub(super) fn etcd_tool_advice(output: &[u8], lang: Lang) -> Option<String> {
-    let output = String::from_utf8_lossy(output);
-    let tools =
-        [("etcdctl", ShellText::UseEtcdctlAtPrompt), ("etcdutl", ShellText::UseRestoreStep)];
-    let is_refused = |tool: &str| output.contains(&format!("{tool} is not simulated"));
-    let (_, advice) = tools.into_iter().find(|(tool, _)| is_refused(tool))?;
-    Some(format!("[prova] {}\n", advice.text(lang)))
+/// Whether `output` has a container's refusal of this program.
+pub(super) fn is_refused_in_pod(program: &str, output: &[u8]) -> bool {
+    String::from_utf8_lossy(output).contains(&format!("{program} is not simulated"))
 }
 
 /// Rewords kubectl's errors about unsupported commands. The original errors suggest `prova serve`, which

@@ -169,11 +169,31 @@ impl Transfer {
             target.host = address.to_owned();
         }
         self.url = url;
-        let limits = [self.options.nanos("m")?, self.options.nanos("connect-timeout")?];
-        let timeout = limits.into_iter().flatten().fold(CONNECT_TIMEOUT_NANOS, u64::min);
+        // The API server would perform a write before its response is refused.
+        if cx.is_workstation() && !matches!(self.method(), "GET" | "HEAD") {
+            self.check_trust(cx)?;
+        }
+        // `--max-time` covers the whole transfer, with its redirects.
+        let timeout = self.limit_nanos("m")?.saturating_sub(cx.now() - self.started);
+        let connect_timeout = self.limit_nanos("connect-timeout")?;
         let request = target.request(self.method(), self.request_headers(), self.body());
-        exchange(cx, request, timeout, move |cx, reply| {
+        exchange_with_connect_timeout(cx, request, timeout, connect_timeout, move |cx, reply| {
             std::mem::take(&mut self).on_reply(cx, reply)
+        })
+    }
+
+    fn check_trust(&self, cx: &Context) -> Result<(), Stop> {
+        if self.url.tls && !self.options.has("k") && !self.options.has("cacert") {
+            return Err(cx.unsupported("https:// without --cacert or -k"));
+        }
+        Ok(())
+    }
+
+    /// The value of a timeout option, where 0 means the default.
+    fn limit_nanos(&self, option: &str) -> Result<u64, Stop> {
+        Ok(match self.options.nanos(option)? {
+            None | Some(0) => CONNECT_TIMEOUT_NANOS,
+            Some(nanos) => nanos.min(CONNECT_TIMEOUT_NANOS),
         })
     }
 
@@ -190,6 +210,11 @@ impl Transfer {
             NetworkReply::Refused { .. } => {
                 (7, format!("Failed to connect to {host} port {port}: Connection refused"))
             }
+            // Without an address, no packet was reported as dropped, so the server is only slow.
+            NetworkReply::TimedOut { address } if address.is_empty() => (
+                28,
+                format!("Operation timed out after {millis} milliseconds with 0 bytes received"),
+            ),
             NetworkReply::TimedOut { .. } => {
                 (28, format!("Connection timed out after {millis} milliseconds"))
             }
@@ -201,9 +226,7 @@ impl Transfer {
     }
 
     fn on_response(mut self, cx: &mut Context, body: &[u8]) -> Outcome {
-        if self.url.tls && !self.options.has("k") && !self.options.has("cacert") {
-            return Err(cx.unsupported("https:// without --cacert or -k"));
-        }
+        self.check_trust(cx)?;
         let (status, first) = (self.status, status_line(self.status));
         if self.options.has("o") || self.options.has("O") {
             warn_if_assumed(cx, &self.headers);

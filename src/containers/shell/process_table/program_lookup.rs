@@ -6,7 +6,7 @@ use crate::command::{Outcome, Step, Stop};
 use crate::files::{Access, Content, FileError};
 use crate::host::{Event, Flavour, Lookup, NotSimulated};
 use crate::unknown::{GuessKind, is_unknown};
-use crate::utilities::find;
+use crate::utilities::{find, sudo};
 
 /// The directories that contain the image's programs.
 const PROGRAM_DIRECTORIES: [&str; 6] =
@@ -92,6 +92,9 @@ impl Context<'_> {
             && !(passes_arguments_on || is_missing)
         {
             return Err(NotSimulated::Program(argv.to_vec()).into());
+        }
+        if self.is_workstation() && self.name() == "sudo" && self.installed(name).is_some() {
+            return sudo(self, arguments);
         }
         match (self.installed(name), find(self.name())) {
             (None, _) => self.start_script(name, arguments),

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `printf` | `echo`, `printf` |
 //! | `test` | `test`, `[`, `[[`, `expr` |
-//! | `processes` | `sleep`, `timeout`, `kill`, `ps`, `env`, `printenv`, `which`, `uname` |
+//! | `processes` | `sleep`, `timeout`, `kill`, `ps`, `env`, `sudo`, `printenv`, `which`, `uname` |
 //! | `xargs` | `xargs` |
 
 pub(crate) mod printf;
@@ -12,7 +12,7 @@ mod processes;
 pub(crate) mod test;
 mod xargs;
 
-pub(crate) use processes::parse_duration;
+pub(crate) use processes::{parse_duration, sudo};
 
 use crate::command::{Context, Outcome, Start, Step, Stop, resume};
 

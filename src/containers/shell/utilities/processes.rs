@@ -202,6 +202,15 @@ pub(super) fn env(cx: &mut Context, arguments: &[String]) -> Outcome {
     if rest.is_empty() { printenv(cx, &[]) } else { Ok(cx.exec(rest)) }
 }
 
+/// The workstation's `sudo`. Simplified: the command keeps its user and its variables.
+pub(crate) fn sudo(cx: &mut Context, arguments: &[String]) -> Outcome {
+    let command = Options::parse(cx, arguments, "E")?.operands;
+    if command.iter().all(|word| word.contains('=')) {
+        return Err(super::failure("usage: sudo [NAME=VALUE]... COMMAND"));
+    }
+    env(cx, command)
+}
+
 pub(super) fn printenv(cx: &mut Context, names: &[String]) -> Outcome {
     if names.is_empty() {
         let lines: String =

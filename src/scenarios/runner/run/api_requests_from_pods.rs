@@ -2,27 +2,16 @@
 //!
 //! Simplified: only `GET` without a watch is answered, and it takes no time.
 
-use prova_apimachinery::message::{Caller, Credential, JSON};
+use prova_apimachinery::message::{Caller, Credential};
 use prova_rest_api::RequestOutcome;
-use prova_rest_api::network::to_api_request;
+use prova_rest_api::network::{indent_json, is_pretty_print, to_api_request};
 use prova_shell::{NetworkReply, NetworkRequest};
-use serde_json::Value;
 
 use crate::api::Pod;
 use crate::runtime::placeholder_token;
 use crate::wire::network_messages::{Exchange, NetworkMessage};
 
 use super::Run;
-
-/// Source: kubernetes/apiserver:pkg/endpoints/handlers/negotiation/negotiate.go `isPrettyPrint`.
-fn is_pretty_print(target: &str, user_agent: &str) -> bool {
-    match target.split(['?', '&']).skip(1).find_map(|pair| pair.strip_prefix("pretty=")) {
-        None | Some("") => {
-            ["curl", "Wget", "Mozilla/5.0"].iter().any(|name| user_agent.starts_with(name))
-        }
-        Some(value) => ["1", "t", "T", "true", "TRUE", "True"].contains(&value),
-    }
-}
 
 impl Run {
     pub(super) fn answer_api_requests_from_pods(&mut self) {
@@ -65,15 +54,17 @@ impl Run {
             {
                 unknown
             }
-            RequestOutcome::Response(response) => {
-                let is_indented = response.content_type == JSON
-                    && is_pretty_print(&request.target, &request.user_agent);
-                let value = is_indented
-                    .then(|| serde_json::from_slice::<Value>(&response.body).ok())
-                    .flatten();
-                let body = value.map_or(response.body, |value| format!("{value:#}").into_bytes());
+            RequestOutcome::Response(mut response) => {
+                if is_pretty_print(&request) {
+                    indent_json(&mut response);
+                }
                 let headers = vec![("Content-Type".to_owned(), response.content_type)];
-                NetworkReply::Http { address, status: response.status, headers, body }
+                NetworkReply::Http {
+                    address,
+                    status: response.status,
+                    headers,
+                    body: response.body,
+                }
             }
             RequestOutcome::Refused => NetworkReply::Refused { address },
             RequestOutcome::Hangs => NetworkReply::TimedOut { address },

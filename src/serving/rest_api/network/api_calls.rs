@@ -1,7 +1,8 @@
-//! Converts a request of `curl` or `wget` to a request to the API server.
+//! Converts a request of `curl` or `wget` to a request to the API server, and formats its response.
 
-use prova_apimachinery::message::{Caller, Credential, Request};
+use prova_apimachinery::message::{Caller, Credential, JSON, Request, Response};
 use prova_shell::network::NetworkRequest;
+use serde_json::Value;
 
 /// Builds the API request. It is sent as `caller`, except where its headers name a credential or a user to
 /// impersonate. `bearer` converts a token to its credential.
@@ -48,4 +49,28 @@ pub fn to_api_request(
         body: body.clone(),
         caller,
     })
+}
+
+/// Whether the API server indents its response to this request.
+///
+/// Source: kubernetes/apiserver:pkg/endpoints/handlers/negotiation/negotiate.go `isPrettyPrint`.
+#[doc(hidden)]
+pub fn is_pretty_print(request: &Request) -> bool {
+    let Request { target, user_agent, .. } = request;
+    match target.split(['?', '&']).skip(1).find_map(|pair| pair.strip_prefix("pretty=")) {
+        None | Some("") => {
+            ["curl", "Wget", "Mozilla/5.0"].iter().any(|name| user_agent.starts_with(name))
+        }
+        Some(value) => ["1", "t", "T", "true", "TRUE", "True"].contains(&value),
+    }
+}
+
+/// Indents the body of a response, if it is JSON.
+#[doc(hidden)]
+pub fn indent_json(response: &mut Response) {
+    if response.content_type == JSON
+        && let Ok(value) = serde_json::from_slice::<Value>(&response.body)
+    {
+        response.body = format!("{value:#}").into_bytes();
+    }
 }

@@ -26,7 +26,7 @@ use crate::request_info::RequestInfo;
 use crate::status_responses::{bad_request, method_not_allowed, not_found};
 use crate::{RequestOutcome, RestContext, api_server_reachability, auth, pods};
 
-pub use api_calls::to_api_request;
+pub use api_calls::{indent_json, is_pretty_print, to_api_request};
 pub use encoding::{decode_reply, encode_request};
 
 pub(crate) const WORKSTATION_PATH: &str = "/prova/network";

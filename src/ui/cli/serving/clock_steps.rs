@@ -4,13 +4,10 @@
 use prova_apimachinery::message::Response;
 
 use crate::kernel::{SimTime, Span};
-use crate::narration::client_names::with_declared_client_name;
-use crate::prompt_shell::kubectl_text;
+use crate::prompt_shell::{kubectl_text, parse_typed_step};
 use crate::runner::{KubectlProgress, KubectlSession, Timeline, UserAction};
-use crate::scenario::check::LiveClusterState;
 use crate::scenario::inline_manifests::inline_step;
-use crate::scenario::insert_source_entry::has_comment;
-use crate::scenario::load::{parse_action, parse_action_with_objects, parse_live_action};
+use crate::scenario::load::{parse_action, parse_action_with_objects};
 use crate::scenario::schema::ManifestSource;
 use crate::scenario::steps::Action;
 use crate::ui_texts::serve::ServeCommandText;
@@ -113,18 +110,7 @@ impl TimelineServer {
         timeline: &Timeline,
         lang: Lang,
     ) -> Result<UserAction, String> {
-        let run = timeline.run();
-        let step = &with_declared_client_name(step, run);
-        let done = run.actions().iter().map(|(_, action)| &action.action).collect();
-        parse_live_action(
-            step,
-            &LiveClusterState { plan: run.plan(), done, cluster: run.sim().world() },
-            lang,
-        )?;
-        if has_comment(step) {
-            // A comment would hide the rest of its line in the saved session.
-            return Err(ServeCommandText::NoComment.text(lang).to_owned());
-        }
+        let step = &parse_typed_step(step, timeline.run(), lang)?.words;
         let (scenario, disk) = (self.session.name(), InputSources::new(lang));
         let (action, objects) = parse_action_with_objects(step, scenario, &disk, lang)?;
         let step = inline_step(

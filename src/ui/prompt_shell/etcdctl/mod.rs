@@ -294,9 +294,7 @@ impl Workstation {
         argument: &str,
         timeline: &mut Timeline,
     ) -> Result<(), Turn> {
-        if timeline.run().now() >= timeline.end() {
-            return Err(Turn::Fail(1, ShellText::RunHasEnded.text(self.lang).to_owned()));
-        }
+        self.admit_step(timeline)?;
         let words = format!("{name}({argument:?})");
         let action = parse_action(&words, self.lang).map_err(|why| error(BAD_ARGUMENTS, &why))?;
         self.branches.extend(timeline.act_on_new_branch(UserAction::new(action, words)));

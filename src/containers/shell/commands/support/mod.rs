@@ -69,10 +69,25 @@ pub(crate) fn exchange(
     cx: &mut Context,
     request: NetworkRequest,
     timeout_nanos: u64,
+    finish: impl FnMut(&mut Context, NetworkReply) -> Outcome + Clone + Send + Sync + 'static,
+) -> Outcome {
+    exchange_with_connect_timeout(cx, request, timeout_nanos, timeout_nanos, finish)
+}
+
+/// Like [`exchange`], with a second timeout for a request whose packets are dropped. A server that is only slow
+/// has accepted the connection, so that timeout does not apply to it.
+///
+/// Simplified: a program that hangs counts as dropping packets, although its kernel would accept the connection.
+pub(crate) fn exchange_with_connect_timeout(
+    cx: &mut Context,
+    request: NetworkRequest,
+    timeout_nanos: u64,
+    connect_timeout_nanos: u64,
     mut finish: impl FnMut(&mut Context, NetworkReply) -> Outcome + Clone + Send + Sync + 'static,
 ) -> Outcome {
+    let connect_deadline = cx.now().saturating_add(connect_timeout_nanos);
     // Source: resolv.conf(5), the default of `timeout`.
-    let resolver_deadline = cx.now().saturating_add(5 * SECOND_NANOS);
+    let resolver_deadline = cx.now().saturating_add(5 * SECOND_NANOS).min(connect_deadline);
     let mut deadline = cx.now().saturating_add(timeout_nanos);
     let mut at_deadline = NetworkReply::TimedOut { address: String::new() };
     let subject = cx.assumes().then(|| request.subject());
@@ -88,7 +103,9 @@ pub(crate) fn exchange(
             Some(NetworkReply::NotSimulated(what)) => {
                 return Err(NotSimulated::Host(subject.clone().unwrap_or(what)).into());
             }
-            Some(reply @ NetworkReply::TimedOut { .. }) => at_deadline = reply,
+            Some(reply @ NetworkReply::TimedOut { .. }) => {
+                (at_deadline, deadline) = (reply, deadline.min(connect_deadline))
+            }
             Some(reply @ NetworkReply::NoServer) => {
                 (at_deadline, deadline) = (reply, deadline.min(resolver_deadline))
             }

@@ -1,21 +1,19 @@
 //! Handles submitted prompts and menu selections.
 
-use crate::api::Kind;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Role, Text};
 use crate::kernel::{SimTime, Span};
-use crate::narration::client_names::with_declared_client_name;
 use crate::narration::number_format;
+use crate::prompt_shell::parse_typed_step;
 use crate::runner::{ForkChange, MultiSeedEvaluation, SeedPredicateIntervals, UserAction};
-use crate::scenario::insert_source_entry::has_comment;
 use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::Sources;
 use crate::scenario::steps::Action;
-use crate::scenario::{parse_action_with_objects, parse_live_action, settings};
+use crate::scenario::{parse_action_with_objects, settings};
+use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
-use crate::ui_texts::{Key as _, fold_case_and_diacritics};
 
-use super::command_palette;
+use super::palette_line::PaletteLine;
 use super::prompt_overlay::{MenuItem, PromptKind};
 use crate::dashboard::app::playback::goto_parser;
 use crate::dashboard::app::playback::incremental_seek::PendingSeek;
@@ -137,54 +135,22 @@ impl App {
     ///
     /// Errors: the argument is invalid.
     fn run_palette_line(&mut self, line: &str) -> Result<bool, String> {
-        if let Some(command) = command_palette::find_command_by_name(line) {
-            self.command(command);
-            return Ok(true);
-        }
-        let (word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let rest = rest.trim();
-        if matches!(word, "kubectl" | "k") {
-            self.command(Command::Kubectl);
-            if self.kubectl.has_keyboard_focus(&self.ui) && !rest.is_empty() {
-                self.run_kubectl(rest);
+        match PaletteLine::parse(line, self.ui.session.is_some()) {
+            None => return Ok(false),
+            Some(PaletteLine::Command(command)) => self.command(command),
+            Some(PaletteLine::Kubectl(arguments)) => {
+                self.command(Command::Kubectl);
+                if self.kubectl.has_keyboard_focus(&self.ui) && !arguments.is_empty() {
+                    self.run_kubectl(arguments);
+                }
             }
-            return Ok(true);
-        }
-        if matches!((word, rest), ("serve" | "sun", "stop" | "dur" | "bitir")) {
-            self.command(Command::StopServing);
-            return Ok(true);
-        }
-        if let (Ok(kind), Some(session)) = (word.parse::<Kind>(), &mut self.ui.session) {
-            session.show_kind(kind, rest);
-            return Ok(true);
-        }
-        let kind = match fold_case_and_diacritics(word).as_str() {
-            "git" | "goto" | "go" => PromptKind::Goto,
-            "suzgec" | "filter" => PromptKind::Filter,
-            "eylem" | "do" => PromptKind::Action,
-            "tohum" | "seed" => PromptKind::Seed,
-            "kaydet" | "save" => PromptKind::Save,
-            "sor" | "ask" => PromptKind::Seeds,
-            "ayar" | "set" => match rest.split_once('=') {
-                Some((name, _)) => PromptKind::Setting(name.trim().to_owned()),
-                None => return Ok(false),
-            },
-            "imle" | "mark" => PromptKind::Mark,
-            // A parenthesis indicates a scenario step.
-            _ if line.contains('(') && self.ui.session.is_some() => {
-                self.handle_prompt_input(&PromptKind::Action, line)?;
-                return Ok(true);
+            Some(PaletteLine::Objects(kind, filter)) => {
+                if let Some(session) = &mut self.ui.session {
+                    session.show_kind(kind, filter);
+                }
             }
-            _ => return Ok(false),
-        };
-        if rest.is_empty() || self.ui.session.is_none() {
-            return Ok(false);
+            Some(PaletteLine::Input(kind, input)) => self.handle_prompt_input(&kind, input)?,
         }
-        let value = match (&kind, rest.split_once('=')) {
-            (PromptKind::Setting(_), Some((_, value))) => value.trim(),
-            _ => rest,
-        };
-        self.handle_prompt_input(&kind, value)?;
         Ok(true)
     }
 
@@ -389,16 +355,12 @@ impl App {
     fn run_typed_action(&mut self, source: &str) -> Result<(), String> {
         let lang = self.ui.display.lang;
         let Some(session) = &self.ui.session else { return Ok(()) };
-        let source = &with_declared_client_name(source, session.timeline().run());
-        let action = parse_live_action(source, &session.current_cluster_state(), lang)?;
-        if has_comment(source) {
-            return Err(DashboardText::NoCommentHere.text(lang).to_owned());
-        }
-        if matches!(action, Action::Apply(_)) {
-            self.ui.effects.push(HostEffect::Apply(source.to_owned()));
+        let action = parse_typed_step(source, session.timeline().run(), lang)?;
+        if matches!(action.action, Action::Apply(_)) {
+            self.ui.effects.push(HostEffect::Apply(action.words));
             return Ok(());
         }
-        self.apply_user_action(UserAction::new(action, source))
+        self.apply_user_action(action)
     }
 
     /// Executes the `apply` action requested by [`HostEffect::Apply`]. Errors are shown as a notice.

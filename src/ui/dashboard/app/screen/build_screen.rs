@@ -24,6 +24,7 @@ use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::views;
 
 use crate::dashboard::app::App;
+use crate::dashboard::app::menus::palette_line::PaletteLine;
 use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
 use replayed_pages::has_cause_chain;
@@ -123,8 +124,11 @@ impl App {
     fn build_overlay(&self, overlay: &PromptOverlay) -> OverlayView {
         let empty = DashboardText::NothingFits
             .fill(self.ui.display.lang, &[("word", overlay.typed.as_str())]);
+        let is_command = overlay.kind == PromptKind::Palette
+            && PaletteLine::parse(overlay.typed.trim(), self.ui.session.is_some()).is_some();
         // The go-to line takes any time, so a text that matches no bookmark is not wrong.
-        let empty = if overlay.kind == PromptKind::Goto { String::new() } else { empty };
+        let empty =
+            if is_command || overlay.kind == PromptKind::Goto { String::new() } else { empty };
         let (page, selection) = overlay.build_page_and_selection(&empty);
         let input = overlay.label.clone().map(|label| (label, overlay.typed.clone()));
         OverlayView {

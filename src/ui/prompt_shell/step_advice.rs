@@ -1,0 +1,125 @@
+//! Suggests the `:do` line that replaces a refused command on a node, or a refused restore of etcd.
+
+use prova_shell::NotSimulated;
+
+use crate::runner::Run;
+use crate::scenario::steps::Action;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
+
+use super::{Workstation, parse_typed_step};
+
+pub(super) const NODE_COMMANDS: [&str; 6] =
+    ["ssh", "systemctl", "service", "reboot", "poweroff", "shutdown"];
+
+/// A part of the name of each control plane process, and its target in a step.
+const CONTROL_PLANE_TARGETS: [(&str, &str); 4] = [
+    ("kube-apiserver", "apiserver"),
+    ("kube-controller-manager", "controller_manager"),
+    ("kube-scheduler", "scheduler"),
+    ("etcd", "etcd"),
+];
+
+/// What a refused command was meant to do, with its text.
+#[derive(Debug)]
+pub(super) enum StepAdvice {
+    Node(String),
+    Manifest(String),
+    Restore(String),
+}
+
+impl StepAdvice {
+    pub(super) fn for_refusal(what: &NotSimulated, line: &str) -> Option<StepAdvice> {
+        let subject = what.to_string();
+        if subject == "etcdutl" || subject.starts_with("etcdctl snapshot ") {
+            Some(StepAdvice::Restore(line.to_owned()))
+        } else if let NotSimulated::Program(argv) = what {
+            NODE_COMMANDS.contains(&subject.as_str()).then(|| StepAdvice::Node(argv.join(" ")))
+        } else {
+            StepAdvice::for_file(&subject, line)
+        }
+    }
+
+    pub(super) fn for_file(path: &str, line: &str) -> Option<StepAdvice> {
+        path.starts_with("/etc/kubernetes/manifests").then(|| StepAdvice::Manifest(line.to_owned()))
+    }
+}
+
+fn has_word(command: &str, word: &str) -> bool {
+    command.split([' ', '@', ';', '"', '\'']).any(|part| part.trim_end_matches(".service") == word)
+}
+
+fn control_plane_target(command: &str) -> Option<&'static str> {
+    let found = CONTROL_PLANE_TARGETS.into_iter().find(|(name, _)| command.contains(name));
+    found.map(|(_, target)| target)
+}
+
+/// The step for the node that the command names, or else for the first worker.
+fn node_step(command: &str, run: &Run) -> Option<String> {
+    let has = |word: &str| has_word(command, word);
+    let world = run.sim().world();
+    let planes = world.directory().counts().control_planes as usize;
+    let index = world.node_names().position(|name| has(name.as_str())).unwrap_or(planes);
+    let is_service = has("systemctl") || has("service");
+    let target = if let Some(process) = control_plane_target(command) {
+        format!("{process}({})", if index < planes { index + 1 } else { 1 })
+    } else if index < planes && !is_service {
+        format!("control_plane({})", index + 1)
+    } else {
+        let kind = if has("containerd") {
+            "runtime"
+        } else if is_service {
+            "kubelet"
+        } else {
+            "node"
+        };
+        format!("{kind}({:?})", world.node_names().nth(index)?.as_str())
+    };
+    Some(if has("start") {
+        format!("recover({target})")
+    } else if has("restart") {
+        format!(r#"crash({target}, for: "1s")"#)
+    } else if has("reboot") {
+        format!(r#"crash({target}, for: "1m")"#)
+    } else {
+        format!("crash({target})")
+    })
+}
+
+/// The step for the saved snapshot that the command names, or else for the latest one. Without the bump, the
+/// kubelets would not notice the restored pods.
+fn restore_step(command: &str, run: &Run) -> String {
+    let planned = run.plan().steps.iter().map(|step| &step.action.value);
+    let actions = planned.chain(run.actions().iter().map(|(_, action)| &action.action));
+    let snapshots = actions.filter_map(|action| {
+        let Action::SnapshotSave(save) = action else { return None };
+        let name = save.name.value.as_str();
+        Some((has_word(command, name), run.active_faults().snapshot_time(name)?, name))
+    });
+    let name = snapshots.max().map_or("FILE", |(_, _, name)| name);
+    format!("snapshot_restore({name:?}, bump_revision: 1000000000)")
+}
+
+impl Workstation {
+    pub(super) fn note_step_advice(&mut self, run: &Run) {
+        let Some(advice) = self.step_advice.take() else { return };
+        if self.is_incident {
+            return;
+        }
+        let step = match advice {
+            StepAdvice::Node(command) => node_step(&command, run),
+            StepAdvice::Manifest(command) => {
+                Some(format!("crash({}(1))", control_plane_target(&command).unwrap_or("scheduler")))
+            }
+            StepAdvice::Restore(command) => {
+                let step = restore_step(&command, run);
+                return self.note(&ShellText::UseRestoreStep.fill(self.lang, &[("step", step)]));
+            }
+        };
+        if let Some(step) = step
+            && parse_typed_step(&step, run, self.lang).is_ok()
+        {
+            self.note(&ShellText::UseStep.fill(self.lang, &[("step", step)]));
+        }
+    }
+}
