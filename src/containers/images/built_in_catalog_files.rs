@@ -122,6 +122,7 @@ files! {
     "kibana"
     "kindnetd"
     "kong"
+    "kube-control-plane"
     "kube-router"
     "kube-state-metrics"
     "kube-webhook-certgen"

@@ -23,6 +23,8 @@ pub(super) struct SharedProcessState {
     pub(super) outside_replies: OrderedMap<u64, NetworkReply>,
     /// The pending requests from pods to the API server. They are answered outside the simulation engine.
     pub(super) api_requests: Vec<Exchange>,
+    /// The control plane processes that each runtime was last told are down. The message may still be queued.
+    pub(super) reported_dead: OrderedMap<Slot, OrderedSet<Slot>>,
     findings: Shared<OrderedMap<WorkloadId, OrderedSet<ProgramFinding>>>,
 }
 

@@ -114,6 +114,14 @@ impl Cluster {
         }
     }
 
+    #[inline]
+    fn deliver_to_member(&mut self, cx: &mut Cx<'_>, from: Slot, index: u32, msg: EtcdIn) {
+        self.etcd.with(index as usize, |member| member.handle(cx, from, msg));
+        if self.etcd.get(index as usize).is_some_and(Member::has_exited) {
+            self.report_member_exit(cx, index);
+        }
+    }
+
     /// Delivers an API response to the API client of the actor that is currently running.
     fn deliver_api_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: ApiReply) {
         match self.actor_role(cx.me()) {
@@ -186,9 +194,7 @@ impl World for Cluster {
             (Msg::Controllers(msg), ActorRole::Controllers(n)) => {
                 self.controllers[n as usize].handle(cx, from, msg);
             }
-            (Msg::Etcd(msg), ActorRole::Etcd(n)) => {
-                self.etcd.with(n as usize, |member| member.handle(cx, from, msg));
-            }
+            (Msg::Etcd(msg), ActorRole::Etcd(n)) => self.deliver_to_member(cx, from, n, msg),
             (Msg::Kubelet(KubeletIn::WakeProbes(n)), ActorRole::Kubectl) => self.wake_probes(cx, n),
             (Msg::Kubelet(msg), ActorRole::Kubelet(n)) => {
                 self.nodes[n as usize].kubelet.handle(cx, from, msg);
@@ -329,6 +335,7 @@ impl World for Cluster {
             ActorRole::Kubelet(n) => self.nodes[n as usize].kubelet.crash(),
             ActorRole::Runtime(n) => {
                 self.processes.external_programs_revision += 1;
+                self.processes.reported_dead.remove(&slot);
                 self.nodes[n as usize].runtime.crash();
             }
             ActorRole::Proxy(n) => self.nodes[n as usize].proxy.crash(),

@@ -11,7 +11,7 @@ use std::sync::Arc;
 pub use crate::images::container_index::ContainerIndex;
 pub use crate::images::probe_outcome::ProbeOutcome;
 use crate::kernel::{Shared, SimTime, Span};
-use prova_api::{Container, Pod, PodSpec, Str, Uid};
+use prova_api::{Container, ObjectKey, Pod, PodSpec, Str, Uid};
 
 use super::metrics_server_messages::PodSample;
 use super::stats_summary::NodeStats;
@@ -206,6 +206,9 @@ pub enum RuntimeReply {
     /// The container of this static pod exits because its process has lost a Lease. A real runtime does not
     /// report this. The kubelet uses it only to mark the restart's Events as [additions](super::additions).
     LeaseLost { pod: Uid },
+    /// All static pods whose control plane process is down. A real runtime reports the exit of each container.
+    #[doc(hidden)]
+    DeadProcesses(Box<[ObjectKey]>),
     /// The result of a resource update.
     Resized {
         pod: Uid,

@@ -49,6 +49,8 @@ pub enum ProcessMessage {
         pod: ObjectKey,
         log: Str,
     },
+    /// All static pods of this machine whose control plane process is down.
+    DeadProcesses(Box<[ObjectKey]>),
     /// The kubelet has rewritten a pod's volumes.
     SetUpVolumes(Arc<VolumeSources>),
     /// The timer that starts a container's command.
@@ -101,6 +103,7 @@ impl ProcessMessage {
             | Self::Interrupt(_)
             | Self::HangUp(_) => "Exec",
             Self::LeaseLost { .. } => "LeaseLost",
+            Self::DeadProcesses(_) => "DeadProcesses",
             Self::SetUpVolumes(_) | Self::StorageChanged(_) => "SetUpVolumes",
             Self::ExternalOutput(..)
             | Self::ExternalExit(..)
@@ -134,6 +137,7 @@ impl ProcessMessage {
             Self::Network(message) => message.digest(digest),
             Self::StorageChanged(name) => fold(0xdb, 0, name.as_bytes()),
             Self::LeaseLost { pod, .. } => fold(0xdc, 0, pod.name.as_bytes()),
+            Self::DeadProcesses(pods) => fold(0xdd, pods.len() as u64, &[]),
         }
     }
 }

@@ -183,6 +183,15 @@ pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> 
     Some(describe_cause(&first.cause, run, report, lang))
 }
 
+/// Each key is that of a DaemonSet or of a static pod.
+fn describe_down_with_node(keys: &[ObjectKey], run: &Run, lang: Lang) -> String {
+    let objects = keys.iter().map(|key| {
+        let is_set = run.sim().world().find(Kind::DaemonSet, key).is_some();
+        (if is_set { Kind::DaemonSet } else { Kind::Pod }, key)
+    });
+    OutcomeText::DownWithNode.fill(lang, &[("names", list_objects(objects, lang))])
+}
+
 pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang: Lang) -> String {
     match cause {
         VerdictCause::Expectation(number) => {
@@ -222,10 +231,7 @@ pub fn describe_cause(cause: &VerdictCause, run: &Run, report: &RunReport, lang:
         }
         VerdictCause::Past(kind, key, failure) => describe_past_failure(*kind, key, failure, lang),
         VerdictCause::DownInDump(objects) => describe_exempt_objects(objects, run, lang),
-        VerdictCause::DownWithNode(sets) => {
-            let names = list_objects(sets.iter().map(|key| (Kind::DaemonSet, key)), lang);
-            OutcomeText::DownWithNode.fill(lang, &[("names", names)])
-        }
+        VerdictCause::DownWithNode(keys) => describe_down_with_node(keys, run, lang),
         VerdictCause::RequestsWaiting(client, count) => VerdictStatusText::RequestsWaiting.fill(
             lang,
             &[("client", client_name(lang, client).to_owned()), ("count", count.to_string())],

@@ -164,7 +164,7 @@ pub(super) struct FinalHealth {
     pub(super) unhealthy: OrderedMap<ObjectId, UnhealthyReason>,
     /// The objects that are exempt, because they were already unhealthy in the initial cluster dump.
     pub(super) exempt: Vec<ObjectId>,
-    /// The DaemonSets that lack only the pods on nodes that a step took down.
+    /// The static pods on nodes that a step took down, and the DaemonSets that lack only the pods there.
     pub(super) down_with_node: Vec<ObjectKey>,
     pub(super) past_failures: Vec<(ObjectId, past_failures::PastFailure)>,
     pub(super) uncertain_ports: Vec<UncertainPort>,
@@ -231,8 +231,7 @@ pub(super) fn final_health(run: &Run) -> FinalHealth {
         ..Default::default()
     };
     dump_baseline::excuse_preexisting_failures(&mut health, run, (model, &unresponsive));
-    health.down_with_node =
-        stale_status::remove_daemon_sets_of_down_nodes(run, &mut health.unhealthy);
+    health.down_with_node = stale_status::remove_objects_down_with_node(run, &mut health.unhealthy);
     health.past_failures.retain(|(id, _)| !health.unhealthy.contains_key(id));
     health
 }
@@ -258,7 +257,9 @@ fn check_pod(run: &Run, pod: &Pod, root: &ObjectId) -> Option<UnhealthyReason> {
     }
     let alone = root.0 == Kind::Pod;
     let ended = pod.status.phase == PodPhase::Failed;
-    if alone && (ended || !pod.is_well()) || !ended && is_blocked(pod) {
+    // The control plane may be down. The verdict judges what follows from that for the workloads.
+    let is_unready = || !pod.is_well() && !run.sim().world().reports_dead_process(pod);
+    if alone && (ended || is_unready()) || !ended && is_blocked(pod) {
         // Ignore terminating pods; stuck deletions are checked separately.
         return (!pod.metadata.is_terminating()).then_some(UnhealthyReason::Pod(key));
     }

@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `preconditions` | what each kind of step needs at the time it runs |
+//! | `control_plane_pods` | faults on the pods that only report a control plane process |
 //! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
 //! | `absent_targets` | objects and revisions that a command names and that never existed |
 //! | `unused_names` | images, metrics and webhooks that nothing in the run uses |
@@ -13,6 +14,7 @@
 
 mod absent_targets;
 mod commands;
+mod control_plane_pods;
 mod messages;
 mod preconditions;
 mod spelling;
@@ -162,7 +164,11 @@ fn remaining_miss(
     // A container crash or a file write is retried until its container runs, so report it as having no effect
     // only if it is still being retried at the end of the run.
     let waits = matches!(action, Action::ContainerCrash(_) | Action::Write(_));
-    let miss = executed.miss.clone().filter(|_| !waits || run.is_over() && run.is_retrying(action));
+    let miss = executed.miss.clone().filter(|miss| {
+        !waits
+            || miss.reason == MissReason::ControlPlanePod
+            || run.is_over() && run.is_retrying(action)
+    });
     if miss.is_some() || !run.is_over() {
         return miss;
     }

@@ -112,7 +112,7 @@ pub enum VerdictCause {
     /// An object failed or was lost, although the final state does not show it.
     #[doc(hidden)]
     Past(Kind, ObjectKey, PastFailure),
-    /// DaemonSets lack their pods on the nodes that a step took down.
+    /// Static pods, and pods of these DaemonSets, are on the nodes that a step took down.
     #[doc(hidden)]
     DownWithNode(Vec<ObjectKey>),
 }

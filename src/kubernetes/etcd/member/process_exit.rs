@@ -56,6 +56,7 @@ impl Member {
 
     #[cold]
     fn exit_process(&mut self, cx: &mut Cx<'_>, exit: MemberExitReason) {
+        self.exit = Some(exit);
         let (name, reason) = match exit {
             MemberExitReason::Stopped => ("member_stopped", None),
             MemberExitReason::Trial => ("trial_crash", None),
@@ -104,6 +105,13 @@ impl Member {
             machines: [].into(),
             pods: [].into(),
         });
+    }
+
+    /// Whether the process has ended itself, or is about to.
+    #[doc(hidden)]
+    #[inline]
+    pub fn has_exited(&self) -> bool {
+        self.removed || self.exit.is_some()
     }
 
     /// Whether the member is transferring leadership before shutdown.

@@ -247,6 +247,7 @@ impl Kubelet {
             record.is_running()
                 && record.started
                 && record.ready
+                && !self.worker_cx.has_dead_process(&worker.pod)
                 && sync_pod::container_name_at(worker, index) == name
         })
     }
@@ -331,11 +332,8 @@ impl Kubelet {
             }
             RuntimeReply::Changed { pod, container, state } => {
                 // Keep the sandbox list up to date while waiting for the API server.
-                let listed = self
-                    .listed_sandboxes
-                    .iter_mut()
-                    .flatten()
-                    .flat_map(|sandbox| &mut sandbox.containers);
+                let sandboxes = self.listed_sandboxes.iter_mut().flatten();
+                let listed = sandboxes.flat_map(|sandbox| &mut sandbox.containers);
                 listed.filter(|info| info.id == container).for_each(|info| info.state = state);
                 let reply = (container, state);
                 self.notify_worker(cx, pod, reply, WorkerContext::on_container_changed);
@@ -346,6 +344,7 @@ impl Kubelet {
                 });
             }
             RuntimeReply::LeaseLost { pod } => self.worker_cx.lost_leases.push(pod),
+            RuntimeReply::DeadProcesses(pods) => self.on_dead_processes(cx, pods),
             RuntimeReply::Resized { pod, error } => {
                 self.notify_worker(cx, pod, error, WorkerContext::on_resized);
             }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::api::{Kind, ObjectReference, Pod, Str, Uid};
+use crate::api::{Kind, ObjectKey, ObjectReference, Pod, Str, Uid};
 use crate::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, StartReason, Timer};
 use crate::wire::Cx;
@@ -78,6 +78,8 @@ pub(super) struct WorkerContext {
     pub(super) reread_manifests: bool,
     /// The static pods whose process has lost its Lease and has not been restarted yet.
     pub(super) lost_leases: Vec<Uid>,
+    /// The static pods whose control plane process is down.
+    pub(super) dead_processes: Box<[ObjectKey]>,
     /// The actors that await pod metrics.
     pub(super) scrapers: Vec<Slot>,
     /// Whether this kubelet process was already running when the simulation started.
@@ -118,6 +120,7 @@ impl WorkerContext {
             resizes: OrderedSet::new(),
             reread_manifests: false,
             lost_leases: Vec::new(),
+            dead_processes: Box::default(),
             scrapers: Vec::new(),
             is_preexisting: false,
             has_rebooted: false,
@@ -154,7 +157,12 @@ impl WorkerContext {
         self.resizes.clear();
         self.reread_manifests = false;
         self.lost_leases.clear();
+        self.dead_processes = Box::default();
         self.scrapers.clear();
+    }
+
+    pub(super) fn has_dead_process(&self, pod: &Pod) -> bool {
+        self.dead_processes.iter().any(|key| *key == pod.metadata.key())
     }
 
     /// A uniformly random duration below `span`.

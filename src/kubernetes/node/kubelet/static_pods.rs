@@ -198,6 +198,25 @@ impl Kubelet {
         }
     }
 
+    /// Reports the readiness of the pods whose control plane process has died or returned.
+    pub(super) fn on_dead_processes(&mut self, cx: &mut Cx<'_>, pods: Box<[ObjectKey]>) {
+        let before = std::mem::replace(&mut self.worker_cx.dead_processes, pods);
+        for worker in self.pods.values_mut() {
+            let was_dead = before.contains(&worker.pod.metadata.key());
+            if worker.stage == PodStage::Active
+                && was_dead != self.worker_cx.has_dead_process(&worker.pod)
+            {
+                self.worker_cx.report_status(cx, worker, false);
+            }
+        }
+    }
+
+    /// Whether the static pod directory has the manifest of this mirror pod.
+    #[doc(hidden)]
+    pub fn has_manifest(&self, pod: &ObjectKey) -> bool {
+        self.manifests.contains_key(pod)
+    }
+
     fn find_static_pod_uid(&self, key: &ObjectKey) -> Option<Uid> {
         let mut workers = self.pods.values().filter(|worker| worker.is_static());
         workers.find(|worker| worker.pod.metadata.key() == *key).map(|worker| worker.uid())

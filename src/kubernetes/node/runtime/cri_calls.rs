@@ -384,6 +384,14 @@ impl Runtime {
     }
 
     fn send_sandbox_list(&self, cx: &mut Cx<'_>) {
+        // This comes first, so that a restarted kubelet never reports these pods as ready.
+        if !self.dead_processes.is_empty() {
+            self.reply(
+                cx,
+                self.config.call,
+                RuntimeReply::DeadProcesses(self.dead_processes.clone()),
+            );
+        }
         let list = self.sandboxes.iter().map(|(id, sandbox)| SandboxInfo {
             id: *id,
             pod: sandbox.pod.metadata.uid,

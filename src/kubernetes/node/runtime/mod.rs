@@ -157,6 +157,8 @@ pub struct Runtime {
     pressure_reported: bool,
     /// Notifications queued while containerd is down.
     undelivered: Vec<RuntimeReply>,
+    /// The static pods whose control plane process is down. A restarted kubelet is told of them again.
+    dead_processes: Box<[ObjectKey]>,
 }
 
 impl Runtime {
@@ -187,6 +189,7 @@ impl Runtime {
             is_node_deleted: false,
             pressure_reported: false,
             undelivered: Vec::new(),
+            dead_processes: Box::default(),
         }
     }
 
@@ -245,6 +248,7 @@ impl Runtime {
         self.balancer_state = service_routing::LoadBalancingState::default();
         self.dns_cache = dns_resolver::DnsCache::default();
         self.undelivered.clear();
+        self.dead_processes = Box::default();
         self.images.discard_incomplete_pulls();
         self.daemon_up = true;
         self.pressure_reported = false;

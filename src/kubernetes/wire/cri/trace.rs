@@ -73,6 +73,7 @@ impl RuntimeReply {
             RuntimeReply::Changed { .. } => "ContainerChanged",
             RuntimeReply::LastWords { .. } => "LastWords",
             RuntimeReply::LeaseLost { .. } => "LeaseLost",
+            RuntimeReply::DeadProcesses(_) => "DeadProcesses",
             RuntimeReply::Resized { .. } => "ContainerResized",
             RuntimeReply::Probed { .. } | RuntimeReply::ProbeFailed { .. } => "ProbeResult",
             RuntimeReply::HookEnded { .. } => "HookEnded",
@@ -110,6 +111,7 @@ impl RuntimeReply {
             }
             RuntimeReply::LastWords { container, .. } => u64::from(container.0) << 8 | 0xb0,
             RuntimeReply::LeaseLost { pod } => pod.bits() << 8 | 0xb1,
+            RuntimeReply::DeadProcesses(pods) => (pods.len() as u64) << 8 | 0xb2,
             RuntimeReply::Resized { pod, error } => {
                 pod.bits() << 9 | u64::from(error.is_empty()) << 8 | 16
             }

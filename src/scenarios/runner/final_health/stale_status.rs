@@ -95,9 +95,10 @@ pub(super) fn was_last_reported_ready(pod: &Pod) -> bool {
     is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)
 }
 
-/// Whether a DaemonSet's only unhealthy pods are on nodes that a step took down, and worked until then.
+/// Whether a static pod, or each unhealthy pod of a DaemonSet, is on a node that a step took down, and worked
+/// until then.
 pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
-    let is_judged = *kind == Kind::DaemonSet && run.plan().is_bare;
+    let is_judged = matches!(*kind, Kind::DaemonSet | Kind::Pod) && run.plan().is_bare;
     let Some(observation) = run.seen().filter(|_| is_judged) else { return false };
     let (model, sim) = (&observation.model, run.sim());
     let is_node_down = |pod: &Pod| {
@@ -106,6 +107,15 @@ pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
             || node_of(pod, model).is_some_and(|node| !node.status.conditions.is_true(&READY))
             || is_left_on_removed_node(pod, model)
     };
+    if let Some(Object::Pod(pod)) = model.get(*kind, key) {
+        // A cluster that accepts no writes has not survived the loss of its machines.
+        return pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Node)
+            && is_node_down(pod)
+            && was_last_reported_ready(pod)
+            && !is_blocked(pod)
+            && control_plane_outage(run) != Some(ControlPlaneOutage::Writes)
+            && observation.facts.first_fault().is_some();
+    }
     let (down, up): (Vec<&Pod>, Vec<&Pod>) =
         model.pods_of(*kind, key).into_iter().partition(|pod| is_node_down(pod));
     let progress = model.get(*kind, key).and_then(Object::progress);
@@ -118,15 +128,15 @@ pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
         && observation.facts.first_fault().is_some()
 }
 
-/// Removes and returns the DaemonSets that are [down with a node](is_down_with_node).
-pub(super) fn remove_daemon_sets_of_down_nodes(
+/// Removes and returns the DaemonSets and static pods that are [down with a node](is_down_with_node).
+pub(super) fn remove_objects_down_with_node(
     run: &Run,
     unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,
 ) -> Vec<ObjectKey> {
-    let sets = unhealthy.keys().filter(|id| is_down_with_node(run, id));
-    let excused: Vec<ObjectKey> = sets.map(|(_, key)| key.clone()).collect();
-    unhealthy.retain(|(kind, key), _| *kind != Kind::DaemonSet || !excused.contains(key));
-    excused
+    let excused: Vec<ObjectId> =
+        unhealthy.keys().filter(|id| is_down_with_node(run, id)).cloned().collect();
+    unhealthy.retain(|id, _| !excused.contains(id));
+    excused.into_iter().map(|(_, key)| key).collect()
 }
 
 /// Checks a workload by counting its pods, for when no controller updates its status.

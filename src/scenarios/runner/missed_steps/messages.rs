@@ -29,6 +29,10 @@ crate::simulation_texts::texts! {
             tr: "{name} üzerinde etcd üyesi yok; bu arıza yalnızca etcd'nin diskini yavaşlatır",
             en: "{name} hosts no etcd member, and this fault slows only the disk of etcd",
         },
+        ControlPlanePod {
+            tr: "bu pod, kontrol düzlemindeki sürecin yalnızca durumunu gösterir; adım süreci etkilemez. Süreci durdurmak için şu adımı kullanın: crash({name})",
+            en: "this pod only reports its control plane process, which the step does not affect; to stop that, use crash({name})",
+        },
         SameSides { tr: "iki taraf da aynı makine", en: "both sides are the same machine" },
         Zero { tr: "`{name}` sıfır olduğu için etkisi yok", en: "it has no effect, because `{name}` is zero" },
         NoAuthorizer {
@@ -99,6 +103,7 @@ impl MissReason {
             | Self::ClientStopped
             | Self::NoPull
             | Self::NoEtcdDisk
+            | Self::ControlPlanePod
             | Self::NotSent
             | Self::UnchangedManifest
             | Self::Unchanged => "no-effect",

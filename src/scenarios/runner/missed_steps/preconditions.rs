@@ -63,7 +63,7 @@ impl Preconditions<'_> {
         {
             return Some(Miss::new(MissReason::Zero, "for"));
         }
-        self.check(action).err()
+        self.find_control_plane_miss(action).or_else(|| self.check(action).err())
     }
 
     fn check(&self, action: &Action) -> Checked {

@@ -10,6 +10,7 @@ mod election_trial;
 mod etcd_load;
 mod etcd_member_faults;
 mod etcd_operations;
+mod execute_step;
 mod joining_nodes;
 mod overlapping_faults;
 mod resolve_targets;
@@ -93,21 +94,6 @@ impl<'r> StepContext<'r> {
         objects: &'r [Object],
     ) -> StepContext<'r> {
         StepContext { sim, active, objects, deferred: Vec::new() }
-    }
-
-    /// Executes a step and returns its deferred actions.
-    pub fn act(mut self, action: &Action) -> Vec<(Span, DeferredAction)> {
-        action.execute(&mut self);
-        self.deferred
-    }
-
-    /// Executes a deferred action and returns any further ones.
-    pub fn go_on(mut self, deferred: DeferredAction) -> Vec<(Span, DeferredAction)> {
-        match deferred {
-            DeferredAction::End(description, ending) => ending.execute(description, &mut self),
-            DeferredAction::Act(action) => action.execute(&mut self),
-        }
-        self.deferred
     }
 
     /// The current cluster state.

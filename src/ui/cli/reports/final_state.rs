@@ -94,7 +94,10 @@ fn print_unready_pods(
 ) {
     let (lang, verbose) = (screen.lang, screen.options.verbose);
     let unready = observation.model.of::<Pod>().filter(|pod| {
-        !pod.is_well() && !pod.is_terminal() && !is_system_pod_on_lost_node(pod, observation)
+        !pod.is_well()
+            && !pod.is_terminal()
+            && !is_system_pod_on_lost_node(pod, observation)
+            && !run.sim().world().reports_dead_process(pod)
     });
     let (mut explained, mut others) = (OrderedSet::new(), Vec::new());
     for pod in unready {

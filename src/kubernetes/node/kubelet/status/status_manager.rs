@@ -144,7 +144,7 @@ impl WorkerContext {
         current.ready = if is_init && !worker.is_sidecar(index) {
             has_succeeded(&current.state)
         } else {
-            running && record.started && record.ready
+            running && record.started && record.ready && !self.has_dead_process(&worker.pod)
         };
         match (worker.resize_state(), previous) {
             (Some(resize), _) => resize.write_container_status(index, &mut current),

@@ -5,7 +5,7 @@ use prova_shell::{Event, NetworkReply, NotSimulated};
 use crate::runtime::Runtime;
 use crate::runtime::container_process::PlannedExit;
 use crate::wire::Cx;
-use crate::wire::cri::{ContainerId, SandboxId};
+use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::process_messages::{ProcessId, ProcessMessage, RequestOrigin};
 
 use super::SharedChanges;
@@ -47,6 +47,10 @@ impl Runtime {
                 });
             }
             ProcessMessage::LeaseLost { pod, log } => self.exit_after_lost_lease(cx, &pod, &log),
+            ProcessMessage::DeadProcesses(pods) => {
+                self.dead_processes.clone_from(&pods);
+                self.notify_kubelet(cx, RuntimeReply::DeadProcesses(pods));
+            }
             ProcessMessage::Network(message) => self.handle_network_message(cx, *message),
             ProcessMessage::SetUpVolumes(sources) => self.set_up_volumes(cx, &sources),
             ProcessMessage::RunCommand(id) => {

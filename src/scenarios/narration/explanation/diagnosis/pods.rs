@@ -44,6 +44,7 @@ impl Explainer<'_> {
                 .because(self.scheduling_reasons(pod)),
             PodPhase::Pending | PodPhase::Running | PodPhase::Unknown => self
                 .pod_on_failed_node(pod, args)
+                .or_else(|| self.dead_process_of(pod))
                 .or_else(|| self.missed_by_kubelet(pod))
                 .or_else(|| self.running_pod(pod, args))?,
         })

@@ -1,0 +1,46 @@
+//! Finds faults on the static pods of the control plane. Such a pod only reports its process, so a run that
+//! survives the fault proves nothing.
+
+use crate::api::ObjectKey;
+use crate::cluster::ActorRole;
+use crate::kernel::Slot;
+use crate::scenario::steps::Action;
+
+use super::{Miss, MissReason, Preconditions};
+
+impl Preconditions<'_> {
+    pub(super) fn find_control_plane_miss(&self, action: &Action) -> Option<Miss> {
+        let (target, index) = match self.cx.world().directory().role(self.reported_process(action)?)
+        {
+            Some(ActorRole::ApiServer(index)) => ("apiserver", index),
+            Some(ActorRole::Etcd(index)) => ("etcd", index),
+            Some(ActorRole::Scheduler(index)) => ("scheduler", index),
+            Some(ActorRole::Controllers(index)) => ("controller_manager", index),
+            Some(_) | None => return None,
+        };
+        Some(Miss::new(MissReason::ControlPlanePod, format!("{target}({})", index + 1)))
+    }
+
+    /// The process of the first control plane pod that a fault selects.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other steps do not act on a pod's program")]
+    fn reported_process(&self, action: &Action) -> Option<Slot> {
+        let (reference, max) = match action {
+            Action::RemoveManifest(step) => {
+                let (pod, node) = (&step.pod.value, &step.node.value);
+                let mirror = ObjectKey::new(pod.namespace.as_str(), format!("{}-{node}", pod.name));
+                return self.cx.world().process_of_static_pod(node, &mirror);
+            }
+            Action::ContainerCrash(step) => (&step.of, step.pods),
+            Action::Hang(step) => (&step.of, step.pods),
+            Action::NotReady(step) => (&step.of, step.pods),
+            Action::SlowApp(step) => (&step.of, step.pods),
+            Action::MemoryLeak(step) => (&step.of, step.pods),
+            Action::ProcessLeak(step) => (&step.of, step.pods),
+            Action::FillInodes(step) => (&step.of, step.pods),
+            Action::FillDisk(step) => (&step.of, step.pods),
+            _ => return None,
+        };
+        let pods = self.cx.pods(&reference.value, max);
+        pods.iter().find_map(|pod| self.cx.world().process_of_pod(pod))
+    }
+}
