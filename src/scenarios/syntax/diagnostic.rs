@@ -193,8 +193,10 @@ impl Diagnostics {
         self.entries.iter()
     }
 
-    /// Returns the diagnostics sorted by file, position and severity.
+    /// Returns the diagnostics sorted by file, position and severity, without those that only follow from a
+    /// missing `---`.
     pub fn into_sorted(mut self) -> Vec<Diagnostic> {
+        crate::yaml::missing_separator::remove_consequences(&mut self.entries);
         self.entries.stable_sort_by(|a, b| {
             let key =
                 |diagnostic: &Diagnostic| (diagnostic.place.file, diagnostic.place.span.start);

@@ -1,7 +1,7 @@
 //! Diagnoses etcd, the API servers, the schedulers and the controller managers.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
-use crate::api::{Kind, ObjectKey};
+use crate::api::{Kind, ObjectKey, Pod};
 use crate::cluster::{ActorRole, ElectionGroup};
 use crate::kernel::{ActorState, Slot, Span};
 use crate::observe::FactId;
@@ -103,6 +103,17 @@ impl Explainer<'_> {
             _ => Condition::Other,
         };
         Some(finding.caused_by(fault).classified(condition).because(self.way_to_rejoin(slot)))
+    }
+
+    /// The control plane process that a static pod reports, if that process is down.
+    pub(super) fn dead_process_of(&self, pod: &Pod) -> Option<Finding> {
+        let process = self.run.sim().world().process_of_pod(pod)?;
+        let removal = || Some(self.way_to_rejoin(process)?.at_level(FindingLevel::Problem));
+        match self.run.sim().state(process) {
+            ActorState::Crashed => self.stopped_process(process),
+            ActorState::Running if !pod.is_ready() => removal(),
+            ActorState::Running | ActorState::Paused => None,
+        }
     }
 
     /// The members that are down, and then those that are cut off from the majority or slow to write.
