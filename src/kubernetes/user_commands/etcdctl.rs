@@ -2,10 +2,11 @@
 //! server.
 //!
 //! A command connects to all its endpoints and sends its request once, to the first that responds.
-//! `move-leader` sends it to the leader.
+//! `move-leader` sends it to the leader. `endpoint status` and `defrag` send it to every endpoint, and fail if
+//! one of them does.
 //!
 //! Simplified: `txn` has the same timeout as other commands, and `move-leader` skips an unreachable endpoint
-//! instead of failing.
+//! instead of failing. The endpoints of `endpoint status` and `defrag` get their requests at once, not in turn.
 //! Source: etcd-io/etcd:etcdctl/ctlv3/command; client/v3/retry_interceptor.go.
 
 mod keep_alive;
@@ -65,6 +66,8 @@ struct PendingCommand {
     /// Connected endpoints that have not been sent the request yet.
     connected: Vec<Slot>,
     is_sent: bool,
+    /// The answers so far, if every endpoint gets the request.
+    answers: Vec<(Slot, Result<Str, Str>)>,
 }
 
 impl EtcdctlCommandRunner {
@@ -100,11 +103,11 @@ impl EtcdctlCommandRunner {
         }
         match request {
             EtcdctlRequest::Plain(request) => {
-                let connected = Vec::new();
+                let (connected, answers) = (Vec::new(), Vec::new());
                 self.send_command(
                     cx,
                     id,
-                    PendingCommand { text, request, endpoints, connected, is_sent: false },
+                    PendingCommand { text, request, endpoints, connected, is_sent: false, answers },
                 );
             }
             EtcdctlRequest::Watch(watch, duration) => {
@@ -132,7 +135,8 @@ impl EtcdctlCommandRunner {
 
     fn send_command(&mut self, cx: &mut Cx<'_>, id: u64, mut command: PendingCommand) {
         let seeks_leader = matches!(command.request, EtcdRequest::MoveLeader(_));
-        command.is_sent = command.endpoints.len() == 1 && !seeks_leader;
+        command.is_sent =
+            command.endpoints.len() == 1 && !seeks_leader || command.is_per_endpoint();
         let first = if command.is_sent { &command.request } else { &EtcdRequest::Status };
         command.endpoints.iter().for_each(|(to, _)| send_etcd_request(cx, *to, id, first.clone()));
         cx.after(COMMAND_TIMEOUT, KubectlIn::GiveUp(id));
@@ -203,6 +207,11 @@ impl EtcdctlCommandRunner {
         result: &EtcdResult,
     ) -> Option<Result<Str, Str>> {
         let command = self.waiting.get_mut(&id)?;
+        if command.is_per_endpoint() {
+            command.answers.push((from, output::format_response(&command.request, result)));
+            let is_complete = command.answers.len() == command.endpoints.len();
+            return is_complete.then(|| command.combined_answer());
+        }
         let is_one_of_several = command.endpoints.len() > 1;
         match result {
             Ok(EtcdResponse::Status(status)) if command.request != EtcdRequest::Status => {
@@ -234,8 +243,12 @@ impl EtcdctlCommandRunner {
             self.keep_alives.remove(&id);
         }
         if let Some(command) = self.waiting.get(&id) {
-            let error = output::format_error(&command.request, EtcdError::DeadlineExceeded);
-            self.finish_command(cx, id, Err(error), None);
+            let outcome = if command.is_per_endpoint() {
+                command.combined_answer()
+            } else {
+                Err(command.timeout_error())
+            };
+            self.finish_command(cx, id, outcome, None);
         }
     }
 
@@ -259,6 +272,33 @@ impl EtcdctlCommandRunner {
 }
 
 impl PendingCommand {
+    /// Whether the command has several endpoints, each of which gets the request.
+    fn is_per_endpoint(&self) -> bool {
+        self.endpoints.len() > 1
+            && matches!(self.request, EtcdRequest::Status | EtcdRequest::Defragment)
+    }
+
+    fn timeout_error(&self) -> Str {
+        output::format_error(&self.request, EtcdError::DeadlineExceeded)
+    }
+
+    /// Joins the answers of all endpoints, with the errors first. An endpoint without an answer has timed out.
+    ///
+    /// Source: etcd-io/etcd:etcdctl/ctlv3/command/ep_command.go, `epStatusCommandFunc`.
+    fn combined_answer(&self) -> Result<Str, Str> {
+        let (mut errors, mut lines) = (Vec::new(), Vec::new());
+        for (slot, name) in &self.endpoints {
+            match self.answers.iter().find(|(from, _)| from == slot) {
+                Some((_, Ok(line))) => lines.push(line.to_string()),
+                Some((_, Err(error))) => errors.push(format!("{error} ({name})")),
+                None => errors.push(format!("{} ({name})", self.timeout_error())),
+            }
+        }
+        let has_failed = !errors.is_empty();
+        let text = Str::from([errors, lines].concat().join("; "));
+        if has_failed { Err(text) } else { Ok(text) }
+    }
+
     /// Returns the error that `move-leader` prints once all endpoints have reported that they are not the
     /// leader.
     fn no_leader_error(&self) -> Option<Result<Str, Str>> {

@@ -88,9 +88,33 @@ fn command_is_sent_once_to_a_responsive_endpoint() {
         (6, "SUCCESS"),
         (6, "Error: no leader endpoint given at [etcd-3]"),
         (7, "Leadership transferred from 1 to 3"),
+        (8, "-> etcd-1: revision"),
+        (8, "; etcd-3: revision"),
     ]);
     assert_eq!(
         (log.count_lines_containing("put k 1"), log.count_lines_containing("leader etcd-3, raft")),
-        (1, 2)
+        (1, 1)
     );
+}
+
+#[test]
+fn command_for_every_member_fails_if_a_listed_member_is_down() {
+    let steps = [
+        (4, "crash(etcd(3))"),
+        (5, "$ endpoint status --cluster"),
+        (6, "$ defrag --cluster"),
+        (15, "$ member remove etcd-3"),
+        (20, "$ endpoint status --cluster"),
+    ];
+    run_steps(3, "", &steps).assert_safe_and_logged(&[
+        (10, "status --cluster -> Error: context deadline exceeded (etcd-3); etcd-1: revision"),
+        (11, "defrag --cluster -> Error: context deadline exceeded (etcd-3); Finished"),
+        (20, "status --cluster -> etcd-1: revision"),
+    ]);
+}
+
+#[test]
+fn status_without_a_leader_names_none() {
+    let steps = [(4, "crash(etcd(2))"), (4, "crash(etcd(3))"), (15, "$ endpoint status")];
+    run_steps(3, "", &steps).assert_safe_and_logged(&[(15, "no leader, raft term")]);
 }

@@ -155,8 +155,10 @@ fn format_member(member: &MemberInfo) -> String {
 
 fn format_status(status: &StatusResponse) -> String {
     let StatusResponse { header, db_size, db_size_in_use, leader, raft_index, errors, .. } = status;
+    let leader =
+        if *leader == 0 { "no leader".to_owned() } else { format!("leader etcd-{leader}") };
     let mut text = format!(
-        "etcd-{}: revision {}, DB size {db_size} B, in use {db_size_in_use} B, leader etcd-{leader}, raft term {}, raft index {raft_index}",
+        "etcd-{}: revision {}, DB size {db_size} B, in use {db_size_in_use} B, {leader}, raft term {}, raft index {raft_index}",
         header.member_id, header.revision, header.raft_term
     );
     for error in errors {

@@ -41,6 +41,17 @@ pub(crate) const STAYS_REMOVED: FaultDescription = FaultDescription {
     },
 };
 
+/// The endpoints of `--cluster`: those in the member list of the member that has applied the most entries.
+fn listed_members(cx: &StepContext<'_>, members: Vec<Slot>) -> Vec<Slot> {
+    let newest = cx.world().etcd().max_by_key(|member| member.node().applied_index());
+    let is_listed = |slot: &Slot| {
+        let Some((newest, member)) = newest.zip(cx.member(*slot)) else { return false };
+        newest.store().member(member.id().0).is_some()
+    };
+    let listed: Vec<Slot> = members.iter().copied().filter(is_listed).collect();
+    if listed.is_empty() { members } else { listed }
+}
+
 impl StepAction for RunEtcdctl {
     const NAME: LocalizedText = LocalizedText { tr: "etcdctl", en: "etcdctl" };
     const TOLD: &'static [FaultDescription] = &[
@@ -77,7 +88,7 @@ impl StepAction for RunEtcdctl {
         };
         let members = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let targets = match endpoints {
-            Endpoints::All => members,
+            Endpoints::All => listed_members(cx, members),
             Endpoints::Members(numbers) => {
                 let index = |number: u32| usize::try_from(number).ok()?.checked_sub(1);
                 let slot = |number: u32| members.get(index(number)?).copied();
@@ -108,27 +119,10 @@ impl StepAction for RunEtcdctl {
         } else {
             request
         };
-        // These requests apply to a single member, so they are sent to each endpoint.
-        let per_endpoint =
-            matches!(request, EtcdctlRequest::Plain(EtcdRequest::Status | EtcdRequest::Defragment));
         let with_name = |slot: Slot| (slot, cx.world().directory().name(slot).to_string().into());
         let targets: Vec<(Slot, Str)> = targets.into_iter().map(with_name).collect();
         let request = Box::new(request);
-        if !per_endpoint || targets.len() == 1 {
-            return cx.types(KubectlCommand::EtcdctlAt {
-                text: text.into(),
-                endpoints: targets,
-                request,
-            });
-        }
-        let is_endpoint_flag = |arg: &&str| *arg == "--cluster" || arg.starts_with("--endpoints=");
-        let args: Vec<&str> =
-            text.split_whitespace().filter(|arg| !is_endpoint_flag(arg)).collect();
-        for endpoint in targets {
-            let text = format!("{} --endpoints={}", args.join(" "), endpoint.1).into();
-            let (endpoints, request) = (vec![endpoint], request.clone());
-            cx.types(KubectlCommand::EtcdctlAt { text, endpoints, request });
-        }
+        cx.types(KubectlCommand::EtcdctlAt { text: text.into(), endpoints: targets, request });
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {
