@@ -3,6 +3,7 @@
 //!
 //! Invariant: memory grows with the number of applied objects and of steps, not with the number of Jobs.
 
+mod outdated_pods;
 mod taint_evictions;
 
 use std::sync::Arc;
@@ -21,6 +22,7 @@ use crate::wire::etcd::{EtcdReply, EtcdRequest, EtcdResponse, ResponseOp, Revisi
 use crate::wire::{Msg, Note};
 
 use super::{CommittedState, EtcdctlHistory, ObjectChange};
+use outdated_pods::OutdatedPods;
 use taint_evictions::TaintEvictions;
 
 type ObjectId = (Kind, ObjectKey);
@@ -71,6 +73,7 @@ pub struct ObjectOutcomes {
     /// The top-level workloads that last ended at a deadline or by replacement, with the Job or pod that did.
     pub timed_out: Shared<OrderedMap<ObjectId, Uid>>,
     pub taint_evictions: TaintEvictions,
+    pub outdated_pods: OutdatedPods,
     /// The unanswered calls of steps: a deletion with its target, or a creation. The slot is where the
     /// response will appear.
     calls: OrderedMap<(Slot, CallId), Option<ObjectId>>,
@@ -214,6 +217,7 @@ impl ObjectOutcomes {
         history: &EtcdctlHistory,
     ) {
         self.taint_evictions.record(change, model);
+        self.outdated_pods.record(change, model);
         if let Some(object) = change.new.as_ref().filter(|new| !new.meta().is_terminating()) {
             if is_restore {
                 self.record_restored(at, object, change.old.as_ref());

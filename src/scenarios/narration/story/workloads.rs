@@ -19,6 +19,12 @@ use super::{Story, StoryFact};
 /// this time.
 pub(super) const QUIET_TIME: Span = Span::millis(2_500);
 
+crate::simulation_texts::texts! {
+    enum TemplateText {
+        OnlyNewPods { tr: "{subject}: şablon değişti ({images}); {kind}, çalışan podları yenilemez", en: "{subject}: the template changed ({images}); a {kind} does not replace running pods" },
+    }
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Workloads {
     /// Each workload's object and latest status, by the name under which its pods are reported.
@@ -114,7 +120,19 @@ impl Story {
             self.episode(&name, at).is_new = true;
             return;
         };
-        let has_new_template = old.template() != object.template();
+        let mut has_new_template = old.template() != object.template();
+        if has_new_template && matches!(change.kind, Kind::ReplicaSet | Kind::ReplicationController)
+        {
+            // No rollout follows, so there is no outcome to wait for.
+            has_new_template = false;
+            let args = [
+                ("subject", name.clone()),
+                ("kind", change.kind.name().to_string()),
+                ("images", template_images(object)),
+            ];
+            let line = StoryLine::new(at, LineSeverity::Neutral, TemplateText::OnlyNewPods, &args);
+            self.timeline.add(line.about(&name, Folding::Similar));
+        }
         if has_new_template || old.replicas() != object.replicas() {
             self.begin_change(&name, at, has_new_template);
             let episode = self.episode(&name, at);

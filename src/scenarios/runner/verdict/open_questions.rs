@@ -12,7 +12,7 @@ use crate::final_health::{
     was_failing_in_dump,
 };
 use crate::kernel::OrderedMap;
-use crate::observe::CommittedState;
+use crate::observe::{CommittedState, Observation};
 use crate::run::Run;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::simulation_texts::{Key as _, LocalizedText, texts};
@@ -97,11 +97,18 @@ impl Verdict {
             return;
         };
         let model = &observation.model;
-        let kinds =
-            [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Job, Kind::CronJob];
+        let kinds = [
+            Kind::Deployment,
+            Kind::StatefulSet,
+            Kind::DaemonSet,
+            Kind::ReplicaSet,
+            Kind::ReplicationController,
+            Kind::Job,
+            Kind::CronJob,
+        ];
         let held = kinds.into_iter().flat_map(|kind| model.all(kind)).filter_map(|object| {
-            let field =
-                holding_field(object, model).filter(|_| !is_unchanged_since_dump(run, object))?;
+            let field = holding_field(object, observation)
+                .filter(|_| !is_unchanged_since_dump(run, object))?;
             let name = object_name(object.kind(), &object.key());
             let args = [("object", name.as_str()), ("field", field)];
             Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
@@ -129,7 +136,18 @@ pub(super) fn object_name(kind: Kind, key: &ObjectKey) -> String {
 }
 
 /// The field that keeps a workload from running its current template in all its pods.
-fn holding_field(object: &Object, model: &CommittedState) -> Option<&'static str> {
+fn holding_field(object: &Object, observation: &Observation) -> Option<&'static str> {
+    let model = &observation.model;
+    if matches!(object.kind(), Kind::ReplicaSet | Kind::ReplicationController) {
+        let is_held = is_top_level(object.meta())
+            && observation.outcomes.outdated_pods.exist_in(object, model);
+        let field = if object.kind() == Kind::ReplicaSet {
+            "kind: ReplicaSet"
+        } else {
+            "kind: ReplicationController"
+        };
+        return is_held.then_some(field);
+    }
     if let Object::Job(job) = object {
         let is_held = job.spec.parallelism == Some(0) && !job.spec.suspend && !job.is_finished();
         return is_held.then_some("spec.parallelism");
