@@ -139,7 +139,8 @@ impl Metrics {
         self.leaderless.iter().copied().chain(ongoing)
     }
 
-    /// The end of the last period with an unready pod; `None` while any pod is unready.
+    /// The end of the last period with an unready pod; `None` while any pod is unready. The DaemonSet pods and
+    /// mirror pods of an unreachable node do not count.
     pub fn last_unready_end(&self) -> Option<SimTime> {
         self.last_unready_end.filter(|_| self.unready == 0)
     }
@@ -398,8 +399,21 @@ impl Metrics {
 
 /// Whether the object is a pod that should be ready but is not.
 fn is_unready_pod(object: Option<&Object>) -> bool {
-    let pod = object.and_then(Pod::of);
-    pod.is_some_and(|pod| !pod.is_ready() && !pod.is_terminal() && !pod.metadata.is_terminating())
+    let Some(pod) = object.and_then(Pod::of) else { return false };
+    !pod.is_ready()
+        && !pod.is_terminal()
+        && !pod.metadata.is_terminating()
+        && !is_lost_with_node(pod)
+}
+
+/// Whether a DaemonSet's pod or a mirror pod is unready only because its node is. No other node replaces it.
+/// The node lifecycle controller clears only `Ready`, so the containers keep their last reported status.
+fn is_lost_with_node(pod: &Pod) -> bool {
+    let owner = pod.metadata.controller().map(|owner| owner.kind);
+    let conditions = &pod.status.conditions;
+    matches!(owner, Some(Kind::DaemonSet | Kind::Node))
+        && conditions.is_true("ContainersReady")
+        && conditions.get("Ready").is_some_and(|ready| ready.reason != "ReadinessGatesNotReady")
 }
 
 #[cfg(test)]
