@@ -5,6 +5,7 @@ mod earlier;
 mod failures;
 mod recorded_reasons;
 mod remedies;
+mod step_effects;
 
 use super::{dir_with_file, folder, process_exit_code, prova, stderr_text, stdout_text};
 

@@ -30,6 +30,11 @@ fn invalidates_etcd_member(action: &Action) -> bool {
     })
 }
 
+/// Whether a target is resolved when its step runs, so that two steps with it may affect different processes.
+fn is_dynamic(target: &str) -> bool {
+    target.starts_with("leader(") || target.starts_with("host_of(")
+}
+
 /// Checks the steps for contradictions in time order.
 pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'_>) {
     let mut ordered: Vec<&Step> = steps.iter().collect();
@@ -44,7 +49,11 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
             StepEffect::Begins { what, whom: target, lasting: duration } => {
                 let key = (what, target);
                 let runs = |old: &OpenFault| old.ends.is_none_or(|end| end > now);
-                if let Some(old) = active.get(&key).filter(|old| runs(old) && !key.1.is_empty()) {
+                if let Some(old) = active.get(&key)
+                    && runs(old)
+                    && !key.1.is_empty()
+                    && !is_dynamic(&key.1)
+                {
                     let first = check.location(old.span);
                     let diagnostic =
                         Diagnostic::warning(&contradictions::ALREADY_BEGUN, check.location(span))
@@ -59,14 +68,11 @@ pub(crate) fn check_contradictions(steps: &[Step], check: &mut ScenarioChecker<'
             StepEffect::Ends { what, whom: target } => {
                 let matches =
                     |key: &(&str, String)| key.0 == what && (target.is_empty() || key.1 == target);
-                let is_dynamic = |key: &(&str, String)| {
-                    key.1.starts_with("leader(") || key.1.starts_with("host_of(")
-                };
                 let hit = active
                     .iter()
                     .any(|(key, old)| matches(key) && old.ends.is_none_or(|end| end > now));
                 // The leader at the time of the crash is known only at run time.
-                let is_uncertain = active.keys().any(|key| key.0 == what && is_dynamic(key));
+                let is_uncertain = active.keys().any(|key| key.0 == what && is_dynamic(&key.1));
                 // An etcd member that was excluded from the cluster may be started twice: the first attempt
                 // fails, and the second starts it as a new member.
                 let is_uncertain = is_uncertain || what == "crash" && invalidates;

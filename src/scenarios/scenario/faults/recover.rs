@@ -4,7 +4,8 @@ use serde::Deserialize;
 
 use crate::check::ScenarioChecker;
 use crate::context::StepContext;
-use crate::kernel::{ActorState, EventId};
+use crate::etcd::Member;
+use crate::kernel::{ActorState, EventId, Slot};
 use crate::simulation_texts::LocalizedText;
 use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
@@ -22,7 +23,7 @@ pub struct Recover {
 
 impl StepAction for Recover {
     const NAME: LocalizedText = LocalizedText { tr: "yeniden başlama", en: "recovery" };
-    const TOLD: &'static [FaultDescription] = &[RECOVERED, MACHINE_OFF];
+    const TOLD: &'static [FaultDescription] = &[RECOVERED, MACHINE_OFF, NOT_STOPPED];
 
     const ON_PLAIN_MACHINES: bool = true;
 
@@ -42,9 +43,17 @@ impl StepAction for Recover {
             return slots.into_iter().for_each(|slot| cx.start(slot));
         }
         let is_runtime = matches!(self.target.value, FaultTarget::Runtime(_));
+        let is_stopped = |slot: &Slot| {
+            cx.state(*slot) == ActorState::Crashed
+                || cx.is_shut_out(*slot)
+                || cx.member(*slot).is_some_and(Member::is_stopping)
+        };
+        let is_up = !is_runtime && !slots.is_empty() && !slots.iter().any(is_stopped);
         // The runtime actor stands for the whole machine, so it has crashed only if the machine is off.
         if is_runtime && slots.iter().any(|slot| cx.state(*slot) == ActorState::Crashed) {
             cx.tell(&MACHINE_OFF, self.target.value.to_string(), &[]);
+        } else if is_up {
+            cx.tell(&NOT_STOPPED, self.target.value.to_string(), &[]);
         } else {
             cx.strike(&RECOVERED, &self.target.value);
         }
@@ -81,5 +90,15 @@ const MACHINE_OFF: FaultDescription = FaultDescription {
     text: LocalizedText {
         tr: "adım etkisiz kaldı: makine kapalı olduğu için {target} başlatılamaz",
         en: "the step did nothing: {target} cannot start, because the machine is off",
+    },
+};
+
+/// Reported when no process of the target has stopped, as with the leader that has replaced a crashed one.
+const NOT_STOPPED: FaultDescription = FaultDescription {
+    name: "not_stopped",
+    effect: FaultEffect::Changes,
+    text: LocalizedText {
+        tr: "başlatılacak bir şey yok: {target} kapalı değil",
+        en: "nothing to start: {target} is not down",
     },
 };
