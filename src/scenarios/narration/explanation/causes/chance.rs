@@ -81,7 +81,13 @@ fn changes_on_path(explainer: &Explainer<'_>, loss: FactId) -> Vec<FactId> {
     changes.extend(last_edit((kind, &key), |old, new| old.template() != new.template()));
     changes.extend(last_edit((kind, &key), |old, new| old.replicas() != new.replicas()));
     let version = explainer.latest_change(loss, (Kind::Pod, pod), |_| true);
-    let spec = version.and_then(|id| explainer.change(id)?.either()?.pod_spec());
+    let version = version.and_then(|id| explainer.change(id)?.either());
+    if version.is_some_and(|pod| pod.meta().is_terminating()) {
+        // The request was lost to the pod's deletion, which no edit from before its creation has caused.
+        let creation = explainer.creation(loss, (Kind::Pod, pod));
+        changes.retain(|edit| Some(*edit) > creation);
+    }
+    let spec = version.and_then(Object::pod_spec);
     changes.extend(explainer.latest_note(loss, |note| {
         let Note::Fault { effect, machines, pods, .. } = note else { return false };
         let is_on_node = spec.is_some_and(|spec| machines.contains(&spec.node_name));
@@ -98,6 +104,9 @@ impl CauseSearch {
         index: usize,
         step: usize,
     ) -> Result<bool, Interruption> {
+        if self.only_renames_pods(index, step)? {
+            return Ok(true);
+        }
         if !self.problems[index].is_loss(self.replays.original()) {
             return Ok(false);
         }
@@ -124,6 +133,10 @@ impl CauseSearch {
                 kept.push(step);
             }
         }
-        Ok(if kept.is_empty() { Attribution::Chance } else { Attribution::Steps(kept) })
+        if !kept.is_empty() {
+            return Ok(Attribution::Steps(kept));
+        }
+        let is_loss = self.problems[index].is_loss(self.replays.original());
+        Ok(if is_loss { Attribution::Chance } else { Attribution::NoSingleStep })
     }
 }

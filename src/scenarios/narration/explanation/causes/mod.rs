@@ -7,10 +7,12 @@
 //! |---|---|
 //! | `problem` | a problem, and whether a replay has it too |
 //! | `chance` | differences between replays that may be noise |
+//! | `renamed_pods` | steps that miss their pod, because a replay names it differently |
 //! | `report` | the sentences of the result, and its effect on a causal chain |
 
 mod chance;
 mod problem;
+mod renamed_pods;
 mod report;
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, StableSort as _};
@@ -21,6 +23,7 @@ use crate::scenario::steps::Action;
 use chance::{NOISE_THRESHOLD, TracedLosses};
 use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
+use renamed_pods::NamedPods;
 pub use report::{BlamedStep, Causes};
 
 /// A replay that loses at most this percentage of a problem's requests does not have that problem. Even a
@@ -89,6 +92,7 @@ pub struct CauseSearch {
     replayed: OrderedSet<Vec<usize>>,
     /// The traced losses, by the index of their problem.
     traced: OrderedMap<usize, TracedLosses>,
+    named_pods: NamedPods,
 }
 
 /// Whether Prova generated the step for a run of plain manifests, for example to trigger a CronJob's first
@@ -122,6 +126,7 @@ impl CauseSearch {
         let mut steps = run.numbered_steps();
         steps.retain(|step| step.at <= run.now() && !is_generated(run, step));
         CauseSearch {
+            named_pods: NamedPods::new(run, &steps),
             problems,
             steps,
             stops,
@@ -208,6 +213,7 @@ impl CauseSearch {
             sightings.resize(problems.len(), Sighting::default());
             for (problem, sighting) in problems.iter().zip(sightings) {
                 problem.examine(&original, replay, stop, sighting);
+                sighting.missed_steps = self.named_pods.missed_steps(replay);
             }
         };
         let variation = Variation::without(omitted.iter().copied());

@@ -83,6 +83,8 @@ pub(super) struct Sighting {
     pub(super) loss_kinds: Vec<(Str, RequestLossReason)>,
     /// Whether the replay never created the object whose field loses the requests in the original run.
     pub(super) lacks_faulty_object: bool,
+    /// The steps that name a pod which the replay has named differently.
+    pub(super) missed_steps: Vec<usize>,
 }
 
 /// Returns the top-level controller of an object, or the object itself. A deleted pod is looked up in the
@@ -111,7 +113,7 @@ fn object_of(run: &Run, subject: &Subject) -> Option<(Kind, ObjectKey)> {
     Some(top_level_owner(run, (*kind, key.clone())))
 }
 
-fn has_existed(run: &Run, (kind, key): &(Kind, ObjectKey)) -> bool {
+pub(super) fn has_existed(run: &Run, (kind, key): &(Kind, ObjectKey)) -> bool {
     run.seen().is_some_and(|observation| {
         observation.model.get(*kind, key).is_some()
             || observation.facts.newest(*kind, key).is_some()
@@ -136,6 +138,34 @@ fn fault_of(run: &Run, finding: &Finding) -> Option<FaultId> {
 /// The first object in a finding that has a wrong field.
 fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
     finding.path().find(|part| !part.field.is_empty())?.object.clone()
+}
+
+/// Whether a finding reports that no scheduler or no controller manager leads.
+const fn is_leaderless(finding: &Finding) -> bool {
+    matches!(finding.condition, Condition::NoScheduler | Condition::NoControllers)
+}
+
+/// Whether a replay has the problem of a [`Symptom::Diagnosis`].
+fn has_condition(
+    replay: &Run,
+    subject: &Subject,
+    condition: Option<Discriminant<Condition>>,
+) -> bool {
+    let is_same = |other: &Condition| match condition {
+        // Without a quorum there is no leader either, so a step that restores one is no cause.
+        Some(condition) if condition == discriminant(&Condition::NoEtcdLeader) => {
+            matches!(other, Condition::NoEtcdLeader | Condition::NoQuorum { .. })
+        }
+        Some(condition) => discriminant(other) == condition,
+        None => *other > Condition::EtcdUnreachable,
+    };
+    let mut findings = explain(replay, subject, Lang::En).diagnosis.into_iter();
+    findings.any(|finding| {
+        let mut outages = finding.path().filter(|part| is_leaderless(part));
+        finding.level == FindingLevel::Problem
+            && (is_same(&finding.condition)
+                || condition.is_some() && outages.any(|outage| is_same(&outage.condition)))
+    })
 }
 
 /// The number of problems in a diagnosis that have this condition.
@@ -196,6 +226,13 @@ impl Problem {
         let Some(finding) = findings.find(|finding| finding.level == FindingLevel::Problem) else {
             return Problem::of_losses(run, Some(client?));
         };
+        if let Subject::Fact(id) = subject {
+            // In a replay, the same number belongs to another fact.
+            let fact = run.seen()?.facts.get(*id)?;
+            let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+            let (from, to) = (fact.at.saturating_sub(TIME_MARGIN), fact.at + TIME_MARGIN);
+            return Some(Problem::of_period(request.client.clone(), from, to, finding));
+        }
         if client.is_some() || finding.condition == Condition::RequestsLost {
             // Include earlier losses, because a diagnosis reports a client for up to 30 s after its last
             // loss.
@@ -233,7 +270,13 @@ impl Problem {
         let is_stable =
             object.as_ref().is_none_or(|(kind, _)| [Kind::Node, Kind::Service].contains(kind));
         let is_compared = is_stable || finding.condition <= Condition::EtcdUnreachable;
-        let condition = is_compared.then_some(condition);
+        // A pod that waits for a leader has that problem, whatever else would go wrong with it later.
+        let outage = finding.path().find(|part| is_leaderless(part));
+        let condition = if is_compared {
+            Some(condition)
+        } else {
+            outage.map(|outage| discriminant(&outage.condition))
+        };
         Some(Problem { symptom: Symptom::Diagnosis(subject, condition), object, at })
     }
 
@@ -389,20 +432,7 @@ impl Problem {
                 seen.lost = lost_requests(replay, None);
                 stops.last() == Some(&stop) && self.fails(cause, replay, &mut seen.holds)
             }
-            Symptom::Diagnosis(subject, condition) => {
-                let is_same = |other: &Condition| match condition {
-                    // Without a quorum there is no leader either, so a step that restores one is no cause.
-                    Some(condition) if *condition == discriminant(&Condition::NoEtcdLeader) => {
-                        matches!(other, Condition::NoEtcdLeader | Condition::NoQuorum { .. })
-                    }
-                    Some(condition) => discriminant(other) == *condition,
-                    None => *other > Condition::EtcdUnreachable,
-                };
-                let mut findings = explain(replay, subject, Lang::En).diagnosis.into_iter();
-                findings.any(|finding| {
-                    finding.level == FindingLevel::Problem && is_same(&finding.condition)
-                })
-            }
+            Symptom::Diagnosis(subject, condition) => has_condition(replay, subject, *condition),
             Symptom::Processes(subject, condition, count) => {
                 count_problems(&explain(replay, subject, Lang::En), *condition) >= *count
             }

@@ -1,0 +1,82 @@
+//! Keeps a step from being named only because its omission renames the pod that a later step names.
+//!
+//! A generated name depends on the objects that were created before it. So without any earlier creation, a step
+//! such as `kubectl delete pod web-7df857d5ff-4h2sb` finds no pod, and its problem disappears.
+
+use crate::api::{Kind, ObjectKey, ObjectMeta};
+use crate::kernel::OrderedMap;
+use crate::observe::FactKind;
+use crate::runner::{Interruption, NumberedStep, Run};
+use crate::wire::Note;
+
+use super::CauseSearch;
+use super::chance::NOISE_THRESHOLD;
+use super::problem::has_existed;
+use super::report::is_started_by;
+
+/// The pods with generated names that steps spell out, each with the number of its step.
+#[derive(Clone, Debug)]
+pub(super) struct NamedPods(Vec<(usize, ObjectKey)>);
+
+/// The pods of a StatefulSet have a `generateName` too, but are named by their ordinals.
+fn has_generated_name(pod: &ObjectMeta) -> bool {
+    !pod.generate_name.is_empty()
+        && pod.controller().is_none_or(|owner| owner.kind != Kind::StatefulSet)
+}
+
+impl NamedPods {
+    pub(super) fn new(run: &Run, steps: &[NumberedStep]) -> NamedPods {
+        let mut targets: Vec<(usize, String)> =
+            steps.iter().map(|step| (step.number, step.action.whom())).collect();
+        let mut generated: OrderedMap<&str, &ObjectKey> = OrderedMap::new();
+        for (_, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
+            if let FactKind::Noted(Note::Fault { target, .. }) = &fact.what {
+                // A fault without a duration has its target only here.
+                let faults = steps
+                    .iter()
+                    .filter(|step| is_started_by(fact, step) && step.action.whom().is_empty());
+                targets.extend(faults.map(|step| (step.number, target.to_string())));
+            } else if let FactKind::Changed(change) = &fact.what
+                && change.kind == Kind::Pod
+                && change.either().is_some_and(|pod| has_generated_name(pod.meta()))
+            {
+                generated.insert(change.key.name.as_str(), &change.key);
+            }
+        }
+        let mut pods = Vec::new();
+        for (step, target) in &targets {
+            let named = target.split([' ', '/', '"']).filter_map(|word| generated.get(word));
+            pods.extend(named.map(|key| (*step, ObjectKey::clone(key))));
+        }
+        NamedPods(pods)
+    }
+
+    /// The steps whose pod has not existed in this replay.
+    pub(super) fn missed_steps(&self, replay: &Run) -> Vec<usize> {
+        let missed =
+            self.0.iter().filter(|(_, key)| !has_existed(replay, &(Kind::Pod, key.clone())));
+        missed.map(|(step, _)| *step).collect()
+    }
+}
+
+impl CauseSearch {
+    /// Whether other steps miss their pods without `step`, and omitting only those does as much for the problem
+    /// at `index`.
+    pub(super) fn only_renames_pods(
+        &mut self,
+        index: usize,
+        step: usize,
+    ) -> Result<bool, Interruption> {
+        let without_step = self.without(index, &[step])?;
+        let at = self.problems[index].at;
+        let earlier = self.steps.iter().filter(|other| other.at <= at && other.number != step);
+        let mut missed: Vec<usize> = earlier.map(|other| other.number).collect();
+        missed.retain(|other| without_step.missed_steps.contains(other));
+        if missed.is_empty() {
+            return Ok(false);
+        }
+        let without_missed = self.without(index, &missed)?;
+        Ok(!without_missed.is_present
+            || without_step.is_present && without_missed.lost < without_step.lost + NOISE_THRESHOLD)
+    }
+}
