@@ -2,7 +2,7 @@
 
 use crate::api::{HorizontalPodAutoscaler, Kind, Resource as _};
 use crate::client_names::client_name;
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, Span};
 use crate::observe::{Fact, FactId, FactKind};
 use crate::runner::Run;
 use crate::simulation_texts::autoscaling::ScalingCauseText;
@@ -13,6 +13,9 @@ use super::decision::{ScalingDecision, decision_history, replica_change};
 use super::formula::ValueUnit;
 use super::load::ClientLoad;
 use super::{describe_other_workloads, scale_target};
+
+/// An upper bound of the time from a measurement to its arrival at the metrics server.
+const SCRAPE_DURATION: Span = Span::millis(100);
 
 /// Finds the scaling decision for a fact, which is either an autoscaler's status update or the rescale of its
 /// workload.
@@ -45,6 +48,20 @@ fn is_about_scale_target(scaler: &HorizontalPodAutoscaler, fact: &Fact) -> bool 
     fact.is_about(kind, &key)
 }
 
+/// The period that the CPU samples of a decision at `at` cover: that between the last two scrapes before it.
+///
+/// Simplified: scrapes are not recorded, so their times are counted back from the latest one.
+fn sample_window(run: &Run, at: SimTime) -> (SimTime, SimTime) {
+    let world = run.sim().world();
+    let Some(server) = world.metrics_server() else { return (at, at) };
+    let latest = world.node_names().find_map(|node| server.scraped_at(node, run.now()));
+    let Some(latest) = latest else { return (at, at) };
+    let period = server.resolution();
+    let later_scrapes = latest.since(at.min(latest)).as_nanos().div_ceil(period.as_nanos().max(1));
+    let end = latest.saturating_sub(period.saturating_mul(later_scrapes) + SCRAPE_DURATION);
+    (end.saturating_sub(period), end)
+}
+
 /// Returns one sentence each for the decision, the metric and the load, plus the step that changed the load.
 pub fn describe_decision(
     run: &Run,
@@ -74,14 +91,17 @@ pub fn describe_decision(
         return (lines, None);
     };
     let rate = |rate: u64| ValueUnit::Rate.format_value(lang, rate);
-    let shares = load.client_rates(decision.at).filter(|(_, share)| *share > 0);
+    let (start, end) = sample_window(run, decision.at);
+    let trend = load.find_trend_start(end, is_above);
+    // A late change in the other direction has barely affected the sample, which is an average.
+    let at = if trend.is_some() { end } else { start + end.since(start) / 2 };
+    let shares = load.client_rates(at).filter(|(_, share)| *share > 0);
     let shares: Vec<String> = shares
         .map(|(name, share)| format!("{} {}", client_name(lang, name), rate(share)))
         .collect();
-    let trend = load.find_trend_start(decision.at, is_above);
-    let (since, before) = trend.unwrap_or((decision.at, 0));
+    let (since, before) = trend.unwrap_or((at, 0));
     let args = [
-        ("rate", rate(load.total_rate(decision.at))),
+        ("rate", rate(load.total_rate(at))),
         ("before", rate(before)),
         ("since", number_format::compact_duration(lang, since.since(SimTime::ZERO))),
     ];
@@ -92,5 +112,5 @@ pub fn describe_decision(
     };
     let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
     lines.push(format!("{}{shares}", key.fill(lang, &args)));
-    (lines, trend.and_then(|_| load.last_load_change_between(since, decision.at)))
+    (lines, trend.and_then(|_| load.last_load_change_between(since, at)))
 }

@@ -227,7 +227,9 @@ impl Explainer<'_> {
         let restart = restart.filter(|id| last_renewal.is_some_and(|at| at < self.time_of(*id)));
         // After a restart, the Lease must expire however fast etcd is.
         let blockers = match blocker {
-            None if stopped.is_empty() && restart.is_none() => self.members_delaying(holder),
+            None if stopped.is_empty() && restart.is_none() => {
+                self.members_delaying(holder, last_renewal)
+            }
             blocker => Vec::from_iter(blocker),
         };
         let exit = change.and_then(|id| Some(self.missed_renewal(id)?.caused_by(Some(id))));

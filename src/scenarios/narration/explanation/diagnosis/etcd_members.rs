@@ -2,7 +2,7 @@
 
 use crate::cluster::ElectionGroup;
 use crate::etcd::Member;
-use crate::kernel::{Slot, Span};
+use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{FactId, Observation};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
@@ -74,8 +74,12 @@ impl<'r> Explainer<'r> {
     }
 
     /// The faulty members that delay the writes of a process: the leader, those that its API server uses, or
-    /// all of them if the others are no quorum.
-    pub(super) fn members_delaying(&self, process: Slot) -> Vec<Finding> {
+    /// all of them if the others are no quorum. `last_write` is the time of its last write that succeeded.
+    pub(super) fn members_delaying(
+        &self,
+        process: Slot,
+        last_write: Option<SimTime>,
+    ) -> Vec<Finding> {
         let (voters, leader) = (self.voters(), self.leader(ElectionGroup::Etcd));
         let faulty = voters.iter().filter_map(|slot| {
             let (problem, fsync) =
@@ -86,8 +90,13 @@ impl<'r> Explainer<'r> {
         });
         let faulty: Vec<(Slot, Finding)> = faulty.collect();
         let is_needed = faulty.len() * 2 >= voters.len();
-        let delaying = faulty.into_iter().filter(|(slot, _)| {
-            is_needed || leader == Some(*slot) || self.serves_process(*slot, process, self.end())
+        let delaying = faulty.into_iter().filter(|(slot, problem)| {
+            // A write after a member's failure shows that the process does without it. A slow disk lets some
+            // writes through.
+            let is_bypassed = problem.condition != Condition::SlowDisk(*slot)
+                && problem.cause.is_some_and(|fault| Some(self.time_of(fault)) < last_write);
+            let is_used = leader == Some(*slot) || self.serves_process(*slot, process, self.end());
+            is_needed || is_used && !is_bypassed
         });
         delaying.map(|(_, problem)| problem).collect()
     }

@@ -3,7 +3,7 @@
 use crate::api::{Kind, Object, Pod, Service};
 use crate::simulation_texts::diagnosis::ObjectDiagnosis;
 
-use super::services::{ingress_rules, resemblance};
+use super::services::{ingress_rules, label_resemblance, resemblance};
 use super::{Explainer, Finding, FindingLevel, flatten, name};
 
 /// The number of pods of one object that are examined.
@@ -76,18 +76,19 @@ impl Explainer<'_> {
             .collect()
     }
 
-    /// The pod that a Service without pods was most likely intended to select: one that is named after it, or
-    /// that shares a label with its selector.
+    /// The pod that a Service without pods was most likely intended to select: one whose workload has its name,
+    /// or that nearly has every label of its selector. All parts of an application may share some labels.
     fn intended_pod(&self, service: &Service) -> Option<&Pod> {
         let (meta, selector) = (&service.metadata, &service.spec.selector);
-        let score = |pod: &&Pod| {
-            let is_namesake = pod.metadata.name.starts_with(meta.name.as_str());
-            resemblance(selector, &pod.metadata.labels) + 2 * usize::from(is_namesake)
+        let is_intended = |pod: &&Pod| {
+            let (_, workload) = self.top_controller(&(Kind::Pod, pod.metadata.key()));
+            let labels = &pod.metadata.labels;
+            workload.name == meta.name
+                || selector.iter().all(|(key, wanted)| label_resemblance(key, wanted, labels) > 1)
         };
         let is_mismatch = self.service_finding(service)?.root()?.field == "spec.selector";
         let pods = self.all::<Pod>(&meta.namespace).filter(|pod| is_mismatch && !pod.is_terminal());
-        // Matching only the selector's keys is not enough.
-        pods.max_by_key(score).filter(|pod| score(pod) > selector.len())
+        pods.filter(is_intended).max_by_key(|pod| resemblance(selector, &pod.metadata.labels))
     }
 
     /// The diagnosis of a pod, and what else would keep it from starting.

@@ -28,14 +28,18 @@ const TARGET_PORT: &str = "spec.ports.targetPort";
 /// Scores how well labels match a selector. A nearly equal value adds to the score, because it suggests a
 /// typo.
 pub(super) fn resemblance(selector: &Labels, labels: &Labels) -> usize {
-    let score = |(key, wanted): (&Str, &Str)| match labels.get(key) {
+    selector.iter().map(|(key, wanted)| label_resemblance(key, wanted, labels)).sum()
+}
+
+/// Scores one label of a selector. The score is above 1 if `labels` has its value, or nearly so.
+pub(super) fn label_resemblance(key: &Str, wanted: &Str, labels: &Labels) -> usize {
+    match labels.get(key) {
         Some(value) if value == wanted => 4,
         Some(value) if !find_similar_words(wanted, [value.as_str()]).is_empty() => 3,
         _ if labels.iter().any(|(_, value)| value == wanted) => 2,
         Some(_) => 1,
         None => 0,
-    };
-    selector.iter().map(score).sum()
+    }
 }
 
 /// The labels that a user wrote, without those that controllers add.
