@@ -125,6 +125,18 @@ impl<M: Clone + Default> GroupLog<M> {
         events.push_back(ElectionEvent { at, member, kind });
     }
 
+    /// Records the exit of a member that one step stops and starts, as a restore does. `record_health` runs only
+    /// after the step, and would see no change.
+    fn record_restart(&mut self, at: SimTime, slot: Slot) {
+        let Some(index) = self.index_of(slot) else { return };
+        let Some((known, _)) = self.health.get_mut(index) else { return };
+        let state = ActorState::Crashed;
+        if std::mem::replace(known, state) != state {
+            self.push(at, index, ElectionEventKind::StateChanged { state, last_heartbeat: None });
+            self.members[index] = M::default();
+        }
+    }
+
     /// Records the crashes, pauses and partitions since the last call. A crash resets the member.
     fn record_health(
         &mut self,
@@ -271,6 +283,8 @@ impl ElectionLog {
             && let Some(member) = self.raft.index_of(record.actor)
         {
             self.raft.members[member].truncated_from = Some(from);
+        } else if let Note::Kernel(KernelNote::Restarted(slot)) = record.note {
+            self.raft.record_restart(record.at, slot);
         } else if let Note::Leading { leads, .. } = record.note {
             self.leases.iter_mut().for_each(|group| group.record_leading(record, leads));
         }

@@ -66,7 +66,10 @@ fn health_and_status(pod: &Pod, ready: bool) -> (PodHealth, Cow<'static, str>) {
         return problem;
     }
     if status.phase == PodPhase::Pending {
-        return (PodHealth::Starting, "ContainerCreating".into());
+        // Containers have no status until a kubelet has seen the pod.
+        let word =
+            if status.container_statuses.is_empty() { "Pending" } else { "ContainerCreating" };
+        return (PodHealth::Starting, word.into());
     }
     (if ready { PodHealth::Good } else { PodHealth::Starting }, "Running".into())
 }

@@ -166,6 +166,7 @@ crate::texts! {
         LeaseTaken { tr: "{duration} bekledi; süre dolunca kiraya adını ilk o yazdı.", en: "It was the first to read and update it after its own {duration} had passed." },
         LeaseFirst { tr: "Kiraya adını ilk o yazdı.", en: "It was the first to write its name into the Lease." },
         LeaseStale { tr: "Kiranın sahibi hâlâ {name} görünüyor, ama kira yenilenmiyor.", en: "The Lease still names {name}; nobody renews it." },
+        LeaseNames { tr: "Kiranın sahibi {name} görünüyor.", en: "The Lease names {name} as its holder." },
         LeaseFree { tr: "Kiranın sahibi yok.", en: "Nobody holds the Lease." },
         LeaseRule { tr: "Oylama yok: bir yedek süreyi kendisi tutar; süre dolunca ilk yazan kazanır.", en: "No vote: a standby counts on its own clock, and the first update wins." },
     }
@@ -187,6 +188,7 @@ crate::texts! {
     pub enum HandoverText {
         StoppedLabel { tr: "durduruldu", en: "stopped" },
         Stopped { tr: "{name} düzgünce durdu.", en: "{name} stops gracefully." },
+        StoppedForRestore { tr: "{name}, geri yükleme için durduruldu.", en: "{name} is stopped for the restore." },
         Transfer { tr: "Lider, liderliği {name} üyesine devrediyor.", en: "The leader transfers its leadership to {name}." },
     }
 }

@@ -12,21 +12,23 @@ use crate::wire::Note;
 
 use super::Election;
 
-/// Whether an etcd member exited at this time because it was asked to stop.
-fn has_stopped_at(seen: &Observation, slot: Slot, at: SimTime) -> bool {
+/// Whether the fault with this name affected an etcd member at this time.
+fn has_fault_at(seen: &Observation, fault: &str, slot: Slot, at: SimTime) -> bool {
     let ids = (0..u32::try_from(seen.facts.len()).unwrap_or(u32::MAX)).rev().map(FactId);
     let facts = ids.filter_map(|id| seen.facts.get(id)).skip_while(|fact| fact.at > at);
     facts.take_while(|fact| fact.at == at).any(|fact| {
-        matches!(&fact.what, FactKind::Noted(Note::Fault { name: "member_stopped", actors, .. }) if actors.contains(&slot))
+        matches!(&fact.what, FactKind::Noted(Note::Fault { name, actors, .. }) if *name == fault && actors.contains(&slot))
     })
 }
 
 /// Whether the latest exit of a process was a graceful stop.
 pub(in crate::dashboard::views) fn has_stopped_gracefully(seen: &Observation, slot: Slot) -> bool {
-    seen.facts.last_crash(slot).is_some_and(|(at, _)| has_stopped_at(seen, slot, at))
+    seen.facts
+        .last_crash(slot)
+        .is_some_and(|(at, _)| has_fault_at(seen, "member_stopped", slot, at))
 }
 
-/// Rewords the rows of a graceful stop, and of a candidacy that the leader asked for.
+/// Rewords the rows of a graceful stop, of a restore, and of a candidacy that the leader asked for.
 pub(super) fn reword_rows(cx: &ViewContext<'_>, election: &Election<'_>, rows: &mut [ElectionRow]) {
     if election.group != ElectionGroup::Etcd {
         return;
@@ -42,9 +44,14 @@ pub(super) fn reword_rows(cx: &ViewContext<'_>, election: &Election<'_>, rows: &
     for row in rows {
         let Some(&slot) = election.slots.get(row.lane) else { continue };
         let args = [("name", cx.seen.directory.name(slot))];
-        if row.step == Step::Crashed && has_stopped_at(cx.seen, slot, row.at) {
+        if row.step == Step::Crashed && has_fault_at(cx.seen, "member_stopped", slot, row.at) {
             row.label = HandoverText::StoppedLabel.text(cx.lang).to_owned();
             row.sentence = HandoverText::Stopped.fill(cx.lang, &args);
+        } else if row.step == Step::Crashed
+            && has_fault_at(cx.seen, "snapshot_restore", slot, row.at)
+        {
+            row.label = HandoverText::StoppedLabel.text(cx.lang).to_owned();
+            row.sentence = HandoverText::StoppedForRestore.fill(cx.lang, &args);
         } else if row.step == Step::Candidate && election.is_takeover() && !has_timed_out(row) {
             row.sentence =
                 format!("{} {}", HandoverText::Transfer.fill(cx.lang, &args), row.sentence);

@@ -73,22 +73,32 @@ fn build_candidate(cx: &ViewContext<'_>, election: &Election<'_>, index: usize) 
     }
 }
 
-/// The Lease as etcd stores it. A holder's identity is its machine's name and a random suffix, and is shown as
-/// the name that the diagram gives that process.
-fn describe_lease(cx: &ViewContext<'_>, election: &Election<'_>) -> Option<String> {
+/// The Lease as etcd stores it.
+fn stored_lease<'c>(cx: &ViewContext<'c>, election: &Election<'_>) -> Option<&'c Lease> {
     let (_, name) = GROUP_PAGES.into_iter().find(|(group, _)| *group == election.group)?;
     let object = cx.seen.model.named(Kind::Lease, KeyRef { namespace: &NS_KUBE_SYSTEM, name })?;
-    let spec = &Lease::of(object)?.spec;
-    let (directory, machine) = (&cx.seen.directory, spec.holder_identity.split('_').next()?);
+    Lease::of(object).map(AsRef::as_ref)
+}
+
+/// A holder's identity is its machine's name and a random suffix, and is shown as the name that the diagram gives
+/// that process.
+fn holder_name(cx: &ViewContext<'_>, election: &Election<'_>, lease: &Lease) -> String {
+    let (directory, identity) = (&cx.seen.directory, lease.spec.holder_identity.as_str());
+    let machine = identity.split('_').next().unwrap_or(identity);
     let is_holder =
         |slot: &&Slot| directory.machine_of(**slot).is_some_and(|host| host.name == machine);
     let holder = election.slots.iter().find(is_holder).map(|slot| directory.name(*slot));
-    let holder = holder.as_deref().unwrap_or(machine);
-    let count = spec.lease_transitions.to_string();
-    Some(
-        ElectionText::LeaseHolder
-            .fill(cx.lang, &[("lease", name), ("holder", holder), ("count", &count)]),
-    )
+    holder.as_deref().unwrap_or(identity).to_owned()
+}
+
+fn describe_lease(cx: &ViewContext<'_>, election: &Election<'_>) -> Option<String> {
+    let lease = stored_lease(cx, election)?;
+    let args = [
+        ("lease", lease.metadata.name.to_string()),
+        ("holder", holder_name(cx, election, lease)),
+        ("count", lease.spec.lease_transitions.to_string()),
+    ];
+    Some(ElectionText::LeaseHolder.fill(cx.lang, &args))
 }
 
 fn build_headline(
@@ -97,19 +107,23 @@ fn build_headline(
     picture: &ElectionPicture,
 ) -> Headline {
     let (lang, phase) = (cx.lang, election.phase);
-    let named = |key: ElectionText, index: usize| {
-        key.fill(lang, &[("name", picture.seats[index].name.as_str())])
-    };
-    let Some(winner) = phase.winner else {
-        let is_stored = picture.lease.as_ref().is_some_and(|lease| !lease.is_empty());
-        let holder = phase.old_leader.filter(|_| is_stored);
-        let summary = holder.map(|holder| named(ElectionText::LeaseStale, holder));
-        let last = picture
-            .rows
-            .last()
-            .filter(|row| row.at > phase.opened && row.step != ElectionStep::Running);
+    let holder = stored_lease(cx, election).map(|lease| holder_name(cx, election, lease));
+    let holder = holder.unwrap_or_default();
+    let named = |key: ElectionText| key.fill(lang, &[("name", holder.as_str())]);
+    let is_holder = |index: &usize| picture.seats[*index].name.as_str() == holder;
+    let Some(winner) = phase.winner.filter(is_holder) else {
+        let summary = if holder.is_empty() {
+            ElectionText::LeaseFree.text(lang).to_owned()
+        } else if phase.old_leader.as_ref().is_some_and(is_holder) {
+            named(ElectionText::LeaseStale)
+        } else {
+            named(ElectionText::LeaseNames)
+        };
+        let last = picture.rows.last().filter(|row| {
+            phase.winner.is_none() && row.at > phase.opened && row.step != ElectionStep::Running
+        });
         return headline::new(
-            summary.unwrap_or_else(|| ElectionText::LeaseFree.text(lang).to_owned()),
+            summary,
             last.map_or(ElectionText::LeaseRule.text(lang), |row| &row.sentence),
         );
     };
@@ -121,5 +135,5 @@ fn build_headline(
         Some(duration) => ElectionText::LeaseTaken.fill(lang, &[("duration", duration)]),
         None => ElectionText::LeaseFirst.text(lang).to_owned(),
     };
-    headline::new(named(ElectionText::LeaseHeld, winner), reason)
+    headline::new(named(ElectionText::LeaseHeld), reason)
 }

@@ -1,13 +1,14 @@
 //! Collects the state of Deployment rollouts and of the autoscaler.
 
 use crate::api::{
-    Deployment, HorizontalPodAutoscaler, Kind, ObjectKey, ObjectMeta, ReplicaSet, Resource as _,
-    Str, well_known_constants,
+    Deployment, HorizontalPodAutoscaler, Kind, Object, ObjectKey, ObjectMeta, ReplicaSet,
+    Resource as _, Str, well_known_constants,
 };
 use crate::dashboard::picture::{AutoscalerView, RolloutView};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
 use crate::kernel::{OrderedMap, StableSort as _};
+use crate::narration::autoscaling::scale_target;
 
 use super::pod_states::VersionLabels;
 
@@ -115,6 +116,17 @@ pub(super) fn first_rollout(
     })
 }
 
+/// An autoscaler that is not active leaves its workload as it is. Its `desiredReplicas` is then 0 or outdated.
+fn current_and_desired_replicas(cx: &ViewContext<'_>, hpa: &HorizontalPodAutoscaler) -> [i32; 2] {
+    let status = &hpa.status;
+    if status.conditions.is_true("ScalingActive") {
+        return [status.current_replicas, status.desired_replicas];
+    }
+    let (kind, key) = scale_target(hpa);
+    let replicas = cx.seen.model.get(kind, &key).and_then(Object::replicas);
+    [replicas.unwrap_or(status.current_replicas); 2]
+}
+
 /// Returns the autoscaler of the overloaded workload. Falls back to an autoscaler that is currently scaling.
 pub(super) fn find_relevant_autoscaler(
     cx: &ViewContext<'_>,
@@ -123,13 +135,13 @@ pub(super) fn find_relevant_autoscaler(
     let now = cx.run.now();
     let autoscalers = cx.seen.model.of::<HorizontalPodAutoscaler>();
     let found = autoscalers.max_by_key(|hpa| {
-        let is_scaling = hpa.status.current_replicas != hpa.status.desired_replicas;
+        let [current, desired] = current_and_desired_replicas(cx, hpa);
+        let is_scaling = current != desired;
         (overloaded == Some(hpa.spec.scale_target_ref.name.as_str()), is_scaling)
     })?;
-    let status = &found.status;
     Some(AutoscalerView {
         name: found.spec.scale_target_ref.name.to_string(),
-        pods: [status.current_replicas, status.desired_replicas],
+        pods: current_and_desired_replicas(cx, found),
         next: cx.run.sim().world().next_scaling(now).map(|at| at.since(now)),
     })
 }
