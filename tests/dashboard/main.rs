@@ -55,6 +55,7 @@ mod stage;
 mod student_actions;
 mod view_pages;
 mod views;
+mod why;
 
 use prova::dashboard::app::{App, DisplayOptions, HostEffect};
 use prova::dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};

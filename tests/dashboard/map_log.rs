@@ -56,7 +56,7 @@ fn line_of_the_log_never_changes_after_random_interventions() {
 }
 
 /// Opens a scenario's map, enters the lines at their seconds, and goes to the second `until`.
-fn play(scenario: &'static str, lines: &[(u64, &str)], until: u64) -> Intervened {
+pub(crate) fn play(scenario: &'static str, lines: &[(u64, &str)], until: u64) -> Intervened {
     let mut intervened = Intervened::open(scenario);
     keys(&mut intervened.app, "1");
     for (second, line) in lines {

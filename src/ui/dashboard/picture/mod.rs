@@ -112,7 +112,7 @@ pub struct ClusterPicture {
     pub idle: Vec<ElectedComponent>,
     /// Other control plane problems, worst first.
     pub strains: Vec<ControlPlaneDegradation>,
-    /// The most recent lost request, if losses are ongoing.
+    /// The item that the headline is about, such as a failed node or the most recent lost request.
     pub loss: Option<Target>,
     /// The machines by zone, sorted by name. A node's position never changes.
     pub zones: Vec<ZoneView>,
@@ -323,18 +323,15 @@ impl Picture {
         }
     }
 
-    /// Returns the item that the "why?" command explains when nothing is selected. This is the most recent
-    /// change or, if there is none, the most severe problem.
+    /// Returns the item that is selected by default: the most recent change, or else that of the headline.
     pub fn focus(&self) -> Option<&Target> {
         if let Picture::Chart(chart) = self {
             return chart.default_target();
         }
         let Picture::Cluster(cluster) = self else { return None };
-        let mut changed = cluster.news.iter().filter_map(|(target, _)| target.as_ref());
-        changed
-            .find(|target| !cluster.is_bystander(target))
-            .map(|target| cluster.replacement(target).unwrap_or(target))
-            .or_else(|| cluster.most_severe_problem())
+        cluster
+            .latest_change()
+            .or(cluster.loss.as_ref())
             .or_else(|| cluster.news.first().map(|(_, event)| event))
     }
 }
@@ -382,56 +379,11 @@ impl ClusterPicture {
         pods().filter(is_starting).find(|pod| pod.name == old.name).map(|pod| &pod.target)
     }
 
-    fn most_severe_problem(&self) -> Option<&Target> {
-        let down = |member: &&EtcdMemberView| member.standing.is_down() || member.is_cut;
-        let member = self.etcd.iter().find(down).map(|member| &member.target);
-        if self.shut.is_some() && member.is_some() {
-            return member;
-        }
-        if self.is_crowded() {
-            let has_fault = |zone: &&ZoneView| {
-                zone.nodes.iter().any(|node| node.fault.is_some() || node.pressure.is_some())
-            };
-            let zone = self.zones.iter().find(has_fault);
-            let unhealthy = self.ailing.as_ref().map(|pod| &pod.target);
-            let zone = zone.and_then(|zone| zone.target.as_ref());
-            return zone.or(member).or(unhealthy).or_else(|| self.notable_activity_target());
-        }
-        let faulty = self.nodes().filter(|node| node.fault.is_some());
-        let node = faulty.min_by_key(|node| node.fault).map(|node| &node.target);
-        let refused = self.waiting.iter().find(|pod| pod.lack != PendingReason::Look);
-        let bad =
-            |pod: &&PodView| matches!(pod.look, PodDisplayState::Full | PodDisplayState::Broken);
-        let pod = || self.nodes().flat_map(|node| &node.pods).find(bad).map(|pod| &pod.target);
-        let primary = node.or_else(|| refused.map(|pod| &pod.target)).or_else(pod);
-        let short = self.short.as_ref().map(|shortage| &shortage.target);
-        let blocked = self.held.as_ref().and_then(|blocked| {
-            self.nodes().find(|node| node.name == blocked.node).map(|node| &node.target)
-        });
-        let unhealthy = self.ailing.as_ref().map(|pod| &pod.target);
-        let pressured = self.nodes().find(|node| node.pressure.is_some()).map(|node| &node.target);
-        primary
-            .or(pressured)
-            .or(short)
-            .or(blocked)
-            .or_else(|| {
-                self.waiting.first().filter(|_| !self.idle.is_empty()).map(|pod| &pod.target)
-            })
-            .or(member)
-            .or(unhealthy)
-            .or_else(|| self.notable_activity_target())
-    }
-
-    /// Returns the item that the headline describes when nothing has failed. This can be lost requests, a
-    /// degraded control plane, a missing leader, or a pod that is starting or terminating.
-    fn notable_activity_target(&self) -> Option<&Target> {
-        let strain = self.strains.first().map(|strain| &strain.target);
-        let last = self.log.last().filter(|_| !self.idle.is_empty()).map(|entry| &entry.target);
-        let pods = || self.nodes().flat_map(|node| &node.pods).filter(|pod| !pod.is_completed());
-        let is_changing =
-            |pod: &&PodView| matches!(pod.look, PodDisplayState::Starts(_) | PodDisplayState::Ends);
-        let pod = || pods().find(is_changing).or_else(|| pods().filter(|pod| pod.new).last());
-        self.loss.as_ref().or(last).or(strain).or_else(|| pod().map(|pod| &pod.target))
+    /// The drawn item that has just changed.
+    pub(crate) fn latest_change(&self) -> Option<&Target> {
+        let mut changed = self.news.iter().filter_map(|(target, _)| target.as_ref());
+        let target = changed.find(|target| !self.is_bystander(target))?;
+        Some(self.replacement(target).unwrap_or(target))
     }
 
     /// All selectable items in reading order.
@@ -442,7 +394,7 @@ impl ClusterPicture {
             let nodes = self.nodes().filter(|_| has_nodes).map(|node| &node.target);
             let log = self.log.iter().map(|entry| &entry.target);
             let chained = chains.all.iter().flat_map(ConnectionChain::targets);
-            for target in chained.chain(nodes).chain(log).chain(self.most_severe_problem()) {
+            for target in chained.chain(nodes).chain(log).chain(&self.loss) {
                 if !targets.contains(&target) {
                     targets.push(target);
                 }

@@ -107,11 +107,8 @@ fn phase_links(cx: &ViewContext<'_>, problem: &EarlierProblem) -> Vec<ChainLink>
     phases.concat()
 }
 
-/// Lists what else is wrong in the cluster, because a subject with a problem would draw attention from it.
+/// Lists what else is wrong in the cluster, because the card's subject would draw attention from it.
 fn other_problem_links(cx: &ViewContext<'_>, explanation: &Explanation) -> Vec<ChainLink> {
-    if explanation.diagnosis.is_empty() {
-        return Vec::new();
-    }
     let findings = leading_findings(cx.run, cx.lang);
     let others = other_problems(cx, &findings, &explanation.diagnosis);
     let others: Vec<Finding> = others.into_iter().cloned().collect();
@@ -145,7 +142,11 @@ pub(super) fn card_blocks(
     let phases = replayed.phases.map(|problem| phase_links(cx, problem)).unwrap_or_default();
     let mut entries = if phases.is_empty() { timeline(cx, explanation) } else { Vec::new() };
     blocks.extend(replayed.cause_block(cx));
-    section(cx, &mut blocks, CauseViewText::OtherProblems, other_problem_links(cx, explanation));
+    // The history of a healthy subject is the answer, so it comes before the other problems.
+    let mut others = other_problem_links(cx, explanation);
+    if !explanation.diagnosis.is_empty() {
+        section(cx, &mut blocks, CauseViewText::OtherProblems, std::mem::take(&mut others));
+    }
     section(cx, &mut blocks, CauseViewText::Phases, phases);
     blocks.extend(replayed.remedy_blocks(cx));
     if !explanation.chain.is_empty() {
@@ -156,5 +157,6 @@ pub(super) fn card_blocks(
     section(cx, &mut blocks, CauseViewText::Causes, entries);
     let remarks = finding_links(cx, remarks, &Explanation::default());
     section(cx, &mut blocks, CauseViewText::Remarks, remarks);
+    section(cx, &mut blocks, CauseViewText::OtherProblems, others);
     blocks
 }

@@ -19,6 +19,13 @@ pub(crate) fn whole_cluster() -> Target {
     Target::Named("cluster/all".to_owned())
 }
 
+const COMPONENT_PREFIX: &str = "component/";
+
+/// The target that stands for all processes of a control plane component, such as `kube-scheduler`.
+pub(super) fn component_target(name: &str) -> Target {
+    Target::Named(format!("{COMPONENT_PREFIX}{name}"))
+}
+
 /// Converts a target that the user can select into the subject to explain.
 pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> {
     match target {
@@ -35,6 +42,9 @@ pub fn target_subject(cx: &ViewContext<'_>, target: &Target) -> Option<Subject> 
             cx.seen.facts.behind(*event).map(Subject::Fact)
         }
         Target::Named(_) if *target == whole_cluster() => Some(Subject::Cluster),
+        Target::Named(name) if name.starts_with(COMPONENT_PREFIX) => {
+            Subject::named(cx.run, name.trim_start_matches(COMPONENT_PREFIX))
+        }
         Target::Named(name) => Subject::client(
             cx.run,
             name.trim_start_matches(super::details::request_details::TARGET_PREFIX),
@@ -133,11 +143,8 @@ pub(crate) fn replayed_causes_page(
         }
         Target::Process(slot) => process_name(cx, *slot),
         Target::Named(_) if is_cluster => CauseViewText::Cluster.text(cx.lang).to_owned(),
-        Target::Fact(_)
-        | Target::Message(_)
-        | Target::Call(_)
-        | Target::Moment(_)
-        | Target::Named(_) => String::new(),
+        Target::Named(name) => name.strip_prefix(COMPONENT_PREFIX).unwrap_or_default().to_owned(),
+        Target::Fact(_) | Target::Message(_) | Target::Call(_) | Target::Moment(_) => String::new(),
     };
     Page { title: Text::new(Role::Strong, title), blocks }
 }

@@ -8,7 +8,9 @@ use crate::dashboard::picture::{Layer, LayerKind, Picture};
 use crate::dashboard::screen_model::{Focus, tier_for_screen_size};
 use crate::dashboard::selectable_lines::{LineSelection, default_selection, selectable_lines};
 use crate::dashboard::view_context::TextFilter;
-use crate::dashboard::views::{VIEWS, pod_interior, remedy_index, whole_chain, whole_cluster};
+use crate::dashboard::views::{
+    VIEWS, pod_interior, remedy_index, target_for_headline, whole_chain, whole_cluster,
+};
 use crate::kernel::SimTime;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -326,7 +328,7 @@ impl App {
         }
     }
 
-    /// The subject to explain when nothing is selected: the member that an election's headline is about, or
+    /// The subject to explain when nothing is selected: what the headline of the map or an election is about, or
     /// the whole cluster if the map has no focused object. `None` if the user has selected something.
     fn unselected_subject(&mut self) -> Option<Target> {
         let session = self.ui.session.as_deref()?;
@@ -336,8 +338,9 @@ impl App {
         let page = self.cached_page(Focus::Main);
         let picture = page.picture()?;
         if let Picture::Cluster(cluster) = picture {
+            let cx = self.ui.view_context(self.ui.session.as_deref()?, Focus::Main);
             let is_plain = picture.focus().is_none() && !matches!(cluster.layer, Layer::Chains(_));
-            return is_plain.then(whole_cluster);
+            return target_for_headline(&cx, cluster).or_else(|| is_plain.then(whole_cluster));
         }
         let Picture::Ballot(election) = picture else { return None };
         election.headline_member().map(|member| member.target.clone())

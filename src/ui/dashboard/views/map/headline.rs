@@ -16,24 +16,17 @@ use super::captions::{HeadlineText, describe_finding, describe_recent_losses};
 use super::custom_resources::{describe_missing_operator, is_about_custom_resource};
 use super::disruptions::{describe_graceful_stop, describe_latest_disruption};
 
+/// The finding that the headline reports, and from which the "why?" command starts.
 #[expect(clippy::wildcard_enum_match_arm, reason = "a new condition is shown by default")]
-pub(super) fn build_headline(
+pub(super) fn headline_finding<'f>(
     cx: &ViewContext<'_>,
     cluster: &ClusterPicture,
-    findings: &[Finding],
-) -> Headline {
-    let lang = cx.lang;
-    let describe = |finding: &Finding| describe_finding(cx, cluster, (finding, findings));
-    let (pods, orders) = (describe_pods(cluster, lang), describe_failing_orders(cluster, lang));
-    let is_changing = pods.0 != PictureHeadline::Calm.text(lang);
+    findings: &'f [Finding],
+) -> Option<&'f Finding> {
+    let is_changing = describe_pods(cluster, cx.lang).0 != PictureHeadline::Calm.text(cx.lang);
     let shows_configuration = matches!(&cluster.layer, Layer::Chains(chains) if chains.subject == LayerKind::Configuration);
-    // Skip findings about control plane machines, because the map shows only their components.
-    let is_drawn = |finding: &&Finding| {
-        let is_node = |node: &NodeView| finding.object.iter().any(|(_, key)| key.name == node.name);
-        !matches!(finding.condition, Condition::Machine(_)) || cluster.nodes().any(is_node)
-    };
-    let first =
-        findings.iter().find(is_drawn).filter(|finding| finding.condition < Condition::Settling);
+    let first = findings.iter().find(|finding| is_drawn(cluster, finding));
+    let first = first.filter(|finding| finding.condition < Condition::Settling);
     // While pods start or stop, the pod counts are a better headline than a finding about one pod.
     let first = first.or(findings.first()).filter(|finding| match &finding.condition {
         Condition::StaleConfiguration(..) => {
@@ -43,7 +36,26 @@ pub(super) fn build_headline(
         Condition::Other => !is_changing || !cx.hides_answers,
         condition => !is_changing || *condition != Condition::Settling,
     });
-    let first = first.filter(is_application).and(reason_for_losses(findings)).or(first);
+    first.filter(is_application).and(reason_for_losses(findings)).or(first)
+}
+
+/// False for a finding about a control plane machine, because the map shows only its components.
+fn is_drawn(cluster: &ClusterPicture, finding: &Finding) -> bool {
+    let is_node = |node: &NodeView| finding.object.iter().any(|(_, key)| key.name == node.name);
+    !matches!(finding.condition, Condition::Machine(_)) || cluster.nodes().any(is_node)
+}
+
+/// Builds the headline for `first`, the result of [`headline_finding`].
+pub(super) fn build_headline(
+    cx: &ViewContext<'_>,
+    cluster: &ClusterPicture,
+    first: Option<&Finding>,
+    findings: &[Finding],
+) -> Headline {
+    let lang = cx.lang;
+    let describe = |finding: &Finding| describe_finding(cx, cluster, (finding, findings));
+    let (pods, orders) = (describe_pods(cluster, lang), describe_failing_orders(cluster, lang));
+    let is_changing = pods.0 != PictureHeadline::Calm.text(lang);
     let (summary, mut detail) = match (first, &orders) {
         (Some(finding), _) => describe(finding),
         (None, Some(orders)) if !is_changing => (orders.clone(), String::new()),
@@ -55,7 +67,7 @@ pub(super) fn build_headline(
     for finding in first.iter().flat_map(|_| findings) {
         let (other, reason) = describe(finding);
         let is_loss = [Condition::DataLost, Condition::OrdersLost].contains(&finding.condition);
-        if other != summary && (is_loss || !is_drawn(&finding)) {
+        if other != summary && (is_loss || !is_drawn(cluster, finding)) {
             impact = impact.or(Some(other));
         } else if other != summary && first.is_some_and(|first| is_second_problem(first, finding)) {
             let needs_reason = finding.condition == Condition::CreationRejected;

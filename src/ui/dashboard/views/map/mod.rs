@@ -15,6 +15,7 @@
 //! | `layers` | layer selection and construction |
 //! | `countdowns` `request_routes` | timeout countdowns and client routes |
 //! | `headline` | the most severe finding of the diagnosis, its impact and the next timeout |
+//! | `headline_subject` | the item that the headline is about, which is selected and explained by default |
 //! | `captions` `machine_captions` | the wording of a finding in the headline |
 //! | `last_step_sentence` `message_sentences` | a sentence that describes the last step |
 //! | `without_kubernetes` | machines without Kubernetes, and their administrator |
@@ -30,6 +31,7 @@ pub(super) mod custom_resources;
 mod disruptions;
 mod etcd_member_state;
 mod headline;
+mod headline_subject;
 pub(super) mod last_step_sentence;
 mod layers;
 mod machine_captions;
@@ -58,6 +60,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 
 pub(super) use captions::describe_recent_losses;
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
+pub(crate) use headline_subject::target_for_headline;
 pub(crate) use layers::scenario_subject::infer_topic;
 pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
 
@@ -163,14 +166,13 @@ fn build_cluster(cx: &ViewContext<'_>, subject: Option<LayerKind>) -> ClusterPic
     let overloaded = first_overloaded_workload(&cluster);
     cluster.scaler = workload_state::find_relevant_autoscaler(cx, overloaded.as_deref());
     control_plane_degradation::show_control_plane(cx, &findings, &mut cluster);
-    if cluster.customers.is_some_and(|customers| customers.late.lost > 0) {
-        cluster.loss = recent_events::last_lost_request(cx);
-    }
     cluster.routes = request_routes::build_routes(cx, &cluster);
     countdowns::add_countdowns(cx, &findings, &mut cluster);
     cluster.layer = layers::build_layer(cx, (&cluster, &findings), subject);
+    let first = headline::headline_finding(cx, &cluster, &findings);
+    cluster.loss = headline_subject::headline_item(cx, &cluster, first);
     cluster.news = recent_events::entries_to_highlight(cx, &cluster);
-    cluster.head = headline::build_headline(cx, &cluster, &findings);
+    cluster.head = headline::build_headline(cx, &cluster, first, &findings);
     cluster.head.step = last_step_sentence::describe_last_step(cx);
     cluster
 }

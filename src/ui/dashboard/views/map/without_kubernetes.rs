@@ -54,6 +54,7 @@ pub(super) fn build_picture(cx: &ViewContext<'_>, plan: &ManualDeployment) -> Cl
     let mut head = build_headline(cx, (&cluster, &watch), stale.iter().sum());
     head.step = last_step_sentence::describe_last_step(cx);
     (cluster.person, cluster.head) = (Some(person), head);
+    cluster.loss = super::headline_subject::item_without_kubernetes(&cluster);
     cluster.news = recent_events::entries_to_highlight(cx, &cluster);
     cluster
 }
