@@ -48,7 +48,7 @@ fn bookmark_is_localized_and_found_in_both_languages() {
         for typed in ["noticed", "fark space edildi"] {
             let mut app = open("node-failure", options);
             keys(&mut app, &format!("g {typed} enter"));
-            assert!(app.screen().top.letters().contains("108"), "{typed}");
+            assert!(app.screen().top.letters().contains("103"), "{typed}");
             app.hush();
             for line in ["", "3 / ! enter"] {
                 keys(&mut app, line);

@@ -50,7 +50,7 @@ fn diagram_never_covers_the_second_row_of_the_headline() {
 #[test]
 fn why_headline_dates_an_earlier_event_and_is_never_only_a_label() {
     for (scenario, pressed, expected) in [
-        ("node-failure", "down enter esc g 109s enter w", "(3,675 s)"),
+        ("node-failure", "down enter esc g 104s enter w", "(3,675 s)"),
         ("scale-up", "g 9m enter w", "İlk neden: "),
     ] {
         let mut app =
@@ -81,7 +81,7 @@ fn why_panel_defaults_to_object_in_status_headline() {
 fn why_shortcut_works_while_lesson_panel_has_focus() {
     let mut app =
         open("node-failure", DisplayOptions { size: (120, 36), ..DisplayOptions::default() });
-    keys(&mut app, "g 109s enter tab w");
+    keys(&mut app, "g 104s enter tab w");
     let text = screen_text(&mut app);
     assert!(text.contains("Neden?  node/n2"), "{text}");
 }
@@ -201,12 +201,12 @@ fn configuration_is_stale_only_after_a_value_that_the_pod_reads_has_changed() {
 fn why_panel_explains_the_headline_and_names_its_keys() {
     let rows = [
         ("scale-up", "g 366s enter 9 w", "Neden?  horizontalpodautoscaler"),
-        ("node-failure", "g 409s enter 1 w", "Neden?  pod/database-bb4766599-d5"),
+        ("node-failure", "g 404s enter 1 w", "Neden?  pod/database-bb4766599-d5"),
         ("leader-election", "g 62s enter 5 w", "Neden?  etcd-2"),
-        ("node-failure", "g 409s enter 1 w", "Esc kapat  ↑↓ kaydır  c çatalla"),
-        ("node-failure", "g 409s enter 1 w c enter enter", "değer (saniye): 300"),
-        ("node-failure", "g 409s enter 1 w c enter enter", "Enter çatalla"),
-        ("node-failure", "g 409s enter 1 w w end", "409,0 s"),
+        ("node-failure", "g 404s enter 1 w", "Esc kapat  ↑↓ kaydır  c çatalla"),
+        ("node-failure", "g 404s enter 1 w c enter enter", "değer (saniye): 300"),
+        ("node-failure", "g 404s enter 1 w c enter enter", "Enter çatalla"),
+        ("node-failure", "g 404s enter 1 w w end", "404,0 s"),
         ("node-failure", "1", "q çık"),
     ];
     for (scenario, presses, expected) in rows {

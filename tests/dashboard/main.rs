@@ -145,7 +145,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     keys(&mut app, "left left left left");
     assert_ne!(app.screen().top.letters(), after);
     keys(&mut app, "g tahliye enter");
-    assert!(app.screen().top.letters().contains("408,"), "{}", app.screen().top.letters());
+    assert!(app.screen().top.letters().contains("403,"), "{}", app.screen().top.letters());
     // Find out why the replacement pod was created.
     keys(&mut app, "g 440s enter 2");
     let pod = stage::newest_pod(&mut app);
@@ -168,7 +168,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
     for expected in
-        ["s arasında hazır pod", "1.161 yerine 557 istek kayboluyor", "300 s yerine 30 s"]
+        ["s arasında hazır pod", "1.119 yerine 514 istek kayboluyor", "300 s yerine 30 s"]
     {
         assert!(outcome.contains(expected), "{expected}: {outcome}");
     }

@@ -179,7 +179,7 @@ fn playback_does_not_skip_idle_periods() {
     }
     let silence = times.iter().filter(|secs| (64..108).contains(*secs)).count();
     assert!(silence >= 10, "time is seen to run: {times:?}");
-    assert!(times.contains(&108), "it ends where something happens: {times:?}");
+    assert!(times.contains(&103), "it ends where something happens: {times:?}");
 }
 
 fn open_text_at(text: &str, moment: &str, options: DisplayOptions) -> App {

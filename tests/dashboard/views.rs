@@ -311,7 +311,7 @@ fn replacement_pod_is_traced_back_to_the_fault() {
 
 #[test]
 fn lost_request_and_scheduling_decision_show_their_causes() {
-    let run = run_at("node-failure", 424);
+    let run = run_at("node-failure", 419);
     let seen = run.seen().expect("the run is observed");
     let last = |kind: &str, subject: &str| {
         let fields =
@@ -349,7 +349,7 @@ fn comparison_lists_differences_by_object_and_field() {
         &page,
         &["çökme ile şimdi arasında ", "Değişenler", "≠ node/n2", "≠ deployment/frontend"],
     );
-    assert_contains(&page, &["status.readyReplicas | 3 | 2", "108,6"]);
+    assert_contains(&page, &["status.readyReplicas | 3 | 2", "103,6"]);
     let empty = run_at("node-failure", 4);
     let differences = compare(empty.seen().expect("the run is observed"), seen);
     let page = with_context(&run, &english_selection(), |cx| {
@@ -371,7 +371,7 @@ fn comparison_lists_differences_by_object_and_field() {
     let page = with_context(&run, &PageSelection::default(), |cx| {
         build_comparison_page(cx, names, &differences)
     });
-    assert_contains(&page, &["≠ node/n2 | 108,", " s ▲ n2 adlı düğüme leke kondu"]);
+    assert_contains(&page, &["≠ node/n2 | 103,", " s ▲ n2 adlı düğüme leke kondu"]);
 }
 
 #[test]

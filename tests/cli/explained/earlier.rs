@@ -81,11 +81,11 @@ fn outage_is_told_by_its_phases() {
     let answer = run_ok(&["explain", "node-failure", "orders"], &folder("earlier-phases"));
     let phases: Vec<&str> = answer.split(" lost: ").collect();
     assert_eq!(phases.len(), 4, "{answer}");
-    assert_contains_all(phases[0], &["794 of 1,052", "node n2 crashed", "62–109 s (47 s), 85"]);
-    assert_contains_all(phases[1], &["node-monitor-grace-period", "109–409 s (300 s), 678"]);
+    assert_contains_all(phases[0], &["783 of 1,052", "node n2 crashed", "62–104 s (42 s), 73"]);
+    assert_contains_all(phases[1], &["node-monitor-grace-period", "104–404 s (300 s), 682"]);
     assert_contains_all(
         phases[2],
-        &["default-unreachable-toleration-seconds", "409–424 s (15 s), 31"],
+        &["default-unreachable-toleration-seconds", "404–418 s (14 s), 28"],
     );
     assert_contains_all(
         phases[3],
