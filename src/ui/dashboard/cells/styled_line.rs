@@ -174,7 +174,9 @@ fn split_words(text: &str) -> Vec<(&str, &str)> {
 fn break_word(word: &str, max_width: usize) -> Vec<&str> {
     let mut out = Vec::new();
     let mut rest = word;
-    while display_width(rest) > max_width {
+    // Measuring the whole rest for each part would take quadratic time.
+    let is_too_wide = display_width(word) > max_width;
+    while is_too_wide && !rest.is_empty() {
         let mut end = 0;
         for (offset, ch) in rest.char_indices() {
             let next = offset + ch.len_utf8();
@@ -183,7 +185,7 @@ fn break_word(word: &str, max_width: usize) -> Vec<&str> {
             }
             end = next;
         }
-        if end == 0 {
+        if end == 0 || end == rest.len() {
             break;
         }
         let separator = rest[..end].rfind(['-', '/', '.', ':', ',']).map(|offset| offset + 1);
