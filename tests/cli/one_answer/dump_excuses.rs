@@ -39,7 +39,8 @@ const WRONG_PORT: Edit = ("{port: 8080}", "{port: 8000}");
 const NO_BASH: Edit = ("redis:7.2", "redis:7.2-alpine");
 const NO_SEMICOLON: Edit = ("listen 80;", "listen 80");
 
-const MISTAKES: [Edit; 9] = [
+const MISTAKES: [Edit; 10] = [
+    ("env:", "securityContext: {capabilities: {drop: [ALL]}}, env:"),
     NO_BASH,
     WRONG_PORT,
     NO_SEMICOLON,
@@ -125,6 +126,18 @@ fn any_edits_pass_by_all_routes_or_by_none() {
 }
 
 #[test]
+fn a_probe_that_worked_in_the_dump_is_excused_after_an_unrelated_change() {
+    let dir = dumped("excuses-misread");
+    let probe = ("-f /state/ready", "-f /state/other");
+    let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
+    std::fs::write(dir.join("dump.yaml"), dump.replace(probe.0, probe.1)).unwrap();
+    let group = ("initContainers:", "securityContext: {supplementalGroups: [7]}, initContainers:");
+    write_edited(&dir, &[probe, group, ("redis:7.2", "redis:7.2.5")]);
+    assert_call(&dir, "run new.yaml -q --until 90s", 1, "/state/other");
+    assert_call(&dir, RUN, 0, "");
+}
+
+#[test]
 fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
     let dir = dumped("excuses-ignore");
     for route in [RUN, FITS] {
@@ -137,6 +150,19 @@ fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
         write_edited(&dir, &[WRONG_PORT, renamed, NO_BASH]);
         assert_call(&dir, &accepting, 1, "cache");
         assert_call(&dir, &format!("{accepting} --ignore default/cache"), 0, "Ignored: ");
+    }
+}
+
+#[test]
+fn an_ignored_cron_job_may_fail() {
+    let dir = dumped("excuses-cron-job");
+    let cron_job = "---\n{kind: CronJob, apiVersion: batch/v1, metadata: {name: a}, spec: {schedule: '0 3 * * *', \
+        jobTemplate: {spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, \
+        containers: [{name: c, image: 'busybox:1.36', command: ['false']}]}}}}}}";
+    std::fs::write(dir.join("new.yaml"), cron_job).unwrap();
+    for route in [RUN, FITS] {
+        assert_call(&dir, route, 1, "");
+        assert_call(&dir, &format!("{route} --ignore default/a"), 0, "default/a");
     }
 }
 
@@ -156,7 +182,7 @@ fn fits_assumes_the_files_of_a_config_map_that_the_dump_omits() {
     let dir = dumped("excuses-assumed");
     write_edited(
         &dir,
-        &[("metrics}", "new}"), ("configMap: {name: rules}", "configMap: {name: other}")],
+        &[("metrics", "new"), ("configMap: {name: rules}", "configMap: {name: other}")],
     );
     assert_call(&dir, FITS, 0, "other");
 }

@@ -1,5 +1,6 @@
 //! Where a known database keeps its data, and which versions can read that data. Any program whose catalogue entry
-//! has `volumes` or a `data_directory` counts as a database, unless that directory has `no_database`.
+//! has `volumes` or a `data_directory` counts as a database. With `no_database`, only its need for a writable
+//! directory and for memory is checked.
 
 use crate::api::Container;
 use crate::reference::tag;
@@ -23,7 +24,6 @@ pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<
     let volumes = catalog.image_volumes(&container.image);
     let (setting, defaults) = match &program.data_directory {
         None if program.volumes.is_empty() => return None,
-        Some(directory) if directory.no_database => return None,
         None => {
             // These are the options of MySQL, MariaDB and MongoDB.
             let option = setting_value(container, "--datadir");
@@ -39,6 +39,16 @@ pub fn data_directories(catalog: &Catalog, container: &Container) -> Option<Vec<
         Some(_) => Vec::new(),
         None => defaults,
     })
+}
+
+/// Whether the rules about the versions and the sharing of a database's data apply to a container.
+#[doc(hidden)]
+pub fn has_database_files(catalog: &Catalog, container: &Container) -> bool {
+    let program = catalog.mirrored(&container.image);
+    match &program.data_directory {
+        Some(directory) => !directory.no_database,
+        None => !program.volumes.is_empty(),
+    }
 }
 
 /// The directory that the option `-D` or `data_directory` gives PostgreSQL, unless that is known to be `PGDATA`.
@@ -70,7 +80,7 @@ pub fn uninitialized_data_directory<'c>(
 #[doc(hidden)]
 pub fn is_database_server(catalog: &Catalog, container: &Container) -> bool {
     let program = catalog.mirrored(&container.image);
-    if data_directories(catalog, container).is_none() {
+    if program.volumes.is_empty() && program.data_directory.is_none() {
         return false;
     }
     let direct = program.direct_start.iter().flat_map(|start| &start.executables);

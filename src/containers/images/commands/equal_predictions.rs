@@ -26,15 +26,21 @@ impl ContainerImage<'_> {
             && (files.is_empty() || self.reads_files_like(old))
     }
 
+    /// Whether the container has lost no privilege that the simulation of its program reads.
     fn has_privileges_of(&self, old: &ContainerImage<'_>) -> bool {
-        let privileges = |image: &ContainerImage<'_>| {
-            let field = |name: &str| image.fs.security_context_field(name).cloned();
-            let switches = ["privileged", "readOnlyRootFilesystem"]
-                .map(|name| field(name) == Some(Value::Bool(true)));
-            let user = image.user();
-            (user.uid, user.gid, user.groups, switches, field("capabilities"))
+        let is_read_only = |image: &ContainerImage<'_>| {
+            image.fs.security_context_field("readOnlyRootFilesystem") == Some(&Value::Bool(true))
         };
-        privileges(self) == privileges(old)
+        let (user, old_user) = (self.user(), old.user());
+        let has_groups = user.gid == old_user.gid
+            && old_user.groups.iter().all(|group| user.groups.contains(group));
+        let has_capabilities = self.fs.program_or_mirror().capabilities.is_none()
+            || self.fs.security_context_field("capabilities")
+                == old.fs.security_context_field("capabilities");
+        user.uid == old_user.uid
+            && (user.uid == 0 || has_groups)
+            && (is_read_only(old) || !is_read_only(self))
+            && has_capabilities
     }
 
     fn answers_like(&self, old: &ContainerImage<'_>) -> bool {
@@ -48,7 +54,7 @@ impl ContainerImage<'_> {
         answers(self) == answers(old)
     }
 
-    /// Whether the image has the shell of `old`, and lacks no further program that a command or a file mentions.
+    /// Whether the image has the shell of `old`, and can still run each program that a command or a file mentions.
     fn has_programs_of(&self, old: &ContainerImage<'_>, files: &[String]) -> bool {
         let (container, history) = (self.container(), ProgramHistory::default());
         let hook = container.post_start().and_then(|hook| hook.exec.as_ref());
@@ -64,11 +70,14 @@ impl ContainerImage<'_> {
         let texts = arguments.into_iter().chain(files.iter().map(String::as_str));
         let is_separator = |ch: char| !ch.is_ascii_alphanumeric() && !"/._-".contains(ch);
         let words = texts.flat_map(|text| text.split(is_separator));
+        let has_lost_chown = self.user().lacks_chown && !old.user().lacks_chown;
+        let is_lost = |word: &str| {
+            self.lacks(word, history) && !old.lacks(word, history)
+                || has_lost_chown && word.ends_with("chown")
+        };
         self.dialect(history) == old.dialect(history)
             && self.fs.working_dir() == old.fs.working_dir()
-            && words
-                .filter(|word| !word.is_empty())
-                .all(|word| !self.lacks(word, history) || old.lacks(word, history))
+            && words.filter(|word| !word.is_empty()).all(|word| !is_lost(word))
     }
 
     /// Which settings a known server accepts depends on its version.

@@ -59,7 +59,8 @@ pub use busybox_httpd::httpd_response;
 pub use contacted_hosts::classify_host;
 #[doc(hidden)]
 pub use data_directories::{
-    can_read_data_of, data_directories, is_database_server, uninitialized_data_directory,
+    can_read_data_of, data_directories, has_database_files, is_database_server,
+    uninitialized_data_directory,
 };
 use environment::Environment;
 #[doc(hidden)]

@@ -102,6 +102,12 @@ impl FitExperiment {
             .collect()
     }
 
+    /// The CronJobs from which a Job is created.
+    fn cron_jobs<'s>(&'s self, study: &'s ClusterDumpStudy) -> impl Iterator<Item = &'s Object> {
+        let all = self.objects.iter().filter(|object| object.kind() == Kind::CronJob);
+        all.filter(move |object| !study.is_ignored(&object.key()))
+    }
+
     /// Applies the manifests, runs until the cluster has settled, and returns the commands' errors.
     fn apply_manifests(
         &self,
@@ -130,8 +136,7 @@ impl FitExperiment {
             // A Job may need the other workloads.
             trial.run_until_settled();
         }
-        let cron_jobs = self.objects.iter().filter(|object| object.kind() == Kind::CronJob);
-        for object in cron_jobs.filter(|object| !study.is_ignored(&object.key())) {
+        for object in self.cron_jobs(study) {
             // Unlike `create_job`, this step sets the Job's name, so expectations can refer to it.
             let ObjectKey { namespace, name } = object.key();
             let command = format!("create job {name}-manual --from=cronjob/{name} -n {namespace}");
@@ -153,12 +158,13 @@ impl FitExperiment {
         &self,
         trial: &AskTrial,
         workloads: &[SurveyedWorkload],
-        lang: Lang,
+        study: &ClusterDumpStudy,
     ) -> Vec<TrialExpectation> {
+        let lang = study.lang;
         let answer =
             |to, failed: bool| format!("answer(to: {}, failed: {failed})", quote_ron_string(to));
         let mut parts = vec![answer(APPLY, false), format!("not({})", answer(APPLY, true))];
-        if self.objects.iter().any(|object| object.kind() == Kind::CronJob) {
+        if self.cron_jobs(study).next().is_some() {
             parts.push(format!("not({})", answer(CREATE_JOB, true)));
         }
         let accepted = format!("all([{}])", parts.join(", "));
@@ -398,7 +404,7 @@ impl Experiment for FitExperiment {
         };
         let changed = workloads.into_iter().zip(before).filter(is_changed);
         let workloads: Vec<SurveyedWorkload> = changed.map(|(workload, _)| workload).collect();
-        trial.set_expectations(study, self.build_expectations(&trial, &workloads, lang))?;
+        trial.set_expectations(study, self.build_expectations(&trial, &workloads, study))?;
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
         outcome.add_affected_workloads(&trial, None, lang);
         let failed: Vec<String> = workloads

@@ -3,7 +3,9 @@
 use crate::api::pod_volumes::VolumeMount;
 use crate::api::{Container, Kind, ObjectKey, Pod, Str};
 use crate::images::Catalog;
-use crate::images::commands::{data_directories, is_database_server, with_predicted_server};
+use crate::images::commands::{
+    data_directories, has_database_files, is_database_server, with_predicted_server,
+};
 
 use super::open_questions::object_name;
 
@@ -76,7 +78,7 @@ pub(super) fn data_locations(
             has_sub_path_expr: pod.spec.rest.at(&expression).is_some(),
         });
     }
-    if mounts.is_empty() || data_directories(catalog, container).is_none() {
+    if mounts.is_empty() || !has_database_files(catalog, container) {
         mounts.retain(DataLocation::is_on_claim);
         return (mounts, false);
     }

@@ -23,9 +23,10 @@ const PLACEHOLDER_DATA: &str = "made";
 
 const PLACEHOLDER_ANNOTATION: &str = "prova/stand-in";
 
-/// Whether this is a placeholder for a ConfigMap or Secret, whose keys are unknown.
+/// Whether this is a placeholder with unknown keys, for a generated Secret or for an object that a dump omits.
 pub(super) fn is_placeholder_config(object: &Object) -> bool {
-    object.meta().annotations.get(PLACEHOLDER_ANNOTATION).is_some()
+    let marks = [PLACEHOLDER_ANNOTATION, crate::api::omitted_values::PLACEHOLDER_ANNOTATION];
+    marks.into_iter().any(|mark| object.meta().annotations.get(mark).is_some())
 }
 
 /// A Secret that a program creates during the run.
