@@ -4,6 +4,7 @@
 //! predicate.
 
 pub(super) mod access;
+pub(super) mod command_answers;
 pub(super) mod incremental_counts;
 pub(super) mod resource_names;
 pub(super) mod short_labels;
@@ -420,9 +421,9 @@ fn check_command_output(
 ) -> (bool, String) {
     let mut last = None;
     for (command, outcome) in observation.answers.iter() {
-        if !command.starts_with(spec.to.as_str()) {
+        let Some(outcome) = command_answers::named_answer(&spec.to, command, outcome) else {
             continue;
-        }
+        };
         let (failed, text) = match outcome {
             Ok(text) => (false, text),
             Err(text) => (true, text),

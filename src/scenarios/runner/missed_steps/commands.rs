@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use crate::api::{Kind, Str};
 use crate::kernel::{EventId, OrderedMap};
 use crate::observe::{FactId, FactKind, Observation, RecordedCommand};
+use crate::predicate_evaluation::command_answers::named_answer;
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{CommandOutputPredicate, Predicate};
@@ -358,9 +359,10 @@ impl<'r> CommandLog<'r> {
     /// Whether an `answer` predicate expects the command's result.
     fn is_expected(&self, command: &Command<'_>) -> bool {
         let Some((_, outcome)) = command.answer else { return false };
-        let (Ok(text) | Err(text)) = outcome;
         self.expected.iter().any(|answer| {
-            command.line.starts_with(answer.to.as_str())
+            let Some(part) = named_answer(&answer.to, command.line, outcome) else { return false };
+            let (Ok(text) | Err(text)) = part;
+            part.is_err() == outcome.is_err()
                 && answer.says.as_ref().is_none_or(|part| text.contains(part.as_str()))
                 && answer.failed.map_or(answer.says.is_some(), |failed| failed == outcome.is_err())
         })

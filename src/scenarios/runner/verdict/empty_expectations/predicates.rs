@@ -10,6 +10,7 @@ use crate::api::{Kind, Node, Resource as _};
 use crate::cluster_spec::service_key;
 use crate::kernel::{OrderedSet, SimTime};
 use crate::predicate_evaluation::access::service_account_of;
+use crate::predicate_evaluation::command_answers::names_command;
 use crate::predicate_evaluation::{holds, is_within_bounds};
 use crate::scenario::check::EVENT_REASONS;
 use crate::scenario::expect::event_filter::EventFilter;
@@ -392,7 +393,7 @@ impl PredicateInputs<'_> {
     }
 
     fn check_command(&self, prefix: &str) -> Option<Untested> {
-        if self.history.commands().any(|command| command.starts_with(prefix)) {
+        if self.history.commands().any(|command| names_command(prefix, command)) {
             return None;
         }
         let spaces = prefix.matches(' ').count();
