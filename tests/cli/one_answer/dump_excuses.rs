@@ -149,7 +149,9 @@ fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
         assert_call(&dir, &format!("{accepting}w"), 2, "matches no object");
         write_edited(&dir, &[WRONG_PORT, renamed, NO_BASH]);
         assert_call(&dir, &accepting, 1, "cache");
-        assert_call(&dir, &format!("{accepting} --ignore default/cache"), 0, "Ignored: ");
+        // `fits` asks whether the changed workloads start, so that always counts.
+        let (code, text) = if route == FITS { (1, "cache") } else { (0, "Ignored: ") };
+        assert_call(&dir, &format!("{accepting} --ignore default/cache"), code, text);
     }
 }
 

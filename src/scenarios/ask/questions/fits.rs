@@ -76,7 +76,7 @@ fn answer_question(
 }
 
 impl FitExperiment {
-    /// The workloads in the manifests that are not ignored. A CronJob is represented by one manually created Job.
+    /// The workloads in the manifests. A CronJob is represented by one manually created Job, unless it is ignored.
     fn workloads(&self, study: &ClusterDumpStudy) -> Vec<SurveyedWorkload> {
         let workload = |object: &Object| {
             let (kind, key) = (object.kind(), object.key());
@@ -97,7 +97,7 @@ impl FitExperiment {
         };
         self.objects
             .iter()
-            .filter(|object| !study.is_ignored(&object.key()))
+            .filter(|object| object.kind() != Kind::CronJob || !study.is_ignored(&object.key()))
             .filter_map(workload)
             .collect()
     }
@@ -403,9 +403,15 @@ impl Experiment for FitExperiment {
             before.is_none() || *before != spec_if_degraded(&trial, workload)
         };
         let changed = workloads.into_iter().zip(before).filter(is_changed);
-        let workloads: Vec<SurveyedWorkload> = changed.map(|(workload, _)| workload).collect();
+        let mut workloads: Vec<SurveyedWorkload> = changed.map(|(workload, _)| workload).collect();
         trial.set_expectations(study, self.build_expectations(&trial, &workloads, study))?;
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
+        // An ignored workload must still fit, because that is the question. Only its doubts are accepted here.
+        if has_ignored && outcome.status == VerdictStatus::Inconclusive {
+            workloads.retain(|workload| !study.is_ignored(&workload.owner.1));
+            trial.set_expectations(study, self.build_expectations(&trial, &workloads, study))?;
+            outcome = ExperimentOutcome::from_trial(&trial, lang);
+        }
         outcome.add_affected_workloads(&trial, None, lang);
         let failed: Vec<String> = workloads
             .iter()
