@@ -200,7 +200,10 @@ impl<'a> Router<'a, '_> {
         let is_https =
             matches!(self.exchange.request, NetworkRequest::Http { tls: true, port: 443, .. });
         records.ok_or_else(|| {
-            if is_internal(name, &is_known) && !(is_https && may_be_public_site(name)) {
+            // Other namespaces, such as `shop` or `dev`, may have the name of a top-level domain.
+            let is_built_in = name.ends_with(".default") || name.ends_with(".kube-system");
+            let may_be_public = is_https && !is_built_in && may_be_public_site(name);
+            if is_internal(name, &is_known) && !may_be_public {
                 NetworkReply::NoName
             } else {
                 self.external_host_reply()
