@@ -106,6 +106,20 @@ fn suggested_restore_brings_back_a_working_pod() {
 }
 
 #[test]
+fn restore_without_a_snapshot_suggests_saving_one_first() {
+    let dir = scenario_folder("unsaved");
+    let (_, _, stderr) = run(SHELL, "etcdutl snapshot restore a.db", &dir);
+    let advice = stderr.split_once("Save one first").expect(&stderr).1;
+    let lines: Vec<&str> = advice.lines().skip(1).map(str::trim).collect();
+    let (save, restore) = (lines[0], lines[1]);
+    let script = format!(
+        "kubectl create configmap kept\n{save}\nkubectl delete configmap kept\n{restore}
+        sleep 90; kubectl get configmap kept -o name"
+    );
+    assert!(output(SHELL, &script, &dir).ends_with("\nconfigmap/kept\n"));
+}
+
+#[test]
 fn incident_takes_no_step_and_suggests_none() {
     let script = ":do crash(node(\"n1\"))\nssh n1\netcdutl snapshot restore a\nsleep 90\nkubectl get nodes\n";
     let (_, stdout, stderr) = run("learn 05-x --line", script, &scenario_folder("incident"));

@@ -25,6 +25,10 @@ crate::texts! {
         UseEtcdctlHelp { tr: "Buradaki komutlar ve seçenekler için: etcdctl --help", en: "For the commands and options here, type: etcdctl --help" },
         UseEtcdctlAtPrompt { tr: "etcdctl'yi kubectl exec olmadan, doğrudan bu kabukta çalıştırın: etcdctl member list", en: "Run etcdctl at this prompt, without kubectl exec: etcdctl member list" },
         UseRestoreStep { tr: "Yedekten dönmek için şunu yazın:\n  :do {step}", en: "To restore a snapshot, type:\n  :do {step}" },
+        SaveSnapshotFirst {
+            tr: "Henüz yedek alınmadı. Önce yedek alın; sonra o yedekten dönebilirsiniz:\n  etcdctl snapshot save {file}\n  :do {step}",
+            en: "No snapshot has been saved yet. Save one first, and then you can restore it:\n  etcdctl snapshot save {file}\n  :do {step}",
+        },
         UseStep {
             tr: "Makineler ve süreçleri bir adımla durdurulur ya da başlatılır. Örneğin:\n  :do {step}",
             en: "A step stops or starts a machine or one of its processes. For example:\n  :do {step}",

@@ -86,9 +86,8 @@ fn node_step(command: &str, run: &Run) -> Option<String> {
     })
 }
 
-/// The step for the saved snapshot that the command names, or else for the latest one. Without the bump, the
-/// kubelets would not notice the restored pods.
-fn restore_step(command: &str, run: &Run) -> String {
+/// The saved snapshot that the command names, or else the latest one.
+fn saved_snapshot(command: &str, run: &Run) -> Option<String> {
     let planned = run.plan().steps.iter().map(|step| &step.action.value);
     let actions = planned.chain(run.actions().iter().map(|(_, action)| &action.action));
     let snapshots = actions.filter_map(|action| {
@@ -96,7 +95,11 @@ fn restore_step(command: &str, run: &Run) -> String {
         let name = save.name.value.as_str();
         Some((has_word(command, name), run.active_faults().snapshot_time(name)?, name))
     });
-    let name = snapshots.max().map_or("FILE", |(_, _, name)| name);
+    snapshots.max().map(|(_, _, name)| name.to_owned())
+}
+
+/// Without the bump, the kubelets would not notice the restored pods.
+fn restore_step(name: &str) -> String {
     format!("snapshot_restore({name:?}, bump_revision: 1000000000)")
 }
 
@@ -112,8 +115,12 @@ impl Workstation {
                 Some(format!("crash({}(1))", control_plane_target(&command).unwrap_or("scheduler")))
             }
             StepAdvice::Restore(command) => {
-                let step = restore_step(&command, run);
-                return self.note(&ShellText::UseRestoreStep.fill(self.lang, &[("step", step)]));
+                let (text, file) = match saved_snapshot(&command, run) {
+                    Some(file) => (ShellText::UseRestoreStep, file),
+                    None => (ShellText::SaveSnapshotFirst, "backup.db".to_owned()),
+                };
+                let args = [("step", restore_step(&file)), ("file", file)];
+                return self.note(&text.fill(self.lang, &args));
             }
         };
         if let Some(step) = step
