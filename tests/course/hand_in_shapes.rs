@@ -179,11 +179,11 @@ fn a_renamed_folder_is_recognized_and_a_misplaced_file_is_not_a_zero() {
     write_class(files, &dir);
     assert_eq!(
         results("class", &dir).join(", "),
-        "a passed, b passed, c passed, d not-graded, e not-graded, f failed, g passed"
+        "a passed, b passed, c passed, d not-graded, e not-graded, f failed, g failed"
     );
     let rows = students("class", &dir);
     assert_eq!(rows[5]["folder"], "class/f/b");
-    assert!(rows[6]["remarks"].to_string().contains("also have work: class/g/a/"), "{rows:?}");
+    assert!(rows[6]["remarks"].to_string().contains("were not graded: class/g/b/"), "{rows:?}");
 }
 
 #[test]
@@ -205,6 +205,121 @@ fn an_export_is_one_student_and_a_wrapped_class_is_several() {
         std::fs::write(dir.join("work.zip"), zip_of(exercise_files(shapes))).unwrap();
         assert_eq!(results("work.zip", &dir).join(", "), expected);
     }
+}
+
+#[test]
+fn a_misplaced_answer_is_named_unless_the_exercise_passes() {
+    let (dir, work) = (test_dir("shapes-misplaced"), exercise_work());
+    let wrong = work.solved.replace("siz", "küme");
+    let cases = [
+        (&work.untouched, "/cevap.ron", "not-graded"),
+        (&work.untouched, "/web.yaml", "not-graded"),
+        (&work.untouched, "/answer.txt", "not-graded"),
+        (&work.untouched, "/@/answer.txt", "not-graded"),
+        (&work.untouched, "/@/answer.ron.gelen", "not-graded"),
+        (&work.untouched, "/zipped", "not-graded"),
+        (&work.untouched, ".ron", "not-graded"),
+        (&wrong, "/@/answer (1).ron", "failed"),
+        (&work.solved, "/web.yaml", "passed"),
+    ];
+    let path_of = |index: usize| {
+        format!("{index}{}", cases[index].1.replace('@', &format!("alistirmalar/{EXERCISE}")))
+    };
+    let mut files = Vec::new();
+    for (index, (answer, name, _)) in cases.iter().enumerate() {
+        files.push(entry(&format!("{index}/alistirmalar/{}", work.path), answer));
+        files.push(match *name {
+            "/zipped" => (path_of(index), zip_of(exercise_files("+"))),
+            _ => entry(&path_of(index), &work.solved),
+        });
+    }
+    write_class(files, &dir);
+    let rows = students("class", &dir);
+    for (index, (_, _, result)) in cases.into_iter().enumerate() {
+        let row = &rows[index];
+        assert_eq!(row["exercises"][0]["result"], result, "{row}");
+        assert_eq!(
+            row["remarks"].to_string().contains(&path_of(index)),
+            result != "passed",
+            "{row}"
+        );
+    }
+}
+
+#[test]
+fn a_wrapper_hides_no_student_and_is_named() {
+    for (shapes, expected, remark) in [
+        ("x/ada/+ x/ben/- list.csv", "ada passed, ben failed", "/x was taken as the class"),
+        ("x/y/ada/+ x/y/ben/-", "ada passed, ben failed", "/x/y was taken as the class"),
+        (
+            "x/ada/+ x/ben.rar x/can/web.yaml",
+            "ada passed, ben not-graded, can not-graded",
+            "ben.rar",
+        ),
+        ("ada/try1/- ada/try2/+", "try1 failed, try2 passed", "if they are all one student's"),
+        ("ada/alistirmalar/try1/- ada/alistirmalar/try2/+", "ada passed", ""),
+        ("ada/Alıştırmalar/- ada/final.zip>+", "ada passed", ""),
+        ("ada/+ exam.ron", "ada passed", "exam.ron was not read"),
+    ] {
+        let dir = test_dir("shapes-wrapper");
+        write_class(exercise_files(shapes), &dir);
+        for input in ["class", "class.zip"] {
+            assert_eq!(results(input, &dir).join(", "), expected, "{input}");
+            let printed = run_prova("grade --csv --lang en", &[input], &dir).1;
+            assert!(printed.contains(remark), "{printed}");
+        }
+    }
+}
+
+#[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
+fn a_link_to_a_classmate_in_a_wrapper_is_not_graded() {
+    let dir = test_dir("shapes-link");
+    write_class(exercise_files("x/ada/+ x/ben/-"), &dir);
+    let answer = |name: &str| dir.join("class/x").join(name).join(exercise_work().path);
+    std::fs::remove_file(answer("ben")).unwrap();
+    crate::links::symlink(&answer("ada"), &answer("ben"));
+    assert_eq!(results("class", &dir), ["ada passed", "ben not-graded"]);
+}
+
+#[test]
+fn a_class_without_a_readable_exercise_gets_remarks_and_no_table() {
+    let dir = test_dir("shapes-unreadable");
+    write_class(exercise_files("ada/x.rar ben/web.yaml"), &dir);
+    let (exit, printed) = run_prova("grade class --out marks.csv", &[], &dir);
+    assert!(exit == 6 && !dir.join("marks.csv").exists(), "{printed}");
+    assert!(printed.contains("ada/x.rar: ") && printed.contains("ben/web.yaml: "), "{printed}");
+    assert_eq!(results("class 01-b", &dir), ["ada not-graded", "ben not-graded"]);
+}
+
+#[test]
+fn a_folder_without_its_answer_has_the_fields_of_a_grade() {
+    let dir = test_dir("shapes-fields");
+    for (name, result) in [(".solution-shown", "missing"), ("cevap.ron", "not-graded")] {
+        write_file(&dir, &format!("class/ada/alistirmalar/{EXERCISE}/{name}"), "()");
+        let grade = &students("class", &dir)[0]["exercises"][0];
+        assert_eq!(grade["result"], result);
+        assert!(grade["changed"] == false && grade["solution_shown"] == true, "{grade}");
+        assert!(grade["remarks"][0].is_string(), "{grade}");
+    }
+}
+
+#[test]
+fn work_in_the_plain_folder_counts_and_a_comment_is_no_work() {
+    let (dir, work) = (test_dir("shapes-copies"), exercise_work());
+    let wrong = work.solved.replace("siz", "küme");
+    let commented = format!("// Ada\r\n{} // later\r\n", work.untouched.trim_end());
+    let quoted = work.untouched.replacen('?', "? // no comment", 1);
+    let mut files =
+        exercise_files("a/1/alistirmalar/+ a/1.zip>alistirmalar/+ a/+ b/z/+ c/z.rar d/z/+");
+    for (name, text) in [("a", &wrong), ("b", &commented), ("c", &commented), ("d", &quoted)] {
+        files.push(entry(&format!("{name}/alistirmalar/{}", work.path), text));
+    }
+    write_class(files, &dir);
+    assert_eq!(results("class", &dir)[..3], ["a failed", "b passed", "c not-graded"]);
+    let rows = students("class", &dir);
+    assert!(rows[0]["remarks"].to_string().contains("were not graded: class/a/1/"), "{rows:?}");
+    assert_eq!(rows[3]["folder"], "class/d");
 }
 
 #[test]

@@ -35,6 +35,18 @@ crate::texts! {
             tr: "{graded} klasörünün notu geçerli; aynı alıştırmanın üzerinde çalışılmış başka kopyaları da var: {others}",
             en: "the mark is that of {graded}; these copies of the exercise also have work: {others}",
         },
+        DifferentCopies {
+            tr: "{graded} klasörünün notu geçerli; yanıtı farklı olan şu kopyalar notlandırılmadı: {others}",
+            en: "the mark is that of {graded}; these copies have a different answer, and were not graded: {others}",
+        },
+        TakenAsClass {
+            tr: "{folder} sınıfın klasörü, içindeki her klasör ve arşiv de ayrı bir öğrenci sayıldı; hepsi tek bir öğrenciye aitse bunları {folder}/alistirmalar altına taşıyıp yeniden notlandırın",
+            en: "{folder} was taken as the class, and each folder or archive in it as a student; if they are all one student's, move them into {folder}/alistirmalar and grade again",
+        },
+        NothingReadable {
+            tr: "{folder} içinde okunabilen bir alıştırma yok; yukarıdaki dosyaları düzeltin ya da notlandırılacak alıştırmaları belirtin",
+            en: "{folder} holds no readable exercise; correct the files above, or name the exercises to grade",
+        },
         LooseFile {
             tr: "alıştırmanın beklediği yerde ya da adda olmadığı için notlandırılmadı; dosyayı özgün adıyla alıştırmanın klasörüne koyun ya da öğrenciden `alistirmalar` klasörünün tamamını isteyin",
             en: "not graded, because no exercise has a file of this name in this place; put it into the exercise's folder under its original name, or ask the student for the whole folder `alistirmalar`",

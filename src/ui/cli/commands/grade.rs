@@ -142,6 +142,7 @@ fn grade_exercises(
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
     let found = students::find_students(submissions);
     if !found.students.values().any(Student::has_handed_in) {
+        report_layout(&found, submissions, screen);
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
@@ -175,11 +176,31 @@ fn grade_exercises(
     }
     // A signal also ends the grading processes or removes their files, so the grades would be incomplete.
     exit_if_interrupted();
-    for path in found.unassigned {
+    report_layout(&found, submissions, screen);
+    if ids.is_empty() {
+        // A table without exercises would give every student a zero.
+        for remark in rows.iter().flat_map(|row| table::remarks(row, lang)) {
+            screen.error(&remark);
+        }
+        let text = GradeCommandText::NothingReadable.fill(lang, &[("folder", &folder)]);
+        let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
+        return Err(report_error(&text, CliExit::Io, screen));
+    }
+    write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
+}
+
+/// Prints the remarks that belong to no student's row.
+fn report_layout(class: &Class<'_>, submissions: &Submissions, screen: &mut CliScreen) {
+    let lang = screen.lang;
+    if let Some(path) = class.wrapper {
+        let args = [("folder", submissions.shown(path))];
+        let remark = GradeCommandText::TakenAsClass.fill(lang, &args);
+        screen.error(&table::replace_control_chars(&remark));
+    }
+    for path in &class.unassigned {
         let remark = GradeCommandText::NoOwner.fill(lang, &[("file", submissions.shown(path))]);
         screen.error(&table::replace_control_chars(&remark));
     }
-    write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
 }
 
 fn write_grades(

@@ -22,8 +22,8 @@ use crate::ui_texts::{Key as _, Lang};
 
 use super::student_names::{moodle_folder, shared_depth};
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, has_extension, is_ignored, join,
-    leading,
+    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, file_name, has_extension,
+    is_ignored, join, leading,
 };
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -67,6 +67,18 @@ impl Seek for LimitedReader<'_> {
     fn stream_position(&mut self) -> io::Result<u64> {
         self.file.stream_position()
     }
+}
+
+/// Whether a file without an extension begins like a zip, RAR or 7z archive. Files with an extension are not
+/// examined, because office documents are zip files too.
+fn is_unnamed_archive(entry: &Entry) -> bool {
+    let Some(file) = entry.file() else { return false };
+    if entry.path.is_empty() || file_name(&entry.path).contains('.') {
+        return false;
+    }
+    let mut signature = [0_u8; 4];
+    File::open(file).and_then(|mut file| file.read_exact(&mut signature)).is_ok()
+        && matches!(&signature, b"PK\x03\x04" | b"Rar!" | b"7z\xbc\xaf")
 }
 
 /// An entry of a zip file, before it is unpacked.
@@ -145,7 +157,7 @@ impl<'n> Unpacker<'n> {
             let student = self.student_of(&entry.path);
             let mut pending = vec![(entry, 0)];
             while let Some((mut entry, nesting)) = pending.pop() {
-                if has_extension(&entry.path, &ARCHIVE_EXTENSIONS) {
+                if has_extension(&entry.path, &ARCHIVE_EXTENSIONS) || is_unnamed_archive(&entry) {
                     let inner = self.unpack_archive(&mut entry, &student, nesting)?;
                     pending.extend(inner.into_iter().rev().map(|entry| (entry, nesting + 1)));
                 }

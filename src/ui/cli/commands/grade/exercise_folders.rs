@@ -9,10 +9,11 @@ use tempfile::TempDir;
 use crate::course::Exercise;
 use crate::course::embedded_assets::{self, WORKSPACE_DIR};
 use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, fingerprint, is_current_task};
-use crate::course::exercise_schema::load_embedded_exercise;
+use crate::course::exercise_schema::{load_embedded_exercise, localized_exercise};
 use crate::course::review::SOLVED_FILE;
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::{OrderedMap, OrderedSet};
+use crate::ui_texts::Lang;
 
 use super::archive::create_temporary_folder;
 use super::submissions::{Submissions, file_name, has_extension, parent};
@@ -101,16 +102,50 @@ pub(super) fn answer_files(exercise: &Exercise) -> Vec<String> {
 
 /// Whether a readable answer in this folder differs from the starter files.
 pub(super) fn has_work(submissions: &Submissions, folder: &str, exercise: &Exercise) -> bool {
-    let is_starter_program = |text: &str| {
-        ["main.rs", "main.en.rs"].iter().any(|name| {
-            let starter =
-                embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, name));
-            starter.is_some_and(|starter| starter.lines().eq(text.lines()))
-        })
-    };
-    answer_files(exercise).iter().filter_map(|name| submissions.read(folder, name)).any(|text| {
-        !text.trim().is_empty() && !exercise.is_starter_text(&text) && !is_starter_program(&text)
-    })
+    let names = answer_files(exercise);
+    names
+        .iter()
+        .filter_map(|name| submissions.read(folder, name))
+        .any(|text| is_work(&text, exercise))
+}
+
+/// Whether a text differs from the starter files of both languages in more than its comments.
+pub(super) fn is_work(text: &str, exercise: &Exercise) -> bool {
+    let lines = code_lines(text);
+    if lines.is_empty() || exercise.is_starter_text(text) {
+        return false;
+    }
+    let is_asset = ["start.ron", "main.rs", "main.en.rs"].iter().any(|name| {
+        let starter =
+            embedded_assets::text(&embedded_assets::exercise_file_path(&exercise.id, name));
+        starter.is_some_and(|starter| code_lines(starter) == lines)
+    });
+    let mut starters = [Lang::Tr, Lang::En]
+        .into_iter()
+        .filter_map(|lang| localized_exercise(&exercise.id, lang)?.value)
+        .flat_map(|localized| localized.starter_files());
+    !is_asset && !starters.any(|(_, starter)| code_lines(&starter) == lines)
+}
+
+/// The lines of a text, without blank lines and `//` comments. Slashes in a string or a URL begin no comment.
+fn code_lines(text: &str) -> Vec<&str> {
+    let mut lines = Vec::new();
+    for line in text.trim_start_matches('\u{feff}').lines() {
+        let (mut code, mut is_in_string) = (line, false);
+        for (index, ch) in line.char_indices() {
+            let (before, rest) = line.split_at(index);
+            if ch == '"' && !before.ends_with('\\') {
+                is_in_string = !is_in_string;
+            } else if !is_in_string && rest.starts_with("//") && !before.ends_with(':') {
+                code = before;
+                break;
+            }
+        }
+        if !code.trim_end().is_empty() {
+            lines.push(code.trim_end());
+        }
+    }
+    lines
 }
 
 /// Copies an exercise's folder, and the progress that belongs to it, to where `prova learn` expects them.

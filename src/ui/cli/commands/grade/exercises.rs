@@ -1,21 +1,21 @@
 //! Grades one student's exercises: chooses among their copies, and gives a reason where none can be graded.
 
+use std::path::Path;
+
 use serde_json::{Value, json};
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
+use crate::course::exercise_revision::FINGERPRINT_FILE;
 use crate::course::{Exercise, incident_journal};
-use crate::kernel::{OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::grade_command::GradeCommandText;
 
-use super::exercise_folders::{answer_files, create_workspace, has_work, is_source};
+use super::exercise_folders::{answer_files, create_workspace, has_work, is_source, is_work};
 use super::grading_process::SubprocessGrader;
 use super::students::{Student, is_answer};
-use super::submissions::{Entry, Submissions, file_name, parent};
+use super::submissions::{Entry, Submissions, file_name, has_extension, parent};
 use crate::cli::output::io_error_messages::describe_io_error;
-
-/// How many copies of one exercise are graded in search of one that passes.
-const MAX_GRADED_COPIES: usize = 4;
 
 #[derive(Default)]
 pub(super) struct StudentGrades {
@@ -74,71 +74,99 @@ impl StudentGrader<'_> {
     }
 
     fn grade_exercise(&self, exercise: &Exercise, row: &mut StudentGrades) -> Value {
-        let submissions = self.submissions;
-        let folders = self.student.folders.get(exercise.id.as_str()).cloned().unwrap_or_default();
+        let (submissions, student) = (self.submissions, self.student);
+        let names = answer_files(exercise);
+        let mut folders = student.folders.get(exercise.id.as_str()).cloned().unwrap_or_default();
+        folders
+            .stable_sort_by(|a, b| precedence(a, &exercise.id).cmp(&precedence(b, &exercise.id)));
         let mut copies = folders.clone();
         copies.retain(|folder| has_work(submissions, folder, exercise));
-        let ungraded = self.ungraded_files(exercise, &folders, !copies.is_empty());
-        row.file_remarks.extend(ungraded.iter().map(|entry| self.remark(entry)));
-        if copies.is_empty() {
-            if let Some(entry) = ungraded.first().or(self.student.unopened.first()) {
-                return not_graded(&self.remark(entry));
-            }
-            let names = answer_files(exercise);
-            copies.extend(
-                folders.iter().copied().find(|folder| {
-                    names.iter().any(|name| submissions.find(folder, name).is_some())
-                }),
-            );
-        }
-        let mut grades = copies
+        let untouched = folders
             .iter()
-            .take(MAX_GRADED_COPIES)
-            .map(|folder| (*folder, self.grade_folder(folder, exercise)));
-        let Some(mut chosen) = grades.next() else { return json!({"result": "missing"}) };
-        if chosen.1["result"] != "passed" {
-            chosen = grades.find(|(_, grade)| grade["result"] == "passed").unwrap_or(chosen);
+            .find(|folder| names.iter().any(|name| submissions.find(folder, name).is_some()));
+        let mut grade = json!({"result": "missing"});
+        // Only one copy is graded, because otherwise a student could hand in every possible answer.
+        if let Some(folder) = copies.first().or(untouched).or(folders.first()) {
+            grade = self.grade_folder(folder, exercise);
+            grade["folder"] = json!(submissions.shown(folder));
+            row.workspaces.push(self.workspace(folder));
+            if let Some(journal) = submissions.read(folder, incident_journal::FILE) {
+                row.journals.insert(exercise.id.clone(), journal);
+            }
         }
-        let (folder, mut grade) = chosen;
-        grade["folder"] = json!(submissions.shown(folder));
-        row.workspaces.push(self.workspace(folder));
-        if let Some(journal) = submissions.read(folder, incident_journal::FILE) {
-            row.journals.insert(exercise.id.clone(), journal);
+        row.file_remarks.extend(self.remarks_on_copies(&copies, &names));
+        let entries = folders.iter().flat_map(|folder| submissions.below(folder));
+        let mut ungraded: Vec<&Entry> = entries.filter(|entry| is_unread_source(entry)).collect();
+        if grade["result"] != "passed" {
+            ungraded.extend(self.misplaced_answers(exercise, &folders));
         }
-        if copies.len() > 1 {
-            let others = copies.iter().filter(|other| **other != folder);
-            let others: Vec<String> = others.map(|other| submissions.shown(other)).collect();
-            let args = [("graded", submissions.shown(folder)), ("others", others.join(", "))];
-            row.file_remarks.push(GradeCommandText::SeveralCopies.fill(self.grader.lang, &args));
+        row.file_remarks.extend(ungraded.iter().map(|entry| self.remark(entry)));
+        if folders.is_empty() && !student.folders.is_empty() {
+            // One scratch file must not put in doubt every exercise that the student has not begun.
+            ungraded.retain(|entry| names.iter().any(|name| name == file_name(&entry.path)));
+        }
+        if copies.is_empty()
+            && grade["result"] != "passed"
+            && let Some(entry) = ungraded.first().or(student.unopened.first())
+        {
+            grade["result"] = json!("not-graded");
+            grade["why"] = json!(self.remark(entry));
+            if let Some(fields) = grade.as_object_mut() {
+                // These describe the starter files, and not the student's work.
+                fields.retain(|name, _| name != "checks" && name != "unanswered");
+            }
         }
         grade
     }
 
-    /// The files that may hold an answer to this exercise, but are unreadable, misplaced or renamed.
-    fn ungraded_files(&self, exercise: &Exercise, folders: &[&str], has_work: bool) -> Vec<&Entry> {
-        let (names, starters) = (answer_files(exercise), exercise.starter_files());
-        let has_answer_name = |path: &str| names.iter().any(|name| name == file_name(path));
-        let is_renamed = |path: &str| {
-            is_answer(path)
-                && !has_answer_name(path)
-                && starters.iter().all(|(starter, _)| file_name(starter) != file_name(path))
-        };
+    /// Names the copies after the first, which is the graded one. `names` are the files that hold the answer.
+    fn remarks_on_copies(&self, copies: &[&str], names: &[String]) -> Vec<String> {
+        let (submissions, mut remarks) = (self.submissions, Vec::new());
+        let Some((graded, others)) = copies.split_first() else { return remarks };
+        let (same, different): (Vec<&str>, Vec<&str>) = others.iter().copied().partition(|other| {
+            names.iter().all(|name| submissions.read(other, name) == submissions.read(graded, name))
+        });
+        for (text, folders) in [
+            (GradeCommandText::DifferentCopies, different),
+            (GradeCommandText::SeveralCopies, same),
+        ] {
+            if !folders.is_empty() {
+                let shown = Vec::from_iter(folders.iter().map(|folder| submissions.shown(folder)));
+                let args = [("graded", submissions.shown(graded)), ("others", shown.join(", "))];
+                remarks.push(text.fill(self.grader.lang, &args));
+            }
+        }
+        remarks
+    }
+
+    /// The files that may hold an answer to this exercise, but are renamed or outside its folders.
+    fn misplaced_answers(&self, exercise: &Exercise, folders: &[&str]) -> Vec<&Entry> {
+        let mut expected = answer_files(exercise);
+        expected.extend(exercise.starter_files().into_iter().map(|(path, _)| path));
+        expected.push(FINGERPRINT_FILE.to_owned());
         let mut files = Vec::new();
         for entry in folders.iter().flat_map(|folder| self.submissions.below(folder)) {
-            if is_unread_source(entry) || !has_work && is_renamed(&entry.path) {
+            let path = entry.path.as_str();
+            if entry.file().is_some()
+                && (is_answer(path) || has_extension(path, &["txt", "rs"]))
+                && expected.iter().all(|name| file_name(name) != file_name(path))
+                && self.submissions.read("", path).is_none_or(|text| is_work(&text, exercise))
+            {
                 files.push(entry);
             }
         }
-        for entry in &self.student.loose {
-            if self.student.folders.is_empty() || has_answer_name(&entry.path) {
-                files.push(*entry);
-            }
-        }
+        files.extend(self.student.loose.iter().copied());
         files
     }
 
     fn grade_folder(&self, folder: &str, exercise: &Exercise) -> Value {
         let (submissions, lang) = (self.submissions, self.grader.lang);
+        let is_linked = |link: &&str| {
+            Path::new(link).starts_with(folder) || Path::new(folder).starts_with(link)
+        };
+        if self.student.outside_links.iter().any(is_linked) {
+            return not_graded(GradeCommandText::OutsideLink.text(lang));
+        }
         if exercise.program.is_some() && !self.grader.runs_programs {
             return not_graded(GradeCommandText::NotRun.text(lang));
         }
@@ -172,6 +200,14 @@ impl StudentGrader<'_> {
             above
         })
     }
+}
+
+/// Orders the copies of an exercise: `alistirmalar/ID` before other names, plain folders before zip files, and
+/// a workspace before those inside it.
+fn precedence<'f>(folder: &'f str, id: &str) -> (bool, bool, Vec<&'f str>) {
+    let is_renamed = file_name(folder) != id || file_name(parent(folder)) != WORKSPACE_DIR;
+    let is_zipped = folder.split('/').any(|name| has_extension(name, &["zip"]));
+    (is_renamed, is_zipped, parent(parent(folder)).split('/').collect())
 }
 
 fn is_unread_source(entry: &Entry) -> bool {

@@ -6,11 +6,11 @@ use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::practice::Request;
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::exercise_folders::{ExerciseFolders, find_exercise_folders};
+use super::exercise_folders::{ExerciseFolders, find_exercise_folders, short_id};
 use super::student_names::moodle_folder;
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, Submissions, file_name, has_extension, is_hidden,
-    is_zip_file, leading, parent,
+    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, Submissions, file_name, has_extension,
+    is_hidden, is_zip_file, leading, parent,
 };
 
 /// Without folders, Moodle puts the student's name and this text before the name of each file.
@@ -24,6 +24,8 @@ pub(super) struct Student<'s> {
     pub(super) unopened: Vec<&'s Entry>,
     /// The files that look like answers, but are in no exercise's folder.
     pub(super) loose: Vec<&'s Entry>,
+    /// The links that stay in the folder around the students, but lead out of this student's own.
+    pub(super) outside_links: Vec<&'s str>,
 }
 
 impl Student<'_> {
@@ -38,12 +40,15 @@ pub(super) struct Class<'s> {
     pub(super) students: OrderedMap<String, Student<'s>>,
     /// The files beside the students' folders that are neither work nor tables of grades.
     pub(super) unassigned: Vec<&'s str>,
+    /// The folder that was taken as the class. One student's several attempts would look the same.
+    pub(super) wrapper: Option<&'s str>,
 }
 
 pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
     let folders = find_exercise_folders(submissions);
     let layout = Layout::of(submissions, &folders);
-    let (mut class, mut unopened_groups) = (Class::default(), Vec::new());
+    let mut class = Class { wrapper: layout.wrapper, ..Class::default() };
+    let (mut unopened_groups, mut single_files) = (Vec::new(), Vec::new());
     for entry in &submissions.entries {
         let path = entry.path.as_str();
         let Some(root) = layout.student_root(path) else {
@@ -55,27 +60,43 @@ pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
         if is_hidden(root) {
             continue;
         }
-        let is_file = matches!(entry.content, Content::File(_) | Content::Unread(_));
-        if is_file && root == path && !is_answer(path) && moodle_folder(path).is_none() {
-            if !has_extension(path, &["csv", "html", "json"]) {
-                class.unassigned.push(path);
-            }
+        let is_manifest = has_extension(path, &["yaml", "yml"]);
+        if is_file(entry) && root == path && !is_manifest && moodle_folder(path).is_none() {
+            single_files.push(entry);
             continue;
         }
         let student = class.students.entry(student_name(submissions, root)).or_default();
         if is_hidden(path) {
             continue;
         }
+        if root.contains('/') && is_link_out_of(root, path, submissions) {
+            student.outside_links.push(path);
+        }
         let is_practice = || Request::from_practice_id(file_name(parent(path))).is_some();
         if matches!(entry.content, Content::Unopened(_)) {
             student.unopened.push(entry);
-        } else if is_answer(path) && !folders.contains_key(&parent(path)) && !is_practice() {
+        } else if is_file(entry)
+            && is_answer(path)
+            && !folders.contains_key(&parent(path))
+            && !is_practice()
+        {
             student.loose.push(entry);
         }
     }
     for (folder, id) in &folders {
         let name = student_name(submissions, layout.student_root(folder).unwrap_or(folder));
         class.students.entry(name).or_default().folders.entry(*id).or_default().push(*folder);
+    }
+    for entry in single_files {
+        let path = entry.path.as_str();
+        let stem = file_name(path).rsplit_once('.').map_or("", |(stem, _)| stem).to_owned();
+        if is_answer(path)
+            && let Some(student) = class.students.get_mut(&stem)
+        {
+            student.loose.push(entry);
+        } else if !has_extension(path, &["csv", "html", "json"]) {
+            class.unassigned.push(path);
+        }
     }
     for student in class.students.values_mut() {
         student.unopened.extend(&unopened_groups);
@@ -85,9 +106,72 @@ pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
 
 /// Whether a file has a name that an answer to an exercise could have.
 pub(super) fn is_answer(path: &str) -> bool {
-    // Notepad appends `.txt`.
-    has_extension(path.trim_end_matches(".txt"), &["yaml", "yml", "ron"])
-        || file_name(path).contains("journal") && has_extension(path, &["txt"])
+    let name = file_name(path).to_lowercase();
+    // Notepad appends `.txt` to the extension, and an import appends `.gelen`.
+    name.split('.').skip(1).any(|extension| ["yaml", "yml", "ron"].contains(&extension))
+        || ["answer", "scenario", "journal", "cevap", "yanıt"]
+            .iter()
+            .any(|word| name.contains(word))
+}
+
+fn is_file(entry: &Entry) -> bool {
+    matches!(entry.content, Content::File(_) | Content::Unread(_))
+}
+
+fn is_link_out_of(root: &str, path: &str, submissions: &Submissions) -> bool {
+    let Ok(input) = Path::new(&submissions.name).canonicalize() else { return false };
+    let link = input.join(path);
+    link.is_symlink()
+        && !link.canonicalize().is_ok_and(|target| target.starts_with(input.join(root)))
+}
+
+/// Finds the folder around the students' own, which results from compressing or unpacking the class's folder.
+fn find_wrapper<'s>(
+    submissions: &'s Submissions,
+    folders: &ExerciseFolders<'s>,
+) -> Option<&'s str> {
+    let is_zip = is_zip_file(&submissions.name);
+    let (mut current, mut wrapper) = ("", None);
+    for depth in 1..=MAX_DEPTH {
+        let (mut children, mut with_work) = (OrderedSet::new(), OrderedSet::new());
+        for entry in &submissions.entries {
+            let path = entry.path.as_str();
+            let child = leading(path, depth);
+            if is_hidden(path) || parent(child) != current {
+                continue;
+            }
+            if moodle_folder(child).is_some() {
+                return (is_zip && current == student_name(submissions, "")).then_some(current);
+            }
+            if child != path || !is_file(entry) {
+                children.insert(child);
+            }
+            let may_be_work =
+                is_answer(path) || entry.problem().is_some() || folders.contains_key(&parent(path));
+            if child != path && may_be_work {
+                with_work.insert(child);
+            }
+        }
+        if children.iter().any(|child| is_part_of_workspace(child, folders)) {
+            break;
+        }
+        // A teacher may well try a folder with a single student, so a folder needs more evidence than a zip.
+        let is_class = with_work.len() > 1
+            || is_zip && (children.len() > 1 || current == student_name(submissions, ""));
+        if is_class && !current.is_empty() {
+            wrapper = Some(current);
+        }
+        let [only] = Vec::from_iter(children)[..] else { break };
+        current = only;
+    }
+    wrapper
+}
+
+/// Whether a folder or an archive is named after `alistirmalar` or an exercise, and so not after a student.
+fn is_part_of_workspace(path: &str, folders: &ExerciseFolders<'_>) -> bool {
+    let name = file_name(path).to_lowercase().replace('ı', "i").replace('ş', "s");
+    name.starts_with(WORKSPACE_DIR)
+        || folders.get(path).is_some_and(|id| name.starts_with(short_id(id)))
 }
 
 /// Where the students' own folders and archives are.
@@ -96,13 +180,11 @@ struct Layout<'s> {
     is_one_student: bool,
     /// The folders and archives that hold several students.
     groups: OrderedSet<&'s str>,
+    wrapper: Option<&'s str>,
 }
 
 impl<'s> Layout<'s> {
     fn of(submissions: &'s Submissions, folders: &ExerciseFolders<'s>) -> Self {
-        let is_workspace_below_top = |folder: &str, id: &str| {
-            folder.split('/').nth(1).is_none_or(|name| name == id || name == WORKSPACE_DIR)
-        };
         let may_be_of_another_student = |entry: &Entry| {
             let top = leading(&entry.path, 1);
             let is_file = matches!(entry.content, Content::File(_)) && top == entry.path;
@@ -119,20 +201,12 @@ impl<'s> Layout<'s> {
                 groups.extend(folder.match_indices('/').map(|(end, _)| &folder[..end]));
             }
         }
-        // A teacher who compresses the class's folder gets a zip file with that one folder in it.
-        let tops: OrderedSet<&str> =
-            paths().filter(|path| !is_hidden(path)).map(|path| leading(path, 1)).collect();
-        if let [top] = Vec::from_iter(tops)[..]
-            && is_zip_file(&submissions.name)
-            && moodle_folder(top).is_none()
-            && !folders.iter().any(|(folder, id)| is_workspace_below_top(folder, id))
-        {
-            let children: OrderedSet<&str> = folders.keys().map(|path| leading(path, 2)).collect();
-            if children.len() > 1 || top == student_name(submissions, "") {
-                groups.insert(top);
-            }
+        let wrapper = find_wrapper(submissions, folders);
+        if let Some(folder) = wrapper {
+            groups.extend(folder.match_indices('/').map(|(end, _)| &folder[..end]));
+            groups.insert(folder);
         }
-        Layout { is_one_student, groups }
+        Layout { is_one_student, groups, wrapper }
     }
 
     /// The path of the student's folder, archive or single file. It is empty for the input itself, and `None`
