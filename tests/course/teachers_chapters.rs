@@ -83,3 +83,16 @@ fn each_mistake_is_reported_once_with_its_line() {
         assert!(exit == 1 && printed.contains(location) && count == 1, "{to}: {printed}");
     }
 }
+
+#[test]
+fn an_exercise_that_is_left_out_is_a_warning_and_a_misspelt_one_an_error() {
+    let dir = test_dir("own-left-out");
+    for (id, expected) in [("23-a-later", 0), ("01-b-gece-nobet", 1)] {
+        let head = format!("(id: \"23-own\", title: \"Own\", minutes: 5, exercises: [\"{id}\"])");
+        let chapter = format!("<!-- ders\n{head}\n-->\n{{{{#alistirma {id}}}}}\n");
+        write_file(&dir, "book/src/23-own.md", &chapter);
+        let (exit, printed) = run_prova("learn --verify --course . --lang en", &[], &dir);
+        assert!(exit == expected && printed.contains("md:4: there is no exercise"), "{printed}");
+        assert!(!printed.contains("nothing is wrong"), "{printed}");
+    }
+}

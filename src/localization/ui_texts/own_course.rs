@@ -4,6 +4,11 @@ crate::texts! {
     #[non_exhaustive]
     pub enum OwnCourseText {
         Checked { tr: "{count} bölüm çalıştırıldı", en: "{count} chapter(s) run" },
+        Warning { tr: "uyarı: {text}", en: "warning: {text}" },
+        VerifiedWithWarnings {
+            tr: "{count} alıştırma denetlendi; yukarıdaki uyarılara bakın",
+            en: "{count} exercise(s) verified; see the warnings above",
+        },
         NoScenario { tr: "böyle bir senaryo yok: {file}", en: "there is no scenario {file}" },
         NoExercise {
             tr: "`{name}` diye bir alıştırma yok; scenarios/exercises altındaki klasörünün tam adını yazın",

@@ -44,7 +44,7 @@ mod site;
 
 // Re-export these modules so that their public paths do not depend on the folder layout.
 #[doc(hidden)]
-pub use checks::own_chapter_check::check_own_chapter;
+pub use checks::own_chapter_check::{ChapterFindings, check_own_chapter};
 pub use checks::{
     chapter_structure_check, claim_verification, hardcoded_number_check, topic_coverage,
 };

@@ -10,6 +10,7 @@ use crate::course::quiz::localized_quiz;
 use crate::course::ron_loader::render_load_errors;
 use crate::narration::observed_values::describe_observed;
 use crate::runner::{ExpectationOutcome, Run, RunOptions};
+use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::plan::Plan;
 use crate::scenario::{Overrides, load};
 use crate::ui_texts::book_listings::ListingText;
@@ -54,14 +55,30 @@ struct ChapterCheck<'c> {
     /// The scenarios that the chapter names. One that does not load is `None`, and has been reported.
     plans: BTreeMap<String, Option<Plan>>,
     errors: Vec<BookError>,
+    warnings: Vec<BookError>,
 }
 
-/// Returns the errors of a page of the custom course, or none if the page cannot be parsed.
-pub fn check_own_chapter(file: &str, lang: Lang) -> Vec<BookError> {
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct ChapterFindings {
+    pub errors: Vec<BookError>,
+    pub warnings: Vec<BookError>,
+}
+
+/// Returns the findings on a page of the custom course, or none if the page cannot be parsed.
+pub fn check_own_chapter(file: &str, lang: Lang) -> ChapterFindings {
     let text = embedded_assets::text(file).unwrap_or_default();
-    let Some(chapter) = &chapter::parse(file, text).value else { return Vec::new() };
-    let mut check =
-        ChapterCheck { file, chapter, lang, plans: BTreeMap::new(), errors: Vec::new() };
+    let Some(chapter) = &chapter::parse(file, text).value else {
+        return ChapterFindings::default();
+    };
+    let mut check = ChapterCheck {
+        file,
+        chapter,
+        lang,
+        plans: BTreeMap::new(),
+        errors: Vec::new(),
+        warnings: Vec::new(),
+    };
     let line_of = |name: &str| {
         text.lines().position(|line| line.contains(&format!("\"{name}\""))).unwrap_or(0) + 1
     };
@@ -79,7 +96,7 @@ pub fn check_own_chapter(file: &str, lang: Lang) -> Vec<BookError> {
     check.check_listings(text);
     check.errors.sort_unstable_by_key(|error| (error.file.clone(), error.line, error.what.clone()));
     check.errors.dedup();
-    check.errors
+    ChapterFindings { errors: check.errors, warnings: check.warnings }
 }
 
 impl ChapterCheck<'_> {
@@ -109,9 +126,20 @@ impl ChapterCheck<'_> {
     }
 
     fn check_exercise(&mut self, id: &str, line: usize) {
-        if !embedded_assets::exercise_ids().contains(&id) {
-            self.report(line, OwnCourseText::NoExercise.fill(self.lang, &[("name", id)]));
+        let ids = embedded_assets::exercise_ids();
+        if ids.contains(&id) {
+            return;
         }
+        let message = OwnCourseText::NoExercise.fill(self.lang, &[("name", id)]);
+        let Chapter { head, passages } = self.chapter;
+        let block = ProseBlock::Exercise(id.to_owned());
+        // A course that leaves out an exercise of a copied chapter has always verified, and must still do so.
+        // Unlike a misspelt ID, that one is the same in the front matter and the text, and resembles no other.
+        let is_left_out = head.exercises.iter().any(|listed| listed == id)
+            && passages.iter().any(|passage| passage.blocks.contains(&block))
+            && find_similar_words(id, ids).is_empty();
+        let findings = if is_left_out { &mut self.warnings } else { &mut self.errors };
+        findings.push(BookError::in_file(self.file, (line, message)));
     }
 
     fn check_directive(&mut self, directive: &Directive<'_>) {

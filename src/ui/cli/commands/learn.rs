@@ -343,7 +343,8 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     let is_only_chapters = !has_exercises && !chapters.is_empty();
     let ids = if is_only_chapters { Vec::new() } else { exercises_with_prefix(prefix, screen)? };
     let mut errors = exercise_author_checks::verify_custom_lessons(screen.lang);
-    errors.extend(verify_chapters::verify_chapters(&chapters, screen.lang));
+    let mut warnings = Vec::new();
+    errors.extend(verify_chapters::verify_chapters(&chapters, screen.lang, &mut warnings));
     if !chapters.is_empty() {
         let args = [("count", chapters.len().to_string())];
         screen.write_line(&OwnCourseText::Checked.fill(screen.lang, &args));
@@ -352,10 +353,15 @@ fn verify_all(args: &LearnArgs, screen: &mut CliScreen) -> Result<CliExit, CliEx
     for text in &errors {
         screen.write_line(text);
     }
-    let (key, count) = if errors.is_empty() {
-        (CourseMessage::Verified, ids.len())
+    for text in &warnings {
+        screen.write_line(&OwnCourseText::Warning.fill(screen.lang, &[("text", text)]));
+    }
+    let (key, count) = if !errors.is_empty() {
+        (CourseMessage::NotVerified.pair(), errors.len())
+    } else if warnings.is_empty() {
+        (CourseMessage::Verified.pair(), ids.len())
     } else {
-        (CourseMessage::NotVerified, errors.len())
+        (OwnCourseText::VerifiedWithWarnings.pair(), ids.len())
     };
     screen.write_line(&key.fill(screen.lang, &[("count", count.to_string())]));
     Ok(if errors.is_empty() { CliExit::Success } else { CliExit::Failed })

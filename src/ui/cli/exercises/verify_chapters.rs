@@ -19,8 +19,12 @@ pub(crate) fn custom_chapters(prefix: &str) -> Vec<String> {
     ids
 }
 
-/// Returns the errors of these chapters, each with its file and line.
-pub(crate) fn verify_chapters(ids: &[String], lang: Lang) -> Vec<String> {
+/// Returns the errors of these chapters, each with its file and line, and adds their warnings to `warnings`.
+pub(crate) fn verify_chapters(
+    ids: &[String],
+    lang: Lang,
+    warnings: &mut Vec<String>,
+) -> Vec<String> {
     let mut errors = Vec::new();
     for id in ids {
         // `prova book check` checks the pages of a checkout.
@@ -33,13 +37,14 @@ pub(crate) fn verify_chapters(ids: &[String], lang: Lang) -> Vec<String> {
         pages.reverse();
         pages.dedup_by_key(|(_, file)| embedded_assets::text(file));
         for (edition, file) in &pages {
-            let found = check_own_chapter(file, lang);
+            let findings = check_own_chapter(file, lang);
+            warnings.extend(findings.warnings.iter().map(ToString::to_string));
             let serves_both = pages.len() == 1 && *edition == Lang::Tr;
             let mut scenes = verify_scenes(id, if serves_both { lang } else { *edition });
-            for error in &found {
+            for error in &findings.errors {
                 scenes.retain(|text| !text.starts_with(&format!("{}:{}:", error.file, error.line)));
             }
-            errors.extend(found.iter().map(ToString::to_string).chain(scenes));
+            errors.extend(findings.errors.iter().map(ToString::to_string).chain(scenes));
         }
     }
     // Several pages may name the same scenario.
