@@ -5,7 +5,7 @@ use crate::diagnostic::{Diagnostic, Diagnostics, EXAMPLE_ARG, Severity};
 use crate::did_you_mean::find_nearest_words;
 use crate::ron;
 use crate::simulation_texts::LocalizedText;
-use crate::simulation_texts::diagnostics::{CodeText, schema_mismatch};
+use crate::simulation_texts::diagnostics::{CodeText, contradictions, etcd_alone, schema_mismatch};
 use crate::source::{FileId, SourceFiles};
 use crate::steps::Action;
 use crate::syntax_tree::{SyntaxNode, Value};
@@ -90,6 +90,15 @@ pub(super) fn add_example(error: &mut Diagnostic, action: &SyntaxNode) {
         && let Some(node) = argument("node").and_then(|target| target.items().first()?.text())
     {
         error.suggestions = vec![format!("recover(node({node:?}))")];
+    }
+    // In a cluster without Kubernetes, the example would be just as wrong.
+    let without_kubernetes = [
+        contradictions::NO_KUBERNETES.code,
+        contradictions::NO_SUCH_COMPONENT.code,
+        etcd_alone::NEEDS_KUBERNETES.code,
+    ];
+    if without_kubernetes.contains(&error.code.code) {
+        return;
     }
     // Some errors have an example of their own.
     if error.code.help.is_some_and(|help| help.en.contains(&format!("`{word}(\""))) {
