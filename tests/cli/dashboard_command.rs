@@ -216,7 +216,7 @@ fn manifests_open_without_a_scenario() {
 #[test]
 fn plain_mode_saves_exercise_answers_and_progress() {
     let dir = test_dir("exercise");
-    let input = "l\n14-a\nenter\n48.7\nenter\n350\nenter\n\u{131}rmak\n1m2.5s\nh\nesc\nq\n";
+    let input = "l\n14-a\nenter\n43.7\nenter\n350\nenter\n\u{131}rmak\n1m2.5s\nh\nesc\nq\n";
     let output = prova(&["dashboard", "--plain"], &dir, input);
     let text = stdout_text(&output);
     assert_eq!(output.status.code(), Some(0), "{}", stderr_text(&output));
@@ -224,7 +224,7 @@ fn plain_mode_saves_exercise_answers_and_progress() {
     assert!(text.contains("bir sayı ya da süre olmalı"), "{text}");
     // A wrong guess is reported as too high or too low, without the answer.
     assert!(text.contains("yanıtınız 62,5 s: doğrusu daha büyük"), "{text}");
-    assert!(text.contains("tahmin 48,7 s · olan 48,67 s"), "{text}");
+    assert!(text.contains("tahmin 43,7 s · olan 43,67 s"), "{text}");
     assert!(text.contains("1/4"), "{text}");
     let answers = dir.join("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron");
     let answers = std::fs::read_to_string(answers).expect("the learner's file");

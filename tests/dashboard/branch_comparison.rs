@@ -149,7 +149,11 @@ fn check_sentence(says: &str, details: &str, [old, new]: [&World; 2], case: &str
     let unmet = count(&passed, VerdictStatus::Failed);
     let clause =
         if unmet == 1 { "1 expectation".to_owned() } else { format!("{unmet} expectations") };
-    assert_eq!(says.contains(&format!(" {clause} no longer hold")), unmet > 0, "{case}: {says}");
+    // A fork that loses fewer requests names its unmet expectations only in the details.
+    let is_in_headline = unmet > 0 && new.lost >= old.lost;
+    let clause = format!("{clause} no longer hold");
+    assert_eq!(says.contains(&format!(" {clause}")), is_in_headline, "{case}: {says}");
+    assert_eq!(details.contains(&clause), unmet > 0, "{case}: {details}");
     let held =
         format!(" {}/{} expectations hold in both", count(&passed, passed[0]), results().len());
     assert_eq!(says.contains(&held), old.expectations == new.expectations, "{case}: {says}");

@@ -38,9 +38,15 @@ fn in_a_branch_the_lesson_is_about_the_original_run() {
 
 #[test]
 fn a_milestone_that_came_before_its_predecessor_has_no_duration() {
-    let line = "g 5 enter : do space crash(node(\"n2\")) enter g 59 enter";
-    let text = screen_text(&mut open_after("node-failure", (80, 24), line));
-    assert!(!text.contains("it took"), "{text}");
+    let after = |step: &str| {
+        let line = format!("g 5 enter : do space {step} enter g 59 enter");
+        screen_text(&mut open_after("node-failure", (80, 24), &line))
+    };
+    let text = after(r#"partition([node("n2")],[control_plane(1)])"#);
+    assert!(text.contains("noticed") && !text.contains("it took"), "{text}");
+    // An earlier crash of the machine moves the predecessor too.
+    let text = after(r#"crash(node("n2"))"#);
+    assert!(text.contains("it took 53."), "{text}");
 }
 
 #[test]

@@ -214,7 +214,7 @@ fn paused_frame_tells_who_won_why_and_who_refused() {
             "leader-election",
             None,
             "61400ms",
-            &["etcd-2 wins, 2 of 3", "nobody refused", "373 committed", "3 went to the old leader"],
+            &["etcd-2 wins, 2 of 3", "nobody refused", "373 committed", "4 went to the old leader"],
         ),
         (
             "split-vote",

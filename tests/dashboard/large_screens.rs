@@ -91,7 +91,7 @@ fn repeated_rows_are_collapsed_until_filtered() {
         keys(&mut app, pressed);
         screen_text(&mut app).lines().filter(|row| row.contains(word)).count()
     };
-    assert_eq!(rows("g 120s enter 3", "10 kez,"), 1);
+    assert_eq!(rows("g 120s enter 3", "13 kez,"), 1);
     assert!(rows("/ kayboldu enter", "isteği kayboldu") > 10);
     assert_eq!(rows("8", "update  Lease"), 1);
     // The first rows of the filtered list are the requests that read and create the Leases.

@@ -111,13 +111,13 @@ impl Edition {
             screens.push(self.app.screen());
         }
         self.press(&"backspace ".repeat(screens.len() - 1));
+        // A figure's section heading stands in the rule above its card.
+        self.read[size].extend(screens[0].lesson.iter().map(|card| card.heading.letters()));
         for screen in &screens {
             let console = screen.console.iter().flat_map(|console| {
                 console.rows.iter().map(|row| row.letters()).chain([console.placeholder.clone()])
             });
-            // A figure's section heading stands in the rule above its card.
-            let card = (screen.lesson.iter())
-                .flat_map(|card| [vec![card.heading.letters()], card.paragraphs()].concat());
+            let card = screen.lesson.iter().flat_map(|card| card.paragraphs());
             self.read[size].extend(console.chain(card).map(|line| line + "\n"));
         }
         screens

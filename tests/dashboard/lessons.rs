@@ -40,13 +40,13 @@ fn playback_pauses_for_prediction_and_then_shows_explanation() {
         assert_eq!(now(&mut app), SimTime::from_secs(60), "{size:?}");
         let text = screen_text(&mut app);
         assert!(text.contains("Önce tahmin edin"), "{text}");
-        assert!(text.contains("n2 öldü") && !text.contains("48,"), "{text}");
+        assert!(text.contains("n2 öldü") && !text.contains("43,"), "{text}");
         keys(&mut app, "3 0 enter");
         tick_until_paused(&mut app);
         assert_eq!(now(&mut app).as_secs(), 62, "the passage about the first lost request");
         play_until_paused(&mut app);
         let text = screen_text(&mut app);
-        assert!(text.contains("Tahmininiz 30 s; gerçekte 48,"), "{text}");
+        assert!(text.contains("Tahmininiz 30 s; gerçekte 43,"), "{text}");
         // A letter is not valid in a time value, so the key keeps its normal function.
         keys(&mut app, "w");
         let text = sentences(&app.screen()).join("\n");

@@ -104,7 +104,7 @@ fn map_shows_partial_outage_and_toleration_countdown() {
     let text = screen_at(&mut open("node-failure", small_screen_options()), "120s");
     assert_shows_problem(
         &text,
-        &["✔ sayfalar açılıyor", "● backend ━✖ ◌ database", "289 s → tahliye"],
+        &["✔ sayfalar açılıyor", "● backend ━✖ ◌ database", "284 s → tahliye"],
     );
     assert!(text.contains("Sayfalar açılıyor, siparişler başarısız"), "{text}");
     assert!(!text.contains("kubelet"), "{text}");

@@ -459,7 +459,7 @@ fn branch_comparison_shows_the_time_without_pods_of_both_branches() {
         let text = screen_text(&mut app);
         let row =
             text.lines().find(|line| line.contains("database: hazır pod")).unwrap_or_default();
-        assert!(row.split_whitespace().skip(7).eq(["363,7", "s", "93,7", "s"]), "{text}");
+        assert!(row.split_whitespace().skip(7).eq(["358,7", "s", "88,7", "s"]), "{text}");
         let empty = text.lines().rev().skip(2).take_while(|line| line.is_empty()).count();
         assert!(empty * 4 < usize::from(size.1), "{text}");
     }

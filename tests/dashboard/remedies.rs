@@ -101,14 +101,14 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
     else {
         panic!("no comparison: {}", plain_text(&mut app));
     };
-    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [802, 1_161]);
+    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [802, 1_119]);
     assert!(
         screen.headline.says.contains("802 requests are lost instead of 1,119"),
         "{:?}",
         screen.headline
     );
-    // The pods are evicted 150 s after the taint, at 258.7 s.
-    assert!(screen.top.letters().contains("259.0"), "{}", screen.top.letters());
+    // The pods are evicted 150 s after the taint, at 253.7 s.
+    assert!(screen.top.letters().contains("254.0"), "{}", screen.top.letters());
     assert_saved_fork_is_the_same_run(&mut app);
 }
 
@@ -139,7 +139,7 @@ fn remedy_is_measured_against_the_original() {
 
 #[test]
 fn fork_made_by_hand_is_measured_against_the_original_and_diagnosed_unless_it_lacks_an_outage() {
-    for (seconds, opening) in [(150, "With this change, 802"), (600, "With this change, 1,394")] {
+    for (seconds, opening) in [(150, "With this change, 802"), (600, "With this change, 1,363")] {
         let mut app = open("node-failure", English::options());
         keys(&mut app, &format!("g 104s enter c enter enter ctrl-u {seconds} enter esc end"));
         wait_for_seek(&mut app);
@@ -162,7 +162,7 @@ fn card_begins_with_one_sentence_and_shows_the_whole_chain_on_request() {
     let card = app.screen().panels[0].page.clone();
     let Some(Block::Chain(first)) = card.blocks.first() else { panic!("{card:?}") };
     let opening: Vec<String> = first.iter().map(|link| link.text.letters()).collect();
-    assert_eq!(opening, ["● This pod has been ready on n1 since 423.7 s."]);
+    assert_eq!(opening, ["● This pod has been ready on n1 since 418.7 s."]);
     let short = plain_text(&mut app);
     assert!(!short.contains("the scores were"), "{short}");
     keys(&mut app, "w");
@@ -207,7 +207,7 @@ fn node_details_begin_with_a_summary_and_its_pods() {
     keys(&mut app, "g 150s enter down enter");
     let text = crate::stage::screen_text(&mut app);
     let parts = [
-        "n2 has been Unknown for 41 s, and has 4 pods.",
+        "n2 has been Unknown for 46 s, and has 4 pods.",
         "is down",
         "Pods on this node",
         "database-",
