@@ -164,6 +164,18 @@ fn an_entry_that_is_not_unpacked_leaves_its_student_ungraded_with_the_cause() {
 }
 
 #[test]
+fn a_huge_answer_or_a_folder_in_its_place_is_invalid() {
+    let dir = test_dir("class-files-invalid");
+    let answer = "alistirmalar/01-b-gece-nobeti/answer.ron";
+    std::fs::create_dir_all(dir.join("all/ada").join(answer)).unwrap();
+    let huge = dir.join("all/can").join(answer);
+    std::fs::create_dir_all(huge.parent().unwrap()).unwrap();
+    std::fs::write(huge, " ".repeat(9 << 20)).unwrap();
+    let (_, printed) = run_prova("grade all --csv", &[], &dir);
+    assert_eq!(printed.matches(",invalid").count(), 2, "{printed}");
+}
+
+#[test]
 fn an_exercise_that_is_not_unpacked_is_not_graded() {
     let dir = test_dir("class-files-exercise");
     let answer = "alistirmalar/01-b-gece-nobeti/answer.ron";

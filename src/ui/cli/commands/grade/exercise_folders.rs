@@ -16,7 +16,7 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::Lang;
 
 use super::archive::create_temporary_folder;
-use super::submissions::{Submissions, file_name, has_extension, parent};
+use super::submissions::{Content, Submissions, file_name, has_extension, parent};
 use crate::cli::output::temporary_dirs::uninterrupted;
 
 const PROGRAM_FILE: &str = "src/main.rs";
@@ -156,8 +156,15 @@ pub(super) fn create_workspace(
 ) -> io::Result<TempDir> {
     let workspace = create_temporary_folder()?;
     for entry in submissions.below(folder) {
-        let Some(file) = entry.file() else { continue };
         let name = format!("{WORKSPACE_DIR}/{id}{}", &entry.path[folder.len()..]);
+        // A folder in place of the answer makes the work invalid, and not missing.
+        if matches!(entry.content, Content::Folder)
+            && is_source(&name)
+            && name.split('/').all(is_valid_on_windows)
+        {
+            uninterrupted(|_| std::fs::create_dir_all(workspace.path().join(&name)))?;
+        }
+        let Some(file) = entry.file() else { continue };
         if let Err(error) = copy_file(file, workspace.path(), &name)
             && is_source(&name)
             && error.kind() != ErrorKind::InvalidFilename

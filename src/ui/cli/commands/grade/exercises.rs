@@ -105,6 +105,9 @@ impl StudentGrader<'_> {
             // One scratch file must not put in doubt every exercise that the student has not begun.
             ungraded.retain(|entry| names.iter().any(|name| name == file_name(&entry.path)));
         }
+        if grade["result"] == "invalid" {
+            ungraded.retain(|entry| !is_unread_source(entry));
+        }
         if copies.is_empty()
             && grade["result"] != "passed"
             && let Some(entry) = ungraded.first().or(student.unopened.first())
@@ -178,9 +181,17 @@ impl StudentGrader<'_> {
                 return not_graded(&GradeCommandText::CannotCopy.fill(lang, &args));
             }
         };
-        let grade = grade.unwrap_or_else(|error| not_graded(&error.to_string()));
+        let mut grade = grade.unwrap_or_else(|error| not_graded(&error.to_string()));
         match submissions.below(folder).iter().find(|entry| is_unread_source(entry)) {
-            Some(entry) if grade["result"] != "passed" => not_graded(&self.remark(entry)),
+            Some(entry) if grade["result"] != "passed" => {
+                // Only inside an archive is the cause one that the teacher can remove by unpacking it.
+                if !Path::new(&submissions.shown(&entry.path)).is_file() {
+                    return not_graded(&self.remark(entry));
+                }
+                grade["result"] = json!("invalid");
+                grade["why"] = json!(self.remark(entry));
+                grade
+            }
             Some(_) | None => grade,
         }
     }
