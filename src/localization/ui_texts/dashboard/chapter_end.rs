@@ -8,10 +8,10 @@ crate::texts! {
             en: "In the course notes: {headings} (`prova dashboard --lesson ek-notlar`)",
         },
         PlusOptional { tr: "{required} (+{count} isteğe bağlı)", en: "{required} (+{count} optional)" },
-        RouteDone { tr: "Kısa kursu bitirdiniz", en: "You have finished the short course" },
+        RouteDone { tr: "Kısa kursun sonuna geldiniz", en: "You have reached the end of the short course" },
         Skills {
-            tr: "Artık bir Deployment yazabilir, kümeyi kubectl ile inceleyebilir ve HPA'yı ayarlayabilirsiniz. Bir düğüm ölünce onarımın neden dakikalar sürdüğünü, etcd'nin yeni liderini nasıl seçtiğini de anlatabilirsiniz.",
-            en: "You can now write a Deployment, inspect a cluster with kubectl and tune an HPA. You can also explain why recovery from a dead node takes minutes, and how etcd elects a new leader.",
+            tr: "Her bölümünü çalıştıysanız bir Deployment yazabilir, kümeyi kubectl ile inceleyebilir ve HPA'yı ayarlayabilirsiniz. Bir düğüm ölünce onarımın neden dakikalar sürdüğünü, etcd'nin yeni liderini nasıl seçtiğini de anlatabilirsiniz.",
+            en: "With all its chapters done, you can write a Deployment, inspect a cluster with kubectl and tune an HPA. You can also explain why recovery from a dead node takes minutes, and how etcd elects a new leader.",
         },
         TryNext { tr: "Şimdi bunları deneyin:", en: "Try these next:" },
         TryPractice { tr: "Bozuk bir kümeyi onarın", en: "Repair a broken cluster" },
