@@ -131,15 +131,10 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
     let violations = report.violations.iter().map(|violation| {
         json!({"law": violation.law, "at_ns": violation.at.as_nanos(), "seen": violation.seen})
     });
-    let bookmarks: Vec<Value> = plan
-        .bookmarks
-        .iter()
-        .enumerate()
-        .map(|(number, mark)| {
-            let at = report.bookmarks.get(&number).map(|at| at.as_nanos());
-            json!({"name": mark.name.value, "note": mark.note, "at_ns": at})
-        })
-        .collect();
+    let bookmarks = plan.bookmarks.iter().enumerate().map(|(number, mark)| {
+        let at = report.bookmarks.get(&number).map(|at| at.as_nanos());
+        json!({"name": mark.name.value, "note": mark.note, "at_ns": at})
+    });
     let mut value = json!({
         "schema": SCHEMA,
         "title": plan.title,
@@ -159,7 +154,7 @@ pub(crate) fn to_json(prepared: &PreparedPlan, run: &Run, report: &RunReport, la
         "doubts": report.verdict.caveats().map(|caveat| json!({
             "object": caveat.object, "field": caveat.field, "could": words::describe_caveat(caveat, lang),
         })).collect::<Vec<_>>(),
-        "bookmarks": bookmarks,
+        "bookmarks": bookmarks.collect::<Value>(),
         "causes": [],
         "drains": drains_json(report),
         "remarks": remarks_json(prepared, run, report, lang),

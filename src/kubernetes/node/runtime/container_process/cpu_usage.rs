@@ -53,6 +53,11 @@ fn millicores(work: Span, period: Span) -> u64 {
     work.scaled(1000, period.as_nanos().max(1)).as_nanos()
 }
 
+/// When work that was due `at` completes, if its rate changes `now`.
+fn rescaled(at: SimTime, now: SimTime, old_rate: u64, new_rate: u64) -> SimTime {
+    if at > now { now + at.since(now).scaled(old_rate, new_rate) } else { at }
+}
+
 impl CpuUsage {
     pub(super) fn new(spec: &Container, machine_milli: u64, background: u64) -> Self {
         let limit = cpu_limit(spec, machine_milli);
@@ -87,11 +92,8 @@ impl CpuUsage {
         self.background_since = now;
         self.capacity = capacity;
         let after = self.drain_rate();
-        let rescale = move |at: SimTime| {
-            if at > now { now + at.since(now).scaled(before, after) } else { at }
-        };
-        self.busy_until = rescale(self.busy_until);
-        rescale
+        self.busy_until = rescaled(self.busy_until, now, before, after);
+        move |at| rescaled(at, now, before, after)
     }
 
     /// The CPU time that the queued requests still need.
