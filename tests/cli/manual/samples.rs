@@ -7,7 +7,7 @@
 use super::{code_blocks, documentation_page_paths, read_page, repository_root};
 use crate::{process_exit_code, prova, stderr_text, stdout_text};
 
-fn should_update_snapshots() -> bool {
+pub(super) fn should_update_snapshots() -> bool {
     std::env::var_os("PROVA_REWRITE").is_some()
 }
 

@@ -2,12 +2,21 @@
 
 use std::path::Path;
 
-use super::read_page;
+use super::samples::should_update_snapshots;
+use super::{read_page, repository_root};
 use crate::{folder, process_exit_code, stderr_text, stdout_text};
 
+/// Whether a documented line stands for an actual one. While golden files are rewritten, their numbers may differ.
+fn is_same_line(documented: &str, actual: &str) -> bool {
+    let words = |line: &str| line.replace(|ch: char| ch.is_ascii_digit() || " ,.".contains(ch), "");
+    documented == actual || should_update_snapshots() && words(documented) == words(actual)
+}
+
 /// Runs the command of a `console` block. A line `…` in the block matches any lines, and `> FILE` saves the output.
-fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
+/// Returns the block with the actual lines.
+fn assert_transcript(block: &str, exit_code: i32, directory: &Path) -> String {
     let (command, expected) = block.split_once('\n').unwrap();
+    let mut rewritten = format!("{command}\n");
     let (command, file) = command.split_once(" > ").unwrap_or((command, ""));
     let args = command.strip_prefix("$ prova ").unwrap().split(' ');
     let mut program = crate::program::command();
@@ -22,28 +31,47 @@ fn assert_transcript(block: &str, exit_code: i32, directory: &Path) {
     );
 
     if !file.is_empty() {
-        return std::fs::write(directory.join(file), stdout).unwrap();
+        std::fs::write(directory.join(file), stdout).unwrap();
+        return block.to_owned();
     }
     let mut actual_lines = stdout.lines();
     let mut may_skip = false;
-    for line in expected.lines() {
+    for mut line in expected.lines() {
         if line != "…" {
-            let actual = actual_lines.find(|actual| !may_skip || *actual == line);
-            assert_eq!(actual, Some(line), "{command}\n{stdout}");
+            let actual = actual_lines.find(|actual| !may_skip || is_same_line(line, actual));
+            let actual = actual.filter(|actual| is_same_line(line, actual));
+            line = actual.unwrap_or_else(|| panic!("{command} lacks {line:?}:\n{stdout}"));
         }
+        rewritten.extend([line, "\n"]);
         may_skip = line == "…";
     }
     assert!(may_skip || actual_lines.next().is_none(), "{command} prints more:\n{stdout}");
+    rewritten
+}
+
+fn assert_options_exist(script: &str) {
+    let command = script.lines().find(|line| line.contains("prova run ")).unwrap();
+    let help = stdout_text(&crate::program::command().args(["run", "--help"]).output().unwrap());
+    for option in command.split(' ').filter(|word| word.starts_with('-')) {
+        assert!(help.split([' ', ',', '\n']).any(|word| word == option), "{option}\n{help}");
+    }
 }
 
 /// Follows a page. Its `yaml` blocks are saved under the names in `manifests`, and a `diff` block edits the first.
 fn follow_page(name: &str, manifests: &[&str]) {
     let directory = folder(name);
     let (manifest, mut names) = (directory.join(manifests[0]), manifests.iter());
-    let page = read_page(format!("book/manual/{name}.md"));
+    let path = repository_root().join(format!("book/manual/{name}.md"));
+    let page = read_page(&path);
+    let mut rewritten = page.clone();
+    let mut run = |block: &str, exit_code: i32| {
+        rewritten = rewritten.replace(block, &assert_transcript(block, exit_code, &directory));
+    };
     assert!(page.contains("```console failed\n"), "{name} has no failing run");
     for block in page.split("```").skip(1).step_by(2) {
         match block.split_once('\n').unwrap() {
+            // A step of a CI job needs a real cluster, so only its options are checked.
+            ("yaml", text) if text.contains("kubectl get ") => assert_options_exist(text),
             ("yaml", text) => std::fs::write(directory.join(names.next().unwrap()), text).unwrap(),
             ("ron", text) => std::fs::write(directory.join("crash.ron"), text).unwrap(),
             ("diff", text) => {
@@ -51,13 +79,16 @@ fn follow_page(name: &str, manifests: &[&str]) {
                 std::fs::write(&manifest, read_page(&manifest).replace(old, new.trim_end()))
                     .unwrap();
             }
-            ("console", text) => assert_transcript(text, 0, &directory),
-            ("console failed", text) => assert_transcript(text, 1, &directory),
-            ("console inconclusive", text) => assert_transcript(text, 7, &directory),
+            ("console", text) => run(text, 0),
+            ("console failed", text) => run(text, 1),
+            ("console inconclusive", text) => run(text, 7),
             // This one needs a real cluster.
             ("sh", text) if text.starts_with("kubectl get ") => {}
             (info, _) => panic!("a `{info}` block would not be checked"),
         }
+    }
+    if rewritten != page {
+        std::fs::write(path, rewritten).unwrap();
     }
 }
 
