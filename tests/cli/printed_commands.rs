@@ -283,7 +283,7 @@ fn dashboard_names_the_unmet_expectation_of_an_outage() {
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
     let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
     assert!(
-        screen.contains("1 expectation no longer holds")
+        screen.contains("514 requests are lost instead of 1,119")
             && screen.contains("Not met — At least 480 orders"),
         "{screen}"
     );

@@ -63,7 +63,7 @@ const ETCD_ALONE: &str = "control_planes: 0, etcd: 3, nodes: []";
 
 #[test]
 fn service_waits_for_the_replacement_and_not_for_the_terminating_pod() {
-    let text = built_in(&["explain", "node-failure", "service/database", "--at", "419s"]);
+    let text = built_in(&["explain", "node-failure", "service/database", "--at", "414s"]);
     check(&text, &["has no ready endpoints", "!stays Terminating", "readinessProbe", "n2 crashed"]);
 }
 
