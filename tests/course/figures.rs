@@ -223,7 +223,7 @@ fn services_figure_keeps_lost_requests_and_the_time_of_an_endpoint_removal() {
     assert!(!healthy.contains(" lost<") && failing.contains(" lost<"));
     assert!(!failing.contains("not ready since"));
     assert!(recovered.contains(" lost<"), "{recovered}");
-    assert_eq!(recovered.matches("n3 · not ready since second 11").count(), 1, "{recovered}");
+    assert_eq!(recovered.matches("n3 · not ready since second 10").count(), 1, "{recovered}");
 }
 
 /// Renders one of the book's figures at the given time of its scenario.
