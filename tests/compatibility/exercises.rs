@@ -174,8 +174,9 @@ fn detects_changes_to_built_in_exercise_started_in_older_release() {
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
         let exercise = exercise(id).unwrap().value.unwrap();
         folder.write(&revision::workspace_path(&exercise, "text.md"), exercise.text());
-        // The run of 12-a has changed, but its answers have not.
-        let is_same = revision::fingerprint(&exercise) == begun || id == "12-a-kim-lider-olur";
+        // The runs of these exercises have changed, but their answers still pass.
+        let is_equivalent = ["02-b", "09-f", "12-a", "14-c"].contains(&&id[..4]);
+        let is_same = revision::fingerprint(&exercise) == begun || is_equivalent;
         let found = revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_none(), is_same, "{id}");
         unchanged += usize::from(is_same);

@@ -37,10 +37,15 @@ const REWORDED_TASKS: &str = include_str!("reworded-tasks.txt");
 /// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
-/// The fingerprints before and after a change to an exercise's run that left its right answers as they were.
-const EQUIVALENT_REVISIONS: [(&str, &str); 5] = [
+/// The fingerprints before and after a change to an exercise's run after which its right answers still pass.
+const EQUIVALENT_REVISIONS: [(&str, &str); 9] = [
     // In 12-a, the member with the old log asks for votes first.
     ("ec83cb957cedb449", "c97816e8b5b7dec8"),
+    // In 02-b, 09-f, 14-a and 14-c, wider tolerances cover the earlier detection of a silent node.
+    ("9f2274852eb6bb53", "6de317567da3d81f"),
+    ("6008322a88c5bfbb", "862622992ce3371e"),
+    ("cb75d3e8f0caa430", "3f6a6f69404f158a"),
+    ("8d9492e864d842fb", "90d5f1a1eb51cc2d"),
     // In 21-b, 21-c, 21-x and 22-y, the Gateway API is also served as v1beta1.
     ("ea624384a7def07e", "6e6872e13342ce05"),
     ("037e884b6324f8ee", "06c9db1b7e10a13d"),
