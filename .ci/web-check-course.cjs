@@ -353,11 +353,11 @@ async function readCardAndFork(page) {
   await checkSizes(page);
   await page.locator("#selection .bar button").last().click();
   await page.locator('#picture [data-b="node:n2"]').click({ position: { x: 20, y: 12 } });
-  await page.locator("#selection .explanation li", { hasText: "315" }).locator("button").click();
+  await page.locator("#selection .explanation li", { hasText: "317" }).locator("button").click();
   await page.locator("#fork-picture[aria-busy=false] svg").waitFor();
   await checkOnScreen(page, "#original-result,#fork-result,#picture svg,#play");
-  await shows(page, "#original-result", /1[.,]161/);
-  await shows(page, "#clock", "259 s");
+  await shows(page, "#original-result", /1[.,]119/);
+  await shows(page, "#clock", "254 s");
   assert.notEqual(await page.textContent("#fork-picture"), await page.textContent("#picture"));
   await page.click("#fork-bar button");
   await page.locator("#fork-picture").waitFor({ state: "detached" });

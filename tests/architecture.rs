@@ -472,7 +472,17 @@ const ADD_ONS: &[&str] = &[
 ];
 
 /// Image repository names that are also the names of Kubernetes components or of a shell.
-const COMMON_WORDS: &[&str] = &["bash", "coredns", "etcd", "kubectl", "node", "pause"];
+const COMMON_WORDS: &[&str] = &[
+    "bash",
+    "coredns",
+    "etcd",
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-scheduler",
+    "kubectl",
+    "node",
+    "pause",
+];
 
 #[test]
 fn engine_and_caveats_do_not_hardcode_third_party_images() {

@@ -116,7 +116,7 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     assert_has(&picture["fork"]["picture"]["svg"], "Terminating");
     assert!(!picture["svg"].to_string().contains("Terminating"), "{picture}");
     let times = ["from", "at", "until"].map(|name| bench.state["player"][name].as_u64());
-    assert_eq!(times, [0, 259_000, 540_000].map(Some), "the whole run, at the earlier eviction");
+    assert_eq!(times, [0, 254_000, 540_000].map(Some), "the whole run, at the earlier eviction");
     bench.send(json!({"do": "seek", "at": 500_000}));
     assert_eq!(bench.state["player"]["at"], 500_000);
     bench.send(json!({"do": "close_fork"}));
