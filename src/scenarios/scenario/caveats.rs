@@ -10,6 +10,7 @@ mod admission;
 pub(super) mod client_requests;
 pub(super) mod container_commands;
 pub(super) mod custom_resources;
+mod dump_comparison;
 pub(super) mod dump_controllers;
 #[doc(hidden)]
 pub mod failing_probes;

@@ -8,7 +8,7 @@ use crate::images::reference::repository;
 use crate::kernel::OrderedSet;
 use crate::run::Run;
 use crate::runtime::{ProgramFinding, WorkloadId};
-use crate::scenario::caveats::{Caveat, CaveatKind, find_object_caveats};
+use crate::scenario::caveats::{Caveat, CaveatKind};
 
 use super::dump_changes::indexed_containers;
 use super::program_findings::{declared, last_state};
@@ -57,8 +57,7 @@ pub(super) fn excuses_caveat(run: &Run, workload: &WorkloadId, caveat: &Caveat) 
             let config = if is_dumped { dumped(run, &id) } else { last_state(run, &id) };
             objects.extend(config.filter(|config| !is_content_omitted(config)));
         }
-        let caveats = find_object_caveats(&run.plan().cluster.catalog, &objects);
-        caveats.iter().any(|other| other.field == caveat.field && other.turn == caveat.turn)
+        caveat.is_predicted_for(&run.plan().cluster.catalog, &objects)
     };
     // A dump usually omits the roles too, so a supplied script does not show that a permission is missing.
     is_predicted(old, caveat.turn != CaveatKind::Forbidden) || !is_predicted(new, false)
