@@ -342,11 +342,11 @@ mod tests {
     fn outcome_is_shown_only_after_a_correct_prediction() {
         let incorrect = render_task("14-a-dugum-zaman-cizgisi", "yanlis-hemen.ron");
         assert!(
-            incorrect.contains("doğrusu daha büyük") && !incorrect.contains("olan 48,"),
+            incorrect.contains("doğrusu daha büyük") && !incorrect.contains("olan 43,"),
             "{incorrect}"
         );
         let right = render_task("14-a-dugum-zaman-cizgisi", "solution.ron");
-        assert!(right.contains("tahmin 48 s · olan 48,"), "{right}");
+        assert!(right.contains("tahmin 44 s · olan 43,"), "{right}");
         let open = self::render_task("14-a-dugum-zaman-cizgisi", "start.ron");
         assert!(open.contains("Önce tahmin edin") && !open.contains("olan"), "{open}");
         assert!(!open.contains("görülen"), "{open}");

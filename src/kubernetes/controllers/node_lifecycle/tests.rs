@@ -97,8 +97,8 @@ fn unresponsive_node_is_marked_unknown_tainted_and_its_pods_evicted() {
     );
     harness.events.clear();
     harness.take_writes();
-    // The last renewal was observed 5 s ago, so the grace period expires at the first check after 45 s.
-    run_with_heartbeats(&mut harness, 50, &["n2", "n3"]);
+    // The last renewal was observed 5 s ago, so the grace period expires at the check in 45 s.
+    run_with_heartbeats(&mut harness, 45, &["n2", "n3"]);
     assert_eq!(harness.take_writes(), [""; 0], "nothing changed, nothing is written");
     run_with_heartbeats(&mut harness, 5, &["n2", "n3"]);
     assert_eq!(harness.take_writes(), ["update Node", "patch Pod", "patch Node", "patch Node"]);
@@ -160,7 +160,7 @@ fn controller_taints_one_node_per_zone_every_ten_seconds() {
     names.iter().for_each(|name| add_node(&mut harness, name, "a"));
     run_with_heartbeats(&mut harness, 5, &names);
     // Two unready nodes never count as a partial disruption.
-    run_with_heartbeats(&mut harness, 55, &names[2..]);
+    run_with_heartbeats(&mut harness, 50, &names[2..]);
     let tainted_count = |harness: &Harness| {
         let has_taint = |name: &&&str| {
             node_taints(harness, name).iter().any(|taint| taint.ends_with("NoExecute"))
@@ -220,7 +220,7 @@ fn node_is_tainted_without_rate_limit_delay_once_stale_cache_syncs() {
     let mut harness = new_harness();
     ["n1", "n2"].iter().for_each(|name| add_node(&mut harness, name, "a"));
     run_with_heartbeats(&mut harness, 5, &["n1", "n2"]);
-    run_with_heartbeats(&mut harness, 50, &["n2"]);
+    run_with_heartbeats(&mut harness, 45, &["n2"]);
     let now = Time(harness.now);
     let key = ObjectKey::new(NS_KUBE_NODE_LEASE, "n2");
     harness.modify::<Lease>(&key, |lease| lease.spec.renew_time = Some(now));

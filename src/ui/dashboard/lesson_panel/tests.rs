@@ -58,7 +58,7 @@ fn lesson_panel_hides_upcoming_passages_until_prediction_is_answered() {
     with_lesson_at(50, &none, |panel| {
         assert_eq!(panel.question(), None, "nothing has happened");
         let text = page_text(&panel.page());
-        assert!(text.contains("elektriği kesiliyor") && !text.contains("49 saniye"), "{text}");
+        assert!(text.contains("elektriği kesiliyor") && !text.contains("44 saniye"), "{text}");
         assert!(!text.contains("prova dashboard"), "it is open: {text}");
         assert!(text.contains("Bir sessizliğin hikâyesi"), "text follows this heading: {text}");
     });
@@ -66,14 +66,14 @@ fn lesson_panel_hides_upcoming_passages_until_prediction_is_answered() {
         let question = panel.question().expect("a question").text(Lang::Tr);
         assert!(question.contains("çökme") && question.contains("fark edildi"), "{question}");
         let text = page_text(&panel.page());
-        assert!(text.contains(&question) && !text.contains("49 saniye"), "{text}");
+        assert!(text.contains(&question) && !text.contains("44 saniye"), "{text}");
     });
     let prediction = OrderedMap::from([("fark edildi".to_owned(), Span::secs(5))]);
     with_lesson_at(62, &prediction, |panel| assert_eq!(panel.question(), None));
     with_lesson_at(109, &prediction, |panel| {
         let text = page_text(&panel.page());
         assert!(text.contains("5 s") && text.contains("48 s"), "{text}");
-        assert!(text.contains("49 saniye") && !text.contains("Lekeden 300"), "{text}");
+        assert!(text.contains("44 saniye") && !text.contains("Lekeden 300"), "{text}");
     });
 }
 
