@@ -66,13 +66,14 @@ mod tests {
     use super::*;
 
     /// The entries of `book` that are not page sources.
-    const NON_SOURCE_FILES: [&str; 8] = [
+    const NON_SOURCE_FILES: [&str; 9] = [
         "Cargo.toml",
         "LICENSE-APACHE",
         "LICENSE-MIT",
         "README.md",
         "lib.rs",
         "manual",
+        "build.rs",
         "own-course",
         "pictures",
     ];
@@ -100,9 +101,7 @@ mod tests {
         let checkout = read_sources(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../..")));
         assert!(checkout.contains_key(Path::new("book/src/SUMMARY.md")));
         for (name, bytes) in &checkout {
-            // Cargo does not notice a new file in an embedded folder.
-            let remedy = "touch book/lib.rs scenarios/lib.rs";
-            assert!(embedded.get(name) == Some(bytes), "{name:?} is not embedded; try: {remedy}");
+            assert!(embedded.get(name) == Some(bytes), "{name:?} is not embedded");
         }
     }
 
