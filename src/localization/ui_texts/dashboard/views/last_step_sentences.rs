@@ -112,6 +112,8 @@ crate::texts! {
         Probe { tr: "{from}, bir podu yokladı.", en: "{from} probed a pod." },
         Probed { tr: "{from}, {whom} yoklamanın sonucunu bildirdi.", en: "{from} sent {whom} the probe result." },
         ProbeSteady { tr: "Bu yoklama artık hep başarılı olacak; gerçek kubelet yoklamayı sürdürür, Prova ise bir şey değişene kadar atlar.", en: "This probe can only succeed now. A real kubelet keeps probing; Prova skips it until something changes." },
+        DeadProcesses { tr: "Bir kontrol düzlemi süreci durdu ya da döndü; podu bunu gösterecek.", en: "A control plane process has stopped or returned, and its pod will show that." },
+        NodeChanged { tr: "Makine, Node nesnesinin silindiğini ya da geri geldiğini öğrendi.", en: "The machine learned that its Node was deleted, or is back." },
         ProbesWake { tr: "Bir şey değişti; Prova atladığı yoklamaları yeniden oynatıyor.", en: "Something has changed, so Prova runs the skipped probes again." },
         Hook { tr: "{from}, konteynerin hook komutunu çalıştırdı.", en: "{from} ran a container lifecycle hook." },
         Exec { tr: "{from}, bir konteynerdeki sürece girdi gönderdi.", en: "{from} sent input to a process in a container." },

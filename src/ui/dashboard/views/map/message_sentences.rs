@@ -122,6 +122,8 @@ const MESSAGE_SENTENCES: &[(&str, StepDescriptionText)] = &[
     ("ProbeSteady", StepDescriptionText::ProbeSteady),
     ("ProbesMayFail", StepDescriptionText::ProbesWake),
     ("WakeProbes", StepDescriptionText::ProbesWake),
+    ("DeadProcesses", StepDescriptionText::DeadProcesses),
+    ("NodeChanged", StepDescriptionText::NodeChanged),
     ("RunHook", StepDescriptionText::Hook),
     ("Exec", StepDescriptionText::Exec),
     ("RunProcess", StepDescriptionText::Exec),
