@@ -257,7 +257,7 @@ fn check_pod(run: &Run, pod: &Pod, root: &ObjectId) -> Option<UnhealthyReason> {
     }
     let alone = root.0 == Kind::Pod;
     let ended = pod.status.phase == PodPhase::Failed;
-    // The control plane may be down. The verdict judges what follows from that for the workloads.
+    // The pod of a dead control plane process fails no run. Only the effect on the workloads counts.
     let is_unready = || !pod.is_well() && !run.sim().world().reports_dead_process(pod);
     if alone && (ended || is_unready()) || !ended && is_blocked(pod) {
         // Ignore terminating pods; stuck deletions are checked separately.

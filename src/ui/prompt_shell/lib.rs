@@ -237,7 +237,7 @@ impl Workstation {
         reading.or((self.status == Status::Ready).then_some("$ "))
     }
 
-    /// Sends a line of input. Returns it with the `kubectl` that it may omit.
+    /// Sends a line of input, and returns it with `kubectl` in front if the user left that word out.
     pub fn enter_line(&mut self, line: &str) -> String {
         let is_command = self.status == Status::Ready;
         if is_command {

@@ -59,7 +59,7 @@ impl BrowserHost {
             if answers.get(id).is_some_and(|answer| answer.inputs == inputs) {
                 continue;
             }
-            // A page cannot compile a program.
+            // An answer that is a Rust program is not checked again, because a browser cannot compile it.
             if let Some(exercise) = load_embedded_exercise(id).and_then(|loaded| loaded.value)
                 && exercise.program.is_none()
             {

@@ -242,7 +242,7 @@ impl KnownHealthyContainers {
         let matches = self.predecessors(pod, new).filter_map(|(old_pod, at, old)| {
             let is_replica = revision(old_pod) == revision(pod) && old.image == new.image;
             let has_same_predictions = || {
-                // The variables of both containers must be resolved alike.
+                // The dumped container gets the new one's variables, so that only other fields can differ.
                 let resolved = Container {
                     env: new.env.clone(),
                     env_from: new.env_from.clone(),

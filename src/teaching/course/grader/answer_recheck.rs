@@ -67,7 +67,7 @@ impl AnswerRecheck {
     }
 }
 
-/// Runs a whole [`AnswerRecheck`].
+/// Whether the present files of a solved exercise still pass. Runs an [`AnswerRecheck`] to its end.
 pub fn answer_passes(exercise: &Exercise, disk: &dyn Sources, solved_by: &str) -> bool {
     let mut check = AnswerRecheck::start(exercise, disk, solved_by);
     while check.is_pending() {

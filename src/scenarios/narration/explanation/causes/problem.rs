@@ -270,7 +270,7 @@ impl Problem {
         let is_stable =
             object.as_ref().is_none_or(|(kind, _)| [Kind::Node, Kind::Service].contains(kind));
         let is_compared = is_stable || finding.condition <= Condition::EtcdUnreachable;
-        // A pod that waits for a leader has that problem, whatever else would go wrong with it later.
+        // If a pod waits because a component has no leader, a replay must show that same outage.
         let outage = finding.path().find(|part| is_leaderless(part));
         let condition = if is_compared {
             Some(condition)
