@@ -1,6 +1,6 @@
 //! Links each control plane process to its static pod, which is not ready while the process is down.
 //!
-//! The processes are actors of their own, so a pod only reports its process, and never starts or stops it.
+//! The processes are separate actors. A static pod only shows the state of its process, and never starts or stops it.
 //!
 //! Simplified: a real kubelet restarts the process, and one that keeps dying shows `CrashLoopBackOff`.
 
@@ -29,7 +29,7 @@ impl Cluster {
         self.kubelet_on(node)?.has_manifest(&pod).then_some(pod)
     }
 
-    /// The control plane process that a mirror pod reports.
+    /// The control plane process whose state a mirror pod shows.
     #[doc(hidden)]
     pub fn process_of_pod(&self, pod: &Pod) -> Option<Slot> {
         self.process_of_static_pod(&pod.spec.node_name, &pod.metadata.key())
@@ -69,7 +69,7 @@ impl Cluster {
         }
     }
 
-    /// Tells the runtime that the etcd member on its machine has ended itself.
+    /// Tells the runtime that the etcd member on its machine has exited on its own.
     #[cold]
     pub(super) fn report_member_exit(&mut self, cx: &mut Cx<'_>, index: u32) {
         let member = self.directory.slot(ActorRole::Etcd(index));
@@ -87,13 +87,14 @@ impl Cluster {
         }
     }
 
-    /// The actor of a removed member keeps running, in order to refuse connections.
+    /// Whether the process is an etcd member that has exited. The actor's state does not show this, because the actor
+    /// of a removed member keeps running in order to refuse connections.
     fn is_exited_member(&self, process: Slot) -> bool {
         let Some(ActorRole::Etcd(index)) = self.directory.role(process) else { return false };
         self.etcd.get(index as usize).is_some_and(Member::has_exited)
     }
 
-    /// Returns the message for the runtime, unless it has already been told.
+    /// Records which processes of a machine are down. Returns the message for its runtime if that set has changed.
     fn record_dead_processes(
         &mut self,
         runtime: Slot,

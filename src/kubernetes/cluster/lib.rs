@@ -14,7 +14,7 @@
 //! | `actor_builder` | builds the actors from a specification |
 //! | `message_dispatch` | exhaustive message dispatch |
 //! | `container_processes` | network storage; programs in containers that run outside the simulation |
-//! | `control_plane_pods` | the static pods that report the control plane's processes |
+//! | `control_plane_pods` | the static pods that show the state of the control plane processes |
 //! | `dns_lookup_shortcut` | the choice between simulated and direct DNS lookups |
 //! | `sleeping_probes` | waking sleeping probes before a pause |
 //! | `added_events` | detects when an added Event can be written without delaying other writes |

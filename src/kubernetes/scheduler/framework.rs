@@ -133,7 +133,8 @@ pub fn normalize_scores(scores: &mut [i64], reverse: bool) {
 
 /// The configured plugins of a scheduling profile.
 ///
-/// Invariant: this struct and [`ScorePluginWeights`] were public in 0.1.0, so a new plugin gets no field.
+/// Invariant: a new plugin gets no field here or in [`ScorePluginWeights`]. Both structs were public in 0.1.0, so a new
+/// field would break the code that constructs them.
 #[derive(Clone, Debug, Default)]
 pub struct Profile {
     pub node_unschedulable: NodeUnschedulable,

@@ -41,7 +41,7 @@ macro_rules! register_plugins {
                 ],
             },)*];
 
-            // The points are passed on only to select the lines that have them.
+            // The extension points are passed only so that each repetition skips the plugins that have none.
             filter_dispatch! { $($($module::$plugin [$($filter)+])?)* }
             score_dispatch! { $($($module::$plugin [$($score)+])?)* }
         }

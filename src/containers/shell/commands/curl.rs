@@ -169,7 +169,8 @@ impl Transfer {
             target.host = address.to_owned();
         }
         self.url = url;
-        // The API server would perform a write before its response is refused.
+        // Check the TLS options before a write is sent. Otherwise the API server would perform the write, and the
+        // command would fail only when the response arrives.
         if cx.is_workstation() && !matches!(self.method(), "GET" | "HEAD") {
             self.check_trust(cx)?;
         }
@@ -189,7 +190,7 @@ impl Transfer {
         Ok(())
     }
 
-    /// The value of a timeout option, where 0 means the default.
+    /// The value of a timeout option, capped at `CONNECT_TIMEOUT_NANOS`, which also applies if it is 0 or unset.
     fn limit_nanos(&self, option: &str) -> Result<u64, Stop> {
         Ok(match self.options.nanos(option)? {
             None | Some(0) => CONNECT_TIMEOUT_NANOS,
@@ -210,7 +211,8 @@ impl Transfer {
             NetworkReply::Refused { .. } => {
                 (7, format!("Failed to connect to {host} port {port}: Connection refused"))
             }
-            // Without an address, no packet was reported as dropped, so the server is only slow.
+            // A timeout has an address only if packets were dropped. Without one, the server accepted the connection
+            // but did not respond in time.
             NetworkReply::TimedOut { address } if address.is_empty() => (
                 28,
                 format!("Operation timed out after {millis} milliseconds with 0 bytes received"),

@@ -30,7 +30,7 @@ pub(crate) struct GuardedWrite {
     pub(crate) lease: LeaseId,
     /// The allocation keys (IPs, ports) to create. They must not exist yet.
     pub(crate) claims: Vec<Key>,
-    /// The allocation keys that an updated Service had before the server allocated the missing ones.
+    /// The allocation keys of the IPs and ports that a Service specified, as opposed to those that this write chose.
     pub(crate) requested: Vec<Key>,
     /// The other etcd keys to delete: a Service's IP and port allocations, and a deleted Service's Endpoints.
     pub(crate) releases: Vec<Key>,

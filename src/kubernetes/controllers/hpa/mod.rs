@@ -80,11 +80,11 @@ pub struct HorizontalPodAutoscalerController {
 struct HpaState {
     history: ScalingHistory,
     query: MetricsQueryState,
-    /// When the current sync began, which is the time that its scale event gets.
+    /// When the current sync began. This is the timestamp of its scale event.
     ///
-    /// Upstream dates the event after the write, and only then waits for the sync period. Here the period
-    /// counts from the start of the sync, so a later date would keep the event within a 15 s policy period
-    /// for one more sync.
+    /// Upstream takes the timestamp after the write, and only then waits for the sync period. Here the period counts
+    /// from the start of the sync, so a later timestamp would keep the event within a 15 s policy period for one more
+    /// sync.
     sync_start: Time,
 }
 
@@ -203,7 +203,7 @@ impl Controller for HorizontalPodAutoscalerController {
                     return ReconcilePlan::done_until(remaining);
                 }
                 self.waiting.remove(&id);
-                // The query has used up its own sync period, so this is the next sync.
+                // The query timed out after a whole sync period, so a new sync begins now.
                 state.sync_start = view.now;
                 Err(METRICS_TIMEOUT)
             }

@@ -107,7 +107,7 @@ impl Member {
         });
     }
 
-    /// Whether the process has ended itself, or is about to.
+    /// Whether the process has exited on its own, or is about to.
     #[doc(hidden)]
     #[inline]
     pub fn has_exited(&self) -> bool {

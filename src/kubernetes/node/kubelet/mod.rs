@@ -93,7 +93,8 @@ pub struct Kubelet {
     reads_manifests: bool,
     /// Whether both the pods and the runtime's containers have been listed.
     is_synced: bool,
-    /// Whether the machine was told that its Node is deleted. It survives a crash, after which that is undone.
+    /// Whether the runtime was told that its Node is deleted. It is kept across a kubelet crash, so that the restarted
+    /// kubelet tells the runtime when the Node is registered again.
     has_reported_deletion: bool,
 }
 

@@ -7,7 +7,8 @@
 //! Simplified: the kernel shares CPU within milliseconds, has no credit, and nests the weights in the cgroups
 //! of pods and QoS classes.
 //!
-//! Invariant: probes and observers never cause a check, so a run does not depend on whether they are skipped.
+//! Invariant: probes and observers never cause a check, which recomputes the shares. A run therefore does not depend on
+//! whether they are skipped.
 
 use std::sync::Arc;
 
@@ -20,9 +21,9 @@ use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
 use super::Runtime;
 use super::container_process::ContainerProcess;
 
-/// The minimum time between two checks, and the period for which a check plans.
+/// The minimum time between two recomputations of the CPU shares, and the period over which demand is estimated.
 const CHECK_INTERVAL: Span = Span::secs(1);
-/// The full credit, as a time for which all cores work.
+/// The maximum credit is the CPU time that all of the node's cores provide in this period.
 const MAX_CREDIT: Span = Span::secs(3);
 /// How far the credit may fall below zero. It is less than `CHECK_INTERVAL`, so that some budget always remains.
 const MAX_DEBT: Span = Span::millis(500);
@@ -38,13 +39,13 @@ pub(super) struct CpuAccount {
     timer: Timer,
 }
 
-/// The state of a node whose CPU, and not a limit, holds a container back.
+/// The CPU usage of a node on which a container is throttled by the node's capacity rather than by its own limit.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct CpuShortage<'r> {
     /// The node's CPU in millicores.
     pub node_milli: u64,
-    /// The container that is held back.
+    /// The throttled container.
     pub container: &'r Container,
     /// For each running container of the node, its pod and its recent usage in millicores.
     pub usage: Vec<(&'r Arc<Pod>, u64)>,
@@ -87,7 +88,7 @@ fn grant_demands(budget_milli: u64, mut demands: Vec<Demand>) -> Option<Remainde
 impl Runtime {
     /// Call this after a request has arrived at a container, or has completed there.
     pub(super) fn on_request_activity(&mut self, cx: &mut Cx<'_>, id: ContainerId) {
-        // An armed timer makes the next check.
+        // If the timer is armed, the next check runs when it fires.
         if self.cpu.timer.armed() {
             return;
         }
@@ -101,8 +102,8 @@ impl Runtime {
         }
     }
 
-    /// Call this after a container's background load or limit may have risen. Such a load causes no events, so
-    /// it needs the timer if it exceeds the node.
+    /// Call this after a container's background load or limit may have risen. Background load has no requests that
+    /// would trigger a check, so this arms the timer if the load exceeds the node's CPU.
     pub(super) fn on_cpu_load_change(&mut self, cx: &mut Cx<'_>) {
         if !self.cpu.timer.armed() && self.has_sustained_overload(cx.now()) {
             self.arm_cpu_timer(cx);
@@ -198,7 +199,8 @@ impl Runtime {
         }
     }
 
-    /// Describes the node if its CPU is what limits the container of this pod that has the longest queue.
+    /// Finds the pod's container with the longest queueing delay, and returns the node's CPU usage if that container is
+    /// throttled by the node's capacity rather than by its own limit.
     #[doc(hidden)]
     pub fn cpu_shortage(&self, pod: Uid, now: SimTime) -> Option<CpuShortage<'_>> {
         let processes = self.running_processes().filter(|process| process.pod == pod);

@@ -10,7 +10,7 @@ use super::ContainerProcess;
 pub(super) struct CpuUsage {
     /// The CPU limit, or the machine's CPU if there is none, in millicores.
     limit: u64,
-    /// The container's weight on a full node.
+    /// The weight that determines the container's share when the node's CPU is fully used.
     weight: u64,
     /// The available CPU, in millicores. It is below `limit` only while the node is full.
     capacity: u64,
@@ -48,12 +48,12 @@ fn cpu_weight(spec: &Container) -> u64 {
     request.unwrap_or(0).clamp(2, 256_000)
 }
 
-/// The millicores that do `work` in `period`.
+/// The rate, in millicores, at which `work` of CPU time takes `period`.
 fn millicores(work: Span, period: Span) -> u64 {
     work.scaled(1000, period.as_nanos().max(1)).as_nanos()
 }
 
-/// When work that was due `at` completes, if its rate changes `now`.
+/// The new completion time of work that was due at `at`, if its CPU rate changes at `now`.
 fn rescaled(at: SimTime, now: SimTime, old_rate: u64, new_rate: u64) -> SimTime {
     if at > now { now + at.since(now).scaled(old_rate, new_rate) } else { at }
 }
@@ -152,8 +152,8 @@ impl ContainerProcess {
             return false;
         }
         let rescale = self.work.set_capacity(now, capacity);
-        // A share can be a hundredth of the limit. Only the CPU work may take that much longer, or one
-        // request that waits for something else would delay all later responses.
+        // A share can be a hundredth of the limit, so only the CPU part of a request is rescaled. Rescaling its waiting
+        // time too would delay that response and all those queued behind it.
         let wait = self.model.wait_per_request + slow;
         for request in self.queue.iter_mut().filter(|request| request.done_at > now + wait) {
             let worked_at = request.done_at.saturating_sub(wait);
@@ -163,7 +163,7 @@ impl ContainerProcess {
         true
     }
 
-    /// Whether a full node holds the container below its limit.
+    /// Whether the container is throttled below its limit because the node's CPU is fully used.
     pub(crate) const fn is_throttled(&self) -> bool {
         self.work.capacity < self.work.limit
     }
@@ -189,7 +189,7 @@ impl ContainerProcess {
         used
     }
 
-    /// The millicores needed to go on as before and to clear the backlog within `period`, up to the limit.
+    /// The millicores needed to sustain the recent usage and to clear the backlog within `period`, up to the limit.
     pub(crate) fn cpu_demand_milli(&self, now: SimTime, period: Span) -> u64 {
         let backlog = millicores(self.work.backlog(now), period);
         self.work.recent.max(self.work.background).saturating_add(backlog).min(self.work.limit)
