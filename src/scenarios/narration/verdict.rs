@@ -183,7 +183,7 @@ pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> 
     Some(describe_cause(&first.cause, run, report, lang))
 }
 
-/// Each key is that of a DaemonSet or of a static pod.
+/// Lists the objects that are unhealthy only because their node is down. Each key names a DaemonSet or a static pod.
 fn describe_down_with_node(keys: &[ObjectKey], run: &Run, lang: Lang) -> String {
     let objects = keys.iter().map(|key| {
         let is_set = run.sim().world().find(Kind::DaemonSet, key).is_some();

@@ -64,7 +64,7 @@ impl OpenClientRequests {
         self.command = command;
     }
 
-    /// Sets the time beyond which a write does not move a paused clock, because a client may give up then.
+    /// Sets the latest time to which waiting for a write may advance the clock, because the client may time out then.
     #[doc(hidden)]
     pub const fn set_deadline(&mut self, deadline: Option<SimTime>) {
         self.deadline = deadline;

@@ -3,7 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `preconditions` | what each kind of step needs at the time it runs |
-//! | `control_plane_pods` | faults on the pods that only report a control plane process |
+//! | `control_plane_pods` | faults on control plane static pods, which do not affect the processes |
 //! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
 //! | `absent_targets` | objects and revisions that a command names and that never existed |
 //! | `unused_names` | images, metrics and webhooks that nothing in the run uses |

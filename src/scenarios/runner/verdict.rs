@@ -112,7 +112,7 @@ pub enum VerdictCause {
     /// An object failed or was lost, although the final state does not show it.
     #[doc(hidden)]
     Past(Kind, ObjectKey, PastFailure),
-    /// Static pods, and pods of these DaemonSets, are on the nodes that a step took down.
+    /// These static pods and DaemonSets are unhealthy only because a step took down their nodes.
     #[doc(hidden)]
     DownWithNode(Vec<ObjectKey>),
 }
@@ -139,7 +139,7 @@ pub struct Verdict {
     pub remarks: Vec<VerdictCause>,
     /// The assumptions that the result depends on.
     pub assumptions: Vec<Assumption>,
-    /// The problems that would be reasons without the setting `ignore`.
+    /// The problems that would be in `reasons` if `--ignore` did not exclude their objects.
     #[doc(hidden)]
     pub ignored: Vec<VerdictCause>,
     ignored_names: Vec<String>,
@@ -254,7 +254,8 @@ impl Verdict {
         }
     }
 
-    /// Invariant: an ignored problem never changes the status, because later checks run only while that is good.
+    /// Invariant: an ignored problem never changes the status, not even temporarily. Some later checks are skipped once
+    /// the run does not pass, so it would hide the problems of other objects.
     fn add_reason(&mut self, status: VerdictStatus, cause: VerdictCause) {
         if status == VerdictStatus::Passed {
             return;

@@ -342,7 +342,7 @@ fn spec_if_degraded(trial: &AskTrial, workload: &SurveyedWorkload) -> Option<Val
     trial.committed_state().get(workload.owner.0, &workload.owner.1)?.to_json().get("spec").cloned()
 }
 
-/// The first sentences of the answer. `placed` is the one for manifests that fit.
+/// The first sentences of the answer. `placed` is the sentence to use if the manifests fit.
 fn summarize(
     trial: &AskTrial,
     outcome: &ExperimentOutcome,
@@ -406,7 +406,8 @@ impl Experiment for FitExperiment {
         let mut workloads: Vec<SurveyedWorkload> = changed.map(|(workload, _)| workload).collect();
         trial.set_expectations(study, self.build_expectations(&trial, &workloads, study))?;
         let mut outcome = ExperimentOutcome::from_trial(&trial, lang);
-        // An ignored workload must still fit, because that is the question. Only its doubts are accepted here.
+        // An ignored workload that does not fit still fails the experiment. It is left out of the expectations only if
+        // the result would otherwise be inconclusive.
         if has_ignored && outcome.status == VerdictStatus::Inconclusive {
             workloads.retain(|workload| !study.is_ignored(&workload.owner.1));
             trial.set_expectations(study, self.build_expectations(&trial, &workloads, study))?;

@@ -93,7 +93,8 @@ pub fn describe_decision(
     let rate = |rate: u64| ValueUnit::Rate.format_value(lang, rate);
     let (start, end) = sample_window(run, decision.at);
     let trend = load.find_trend_start(end, is_above);
-    // A late change in the other direction has barely affected the sample, which is an average.
+    // Without a load trend that matches the decision, report the load in the middle of the window. The sample is an
+    // average, so an opposite change near the end of the window has barely affected it.
     let at = if trend.is_some() { end } else { start + end.since(start) / 2 };
     let shares = load.client_rates(at).filter(|(_, share)| *share > 0);
     let shares: Vec<String> = shares

@@ -111,7 +111,8 @@ impl RunComparison {
     /// The headline of a fork, and of the comparison of two branches. `differences` is shown below it.
     pub fn sentence(&self, lang: Lang) -> String {
         let mut clauses = self.clauses.clone();
-        // A scenario often expects its outage. Repeating that here would make a shorter outage read as a failure.
+        // A scenario often expects its own outage, so a change that shortens the outage breaks an expectation. The
+        // headline then omits the changed expectations, so that the improvement does not read as a failure.
         if self.loses_fewer_requests {
             clauses.retain(|clause| !self.differences.iter().any(|line| line.starts_with(clause)));
         }

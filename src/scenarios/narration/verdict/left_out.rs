@@ -29,7 +29,7 @@ pub fn ignored_lines(run: &Run, report: &RunReport, lang: Lang) -> Vec<String> {
     problems.map(|problem| LeftOutText::Problem.fill(lang, &[("problem", problem)])).collect()
 }
 
-/// Says how to accept the doubts of an inconclusive verdict, if they are about objects of the dump or the manifests.
+/// Suggests `--ignore` options for the objects of the dump or the manifests that make a verdict inconclusive.
 pub fn ignore_advice(run: &Run, report: &RunReport, lang: Lang) -> Option<String> {
     let known = std::cell::LazyCell::new(|| run.plan().ignorable_names());
     let names = report.verdict.names_to_ignore().into_iter().filter(|name| known.contains(name));

@@ -78,7 +78,8 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
     })
 }
 
-/// Programs that read a trace find a crash or a recovery by `name`, so its special cases go into `variant`.
+/// The trace fields of a fault. Programs that read a trace match `name` against `crash` and `recover`, so the special
+/// cases of those faults keep these names and are distinguished by `variant`.
 fn describe_fault(name: &str, target: &str) -> FactFields {
     let fields =
         |name: &str| FactFields::new("fault").with_field("name", name).with_field("target", target);

@@ -16,7 +16,8 @@ pub(super) struct PrunedFacts {
     since: Time,
     /// Older facts that are kept because they are needed to decide whether the run passed.
     retained: OrderedMap<FactId, Fact>,
-    /// The newest change of each existing pod and claim. It is retained if a step writes a file there.
+    /// The newest change of each existing pod and PersistentVolumeClaim. When a step writes a file in a pod, the
+    /// entries of that pod and of the claims in its namespace are copied to `retained`.
     versions: OrderedMap<(Kind, ObjectKey), (FactId, Fact)>,
     /// The retained fact that last changed the content of each existing ConfigMap and Secret.
     contents: OrderedMap<(Kind, ObjectKey), FactId>,

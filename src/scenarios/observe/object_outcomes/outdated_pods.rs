@@ -9,7 +9,7 @@ use crate::{CommittedState, ObjectChange};
 
 #[derive(Clone, Debug, Default)]
 pub struct OutdatedPods {
-    /// For each existing pod that has outlived a template, its owner before that change.
+    /// For each existing pod whose owner's template has changed, the version of the owner before that change.
     owners: Shared<OrderedMap<Uid, Object>>,
 }
 

@@ -108,7 +108,8 @@ pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
             || is_left_on_removed_node(pod, model)
     };
     if let Some(Object::Pod(pod)) = model.get(*kind, key) {
-        // A cluster that accepts no writes has not survived the loss of its machines.
+        // A static pod is not excused while the control plane accepts no writes, because the cluster has then not
+        // tolerated the node failure.
         return pod.metadata.controller().is_some_and(|owner| owner.kind == Kind::Node)
             && is_node_down(pod)
             && was_last_reported_ready(pod)

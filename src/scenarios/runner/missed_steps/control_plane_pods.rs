@@ -1,5 +1,5 @@
-//! Finds faults on the static pods of the control plane. Such a pod only reports its process, so a run that
-//! survives the fault proves nothing.
+//! Finds faults on the static pods of the control plane. Such a fault does not affect the simulated process, so a run
+//! that passes despite it has tested nothing.
 
 use crate::api::ObjectKey;
 use crate::cluster::ActorRole;

@@ -46,8 +46,8 @@ fn changes_resources(request: &SendRequest) -> bool {
         && ["limits", "requests"].iter().any(|field| body.contains(field))
 }
 
-/// Returns the variant of the plan in whose trial run the fewest generated names are missing. An explicit
-/// `legacy-templates` setting takes precedence.
+/// Tries the plan with the template handling of earlier releases, and returns the variant in which the fewest of the
+/// generated names that it refers to are missing. An explicit `legacy-templates` setting takes precedence.
 pub(super) fn resolve(plan: Arc<Plan>, seed: Option<u64>) -> Arc<Plan> {
     let is_legacy = if plan.cluster.settings.contains_key(LEGACY_TEMPLATES) {
         Some(plan.has_legacy_templates())
@@ -83,8 +83,8 @@ pub(super) fn resolve(plan: Arc<Plan>, seed: Option<u64>) -> Arc<Plan> {
     best
 }
 
-/// The variants of a plan whose dump omits the values that the manifests repeat: first in the workloads that only
-/// steps apply, and then in all of them.
+/// Up to two variants of a plan in which the dump's values are omitted, as releases up to 0.8.0 did. The first omits
+/// them in the workloads that only steps apply, and the second also in those that are applied at the start.
 fn with_omitted_values(plan: &Plan) -> Vec<Arc<Plan>> {
     let Some(mut snapshot) = plan.cluster.snapshot.clone() else { return Vec::new() };
     let id = |object: &Object| (object.kind(), object.key());

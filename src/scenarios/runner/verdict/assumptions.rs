@@ -65,7 +65,8 @@ pub enum Assumption {
     /// The objects with these names are not judged.
     #[doc(hidden)]
     ObjectsAreIgnored(Vec<String>),
-    /// No container of some workload has started with the present content of these ConfigMaps and Secrets.
+    /// These ConfigMaps and Secrets are assumed to work, although they are unused or a workload that uses them has not
+    /// started a container with their current content.
     #[doc(hidden)]
     UnloadedConfigsWork(Vec<(Kind, crate::api::ObjectKey)>),
     /// The manifests created objects in `default` that have the names of these dumped objects.

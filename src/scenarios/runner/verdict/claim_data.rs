@@ -61,7 +61,8 @@ struct Finding {
     images: [Str; 2],
 }
 
-/// Follows the data of each workload through the pods that become ready. A long run updates it before it drops facts.
+/// Tracks where each workload stores its data, based on the pods that become ready. A long run updates this history
+/// before it prunes its facts.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct DataHistory {
     /// The first fact that has not been read, or `None` if the dump has not been read either.

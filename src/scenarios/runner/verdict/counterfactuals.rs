@@ -42,7 +42,7 @@ pub(crate) struct VerdictReplays {
     /// If the run is itself a replay, the workloads whose restarts no step excuses.
     inherited: Option<Vec<ObjectId>>,
     count: Arc<AtomicUsize>,
-    /// What the verdict has read from facts that were pruned since, which spares a replay.
+    /// The history of the workloads' data, read from facts before they were pruned, so that no replay is needed for it.
     pub(crate) data_history: DataHistory,
 }
 

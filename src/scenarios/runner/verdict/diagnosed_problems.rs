@@ -47,7 +47,7 @@ impl Verdict {
         self.add_question_of(id.1, code, text, id);
     }
 
-    /// Adds a question that names the object `id`, and that is accepted by ignoring `owner`.
+    /// Adds an inconclusive reason whose message names the object `id`. `--ignore` excludes it if it selects `owner`.
     pub(super) fn add_question_of(
         &mut self,
         owner: &ObjectKey,

@@ -1,5 +1,5 @@
-//! Decides which doubts about a program a cluster dump excuses: those that Prova would also have about the workload
-//! as the dump shows it.
+//! Decides which caveats about a program do not affect the verdict, because they also apply to the workload as it
+//! already runs in the cluster dump.
 
 use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Container, Kind, Object, Str};
@@ -40,7 +40,7 @@ fn has_dumped_programs(run: &Run, workload: &WorkloadId) -> bool {
     old == new && old.is_some_and(|(_, account)| !is_rebound(account))
 }
 
-/// The dumped and the last form of a workload, if its pod template has changed.
+/// The version of a workload in the dump and its latest version, if its pod template has changed.
 fn changed_workload<'r>(run: &'r Run, workload: &WorkloadId) -> Option<[&'r Object; 2]> {
     let (old, new) = (dumped(run, workload)?, last_state(run, workload)?);
     (old.template() != new.template() || old.pod_spec() != new.pod_spec()).then_some([old, new])
@@ -59,7 +59,8 @@ pub(super) fn excuses_caveat(run: &Run, workload: &WorkloadId, caveat: &Caveat) 
         }
         caveat.is_predicted_for(&run.plan().cluster.catalog, &objects)
     };
-    // A dump usually omits the roles too, so a supplied script does not show that a permission is missing.
+    // A dump usually omits RBAC roles as well as ConfigMaps, so a script that only the manifests supply does not show
+    // that a permission is missing. For `Forbidden`, both versions are thus checked with the latest configuration.
     is_predicted(old, caveat.turn != CaveatKind::Forbidden) || !is_predicted(new, false)
 }
 
@@ -76,8 +77,8 @@ fn handler_words(workload: &Object) -> Vec<String> {
     words
 }
 
-/// Whether the dumped workload also did all that Prova could not simulate. It did not if that comes from a probe,
-/// a hook or a ConfigMap that the dump does not have.
+/// Whether the workload in the dump already used every unsimulated feature in `findings`. A feature counts as new if it
+/// appears in the workload's latest probes, hooks or ConfigMaps, but not in those of the dump.
 pub(super) fn excuses_findings(
     run: &Run,
     workload: &WorkloadId,

@@ -8,7 +8,8 @@ use crate::scenario::ignored_objects::{is_ignored, name_to_ignore};
 
 use super::{Verdict, VerdictCause, VerdictStatus};
 
-/// The object that a caveat affects. The caveat about unreadable objects of a dump stands for all of them.
+/// The object that a caveat affects. `None` for the caveat about a dump's unreadable objects, which covers all of them
+/// and so must not be ignored by the name of one.
 pub(super) fn object_of_caveat(caveat: &Caveat) -> Option<ObjectKey> {
     let subject = caveat.subject();
     (!caveat.is_left_out())
@@ -32,7 +33,7 @@ impl Verdict {
         object_of_cause(cause).is_some_and(|key| is_ignored(&self.ignored_names, &key))
     }
 
-    /// The names with which `--ignore` accepts the reasons of an inconclusive verdict.
+    /// The names to pass to `--ignore` to exclude the objects that make the verdict inconclusive.
     #[doc(hidden)]
     pub fn names_to_ignore(&self) -> OrderedSet<String> {
         if self.status != VerdictStatus::Inconclusive {

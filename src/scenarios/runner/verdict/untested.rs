@@ -31,7 +31,7 @@ pub struct Untested {
     pub suggestion: Option<String>,
     /// The map key that the finding is about. It is stored because a plan has no source locations for keys.
     key: Option<String>,
-    /// The object for which `--ignore` accepts the finding.
+    /// The object that `--ignore` must select to exclude this finding from the verdict.
     pub(super) object: Option<ObjectKey>,
     turkish: String,
     english: String,

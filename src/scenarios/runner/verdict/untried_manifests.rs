@@ -51,7 +51,7 @@ fn content_changes(observation: &Observation) -> OrderedMap<ObjectId, SimTime> {
     changes
 }
 
-/// Whether all containers of a pod started before `time`. A status has the start only to the second.
+/// Whether all containers of a pod started before `time`. Start times in a status have a precision of one second.
 fn has_started_before(pod: &Pod, time: SimTime) -> bool {
     let statuses = &pod.status.container_statuses;
     !statuses.is_empty()
@@ -62,8 +62,8 @@ fn has_started_before(pod: &Pod, time: SimTime) -> bool {
         })
 }
 
-/// Lists the ConfigMaps and Secrets that changed after all pods of some workload had started with them. Over a dump,
-/// also lists the applied ConfigMaps that nothing uses.
+/// Lists the ConfigMaps and Secrets that changed after all pods of some workload had started with them. If the run
+/// starts from a cluster dump, also lists the applied ConfigMaps that nothing uses.
 pub(super) fn unloaded_config_assumption(run: &Run) -> Option<Assumption> {
     let (observation, has_dump) = (run.seen()?, run.plan().cluster.snapshot.is_some());
     if !has_dump && !run.plan().is_bare {
@@ -85,7 +85,7 @@ pub(super) fn unloaded_config_assumption(run: &Run) -> Option<Assumption> {
     let stale = is_loaded.iter().filter(|(_, is_loaded)| !**is_loaded);
     let mut unloaded: OrderedSet<ObjectId> = stale.map(|((config, _), _)| config.clone()).collect();
     if has_dump {
-        // The pods of a Job may be gone.
+        // The pods of a Job may already be deleted, so its references are read from its pod template.
         let jobs =
             declared(run).filter(|object| matches!(object.kind(), Kind::Job | Kind::CronJob));
         let mut used: OrderedSet<ObjectId> = jobs.flat_map(used_configs).collect();

@@ -5,8 +5,8 @@ use crate::api::Object;
 use crate::images::Catalog;
 
 impl Caveat {
-    /// Whether these objects, a workload and its configuration, get this caveat too. A caveat is itself a
-    /// prediction, so only a prediction can be compared with it.
+    /// Whether static analysis of `objects`, a workload and its configuration, yields this caveat too. The caveat comes
+    /// from that analysis, so it cannot be compared with what a run observed.
     #[doc(hidden)]
     pub fn is_predicted_for(&self, catalog: &Catalog, objects: &[&Object]) -> bool {
         let caveats = find_object_caveats(catalog, objects);

@@ -1,4 +1,4 @@
-//! Reports a node that a scenario keeps off from the start as off, and later as joining.
+//! Reports the crash of a node that has never run as "off at the start", and its recovery as "joining the cluster".
 
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::ActorRole;
@@ -30,8 +30,8 @@ impl StepContext<'_> {
         None
     }
 
-    /// The kubelet among `slots`, if they are one whole machine that has no Node. A machine from a cluster dump
-    /// has one, because it ran before the run began.
+    /// The kubelet among `slots`, if they are all the processes of a machine that has no Node object yet. A machine
+    /// from a cluster dump has its Node from the start.
     fn unregistered_kubelet(&self, slots: &[Slot]) -> Option<Slot> {
         let directory = self.world().directory();
         let kubelet = slots

@@ -16,7 +16,7 @@ use crate::yaml::{self, YamlDocument};
 /// The prefix that identifies annotations containing a compressed copy of an object.
 const GZIP_BASE64_PREFIX: &str = "H4sI";
 
-/// How a block scalar begins after it was blanked in the source.
+/// The start of a YAML block scalar whose content was redacted in the source text.
 const BLANKED_BLOCK: &str = "\"\" ";
 
 /// A list whose items are Secrets but have no `kind` field.
@@ -155,7 +155,8 @@ impl<'k> Redactor<'k> {
         let part = (FileId::default(), file.whole());
         let mut documents = yaml::parse_yaml_documents(&file, part, &mut diagnostics);
         let [YamlDocument { root }] = documents.as_mut_slice() else { return None };
-        // A redacted source has the annotation in quotes, which a block scalar keeps as a part of its text.
+        // Redaction writes the annotation back as a quoted string. In a block scalar, the quotes become part of the
+        // value, so the JSON has to be unquoted first.
         if let Some(quoted) = root.text().filter(|inner| inner.starts_with('{')) {
             return self.redact_last_applied(quoted, namespace);
         }

@@ -108,7 +108,7 @@ pub(crate) const OFF_FROM_START: FaultDescription = FaultDescription {
     },
 };
 
-/// Reported when such a node starts for the first time.
+/// Reported instead of a recovery when a node starts for the first time.
 pub(crate) const JOINING: FaultDescription = FaultDescription {
     name: "joining",
     effect: FaultEffect::Mends,

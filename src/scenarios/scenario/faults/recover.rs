@@ -93,7 +93,7 @@ const MACHINE_OFF: FaultDescription = FaultDescription {
     },
 };
 
-/// Reported when no process of the target has stopped, as with the leader that has replaced a crashed one.
+/// Reported when no process of the target is down, for example when `leader(etcd)` already selects the new leader.
 const NOT_STOPPED: FaultDescription = FaultDescription {
     name: "not_stopped",
     effect: FaultEffect::Changes,

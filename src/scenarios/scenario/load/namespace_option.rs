@@ -12,8 +12,8 @@ use crate::steps::Action;
 
 const NAMESPACE_SETTING: &str = "kubeadm.namespace";
 
-/// Whether the option applies to a step's manifests. A `kubectl` step has its own, and a recorded step must apply
-/// what the live session did.
+/// Whether `--namespace` applies to a step's manifests. A `kubectl` step has its own `--namespace` flag, and a recorded
+/// step must use the same namespace as in the live session.
 pub(super) fn takes_namespace(step: &Step) -> bool {
     matches!(step.action.value, Action::Apply(_)) && !is_recorded(step)
 }

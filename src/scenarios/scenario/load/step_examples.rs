@@ -68,7 +68,7 @@ fn keyword(node: &SyntaxNode) -> Option<&str> {
 pub(super) fn add_example(error: &mut Diagnostic, action: &SyntaxNode) {
     let Some(mut word) = keyword(action) else { return };
     let argument = |name: &str| children(action).find(|child| keyword(child) == Some(name));
-    // An error in the text of a manifest is not one of the step's form.
+    // An example of the step's syntax does not help with an error inside an inline manifest.
     if argument("inline")
         .is_some_and(|text| (text.span.start + 1..text.span.end).contains(&error.place.span.start))
     {
@@ -91,7 +91,7 @@ pub(super) fn add_example(error: &mut Diagnostic, action: &SyntaxNode) {
     {
         error.suggestions = vec![format!("recover(node({node:?}))")];
     }
-    // In a cluster without Kubernetes, the example would be just as wrong.
+    // These errors say that the cluster lacks Kubernetes or a component, so the example would fail in the same way.
     let without_kubernetes = [
         contradictions::NO_KUBERNETES.code,
         contradictions::NO_SUCH_COMPONENT.code,

@@ -23,7 +23,8 @@ static MISSING_SEPARATOR: CodeText = CodeText {
 /// The warning for a second `kind` at the top level. `entries` are the ones before it.
 pub(super) fn warning(file: FileId, entries: &[MapEntry], kind: Span) -> Option<Diagnostic> {
     let mut heads = entries.iter().filter(|entry| entry.key == "apiVersion" || entry.key == "kind");
-    // An `apiVersion` between the two kinds belongs to the first object if that begins with its kind.
+    // If the first object begins with `apiVersion`, another `apiVersion` after its `kind` starts the second object.
+    // Otherwise the second object starts at its own `kind`.
     let start = match (heads.next(), heads.next_back()) {
         (Some(first), Some(last)) if first.key != "kind" && last.key != "kind" => last.key_span,
         _ => kind,
@@ -33,8 +34,9 @@ pub(super) fn warning(file: FileId, entries: &[MapEntry], kind: Span) -> Option<
     Some(warning.also(first, SecondaryLabel::FirstHere))
 }
 
-/// Removes what follows from a missing separator: the repeated keys, and the findings about the first object,
-/// whose fields were checked against the second one's kind. If one of them is an error, the separator becomes one.
+/// Removes the diagnostics that a missing separator causes: the duplicate keys, and those about the first object, whose
+/// fields were checked against the second one's kind. If any of them is an error, the warning about the separator
+/// becomes an error.
 pub(crate) fn remove_consequences(diagnostics: &mut Vec<Diagnostic>) {
     let is_separator = |found: &mut Diagnostic| std::ptr::eq(found.code, &MISSING_SEPARATOR);
     let mut separators: Vec<Diagnostic> = diagnostics.extract_if(.., is_separator).collect();

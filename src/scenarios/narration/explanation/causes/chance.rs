@@ -83,7 +83,8 @@ fn changes_on_path(explainer: &Explainer<'_>, loss: FactId) -> Vec<FactId> {
     let version = explainer.latest_change(loss, (Kind::Pod, pod), |_| true);
     let version = version.and_then(|id| explainer.change(id)?.either());
     if version.is_some_and(|pod| pod.meta().is_terminating()) {
-        // The request was lost to the pod's deletion, which no edit from before its creation has caused.
+        // The request was lost because the pod was deleted. An edit made before the pod was created cannot have caused
+        // that deletion.
         let creation = explainer.creation(loss, (Kind::Pod, pod));
         changes.retain(|edit| Some(*edit) > creation);
     }

@@ -83,7 +83,7 @@ pub(super) struct Sighting {
     pub(super) loss_kinds: Vec<(Str, RequestLossReason)>,
     /// Whether the replay never created the object whose field loses the requests in the original run.
     pub(super) lacks_faulty_object: bool,
-    /// The steps that name a pod which the replay has named differently.
+    /// The steps whose target pod never existed in the replay, for example because it got another generated name.
     pub(super) missed_steps: Vec<usize>,
 }
 
@@ -152,7 +152,8 @@ fn has_condition(
     condition: Option<Discriminant<Condition>>,
 ) -> bool {
     let is_same = |other: &Condition| match condition {
-        // Without a quorum there is no leader either, so a step that restores one is no cause.
+        // A lost quorum also means that etcd has no leader, so it counts as the same problem. Otherwise a step that
+        // restores the quorum would be reported as the cause of the missing leader.
         Some(condition) if condition == discriminant(&Condition::NoEtcdLeader) => {
             matches!(other, Condition::NoEtcdLeader | Condition::NoQuorum { .. })
         }
@@ -227,7 +228,7 @@ impl Problem {
             return Problem::of_losses(run, Some(client?));
         };
         if let Subject::Fact(id) = subject {
-            // In a replay, the same number belongs to another fact.
+            // Fact IDs differ between a run and its replay, so the request is identified by its client and time.
             let fact = run.seen()?.facts.get(*id)?;
             let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
             let (from, to) = (fact.at.saturating_sub(TIME_MARGIN), fact.at + TIME_MARGIN);

@@ -1,7 +1,7 @@
-//! Keeps a step from being named only because its omission renames the pod that a later step names.
+//! Avoids reporting a step as a cause when omitting it only changes the name of a pod that a later step targets.
 //!
-//! A generated name depends on the objects that were created before it. So without any earlier creation, a step
-//! such as `kubectl delete pod web-7df857d5ff-4h2sb` finds no pod, and its problem disappears.
+//! A generated name depends on the objects that were created before it. If a replay omits one of those, a step such as
+//! `kubectl delete pod web-7df857d5ff-4h2sb` finds no pod, and the problem that it caused disappears.
 
 use crate::api::{Kind, ObjectKey, ObjectMeta};
 use crate::kernel::OrderedMap;
@@ -14,7 +14,7 @@ use super::chance::NOISE_THRESHOLD;
 use super::problem::has_existed;
 use super::report::is_started_by;
 
-/// The pods with generated names that steps spell out, each with the number of its step.
+/// The pods that steps refer to by a generated name, each with the number of its step.
 #[derive(Clone, Debug)]
 pub(super) struct NamedPods(Vec<(usize, ObjectKey)>);
 
@@ -31,7 +31,7 @@ impl NamedPods {
         let mut generated: OrderedMap<&str, &ObjectKey> = OrderedMap::new();
         for (_, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
             if let FactKind::Noted(Note::Fault { target, .. }) = &fact.what {
-                // A fault without a duration has its target only here.
+                // The action of a fault without a duration reports no target, so it is read from the fault's note.
                 let faults = steps
                     .iter()
                     .filter(|step| is_started_by(fact, step) && step.action.whom().is_empty());
@@ -60,8 +60,8 @@ impl NamedPods {
 }
 
 impl CauseSearch {
-    /// Whether other steps miss their pods without `step`, and omitting only those does as much for the problem
-    /// at `index`.
+    /// Whether omitting `step` helps with the problem at `index` only because other steps then do not find their pods.
+    /// This is the case if omitting just those other steps helps as much.
     pub(super) fn only_renames_pods(
         &mut self,
         index: usize,

@@ -105,7 +105,7 @@ impl Explainer<'_> {
         Some(finding.caused_by(fault).classified(condition).because(self.way_to_rejoin(slot)))
     }
 
-    /// The control plane process that a static pod reports, if that process is down.
+    /// The finding for the control plane process of a static pod, if that process is down.
     pub(super) fn dead_process_of(&self, pod: &Pod) -> Option<Finding> {
         let process = self.run.sim().world().process_of_pod(pod)?;
         let removal = || Some(self.way_to_rejoin(process)?.at_level(FindingLevel::Problem));

@@ -91,8 +91,8 @@ impl<'r> Explainer<'r> {
         let faulty: Vec<(Slot, Finding)> = faulty.collect();
         let is_needed = faulty.len() * 2 >= voters.len();
         let delaying = faulty.into_iter().filter(|(slot, problem)| {
-            // A write after a member's failure shows that the process does without it. A slow disk lets some
-            // writes through.
+            // A successful write after a member's failure shows that the process does not depend on that member. This
+            // does not hold for a slow disk, with which some writes still succeed.
             let is_bypassed = problem.condition != Condition::SlowDisk(*slot)
                 && problem.cause.is_some_and(|fault| Some(self.time_of(fault)) < last_write);
             let is_used = leader == Some(*slot) || self.serves_process(*slot, process, self.end());

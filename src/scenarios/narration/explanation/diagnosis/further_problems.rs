@@ -77,7 +77,8 @@ impl Explainer<'_> {
     }
 
     /// The pod that a Service without pods was most likely intended to select: one whose workload has its name,
-    /// or that nearly has every label of its selector. All parts of an application may share some labels.
+    /// or that matches every label of its selector at least approximately. One matching label is not enough, because
+    /// all components of an application may share it.
     fn intended_pod(&self, service: &Service) -> Option<&Pod> {
         let (meta, selector) = (&service.metadata, &service.spec.selector);
         let is_intended = |pod: &&Pod| {

@@ -284,7 +284,8 @@ impl<'r> Explainer<'r> {
         )
     }
 
-    /// Reports the stale rules of a deleted Node at which a request entered. Its kube-proxy pod is deleted with it.
+    /// Reports stale Service rules if a request entered at a machine whose Node is deleted. The kube-proxy pod is
+    /// deleted with the Node, so nothing updates those rules.
     fn rules_of_deleted_node(&self, request: &RequestNote) -> Option<Finding> {
         let pod = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
         let node = &self.observation.directory.machine_of(request.asked?)?.name;
