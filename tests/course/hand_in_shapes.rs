@@ -1,4 +1,4 @@
-//! Tests that the same work earns the same mark however it is wrapped, and that no zero lacks a reason.
+//! Tests that the same work gets the same grade in any folder or archive layout, and that every zero has a reason.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -24,8 +24,8 @@ struct Work {
     solved: String,
 }
 
-/// The files of each way to hand in, and the file that a remark must name. `@` stands for the student, `+` for
-/// the solved file, `-` for the untouched one, and `>` leads into a zip file.
+/// The files of each submission layout, and the file that a remark must name. `@` stands for the student, `+` for the
+/// solved file and `-` for the untouched one. `>` separates a zip file from a path inside it.
 const GRADED: [(&str, &str); 17] = [
     ("@/alistirmalar/+", ""),
     ("@_41_assignsubmission_file/alistirmalar.zip>alistirmalar/+", ""),

@@ -44,7 +44,7 @@ fn a_milestone_that_came_before_its_predecessor_has_no_duration() {
     };
     let text = after(r#"partition([node("n2")],[control_plane(1)])"#);
     assert!(text.contains("noticed") && !text.contains("it took"), "{text}");
-    // An earlier crash of the machine moves the predecessor too.
+    // The preceding milestone is the crash. If that happens earlier too, the order holds and a duration is shown.
     let text = after(r#"crash(node("n2"))"#);
     assert!(text.contains("it took 53."), "{text}");
 }

@@ -192,7 +192,7 @@ fn step_opens_paused_and_its_script_has_ended() {
 fn digit_without_a_button_changes_nothing() {
     let mut app = open_tour(1);
     keys(&mut app, "1");
-    // There is no leader now, and the repair must not take its digit.
+    // Without a leader, button 1 is gone. The button that restarts the member must not be renumbered to 1.
     for digit in ["1", "0", "9"] {
         keys(&mut app, digit);
         assert!(screen_text(&mut app).contains(&format!("no button {digit} now. r starts")));

@@ -111,7 +111,7 @@ impl Edition {
             screens.push(self.app.screen());
         }
         self.press(&"backspace ".repeat(screens.len() - 1));
-        // A figure's section heading stands in the rule above its card.
+        // A figure's section heading is drawn in the top border of its card.
         self.read[size].extend(screens[0].lesson.iter().map(|card| card.heading.letters()));
         for screen in &screens {
             let console = screen.console.iter().flat_map(|console| {

@@ -34,7 +34,8 @@ fn every_position_opens_at_the_same_passage() {
             let (key, stems) = anchor.split_once(' ').unwrap_or((anchor, ""));
             let saved = progress.to_text();
             let has_key = [' ', '"'].iter().any(|end| saved.contains(&format!("\"{key}{end}")));
-            // A text has no name, so its words identify it. Steps that share a name keep their order.
+            // A reading step has no unique key, so its words identify it. Other steps that share a key must keep their
+            // order.
             let is_same = if key == "read" {
                 let text = format!("{:?} {:?}", lesson.headings.get(&index), lesson.steps[index]);
                 let found = stems.split(' ').filter(|stem| text.to_lowercase().contains(stem));

@@ -1,4 +1,4 @@
-//! What `w` and the views say after interventions: the headline's problem comes first, and no bystander is blamed.
+//! Tests that after user actions, `w` and the views report the headline's problem first and blame nothing unrelated.
 
 use prova::api::{Kind, Pod};
 use prova::dashboard::app::Focus;

@@ -191,7 +191,8 @@ fn scheduler_takeover(seed: u64) -> Interval {
     };
     let leader = holder(state(&run));
     let takeover = wait_for(&mut run, |state| holder(state) != leader);
-    // The standby polls at most 2.2 retry periods apart. It sees both the last renewal and the expiry late.
+    // The standby polls at most 2.2 retry periods apart. It can see both the last renewal and the expiry that much
+    // later, which adds up to 4.4 periods.
     let bounds = LEASE_DURATION - LEASE_RETRY_PERIOD..=LEASE_DURATION + 4.4 * LEASE_RETRY_PERIOD;
     interval("Scheduler killed → standby leads", fault_time(seed), takeover, bounds)
 }

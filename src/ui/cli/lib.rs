@@ -91,7 +91,7 @@ use output::console::CliScreen;
 /// Parses the command line, runs the command and returns its exit code.
 pub fn main() -> ExitCode {
     let args: Vec<String> = environment::command_line_args();
-    // Output that a program reads must not depend on a key that was once pressed in the dashboard.
+    // The language saved by the dashboard applies only on a terminal, so that it never changes what a script reads.
     let stored =
         if std::io::stdout().is_terminal() { exercises::user_data::load_language() } else { None };
     let lang = environment::detect_language(&args, stored);

@@ -24,7 +24,8 @@ pub(super) struct PreparedPlan {
 }
 
 impl PreparedPlan {
-    /// The `--set` and `--bug` options that change the run. The others only say how to read or judge the input.
+    /// The `--set` and `--bug` options that change the run. `--assume-crds`, `--ignore` and `--namespace` are left out,
+    /// because they only say how to read or judge the input.
     pub(super) fn changed_settings(&self) -> impl Iterator<Item = &String> {
         const OTHERS: [&str; 3] = ["assume-crds=", "ignore=", "namespace="];
         self.overrides

@@ -1,4 +1,5 @@
-//! The options `--ignore` and `--namespace`. They travel as settings, so that recordings and other commands have them.
+//! The options `--ignore` and `--namespace`. They are stored as settings, so that they also apply to recordings and to
+//! other commands.
 
 use clap::{Arg, ArgMatches};
 

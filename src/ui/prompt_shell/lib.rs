@@ -157,7 +157,7 @@ pub struct Workstation {
     image_note: assumed_images::ImageNote,
     /// Whether the user has been told, for the current command line, that a pod does not read a body.
     is_body_noted: bool,
-    /// The advice for the last refusal, until the cluster's names are filled in.
+    /// The pending advice for the last refused command. It is printed once the run is available to look up names.
     step_advice: Option<step_advice::StepAdvice>,
 }
 

@@ -190,7 +190,7 @@ impl Workstation {
         }
         let line = is_from_line.then_some(line.as_str());
         clients.set_typed_command(line.and_then(|line| network_text(line, timeline.run())));
-        // A command's timeout must expire before a later answer reaches it.
+        // A write must not advance the clock past a command's timeout, or the command would accept a late response.
         clients.set_deadline(self.wake_at);
         for (id, output) in clients.poll(timeline, true) {
             let Some(destination) = self.network.pending.remove(&id) else { continue };

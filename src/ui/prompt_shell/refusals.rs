@@ -61,7 +61,7 @@ fn find_similar_program(word: &str) -> Option<String> {
     find_similar_words(word, names).into_iter().next()
 }
 
-/// Whether `output` has a container's refusal of this program.
+/// Whether a container's `output` says that this program is not simulated.
 pub(super) fn is_refused_in_pod(program: &str, output: &[u8]) -> bool {
     String::from_utf8_lossy(output).contains(&format!("{program} is not simulated"))
 }

@@ -98,7 +98,7 @@ fn saved_snapshot(command: &str, run: &Run) -> Option<String> {
     snapshots.max().map(|(_, _, name)| name.to_owned())
 }
 
-/// Without the bump, the kubelets would not notice the restored pods.
+/// The step that restores a snapshot. Without `bump_revision`, the kubelets would not notice the restored pods.
 fn restore_step(name: &str) -> String {
     format!("snapshot_restore({name:?}, bump_revision: 1000000000)")
 }

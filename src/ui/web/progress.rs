@@ -229,8 +229,8 @@ impl BrowserHost {
         ids
     }
 
-    /// Stores an imported file. On a conflict, gives another name to the stored file if the imported one
-    /// `is_preferred`, or else to the imported one, and returns a notice.
+    /// Stores an imported file. If a stored file of that name differs, keeps both and returns a notice. The stored file
+    /// is renamed if `is_preferred` is set, and the imported one otherwise.
     fn import_user_file(&mut self, name: &str, text: &str, is_preferred: bool) -> Option<String> {
         let has_conflict = self.has_other_text(name, text);
         if is_preferred || !has_conflict {

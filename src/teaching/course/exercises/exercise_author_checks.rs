@@ -85,7 +85,7 @@ pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
             let mut files = Vec::from_iter(
                 paths.filter_map(|path| Some((embedded_assets::text(&path)?, path))),
             );
-            // A file that exists only in English is loaded under both names.
+            // A file that exists only in English is loaded under the Turkish path too. Check it only once.
             files.dedup_by_key(|(text, _)| *text);
             files
         })

@@ -324,7 +324,7 @@ fn relocate_diagnostics(loaded: &mut LoadOutcome<Submission>, paths: &[String]) 
     };
     let is_hidden = |diagnostic: &Diagnostic| diagnostic.place.file == FileId(0);
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| is_hidden(diagnostic)) {
-        // The learner cannot see or change the scenario's steps.
+        // Omit the example of a correct step, because the learner cannot see or change the scenario's steps.
         diagnostic.args.retain(|(name, _)| *name != EXAMPLE_ARG);
         let is_named = |name: &&String| {
             diagnostic

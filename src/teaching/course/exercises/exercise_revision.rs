@@ -37,7 +37,7 @@ const REWORDED_TASKS: &str = include_str!("reworded-tasks.txt");
 /// The ID and fingerprint of each exercise in release 0.1.0, which did not write a [`FINGERPRINT_FILE`].
 const FINGERPRINTS_0_1_0: &str = include_str!("revisions-0.1.0.txt");
 
-/// The fingerprints before and after a change to an exercise's run after which its right answers still pass.
+/// Pairs of an exercise's old and new fingerprint, for changes that do not invalidate its correct answers.
 const EQUIVALENT_REVISIONS: [(&str, &str); 9] = [
     // In 12-a, the member with the old log asks for votes first.
     ("ec83cb957cedb449", "c97816e8b5b7dec8"),

@@ -14,12 +14,12 @@ use crate::exercises::exercise_schema::Exercise;
 use crate::review::SOLVED_FILE;
 use crate::saved_progress::learner_progress::fingerprint;
 
-/// A check that grades one seed at a time, so that a page stays responsive.
+/// A check that grades one seed at a time, so that the browser stays responsive.
 #[derive(Debug)]
 pub enum AnswerRecheck {
     Passes,
     Fails,
-    /// The first seed is next. An answer that has not been edited has already passed the further seeds.
+    /// The first seed is graded next. The additional seeds follow only if the answer was edited since it passed them.
     FirstSeed {
         is_edited: bool,
     },
@@ -86,7 +86,8 @@ fn passing_work(exercise: &Exercise, disk: &dyn Sources) -> Option<Submission> {
     report.passed().then_some(work)
 }
 
-/// The journal that a retry has kept, if it passes. A teacher's grading falls back to it too.
+/// The journal that was saved when the learner restarted a solved incident, if it passes. `prova grade` falls back to
+/// that journal too.
 fn solved_journal(exercise: &Exercise, disk: &dyn Sources) -> Option<Submission> {
     exercise.incident.as_ref()?;
     let journal = disk.read(&workspace_path(exercise, SOLVED_FILE)).ok()?;

@@ -42,7 +42,8 @@ pub(super) fn describe_refusal(run: &Run, lang: Lang) -> Option<String> {
     })
 }
 
-/// Puts the percentage before `counts` if the expectation asks for one. `observed` is the judge's own text.
+/// Puts the percentage of answered requests before `counts` if the expectation sets a minimum availability. `observed`
+/// is the expectation's raw result, such as `served 90, lost 10`.
 pub(super) fn with_availability(
     counts: String,
     observed: &str,

@@ -217,7 +217,8 @@ fn grade_plan(
     let rules = evidence.as_ref().map(|evidence| check_rules(exercise, evidence, &lines, lang));
     lines.extend(rules.into_iter().flatten());
     lines.extend(redefined);
-    // A learner who edits manifests does not see them being applied. In an incident, kubectl prints the error.
+    // Add the API server's rejection to the first failed check, because a learner who edits manifests does not see the
+    // output of `kubectl apply`. In an incident, kubectl has already printed the error.
     if let Some(evidence) = &evidence
         && !evidence.is_incident
         && let Some(line) = lines.iter_mut().find(|line| !line.held)

@@ -105,7 +105,7 @@ pub fn step_figure_id<'t>(directive: &Directive<'t>) -> Option<&'t str> {
     (directive.word == "sekil" && words.any(|mark| mark == "step")).then_some(id)
 }
 
-/// Loads a figure without its caption, which stands in the chapter.
+/// Loads a figure without its caption, which is part of the chapter's text.
 ///
 /// Errors: no stage file has the figure, or it cannot be a step.
 pub(super) fn load_figure_step(id: &str, lang: Lang) -> Result<FigureStep, String> {

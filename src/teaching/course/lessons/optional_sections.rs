@@ -34,7 +34,7 @@ pub fn optional_exercises(text: &str) -> Vec<&str> {
     optional_arguments(text, "alistirma")
 }
 
-/// Whether an exercise stands in an optional section of its chapter.
+/// Whether an exercise is in an optional section of its chapter.
 pub fn is_optional_exercise(id: &str) -> bool {
     static IDS: LazyLock<Vec<&str>> = LazyLock::new(|| {
         let paths = embedded_assets::chapter_paths();

@@ -1,4 +1,5 @@
-//! Reads a user's own notes as plain Markdown. Directives and HTML stay text, and images are named.
+//! Reads a user's own notes as plain Markdown. Directives and HTML are shown literally, and an image is replaced by its
+//! description and file name.
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
@@ -20,7 +21,7 @@ pub fn parse_plain_notes(text: &str, image: &str) -> Vec<TextBlock> {
     events_to_blocks(&mut reader.events.into_iter(), "")
 }
 
-/// Spells out what the reader of chapters leaves out: list numbers, addresses, images and HTML.
+/// Converts to text the Markdown elements that the chapter parser drops: list numbers, link URLs, images and HTML.
 struct NotesReader<'t> {
     image: &'t str,
     events: Vec<Event<'t>>,

@@ -40,7 +40,7 @@ pub(crate) fn load_course(folder: &str, screen: &mut CliScreen) -> Result<(), Cl
     Ok(())
 }
 
-/// Lets a chapter that exists only in `en/`, and its quiz, serve the readers of both languages.
+/// Registers a chapter that exists only in `en/`, and its quiz, under the Turkish paths too.
 fn add_english_only_chapters(texts: &mut OrderedMap<String, String>) {
     let names = texts.keys().filter_map(|path| path.strip_prefix("book/src/en/"));
     for name in Vec::from_iter(names.map(str::to_owned)) {

@@ -85,10 +85,10 @@ pub(crate) fn print_list(progress: &LearnerProgress, screen: &mut CliScreen) {
     }
 }
 
-/// Says why a teacher who grades this folder would not find a solved exercise solved.
+/// The warning for an exercise that is recorded as solved, but whose answer in this folder is missing or fails.
 fn hand_in_warning(exercise: &Exercise, progress: &LearnerProgress) -> Option<GradeCommandText> {
     let record = progress.exercises.get(&exercise.id)?;
-    // Outside a workspace, the list shows the progress that was made in other folders.
+    // Outside a workspace, the listed progress comes from other folders, so there are no files to check.
     let is_workspace = std::path::Path::new(embedded_assets::WORKSPACE_DIR).is_dir();
     if record.state != ExerciseState::Done || !is_workspace {
         return None;

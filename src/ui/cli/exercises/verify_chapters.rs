@@ -7,7 +7,7 @@ use crate::dashboard::hosting::chapter_ids;
 use crate::kernel::OrderedSet;
 use crate::ui_texts::Lang;
 
-/// A chapter's file in each edition.
+/// The paths of a chapter's Turkish and English files.
 fn pages(id: &str) -> [(Lang, String); 2] {
     [(Lang::Tr, format!("book/src/{id}.md")), (Lang::En, format!("book/src/en/{id}.md"))]
 }
@@ -27,13 +27,13 @@ pub(crate) fn verify_chapters(
 ) -> Vec<String> {
     let mut errors = Vec::new();
     for id in ids {
-        // `prova book check` checks the pages of a checkout.
+        // Only a teacher's pages are checked here. `prova book check` covers those in a checkout of Prova.
         let mut pages =
             Vec::from_iter(pages(id).into_iter().filter(|(_, file)| is_by_teacher(file)));
         if pages.is_empty() {
             errors.extend(verify_scenes(id, lang));
         }
-        // A chapter that exists only in English is loaded under both names.
+        // A chapter that exists only in English is loaded under the Turkish path too. Keep only the English path.
         pages.reverse();
         pages.dedup_by_key(|(_, file)| embedded_assets::text(file));
         for (edition, file) in &pages {

@@ -17,7 +17,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::read_text_file::read_decoded;
 
-/// A file with more NUL characters is binary. Fewer are shown as escapes.
+/// A file with more NUL characters than this is rejected as binary. Otherwise they are shown as escape sequences.
 const STRAY_NULS_MAX: usize = 2;
 
 pub(super) enum LessonOption {
@@ -31,7 +31,7 @@ pub(super) enum LessonOption {
 }
 
 impl LessonOption {
-    /// A chapter's name wins over a file's.
+    /// Resolves the value of `--lesson`. If it names both a chapter and a file, the chapter takes precedence.
     ///
     /// Errors: the exit code, after reporting why the chapter or the file cannot be shown.
     pub(super) fn resolve(

@@ -1,4 +1,4 @@
-//! Shows a user's own notes in the lesson panel. They do not follow the clock, and have no progress.
+//! Shows a user's own notes in the lesson panel. They do not scroll with playback, and no progress is recorded.
 
 use crate::course::plain_notes::parse_plain_notes;
 use crate::dashboard::effective_keymap::MessageFormatter;
@@ -41,7 +41,7 @@ impl App {
         let Some(session) = &mut self.ui.session else { return };
         session.own_notes = Some(notes);
         session.lesson = None;
-        // No chapter has an empty ID, so a change of language does not bring one back.
+        // An empty ID matches no chapter, so switching the language does not reload one.
         session.lesson_source.0 = Some(String::new());
         session.shows_notes = true;
         session.hides_future = false;

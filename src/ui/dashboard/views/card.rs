@@ -142,7 +142,7 @@ pub(super) fn card_blocks(
     let phases = replayed.phases.map(|problem| phase_links(cx, problem)).unwrap_or_default();
     let mut entries = if phases.is_empty() { timeline(cx, explanation) } else { Vec::new() };
     blocks.extend(replayed.cause_block(cx));
-    // The history of a healthy subject is the answer, so it comes before the other problems.
+    // If the subject is healthy, the user is asking about its history, so the other problems are listed last.
     let mut others = other_problem_links(cx, explanation);
     if !explanation.diagnosis.is_empty() {
         section(cx, &mut blocks, CauseViewText::OtherProblems, std::mem::take(&mut others));

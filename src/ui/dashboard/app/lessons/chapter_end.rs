@@ -24,7 +24,7 @@ use super::home_page::{chapter_number, find_outline};
 const SHORT_COURSE_OPTION: usize = 0;
 const BOOK_ORDER_OPTION: usize = 1;
 pub(super) const ROUTE_OPTIONS: usize = 2;
-/// With more, the pointer to the course notes would not fit two rows of 80 columns.
+/// The maximum length of the list of course note headings, so that its sentence fits two rows of 80 columns.
 const HEADING_CHARS_MAX: usize = 80;
 
 impl LessonNavigator {

@@ -1,4 +1,4 @@
-//! A live figure as a lesson step: a digit presses a button, and the clock plays what follows.
+//! A live figure as a lesson step. Each digit key presses one of its buttons, and playback then shows the effect.
 
 use crate::course::figure_steps::FigureStep;
 use crate::course::lesson_steps::LessonStep;
@@ -64,7 +64,7 @@ fn awaits_first_press(ui: &UiState) -> bool {
 /// Errors: a message that says why nothing was pressed.
 fn press_button(ui: &mut UiState, figure: &FigureStep, digit: u32) -> Result<(), String> {
     let Some(session) = &mut ui.session else { return Ok(()) };
-    // The key may come before the run has reached the figure's time.
+    // The key may be pressed before the run has been simulated up to the figure's start time.
     if session.now() < figure.still {
         session.stop();
         session.timeline_mut().seek(figure.still);
@@ -97,7 +97,8 @@ fn playback_speed(figure: &FigureStep) -> PlaybackSpeed {
 }
 
 impl OpenScenario {
-    /// At the very end of the run, the views would show the verdict instead of the cluster.
+    /// The latest time that a figure plays to. It is just before the end of the run, where the views would show the
+    /// verdict instead of the cluster.
     fn last_figure_time(&self) -> SimTime {
         self.timeline().end().saturating_sub(Span::millis(1))
     }
@@ -133,7 +134,7 @@ impl LessonNavigator {
         cx.kubectl.reset();
         self.open_step_scenario(cx.ui, &figure.scenario, RUN_EXTENSION);
         let Some(session) = &mut cx.ui.session else { return };
-        // Nobody returns to the unchanged run, so an action needs no new branch.
+        // A figure does not need the unchanged run, so actions modify this branch instead of forking it.
         session.branches[0].origin = None;
         (session.is_scratch, session.is_figure) = (true, true);
         session.pace = playback_speed(figure);
@@ -142,7 +143,7 @@ impl LessonNavigator {
         session.go_to_time(figure.still);
     }
 
-    /// Lets the clock play after an action from the menu or the palette, as it does after a button.
+    /// Starts playback after an action from the menu or the palette, as a button of the figure does.
     pub(in crate::app) fn play_figure_after_action(&self, ui: &mut UiState) {
         if let (Some(figure), Some(session)) = (self.step_figure(), &mut ui.session)
             && session.now() < session.last_figure_time()
@@ -184,7 +185,7 @@ impl LessonNavigator {
         false
     }
 
-    /// Drops the stop of a playback that has ended, so that the student can play on.
+    /// Once playback has paused, moves its stop time to the end of the figure, so that the student can resume it.
     pub(super) fn update_figure_step(&self, ui: &mut UiState) {
         if let (Some(_), Some(session)) = (self.step_figure(), &mut ui.session)
             && !session.playing
@@ -195,7 +196,7 @@ impl LessonNavigator {
 }
 
 impl App {
-    /// Plays at once what a figure's clock would play in real time, for a front end without a clock.
+    /// Runs a figure's playback to its next stop immediately, for a front end that has no real-time clock.
     #[doc(hidden)]
     pub fn settle_figure_step(&mut self) {
         while self.lessons.step_figure().is_some()
@@ -208,7 +209,7 @@ impl App {
     }
 }
 
-/// The section's heading stands in the rule above the card, because the caption needs the card's few rows.
+/// The section's heading and a hint. They are drawn in the card's top border, to leave its few rows to the caption.
 pub(super) fn figure_heading(ui: &UiState, guide: &GuidedPath) -> Text {
     let hint = if ui.is_playing() {
         GuidedPathText::Watching.text(ui.display.lang)

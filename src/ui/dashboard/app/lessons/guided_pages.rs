@@ -431,7 +431,8 @@ fn build_prediction_paragraphs(
     let size = (columns, ui.display.size.1.saturating_sub(u16::from(!guide.form.is_warned)));
     let with_context =
         |from: usize| [blocks_to_paragraphs(&blocks[from..], columns), paragraphs.clone()].concat();
-    // A short introduction would fit whole, and the chapter would open with the same page twice.
+    // Repeat at most the last block of a chapter's introduction, and never all of it. Otherwise the chapter's first two
+    // pages could show the same text.
     let first = if guide.step == 1 { blocks.len().saturating_sub(1).max(1) } else { 0 };
     let mut candidates = (first..blocks.len()).map(with_context);
     candidates

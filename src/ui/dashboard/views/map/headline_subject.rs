@@ -15,8 +15,8 @@ use super::control_plane_degradation::degradation;
 use super::headline::headline_finding;
 use super::recent_events::{find_newest_fact, last_lost_request};
 
-/// Whether the headline names this finding as a problem. It names no unclassified one to a learner who has to
-/// find the cause.
+/// Whether the headline reports this finding as a problem. Unclassified findings and stale configuration are not
+/// reported while answers are hidden, because the learner has to find the cause.
 fn is_named_problem(cx: &ViewContext<'_>, finding: &Finding) -> bool {
     if matches!(finding.condition, Condition::Other | Condition::StaleConfiguration(..)) {
         return !cx.hides_answers;
@@ -155,7 +155,8 @@ pub(crate) fn target_for_headline(
     if is_request || matches!(finding.condition, Condition::StaleConfiguration(..)) {
         return target;
     }
-    // A Service that is scaled to zero is a problem only for its clients, and lost data only for the cluster.
+    // The explanation of the target may not report the finding: a Service without replicas is reported only for its
+    // clients, and lost data only for the whole cluster. So those are tried next.
     let clients = cx.seen.metrics.clients.keys().map(|client| Target::Named(client.to_string()));
     let mut candidates = target.into_iter().chain(clients);
     let found = candidates.find(|candidate| states(&explain_target(cx, candidate), finding));
