@@ -14,7 +14,7 @@ use crate::kernel::{SimTime, Slot, Span, Timer};
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome, RunState, SandboxId};
 use crate::wire::node_machine_messages::AppModel;
 
-use super::dump_readiness::ReplicaInputs;
+use super::dump_readiness::{PartialEvidence, ReplicaInputs};
 use super::in_pod_informers::{InPodInformers, InformerSyncState};
 
 use super::watches_required_by_image::UnsyncedBehavior;
@@ -71,6 +71,7 @@ pub(crate) struct ContainerProcess {
     /// Whether the container was already ready when the simulation started. If so, its probes succeed
     /// regardless of its manifest.
     pub(super) known_healthy: bool,
+    pub(super) partial_evidence: PartialEvidence,
     pub(super) replica_inputs: Option<ReplicaInputs>,
     /// Whether the same program worked in a cluster dump, and reads an `envFrom` source that the dump omits.
     pub(super) lacks_variables: bool,
@@ -160,6 +161,7 @@ impl ContainerProcess {
             terminating: false,
             hangs: false,
             known_healthy: false,
+            partial_evidence: PartialEvidence::default(),
             replica_inputs: None,
             lacks_variables: false,
             failures_due: [SimTime::ZERO; 3],

@@ -155,7 +155,7 @@ impl Runtime {
     ) {
         let Some(pod) = self.sandboxes.get(&id).map(|sandbox| sandbox.pod.clone()) else { return };
         let Some(spec) = index.of(&pod.spec) else { return };
-        let DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command } =
+        let DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command, partial } =
             self.dump_evidence(id, (&pod, index), original.unwrap_or(spec));
         let derived =
             (!overrides_command).then(|| self.derive_model(&pod, index, &spec.image, inputs));
@@ -206,6 +206,7 @@ impl Runtime {
         process.has_error_statuses = !is_healthy && self.has_error_statuses(&pod, spec);
         process.crash = behavior.as_ref().and_then(|behavior| behavior.crash.clone()).map(Arc::new);
         process.behavior = behavior;
+        process.partial_evidence = partial;
         (process.replica_inputs, process.lacks_variables) = (inputs, lacks_variables);
         self.containers.insert(container, Shared::new(process));
         if let Some(sandbox) = self.sandboxes.get_mut(&id) {

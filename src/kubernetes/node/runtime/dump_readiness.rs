@@ -16,7 +16,8 @@ use crate::wire::process_messages::referenced_objects;
 
 use super::Runtime;
 use super::derive_program_model::dependency_key;
-use crate::images::commands::{ContainerImage, ServiceDependency};
+use super::predicted_failures::PredictedFailures;
+use crate::images::commands::{ContainerImage, MainProgram, ServiceDependency};
 use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
@@ -43,6 +44,17 @@ pub(super) struct DumpEvidence {
     pub(super) inputs: Option<ReplicaInputs>,
     /// Whether to ignore the failure predicted from the command, because that command worked in the dump.
     pub(super) overrides_command: bool,
+    pub(super) partial: PartialEvidence,
+}
+
+/// What a dump still shows about a container that has the program, variables and files of a ready one, but whose
+/// template has another change that can cause a failure, such as a new user.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct PartialEvidence {
+    /// The failures that are predicted for the ready container too.
+    pub(super) disproved: PredictedFailures,
+    /// Whether the change cannot have closed a port of the container.
+    pub(super) has_same_ports: bool,
 }
 
 /// Whether the variables, files and Services of a replica's container are still those of the dump.
@@ -106,6 +118,14 @@ fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
         && ["dnsConfig", "hostAliases"]
             .into_iter()
             .all(|name| new.rest.get(name) == old.rest.get(name))
+}
+
+/// Returns `old_pod` with the container `old` at index `at`, and with the variables of `new` in it, so that only
+/// other fields can make the predictions for the two containers differ.
+fn with_variables_of(new: &Container, old_pod: &Pod, at: u16, old: &Container) -> Pod {
+    let resolved =
+        Container { env: new.env.clone(), env_from: new.env_from.clone(), ..old.clone() };
+    Pod { spec: old_pod.spec.with_container(at.into(), resolved).into(), ..old_pod.clone() }
 }
 
 /// Whether a container has the program, ports and probes of its predecessor `old`, and has lost no variable.
@@ -228,6 +248,43 @@ impl KnownHealthyContainers {
             && image.is_predicted_like(&old_image, &files)
     }
 
+    /// The predecessors that were ready with the same program, variables and limits.
+    fn ready_predecessors<'a>(
+        &'a self,
+        pod: &'a Pod,
+        new: &'a Container,
+    ) -> impl Iterator<Item = (&'a Pod, u16, Container)> {
+        self.predecessors(pod, new).filter(move |(old_pod, _, old)| {
+            old_pod.is_ready()
+                && is_same_program(new, old)
+                && self.has_same_env((pod, new), old)
+                && old.resources.limits == new.resources.limits
+        })
+    }
+
+    fn partial_evidence(
+        &self,
+        catalog: &Catalog,
+        pod: &Pod,
+        index: ContainerIndex,
+    ) -> Option<PartialEvidence> {
+        let new = index.of(&pod.spec)?;
+        (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
+        let (old_pod, at, old) = (self.ready_predecessors(pod, new))
+            .find(|(old_pod, _, old)| mounts(old_pod, old) == mounts(pod, new))?;
+        let comparable = with_variables_of(new, old_pod, at, &old);
+        let disproved = PredictedFailures::of(catalog, &comparable, ContainerIndex(at))
+            .intersection(PredictedFailures::of(catalog, pod, index));
+        // A hook may have opened the ports, or installed the programs, that the prediction misses.
+        let keeps_hook = old.post_start().is_none() || new.post_start() == old.post_start();
+        let has_same_ports = commands::known_ports(catalog, new)
+            == commands::known_ports(catalog, &old)
+            && ContainerImage::new(catalog, pod, index)?.main_program() != MainProgram::Script
+            && has_same_volumes(pod, new, old_pod, &old)
+            && self.has_same_neighbors(pod, old_pod, &new.name);
+        keeps_hook.then_some(PartialEvidence { disproved, has_same_ports })
+    }
+
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its
     /// pod also has the same template.
     fn find_ready(&self, catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Option<bool> {
@@ -239,25 +296,13 @@ impl KnownHealthyContainers {
         let revision = |pod: &Pod| {
             (owner_uid(pod), pod.metadata.labels.get("controller-revision-hash").cloned())
         };
-        let matches = self.predecessors(pod, new).filter_map(|(old_pod, at, old)| {
+        let matches = self.ready_predecessors(pod, new).filter_map(|(old_pod, at, old)| {
             let is_replica = revision(old_pod) == revision(pod) && old.image == new.image;
             let has_same_predictions = || {
-                // The dumped container gets the new one's variables, so that only other fields can differ.
-                let resolved = Container {
-                    env: new.env.clone(),
-                    env_from: new.env_from.clone(),
-                    ..old.clone()
-                };
-                let spec = old_pod.spec.with_container(at.into(), resolved).into();
-                let old_pod = Pod { spec, ..old_pod.clone() };
+                let old_pod = with_variables_of(new, old_pod, at, &old);
                 self.has_same_predictions(catalog, pod, index, &old_pod, ContainerIndex(at))
             };
-            (old_pod.is_ready()
-                && is_same_program(new, &old)
-                && self.has_same_env((pod, new), &old)
-                && old.resources.limits == new.resources.limits
-                && (is_replica || has_same_predictions()))
-            .then_some(is_replica)
+            (is_replica || has_same_predictions()).then_some(is_replica)
         });
         matches.max()
     }
@@ -362,7 +407,9 @@ impl Runtime {
                 && known.predecessors(pod, new).any(|(.., old)| is_same_program(new, &old))
                 && has_same_files()
         });
-        DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command }
+        let partial = if is_healthy { None } else { known.partial_evidence(catalog, pod, index) };
+        let partial = partial.filter(|_| has_same_files()).unwrap_or_default();
+        DumpEvidence { is_healthy, lacks_variables, inputs, overrides_command, partial }
     }
 
     /// Whether a command needs a Service of the dump that is unreachable now. This does not count if it also needs

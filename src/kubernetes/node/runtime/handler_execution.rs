@@ -62,7 +62,9 @@ impl Runtime {
         mut is_volatile: bool,
     ) -> Option<()> {
         let (process, sandbox) = self.process_and_sandbox(id)?;
-        let (pod, known_healthy) = (sandbox.pod.clone(), self.is_known_healthy(id));
+        let pod = sandbox.pod.clone();
+        let known_healthy =
+            self.is_known_healthy(id) || process.partial_evidence.disproved.has_probe(kind);
         let container = process.index.of(&pod.spec)?;
         let port = handler_specs::probed_port(container, kind).filter(|_| !known_healthy);
         let host = handler_specs::probe_spec(container, kind).map_or("", probe_host);

@@ -22,6 +22,7 @@
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
 //! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
+//! | `predicted_failures` | the predicted failures that a ready pod of a dump can disprove |
 //! | `resource_usage/` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
 //! | `steady_probes` | detecting probes that cannot fail and can be skipped |
@@ -45,6 +46,7 @@ mod in_machine_faults;
 mod in_pod_informers;
 mod network;
 mod pod_inspection;
+mod predicted_failures;
 mod processes;
 mod program_model_cache;
 mod resize;

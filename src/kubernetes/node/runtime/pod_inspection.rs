@@ -33,7 +33,7 @@ pub struct ContainerRun<'r> {
     pub loopback: &'r [LoopbackBind],
     /// A copy of the container, with the command replaced by that of the server that its script started.
     pub server: Option<&'r crate::api::Container>,
-    /// Whether the container is like one that was ready in the cluster dump.
+    /// Whether the container is like one that was ready in the cluster dump, at least in the ports that it opens.
     pub known_healthy: bool,
 }
 
@@ -60,7 +60,8 @@ impl Runtime {
                     state: process.state,
                     model: &process.model,
                     loopback: &process.loopback,
-                    known_healthy: self.is_known_healthy(*id),
+                    known_healthy: self.is_known_healthy(*id)
+                        || process.partial_evidence.has_same_ports,
                     server: process.server.as_deref(),
                     crash: process
                         .crash

@@ -80,7 +80,9 @@ impl Runtime {
         let (process, sandbox) = self.process_and_sandbox(id)?;
         let command = command_of(process.index.of(&sandbox.pod.spec)?, kind)?;
         let is_forced = sandbox.not_ready && kind == HandlerKind::Probe(ProbeKind::Readiness);
+        let disproved = &process.partial_evidence.disproved;
         if is_forced
+            || matches!(kind, HandlerKind::Probe(probe) if disproved.has_probe(probe))
             || self.is_known_healthy(id)
             || process.hangs
             || !process.is_running()

@@ -154,7 +154,8 @@ impl Runtime {
         else {
             return false;
         };
-        let ends_at_once = process.known_healthy
+        let is_disproved = process.partial_evidence.disproved.exit_code == Some(code);
+        let ends_at_once = (process.known_healthy || is_disproved)
             && process.running_since().is_some_and(|since| now.since(since) < Span::secs(10))
             && shell.failed_hosts.is_empty()
             && shell.setup.role.runs_for.is_none();

@@ -74,8 +74,10 @@ fn directory(is_empty: bool, mode: u32) -> Inode {
 /// Source: kubernetes/kubernetes:pkg/volume/hostpath/host_path.go `makeDir`.
 fn host_path(path: &str, kind: &str, is_unused: bool) -> (Str, Inode) {
     let path = absolute_path("/", path);
-    let is_file =
-        path.rsplit('/').next().is_some_and(|name| name.contains('.') && !name.ends_with(".d"));
+    // A version number, as in `engine-v1.2.2`, is not a file name extension.
+    let mut extensions = path.rsplit('/').next().unwrap_or_default().split('.').skip(1);
+    let is_file = !path.ends_with(".d")
+        && extensions.any(|extension| !extension.starts_with(|ch: char| ch.is_ascii_digit()));
     let root = match kind {
         "DirectoryOrCreate" => {
             directory(is_unused, if path.ends_with("/tmp") { 0o1777 } else { 0o755 })

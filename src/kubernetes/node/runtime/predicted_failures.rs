@@ -1,0 +1,96 @@
+//! Predicts a container's failures from its pod's spec alone. A cluster dump disproves those that are also predicted
+//! for a pod that was ready in it, even if the template has changed in a way that could cause other failures.
+
+use crate::api::Pod;
+use crate::api::pod::Probe;
+use crate::images::Catalog;
+use crate::images::commands::{self, ContainerImage, FileChanges, MainProgram, ProcessEnd};
+use crate::images::rules::{probe_host, probe_port};
+use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome};
+
+use super::handler_specs::probe_spec;
+
+const COMMAND_NOT_FOUND: i32 = 127;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ProbeFailure {
+    /// The exit code of an exec probe.
+    Exit(i32),
+    Network(ProbeOutcome),
+}
+
+/// The predicted failures of a container that should keep running.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct PredictedFailures {
+    pub(super) exit_code: Option<i32>,
+    /// Indexed by `ProbeKind`.
+    probes: [Option<ProbeFailure>; 3],
+}
+
+impl PredictedFailures {
+    pub(super) fn of(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Self {
+        let behavior =
+            commands::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
+        let exit_code = behavior.and_then(|behavior| {
+            if let ProcessEnd::Exits(_, code) = behavior.end { Some(code) } else { None }
+        });
+        let probes = [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness].map(|kind| {
+            predict_probe(catalog, pod, index, probe_spec(index.of(&pod.spec)?, kind)?)
+        });
+        Self { exit_code, probes }
+    }
+
+    /// Keeps the failures that `other` has too.
+    pub(super) fn intersection(self, other: Self) -> Self {
+        Self {
+            exit_code: self.exit_code.filter(|_| self.exit_code == other.exit_code),
+            probes: std::array::from_fn(|kind| {
+                self.probes[kind].filter(|_| self.probes[kind] == other.probes[kind])
+            }),
+        }
+    }
+
+    pub(super) const fn has_probe(&self, kind: ProbeKind) -> bool {
+        self.probes[kind as usize].is_some()
+    }
+}
+
+/// Returns `None` unless the probe fails whatever the pod's programs do when they run.
+fn predict_probe(
+    catalog: &Catalog,
+    pod: &Pod,
+    index: ContainerIndex,
+    probe: &Probe,
+) -> Option<ProbeFailure> {
+    let container = (&*pod.spec, index);
+    if let Some(exec) = &probe.exec {
+        // A script may install programs before the probe runs.
+        let is_script =
+            ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script;
+        let files = FileChanges::default().and_others(is_script);
+        let (_, code) = commands::predict_exec(catalog, container, &exec.command, files, &|_| None);
+        // Only a missing program is certain, because the dry run lacks the container's files and processes.
+        return code
+            .filter(|code| [COMMAND_NOT_FOUND, commands::NOT_STARTED].contains(code))
+            .map(ProbeFailure::Exit);
+    }
+    let port = probe_port(index.of(&pod.spec)?, probe)?;
+    if probe_host(probe).is_empty() && !may_listen(catalog, pod, port) {
+        return Some(ProbeFailure::Network(ProbeOutcome::Refused));
+    }
+    commands::known_probe_failure(catalog, container, probe).map(ProbeFailure::Network)
+}
+
+/// Whether any container that keeps running in the pod may open `port`.
+fn may_listen(catalog: &Catalog, pod: &Pod, port: i32) -> bool {
+    let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
+    containers.zip((0..).map(ContainerIndex)).any(|(container, index)| {
+        if index.is_init(&pod.spec) && container.restart_policy.is_none() {
+            return false;
+        }
+        let image = ContainerImage::new(catalog, pod, index);
+        let only_sleeps = image.is_some_and(|image| image.main_program() == MainProgram::Sleep);
+        let ports = commands::known_ports(catalog, container);
+        !only_sleeps && ports.is_none_or(|ports| ports.contains(&port))
+    })
+}
