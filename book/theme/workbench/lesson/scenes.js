@@ -91,9 +91,11 @@ function describe(node) {
 
 /** Until the engine runs, the workbench shows a still of the chapter. @param {HTMLElement} node */
 function showStill(node) {
+  // A figure that is a step has no still.
+  const drawn = figures.filter((own) => own.querySelector(".main"));
   // A figure's own still may show what the reader is about to predict.
-  const preview = figures.includes(node) ? null : document.querySelector("main figure.sekil > template");
-  const figure = preview instanceof HTMLTemplateElement ? preview.content : figures.find((own) => own === node) ?? figures.find((own) => figureOf(own).preview) ?? figures.at(0);
+  const preview = drawn.includes(node) ? null : document.querySelector("main figure.sekil > template");
+  const figure = preview instanceof HTMLTemplateElement ? preview.content : drawn.find((own) => own === node) ?? drawn.find((own) => figureOf(own).preview) ?? drawn.at(0);
   if (!figure || state.player) return;
   const still = find(".main .picture", figure);
   fill(find("#picture"), make("div", { className: "picture", role: "img", ariaLabel: still.ariaLabel }, ...document.importNode(still, true).childNodes));

@@ -10,6 +10,9 @@ use crate::ui_texts::{Key as _, Lang};
 use super::figure_stills::{FigureStill, LiveFigureSpec, StillsByLanguage};
 use crate::page_html::directive_expansion::escape;
 
+/// Marks a figure that is a step, in which the student acts.
+const STEP_ATTRIBUTE: &str = " data-script=\"cut\"";
+
 /// Renders a figure with its HTML caption. `body` is `None` if the scenarios were not run.
 pub(crate) fn render_figure(
     id: &str,
@@ -19,7 +22,7 @@ pub(crate) fn render_figure(
 ) -> String {
     let (id, caption) = (escape(id), caption.replace('\n', " "));
     let Some(body) = body else { return format!("<span id=\"sekil-{id}\"></span>") };
-    let script = if is_step { " data-script=\"cut\"" } else { "" };
+    let script = if is_step { STEP_ATTRIBUTE } else { "" };
     format!(
         "\n\n<figure class=\"sekil\" id=\"sekil-{id}\" aria-labelledby=\"ad-sekil-{id}\"{script}>{body}\
          <figcaption id=\"ad-sekil-{id}\">{caption}</figcaption></figure>\n\n"
@@ -56,6 +59,36 @@ pub(crate) fn render_body(
             .map(|still| render_controls(lang, figure, still)),
     );
     out
+}
+
+/// Removes the parts of a page's figures that the workbench beside the text replaces, so that the page stays within
+/// its size limit. These are the playback controls, the keys of the parts that can be clicked, and the still image of
+/// a step, in which nothing has happened yet.
+#[cfg(feature = "book")]
+pub(crate) fn for_workbench(page: &str) -> String {
+    let mut out = String::with_capacity(page.len());
+    for part in page.split_inclusive("</figure>") {
+        let start = part.find("<figure class=\"sekil\"").unwrap_or(part.len());
+        let (before, figure) = part.split_at(start);
+        let mut figure = figure.to_owned();
+        remove_between(&mut figure, "<div class=\"transport\"", "</a></p>");
+        if figure.contains(STEP_ATTRIBUTE) && !figure.contains("\"stills loop\"") {
+            remove_between(&mut figure, "<div class=\"picture\"", "</div>");
+            remove_between(&mut figure, "<div class=\"still main\"", "</div>");
+        }
+        while remove_between(&mut figure, " data-b=\"", "\"").is_some() {}
+        out.extend([before, &figure]);
+    }
+    out
+}
+
+/// Removes the first `opening`, the next `closing` and the text between them.
+#[cfg(feature = "book")]
+fn remove_between(html: &mut String, opening: &str, closing: &str) -> Option<()> {
+    let start = html.find(opening)?;
+    let length = html[start + opening.len()..].find(closing)?;
+    html.replace_range(start..start + opening.len() + length + closing.len(), "");
+    Some(())
 }
 
 /// Renders a still image of a figure. Only the main image is printed and exposed to screen readers.
@@ -114,4 +147,21 @@ fn render_controls(
         figure.still.0
     );
     out
+}
+
+#[cfg(all(test, feature = "book"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_step_loses_its_still_beside_the_workbench() {
+        let still =
+            "<div class=\"still main\"><div class=\"picture\"><g data-b=\"n1\"></g></div>\n</div>";
+        let figure = |still: &str, is_step| {
+            render_figure("a", "b", Some(&format!("<div>{still}</div>")), is_step)
+        };
+        let page = figure(still, true) + &figure(still, false);
+        let kept = still.replace(" data-b=\"n1\"", "");
+        assert_eq!(for_workbench(&page), figure("", true) + &figure(&kept, false));
+    }
 }

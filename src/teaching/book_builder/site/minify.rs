@@ -73,7 +73,12 @@ fn strip_optional_quotes(tag: &str) -> String {
         let is_plain = !value.contains(|ch: char| ch.is_whitespace() || "'=`".contains(ch));
         let quote =
             if is_plain && !value.is_empty() && !after.starts_with('/') { "" } else { "\"" };
-        out.extend([before, quote, value, quote]);
+        if value.contains("&quot;") && !value.contains('\'') {
+            // JSON is shorter in single quotes, where its own quotes need no escaping.
+            out.extend([before, "'", &value.replace("&quot;", "\""), "'"]);
+        } else {
+            out.extend([before, quote, value, quote]);
+        }
         rest = after;
     }
     out + rest
@@ -131,6 +136,9 @@ mod tests {
         assert_eq!(minify_html(&page), expected);
         assert!(minify_html(&format!("{page}<div class=\"dosya\">")).contains("kopyala.js"));
         assert_eq!(minify_html("<path d=\"M0 0\" />\n<g>"), "<path d=\"M0 0\"/><g>");
+        assert_eq!(minify_html("<p title=\"&quot;a&quot;\">"), "<p title='\"a\"'>");
+        let both_quotes = "<p title=\"&quot;a'\">";
+        assert_eq!(minify_html(both_quotes), both_quotes);
         let style = "<style>a{}</style>";
         assert_eq!(minify_html(&format!("{style}b{style}c")), format!("{style}bc"));
         let link = "<a href=\"a.html\" title=\"iki söz\" id=\"\">\"x\"</a>";

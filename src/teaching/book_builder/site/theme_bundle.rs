@@ -58,7 +58,7 @@ fn append_module(
             body.extend([&compact_line(line), "\n"]);
         }
     }
-    let exports = exports.join(",");
+    let (body, exports) = (join_statements(&body), exports.join(","));
     script.extend(["$[\"", &name, "\"]??=(()=>{\n", &body]);
     script.extend(["return{", &exports, "};})();\n"]);
     Ok(name)
@@ -67,18 +67,31 @@ fn append_module(
 /// Removes a script's comment lines, its indentation and the spaces around its operators.
 pub(super) fn compact_script(source: &str) -> String {
     let lines = source.lines().map(str::trim).filter(|line| is_code(line));
-    lines.map(|line| compact_line(line) + "\n").collect()
+    join_statements(&lines.map(|line| compact_line(line) + "\n").collect::<String>())
 }
 
-/// Removes the spaces around the operators and brackets in a line. A line that may hold a regular expression,
-/// a template or an escaped quote stays as it is, so that only double quotes delimit its strings.
-fn compact_line(line: &str) -> String {
-    const OPERATORS: [char; 13] = ['=', ',', '&', '|', '?', ':', ';', '<', '>', '(', ')', '{', '}'];
-    if line.contains(['`', '/', '\'', '\\']) {
-        return line.to_owned();
+/// Removes the line break after each semicolon, unless it may end a comment.
+fn join_statements(script: &str) -> String {
+    let mut out = String::with_capacity(script.len());
+    for line in script.lines() {
+        out.push_str(line);
+        if !line.ends_with(';') || line.contains("//") {
+            out.push('\n');
+        }
     }
+    out
+}
+
+/// Removes the spaces around the operators and brackets in a line. It stops where a regular expression, a template or
+/// an escaped quote may begin, so that only double quotes delimit the strings that it reads.
+fn compact_line(line: &str) -> String {
+    const OPERATORS: [char; 15] =
+        ['=', ',', '&', '|', '?', ':', ';', '<', '>', '(', ')', '{', '}', '[', '!'];
     let (mut out, mut is_in_string) = (String::new(), false);
     for (index, ch) in line.char_indices() {
+        if ch == '\\' || !is_in_string && ['`', '/', '\''].contains(&ch) {
+            return out + &line[index..];
+        }
         is_in_string ^= ch == '"';
         let is_optional =
             ch == ' ' && (out.ends_with(OPERATORS) || line[index + 1..].starts_with(OPERATORS));
@@ -123,7 +136,12 @@ fn parse_import(line: &str) -> Option<(&str, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::compact_line;
+    use super::{compact_line, compact_script};
+
+    #[test]
+    fn a_trailing_comment_keeps_its_line_break() {
+        assert_eq!(compact_script("a();\nb(); // c;\nd();\n"), "a();b();// c;\nd();");
+    }
 
     #[test]
     fn compacting_a_line_keeps_strings_and_patterns() {
@@ -131,6 +149,7 @@ mod tests {
             compact_line(r#"const a = b ? "c, d" : e - -f;"#),
             r#"const a=b?"c, d":e - -f;"#
         );
-        assert_eq!(compact_line("a = /b, c/;"), "a = /b, c/;");
+        assert_eq!(compact_line("a = /b, c/;"), "a=/b, c/;");
+        assert_eq!(compact_line(r#"a("b/c", "\", d");"#), r#"a("b/c","\", d");"#);
     }
 }

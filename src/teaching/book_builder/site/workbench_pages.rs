@@ -17,6 +17,7 @@ use crate::ui_texts::book_pages::BookPageText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::dashboard_page::select_language;
+use crate::illustrations::figure_html;
 use crate::loading::source_loader::BookSources;
 use crate::page_html::directive_expansion::escape;
 
@@ -109,5 +110,6 @@ pub(super) fn equip(page: String, name: &str, book: &BookSources, has_engine: bo
         script("site")
     };
     let panel = template("panel.html", book).filter(|_| is_beside || is_inline);
+    let page = if is_beside { figure_html::for_workbench(&page) } else { page };
     page.replace("%Script%", &head).replace("%Workbench%", &panel.unwrap_or_default())
 }
