@@ -116,3 +116,21 @@ fn pruning_preserves_the_findings_about_data_and_configuration() {
     assert!(format!("{:?}", full.assumptions).contains("UnloadedConfigsWork"));
     assert_eq!(run.finish().verdict, full);
 }
+
+#[test]
+fn pruning_keeps_the_targets_of_steps_and_invents_none() {
+    let steps = r#"steps: [
+(at: "61m", do: image_pull_failure(image: "task", for: "20s")),
+(at: "61m30s", do: kubectl("create job once --image=task:v1")),
+(at: "62m30s", do: kubectl("delete job once --wait=false")),
+(at: "63m40s", do: image_pull_failure(image: "task", for: "1s")),
+(at: "64m30s", do: kubectl("wait --for=delete pod -l job-name=once")),
+(at: "64m40s", do: kubectl("wait --for=delete pod -l job-name=never"))]"#;
+    let mut run = start_run(&CHURN.replace("@volumes", "").replace("expect: [@expect]", steps));
+    run_until(&mut run, 59);
+    let full = run.clone().finish().verdict;
+    run_until(&mut run, 66);
+    assert!(run.seen().is_some_and(|observation| observation.facts.is_incomplete()));
+    assert_eq!(full.untested().count(), 2, "{full:?}");
+    assert_eq!(run.finish().verdict, full);
+}

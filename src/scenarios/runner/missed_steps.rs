@@ -7,6 +7,7 @@
 //! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
 //! | `absent_targets` | objects and revisions that a command names and that never existed |
 //! | `unused_names` | images, metrics and webhooks that nothing in the run uses |
+//! | `retained_matches` | the facts that those two checks need after a long run has pruned its history |
 //! | `spelling` | likely spellings of a name that matched nothing |
 //! | `messages` | the reasons, in both languages |
 //!
@@ -17,6 +18,7 @@ mod commands;
 mod control_plane_pods;
 mod messages;
 mod preconditions;
+mod retained_matches;
 mod spelling;
 mod unused_names;
 
@@ -34,6 +36,7 @@ use super::run::Run;
 use super::verdict::Untested;
 use messages::{MissReason, StepText};
 pub(super) use preconditions::Preconditions;
+pub(super) use retained_matches::RetainedMatches;
 
 /// The tag that allows a step to have no effect: in its `note`, or in a scenario's `notes` for all steps.
 #[doc(hidden)]

@@ -7,7 +7,27 @@ use crate::observe::Observation;
 use crate::run::Run;
 
 use super::commands::FLAGS_WITH_VALUE;
-use super::unused_names::all_objects;
+use super::unused_names::{all_objects, changed_object};
+
+/// What `wait --for=delete` waits for.
+pub(super) struct DeletionTarget {
+    resource: String,
+    name: Option<String>,
+    selector: Option<Selector>,
+    /// `None` means all namespaces.
+    namespace: Option<String>,
+}
+
+impl DeletionTarget {
+    /// Whether an object of any kind has the target's name, labels and namespace.
+    pub(super) fn matches(&self, object: &Object) -> bool {
+        let meta = object.meta();
+        self.name.as_deref().is_none_or(|name| meta.name.as_str() == name)
+            && self.selector.as_ref().is_none_or(|selector| selector.matches(&meta.labels))
+            && (meta.namespace.is_empty()
+                || self.namespace.as_deref().is_none_or(|name| meta.namespace.as_str() == name))
+    }
+}
 
 /// The words of a kubectl command line.
 pub(super) struct Arguments(Vec<String>);
@@ -48,24 +68,34 @@ impl Arguments {
         targets
     }
 
-    fn covers_namespace_of(&self, object: &Object) -> bool {
-        let namespace = object.meta().namespace.as_str();
-        namespace.is_empty()
-            || self.0.iter().any(|word| word == "-A" || word.starts_with("--all-namespaces"))
-            || namespace == self.value(&["-n", "--namespace"]).unwrap_or("default")
+    /// The targets of `wait --for=delete`. Any other command has none.
+    pub(super) fn deletion_targets(&self) -> Vec<DeletionTarget> {
+        if !self.value(&["--for"]).is_some_and(|value| value.eq_ignore_ascii_case("delete")) {
+            return Vec::new();
+        }
+        let is_in_all_namespaces =
+            self.0.iter().any(|word| word == "-A" || word.starts_with("--all-namespaces"));
+        let namespace = self.value(&["-n", "--namespace"]).unwrap_or("default");
+        let targets = self.targets(1).into_iter().map(|(resource, name)| DeletionTarget {
+            resource: resource.to_owned(),
+            name: name.map(str::to_owned),
+            selector: self.value(&["-l", "--selector"]).and_then(|text| text.parse().ok()),
+            namespace: (!is_in_all_namespaces).then(|| namespace.to_owned()),
+        });
+        targets.collect()
     }
 
     /// Whether `wait --for=delete` has a name or selector that matched nothing in the whole run.
     pub(super) fn awaits_unknown_deletion(&self, run: &Run, observation: &Observation) -> bool {
-        let is_deletion =
-            self.value(&["--for"]).is_some_and(|value| value.eq_ignore_ascii_case("delete"));
-        if !is_deletion || run.is_large() {
+        if run.is_large() {
             return false;
         }
-        let selector =
-            self.value(&["-l", "--selector"]).and_then(|text| text.parse::<Selector>().ok());
-        let objects = || all_objects(run.plan(), observation);
-        self.targets(1).into_iter().any(|(resource, name)| {
+        let objects = || {
+            let retained = run.replays.retained_matches.facts().filter_map(changed_object);
+            all_objects(run.plan(), observation).chain(retained)
+        };
+        self.deletion_targets().iter().any(|target| {
+            let resource = target.resource.as_str();
             // Simplified: other spellings of a type, and custom resources, are matched by name alone.
             let kind = objects().map(Object::kind).find(|kind| {
                 let facts = kind.facts();
@@ -73,12 +103,7 @@ impl Arguments {
                     || facts.short.contains(&resource)
             });
             !objects().any(|object| {
-                kind.is_none_or(|kind| object.kind() == kind)
-                    && name.is_none_or(|name| object.meta().name.as_str() == name)
-                    && selector
-                        .as_ref()
-                        .is_none_or(|selector| selector.matches(&object.meta().labels))
-                    && self.covers_namespace_of(object)
+                kind.is_none_or(|kind| object.kind() == kind) && target.matches(object)
             })
         })
     }

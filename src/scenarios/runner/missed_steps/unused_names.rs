@@ -80,18 +80,23 @@ fn find_unused_pull_failure(
     if run.is_large() || run.plan().by_hand.is_some() {
         return None;
     }
-    let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);
-    let is_affected = |object: &Object| {
-        let Object::Pod(pod) = object else { return false };
-        fault.node.as_ref().is_none_or(|node| pod.spec.node_name == node.value.as_str())
-            && images_of(object).any(|image| matches_image(pattern, image))
-    };
-    let facts = observation.facts.iter().filter(|(_, fact)| window.contains(&fact.at));
-    let is_used = facts.filter_map(|(_, fact)| changed_object(fact)).any(|object| {
-        is_affected(object)
-            || object.kind() == Kind::Event && object.to_json()["message"] == "Error: ErrImagePull"
-    });
+    let recorded = observation.facts.iter().map(|(_, fact)| fact);
+    let mut facts = recorded.chain(run.replays.retained_matches.facts());
+    let is_used = facts.any(|fact| uses_failing_image(fault, start, fact));
     (!is_used).then(|| Miss::new(MissReason::NoPull, pattern))
+}
+
+/// Whether a fact shows a use of the image while a pull failure that begins at `start` lasts.
+pub(super) fn uses_failing_image(fault: &ImagePullFailure, start: SimTime, fact: &Fact) -> bool {
+    let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);
+    let Some(object) = changed_object(fact).filter(|_| window.contains(&fact.at)) else {
+        return false;
+    };
+    if let Object::Pod(pod) = object {
+        return fault.node.as_ref().is_none_or(|node| pod.spec.node_name == node.value.as_str())
+            && images_of(object).any(|image| matches_image(&fault.image.value, image));
+    }
+    object.kind() == Kind::Event && object.to_json()["message"] == "Error: ErrImagePull"
 }
 
 fn find_unused(reason: MissReason, name: &str, used: &OrderedSet<String>) -> Option<Miss> {
@@ -164,7 +169,7 @@ pub(super) fn all_objects<'r>(
     declared.chain(dump).chain(observation.model.everything()).chain(past)
 }
 
-fn changed_object(fact: &Fact) -> Option<&Object> {
+pub(super) fn changed_object(fact: &Fact) -> Option<&Object> {
     let FactKind::Changed(change) = &fact.what else { return None };
     change.either()
 }

@@ -27,6 +27,9 @@ impl Run {
             let mut history = std::mem::take(&mut self.replays.data_history);
             history.read_facts(self);
             self.replays.data_history = history;
+            let mut matches = std::mem::take(&mut self.replays.retained_matches);
+            matches.read_facts(self);
+            self.replays.retained_matches = matches;
             if let Some(observation) = self.observation.as_mut() {
                 observation.forget(now, counts_events);
             }

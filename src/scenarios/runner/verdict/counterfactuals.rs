@@ -11,6 +11,7 @@ use crate::api::{Kind, ObjectKey, Pod};
 use crate::final_health::pod_faults::{recent_restarts, steps_before_restart};
 use crate::final_health::{FinalHealth, UnhealthyReason, root_owner};
 use crate::kernel::{Digest, OrderedMap, SimTime, Span};
+use crate::missed_steps::RetainedMatches;
 use crate::scenario::Plan;
 use crate::scenario::caveats::{Caveat, CaveatKind};
 use crate::{Run, RunOptions, Variation};
@@ -44,6 +45,7 @@ pub(crate) struct VerdictReplays {
     count: Arc<AtomicUsize>,
     /// The history of the workloads' data, read from facts before they were pruned, so that no replay is needed for it.
     pub(crate) data_history: DataHistory,
+    pub(crate) retained_matches: RetainedMatches,
 }
 
 impl VerdictReplays {

@@ -1,0 +1,52 @@
+//! Keeps the facts which show that a step's target existed, when a long run prunes its history. Without them the step
+//! would seem to have had no effect, and a passing run would be replayed with its whole history.
+
+use crate::api::Kind;
+use crate::kernel::OrderedMap;
+use crate::observe::{Fact, FactId};
+use crate::run::Run;
+use crate::scenario::steps::Action;
+
+use super::absent_targets::Arguments;
+use super::unused_names::{changed_object, uses_failing_image};
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RetainedMatches {
+    next_fact: u32,
+    /// One fact for each step, target of that step and kind, so that the size does not grow with the run's length.
+    facts: OrderedMap<(usize, usize, Kind), Fact>,
+}
+
+impl RetainedMatches {
+    pub(super) fn facts(&self) -> impl Iterator<Item = &Fact> {
+        self.facts.values()
+    }
+
+    /// Reads the facts since the last call. Later steps count too, because a wait's target may be gone before the wait.
+    pub(crate) fn read_facts(&mut self, run: &Run) {
+        let Some(facts) = run.seen().map(|observation| &observation.facts) else { return };
+        let end = u32::try_from(facts.len()).unwrap_or(u32::MAX);
+        let start = std::mem::replace(&mut self.next_fact, end);
+        for (index, step) in run.plan().steps.iter().enumerate() {
+            let mut unread = (start..end).filter_map(|id| facts.get(FactId(id)));
+            if let Action::ImagePullFailure(fault) = &step.action.value
+                && let Some(fact) = unread.find(|fact| uses_failing_image(fault, step.at, fact))
+            {
+                self.facts.insert((index, 0, Kind::Pod), fact.clone());
+            }
+            let Action::Kubectl(kubectl) = &step.action.value else { continue };
+            let targets = Arguments::parse(&kubectl.command.value).deletion_targets();
+            if targets.is_empty() {
+                continue;
+            }
+            for fact in unread {
+                let Some(object) = changed_object(fact) else { continue };
+                for (position, target) in targets.iter().enumerate() {
+                    if target.matches(object) {
+                        self.facts.insert((index, position, object.kind()), fact.clone());
+                    }
+                }
+            }
+        }
+    }
+}
