@@ -107,6 +107,9 @@ pub struct Caveat {
     /// The number of unreadable objects in a cluster dump; this caveat identifies the first one. The count is
     /// 0 for other kinds of caveat.
     skipped_count: usize,
+    /// The name of the object that configures an uncalled webhook. Such a caveat covers all objects that the webhook
+    /// matched, and identifies the first one.
+    webhook_owner: Option<String>,
 }
 
 const EXTERNAL_NAME: &str = "spec.externalName";
@@ -334,6 +337,7 @@ impl Caveat {
             subject: ObjectRef { kind, namespace, name },
             client: None,
             skipped_count: 0,
+            webhook_owner: None,
         }
     }
 

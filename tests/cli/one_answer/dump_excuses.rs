@@ -137,6 +137,59 @@ fn a_probe_that_worked_in_the_dump_is_excused_after_an_unrelated_change() {
     assert_call(&dir, RUN, 0, "");
 }
 
+const ONE_WORKLOAD: &str = r#"
+---
+{kind: Service, apiVersion: v1, metadata: {name: a}, spec: {selector: {app: a}, ports: [{port: 8088}]}}
+---
+{kind: Deployment, apiVersion: apps/v1, metadata: {name: a}, spec: {selector: {matchLabels: {app: a}},
+ template: {metadata: {labels: {app: a}}, spec: {volumes: [{name: v, hostPath: {path: /var/lib/a-v1.2}}],
+  containers: [{name: c, CONTAINER}, {name: s, image: "busybox:1.36", command: [sleep, "9000"]}]}}}}
+"#;
+
+#[test]
+fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change_that_can_cause_others()
+ {
+    // Each container works in Prova. The edit gives it a failure that the edited dump then disproves.
+    let rows: [(&str, Edit); 4] = [
+        ("image: 'shop/a:1', readinessProbe: {httpGet: {port: 8088}}", ("shop/a:1", "nginx:1.27")),
+        (
+            "image: 'shop/a:1', ports: [{containerPort: 8088}], readinessProbe: {exec: {command: [bash, -c, ':']}}",
+            ("shop/a:1", "nginx:1.27-alpine"),
+        ),
+        (
+            "image: 'shop/a:1', ports: [{containerPort: 8088}], command: [sh, -c, serve-a]",
+            ("serve-a", "sed 1d /opt/launch.sh | sh"),
+        ),
+        (
+            "image: 'shop/a:1', ports: [{containerPort: 8088}], volumeMounts: [{name: v, mountPath: /v}], \
+             readinessProbe: {exec: {command: [touch, /tmp/ready]}}",
+            ("/tmp/ready", "/v/ready"),
+        ),
+    ];
+    let dns = ("volumes:", "dnsConfig: {options: [{name: ndots, value: '2'}]}, volumes:");
+    let hook =
+        ("name: c,", "name: c, lifecycle: {postStart: {exec: {command: [sh, -c, 'exit 1']}}},");
+    let (dir, mut wrong) = (folder("excuses-disproved"), Vec::new());
+    for (container, (old, new)) in rows {
+        let manifest = ONE_WORKLOAD.replace("CONTAINER", container);
+        write_dump(&dir, &manifest);
+        let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
+        std::fs::write(dir.join("dump.yaml"), dump.replace(old, new)).unwrap();
+        for (edit, expected) in [(dns, &[0][..]), (hook, &[1, 7])] {
+            std::fs::write(
+                dir.join("new.yaml"),
+                manifest.replace(old, new).replace(edit.0, edit.1),
+            )
+            .unwrap();
+            let (code, text) = call(&dir, RUN);
+            if !expected.contains(&code) {
+                wrong.push(format!("{new}, {}: {code}: {text}", edit.1));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
 #[test]
 fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
     let dir = dumped("excuses-ignore");
@@ -153,6 +206,21 @@ fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
         let (code, text) = if route == FITS { (1, "cache") } else { (0, "Ignored: ") };
         assert_call(&dir, &format!("{accepting} --ignore default/cache"), code, text);
     }
+}
+
+#[test]
+fn ignoring_one_object_does_not_accept_an_uncalled_webhook_for_the_others() {
+    let dir = folder("excuses-webhook");
+    let scenario = r##"(title: "t", until: "30s", apply: [inline(r#"
+{kind: ValidatingWebhookConfiguration, apiVersion: admissionregistration.k8s.io/v1, metadata: {name: policy},
+ webhooks: [{name: a.b.example, clientConfig: {url: "https://b.example"}, sideEffects: None, admissionReviewVersions: [v1],
+  rules: [{operations: [CREATE], apiGroups: [""], apiVersions: [v1], resources: [secrets]}]}]}"#)],
+steps: [(at: "15s", do: apply(inline("{kind: Secret, apiVersion: v1, metadata: {name: a}}"))),
+        (at: "20s", do: apply(inline("{kind: Secret, apiVersion: v1, metadata: {name: b}}")))],
+expect: [eventually(that: exists("secret/b"))])"##;
+    std::fs::write(dir.join("s.ron"), scenario).unwrap();
+    assert_call(&dir, "run s.ron -q --ignore default/a", 7, "--ignore /policy");
+    assert_call(&dir, "run s.ron -q --ignore /policy", 0, "Ignored: ");
 }
 
 #[test]

@@ -11,6 +11,10 @@ use super::{Verdict, VerdictCause, VerdictStatus};
 /// The object that a caveat affects. `None` for the caveat about a dump's unreadable objects, which covers all of them
 /// and so must not be ignored by the name of one.
 pub(super) fn object_of_caveat(caveat: &Caveat) -> Option<ObjectKey> {
+    if let Some(owner) = caveat.webhook_owner() {
+        // The subject is only the first of the objects that the webhook matched.
+        return Some(owner);
+    }
     let subject = caveat.subject();
     (!caveat.is_left_out())
         .then(|| ObjectKey::new(subject.namespace.as_str(), subject.name.as_str()))

@@ -272,7 +272,8 @@ impl Verdict {
             expectation_of(run, cause).is_some_and(|expected| caveat.turns(&expected, false))
                 && (!is_bare || subject_of_cause(run, cause).as_ref() == Some(workload))
         };
-        let has_own = self.reasons.iter().any(|reason| is_own(&reason.cause));
+        let has_own =
+            self.reasons.iter().map(|reason| &reason.cause).chain(&self.ignored).any(is_own);
         // A failure about a Service or a client may result from this workload's unsimulated behavior. A
         // failure about another workload is treated as independent.
         let is_dependent = |cause: &VerdictCause| {

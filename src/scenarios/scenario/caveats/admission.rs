@@ -21,6 +21,18 @@ impl Caveat {
             CaveatKind::Answers,
         )
     }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_webhook_owner(self, name: &str) -> Caveat {
+        Caveat { webhook_owner: Some(name.to_owned()), ..self }
+    }
+
+    /// The webhook configuration or `CustomResourceDefinition` that has the uncalled webhook of this caveat.
+    #[doc(hidden)]
+    pub fn webhook_owner(&self) -> Option<ObjectKey> {
+        self.webhook_owner.as_deref().map(|name| ObjectKey::new("", name))
+    }
 }
 
 /// Returns caveats for objects that an admission webhook or policy in the manifests could reject.

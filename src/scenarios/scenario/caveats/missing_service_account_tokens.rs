@@ -26,6 +26,7 @@ pub(crate) fn deleted_account_caveats(steps: &[&Action]) -> Vec<Caveat> {
             subject: target.clone(),
             client: None,
             skipped_count: 0,
+            webhook_owner: None,
         })
     };
     steps.iter().filter_map(caveat).collect()

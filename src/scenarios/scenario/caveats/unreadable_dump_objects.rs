@@ -30,6 +30,7 @@ pub(crate) fn skipped_object_caveats(diagnostics: &Diagnostics) -> Vec<Caveat> {
             subject: ObjectRef { kind, namespace: namespace.to_owned(), name: name.to_owned() },
             client: None,
             skipped_count: 0,
+            webhook_owner: None,
         };
         by_kind.entry(kind).or_insert_with(first).skipped_count += 1;
     }
