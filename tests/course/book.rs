@@ -48,7 +48,8 @@ fn figures_of_the_lessons_are_those_of_the_book() {
     for (folder, figures) in [("", BOOK.lesson_figures()), ("en/", BOOK.english().lesson_figures())]
     {
         let path = root().join(format!("book/stages/{folder}lesson-figures.md"));
-        if std::env::var("PROVA_REWRITE").is_ok_and(|value| value == "1") {
+        let has_changed = std::fs::read_to_string(&path).unwrap_or_default() != figures;
+        if has_changed && std::env::var("PROVA_REWRITE").is_ok_and(|value| value == "1") {
             std::fs::write(&path, &figures).expect("a writable file");
         }
         assert_eq!(

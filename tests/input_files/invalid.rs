@@ -48,9 +48,12 @@ fn diagnostics_match_the_golden_files() {
             Lang::Tr,
         );
         let golden = folder().join(format!("{name}.expected"));
+        if fs::read_to_string(&golden).unwrap_or_default() == rendered {
+            continue;
+        }
         if rewrite {
             fs::write(&golden, &rendered).unwrap();
-        } else if fs::read_to_string(&golden).unwrap_or_default() != rendered {
+        } else {
             differences.push_str(&format!("=== {name}\n{rendered}\n"));
         }
     }

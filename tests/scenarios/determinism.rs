@@ -113,11 +113,12 @@ fn assert_matches_pinned(actual: &BTreeMap<String, String>) {
 
 pub(crate) fn compare_with_file(path: &str, text: &str) {
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
-    if std::env::var("PROVA_REWRITE").is_ok() {
+    let pinned = std::fs::read_to_string(&file).unwrap_or_default();
+    // The program embeds some of these files, so writing an unchanged one would cause a rebuild.
+    if pinned != text && std::env::var("PROVA_REWRITE").is_ok() {
         std::fs::write(&file, text).expect("the golden file can be written");
         return;
     }
-    let pinned = std::fs::read_to_string(&file).unwrap_or_default();
     assert_eq!(text, pinned, "the runs have changed; see the header of this file");
 }
 

@@ -214,9 +214,12 @@ fn type_table_matches_k8s_openapi() {
         }
         table.push('\n');
     }
-    if std::env::var_os("PROVA_REWRITE").is_some() {
+    // Writing an unchanged table would make Cargo rebuild most packages.
+    if std::env::var_os("PROVA_REWRITE").is_some()
+        && std::fs::read_to_string(TABLE).unwrap_or_default() != table
+    {
         std::fs::write(TABLE, &table).expect("the table can be written");
     }
     let stored = std::fs::read_to_string(TABLE).unwrap_or_default();
-    assert!(stored == table, "{TABLE} is old: PROVA_REWRITE=1 cargo test -p prova-shapes");
+    assert!(stored == table, "{TABLE} is old: .ci/rewrite-golden-files updates it");
 }
