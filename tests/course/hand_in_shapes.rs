@@ -273,13 +273,26 @@ fn a_wrapper_hides_no_student_and_is_named() {
 
 #[test]
 #[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
-fn a_link_to_a_classmate_in_a_wrapper_is_not_graded() {
+fn a_link_to_a_classmate_is_not_graded() {
     let dir = test_dir("shapes-link");
     write_class(exercise_files("x/ada/+ x/ben/-"), &dir);
     let answer = |name: &str| dir.join("class/x").join(name).join(exercise_work().path);
     std::fs::remove_file(answer("ben")).unwrap();
     crate::links::symlink(&answer("ada"), &answer("ben"));
-    assert_eq!(results("class", &dir), ["ada passed", "ben not-graded"]);
+    for input in ["class", "class/x"] {
+        assert_eq!(results(input, &dir), ["ada passed", "ben not-graded"], "{input}");
+    }
+}
+
+#[test]
+fn a_huge_file_beside_the_answer_does_not_change_its_result() {
+    let (dir, work) = (test_dir("shapes-huge"), exercise_work());
+    let wrong = work.solved.replace("siz", "küme");
+    for (name, answer) in [("ada", &work.solved), ("ben", &wrong)] {
+        write_file(&dir, &format!("class/{name}/{}", work.path), answer);
+        write_file(&dir, &format!("class/{name}/{EXERCISE}/log.txt"), &" ".repeat(9 << 20));
+    }
+    assert_eq!(results("class", &dir), ["ada passed", "ben failed"]);
 }
 
 #[test]

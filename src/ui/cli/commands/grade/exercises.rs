@@ -9,12 +9,13 @@ use crate::course::exercise_revision::FINGERPRINT_FILE;
 use crate::course::{Exercise, incident_journal};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::ui_texts::Key as _;
+use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 
 use super::exercise_folders::{answer_files, create_workspace, has_work, is_source, is_work};
 use super::grading_process::SubprocessGrader;
 use super::students::{Student, is_answer};
-use super::submissions::{Entry, Submissions, file_name, has_extension, parent};
+use super::submissions::{Entry, Submissions, file_name, has_extension, join, parent};
 use crate::cli::output::io_error_messages::describe_io_error;
 
 #[derive(Default)]
@@ -182,18 +183,23 @@ impl StudentGrader<'_> {
             }
         };
         let mut grade = grade.unwrap_or_else(|error| not_graded(&error.to_string()));
-        match submissions.below(folder).iter().find(|entry| is_unread_source(entry)) {
-            Some(entry) if grade["result"] != "passed" => {
-                // Only inside an archive is the cause one that the teacher can remove by unpacking it.
-                if !Path::new(&submissions.shown(&entry.path)).is_file() {
-                    return not_graded(&self.remark(entry));
-                }
+        if grade["result"] == "passed" {
+            return grade;
+        }
+        let names = answer_files(exercise);
+        for entry in submissions.below(folder).iter().filter(|entry| is_unread_source(entry)) {
+            // The teacher may be able to remove any other cause, for example by unpacking an archive.
+            let is_too_large_on_disk = entry.problem() == Some(ExamText::TooLarge.text(lang))
+                && Path::new(&submissions.name).join(&entry.path).is_file();
+            if !is_too_large_on_disk {
+                return not_graded(&self.remark(entry));
+            }
+            if names.iter().any(|name| join(folder, name) == entry.path) {
                 grade["result"] = json!("invalid");
                 grade["why"] = json!(self.remark(entry));
-                grade
             }
-            Some(_) | None => grade,
         }
+        grade
     }
 
     /// Names a file that is not graded, with the cause.
