@@ -26,11 +26,13 @@ struct Work {
 
 /// The files of each submission layout, and the file that a remark must name. `@` stands for the student, `+` for the
 /// solved file and `-` for the untouched one. `>` separates a zip file from a path inside it.
-const GRADED: [(&str, &str); 17] = [
+const GRADED: [(&str, &str); 19] = [
     ("@/alistirmalar/+", ""),
     ("@_41_assignsubmission_file/alistirmalar.zip>alistirmalar/+", ""),
     ("@_42_assignsubmission_file/odev.ZIP>+", ""),
     ("@_43_assignsubmission_file_odev.zip>+", ""),
+    ("@_44_assignsubmission_file_odev/+ @_44_assignsubmission_file_odev.rar", "odev.rar"),
+    ("@_45_assignsubmission_file_odev/+ @_45_assignsubmission_onlinetext_onlinetext.html", ""),
     ("@.zip>alistirmalar/+", ""),
     ("@/alistirmalar/alistirmalar/+", ""),
     ("@/Alıştırmalar/+", ""),
@@ -259,6 +261,9 @@ fn a_wrapper_hides_no_student_and_is_named() {
         ("ada/try1/- ada/try2/+", "try1 failed, try2 passed", "if they are all one student's"),
         ("ada/alistirmalar/try1/- ada/alistirmalar/try2/+", "ada passed", ""),
         ("ada/Alıştırmalar/- ada/final.zip>+", "ada passed", ""),
+        ("ada/try1/- ada/try2/+ ben/notes.pdf", "ada passed, ben missing", ""),
+        ("ada/odev/+ ada/odev.zip>+", "ada passed", ""),
+        ("ali/- ali.tar/+ ben.tar/+ ben.tar.gz", "ali failed, ali.tar passed, ben passed", ""),
         ("ada/+ exam.ron", "ada passed", "exam.ron was not read"),
     ] {
         let dir = test_dir("shapes-wrapper");

@@ -13,8 +13,9 @@ use super::submissions::{
     is_hidden, is_zip_file, leading, parent,
 };
 
-/// Without folders, Moodle puts the student's name and this text before the name of each file.
-const MOODLE_FILE_PREFIX: &str = "_assignsubmission_file";
+/// In a Moodle download, this text follows the student's name and number. After it come the kind of
+/// submission, such as `file`, and in a download without folders also `_` and the name of the file.
+const MOODLE_SEPARATOR: &str = "_assignsubmission_";
 
 #[derive(Default)]
 pub(super) struct Student<'s> {
@@ -156,8 +157,10 @@ fn find_wrapper<'s>(
             break;
         }
         // A teacher may well try a folder with a single student, so a folder needs more evidence than a zip.
-        let is_class = with_work.len() > 1
-            || is_zip && (children.len() > 1 || current == student_name(submissions, ""));
+        let is_class = are_several_students(submissions, &with_work)
+            || is_zip
+                && (are_several_students(submissions, &children)
+                    || current == student_name(submissions, ""));
         if is_class && !current.is_empty() {
             wrapper = Some(current);
         }
@@ -220,15 +223,37 @@ impl<'s> Layout<'s> {
     }
 }
 
-/// Names a student so that `ben`, `ben.zip` and `ben.tar.gz` are the same one.
+/// Whether a path is a folder whose name does not come from an archive. The folder `ali.tar` is taken for a
+/// username, unless an archive such as `ali.tar.gz` is beside it.
+fn is_plain_folder(submissions: &Submissions, path: &str) -> bool {
+    // A zip file need not have entries for its folders.
+    let is_folder =
+        submissions.find("", path).is_none_or(|entry| matches!(entry.content, Content::Folder));
+    let has_archive = ARCHIVE_EXTENSIONS
+        .iter()
+        .any(|extension| submissions.find("", &format!("{path}.{extension}")).is_some());
+    !path.is_empty() && is_folder && !has_extension(path, &["zip"]) && !has_archive
+}
+
+/// Whether these folders and archives would get more than one row in the table.
+fn are_several_students(submissions: &Submissions, roots: &OrderedSet<&str>) -> bool {
+    let mut names = roots.iter().map(|root| student_name(submissions, root));
+    let Some(first) = names.next() else { return false };
+    names.any(|name| name != first)
+}
+
+/// Returns the name of a student's row. `ben`, `ben.zip` and `ben.tar.gz` all give `ben`.
 fn student_name(submissions: &Submissions, root: &str) -> String {
     let input = Path::new(&submissions.name).file_name().and_then(|name| name.to_str());
     let mut name =
         if root.is_empty() { input.unwrap_or(&submissions.name) } else { file_name(root) };
-    if let Some((student, file)) = name.split_once(MOODLE_FILE_PREFIX)
-        && file.contains('.')
+    if let Some((student, rest)) = name.split_once(MOODLE_SEPARATOR)
+        && (rest.contains('.') || rest.split_once('_').is_some_and(|(_, file)| !file.is_empty()))
     {
-        return format!("{student}{MOODLE_FILE_PREFIX}");
+        return format!("{student}{MOODLE_SEPARATOR}file");
+    }
+    if name.contains('.') && is_plain_folder(submissions, root) {
+        return name.to_owned();
     }
     while (has_extension(name, &ARCHIVE_EXTENSIONS) || has_extension(name, &["yaml", "yml"]))
         && let Some((stem, _)) = name.rsplit_once('.')
