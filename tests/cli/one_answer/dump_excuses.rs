@@ -1,4 +1,5 @@
-//! Tests what a dump and `--ignore` excuse in `run` and `fits`, and that a pass says what it did not try.
+//! Tests which failures `run` and `fits` disregard because of a cluster dump or `--ignore`, and that a passing
+//! run names the changes that it did not exercise.
 
 use std::path::PathBuf;
 
@@ -202,7 +203,7 @@ fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
         assert_call(&dir, &format!("{accepting}w"), 2, "matches no object");
         write_edited(&dir, &[WRONG_PORT, renamed, NO_BASH]);
         assert_call(&dir, &accepting, 1, "cache");
-        // `fits` asks whether the changed workloads start, so that always counts.
+        // `fits` asks whether the changed workloads start, so it fails even if such a workload is ignored.
         let (code, text) = if route == FITS { (1, "cache") } else { (0, "Ignored: ") };
         assert_call(&dir, &format!("{accepting} --ignore default/cache"), code, text);
     }

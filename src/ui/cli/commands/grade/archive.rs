@@ -167,7 +167,7 @@ impl<'n> Unpacker<'n> {
         Ok(entries)
     }
 
-    /// Returns the entries of a student's archive, and records in `outer` whether these are all.
+    /// Returns the entries of a student's archive. Marks `outer` as unopened if any entries are left out.
     fn unpack_archive(
         &mut self,
         outer: &mut Entry,
@@ -281,7 +281,7 @@ pub(super) fn create_temporary_folder() -> io::Result<TempDir> {
     })
 }
 
-/// Lists a zip file within the budget, and then lifts the budget.
+/// Opens a zip file. `budget` limits the bytes read for its list of entries, but not later reads.
 fn open_archive(file: File, budget: &Cell<usize>) -> Option<Archive<'_>> {
     let archive = Archive::new(LimitedReader { file: BufReader::new(file), budget }).ok()?;
     budget.set(usize::MAX);

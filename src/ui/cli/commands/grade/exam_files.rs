@@ -28,7 +28,7 @@ const PROBLEMS: [&str; 4] = ["missing", "invalid", "other-code", "not-graded"];
 type Unusable = (&'static str, String);
 
 pub(super) struct ExamPath {
-    /// The path as the teacher knows it, which may lead into an archive.
+    /// The path for messages, which may lead into an archive.
     pub(super) shown: String,
     pub(super) on_disk: PathBuf,
 }

@@ -84,7 +84,7 @@ pub(super) fn short_id(id: &str) -> &str {
     id.match_indices('-').nth(1).map_or(id, |(end, _)| &id[..end])
 }
 
-/// Whether a grade may depend on this file, unlike on a screenshot.
+/// Whether this file has an extension of the files that grading reads.
 pub(super) fn is_source(path: &str) -> bool {
     has_extension(path, &["ron", "yaml", "yml", "json", "txt", "rs", "toml"])
 }
@@ -173,7 +173,7 @@ pub(super) fn create_workspace(
         }
     }
     let above = parent(parent(folder));
-    // The progress beside the students' folders is the teacher's own.
+    // A progress file at the top of the input is the teacher's, unless the input is itself a workspace.
     if (!above.is_empty() || parent(folder) == WORKSPACE_DIR)
         && let Some(file) = submissions.find(above, PROGRESS_FILE).and_then(|entry| entry.file())
     {

@@ -103,7 +103,8 @@ impl StudentGrader<'_> {
         }
         row.file_remarks.extend(ungraded.iter().map(|entry| self.remark(entry)));
         if folders.is_empty() && !student.folders.is_empty() {
-            // One scratch file must not put in doubt every exercise that the student has not begun.
+            // Only a file with the answer's exact name counts here. Otherwise one unrelated file would turn
+            // every exercise that the student has not begun from `missing` into `not-graded`.
             ungraded.retain(|entry| names.iter().any(|name| name == file_name(&entry.path)));
         }
         if grade["result"] == "invalid" {
@@ -208,7 +209,7 @@ impl StudentGrader<'_> {
         format!("{}: {cause}", self.submissions.shown(&entry.path))
     }
 
-    /// The folder that holds an exercise's folder, or the `alistirmalar` around it.
+    /// The parent of an exercise's folder, or its grandparent if the parent is `alistirmalar`.
     fn workspace(&self, folder: &str) -> String {
         let above = parent(folder);
         self.submissions.shown(if file_name(above) == WORKSPACE_DIR {

@@ -19,8 +19,8 @@ use crate::cli::exercises::grade_workspace;
 /// The timeout for grading one exercise or exam file.
 const TIME_LIMIT: Duration = Duration::from_secs(600);
 
-/// Runs `prova learn ID --once --json` in a student's directory. Each grade gets its own process, so that one
-/// student's files cannot crash or stall the grading of others.
+/// Runs `prova learn ID --once --json` in a copy of a student's work. Each grade gets its own process, so
+/// that one student's files cannot crash or stall the grading of others.
 pub(super) struct SubprocessGrader {
     pub(super) class: Option<String>,
     pub(super) course: Option<String>,

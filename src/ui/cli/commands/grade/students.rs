@@ -25,7 +25,7 @@ pub(super) struct Student<'s> {
     pub(super) unopened: Vec<&'s Entry>,
     /// The files that look like answers, but are in no exercise's folder.
     pub(super) loose: Vec<&'s Entry>,
-    /// The links that stay in the folder around the students, but lead out of this student's own.
+    /// The symbolic links whose targets are inside the class's folder but outside this student's folder.
     pub(super) outside_links: Vec<&'s str>,
 }
 
@@ -41,7 +41,8 @@ pub(super) struct Class<'s> {
     pub(super) students: OrderedMap<String, Student<'s>>,
     /// The files beside the students' folders that are neither work nor tables of grades.
     pub(super) unassigned: Vec<&'s str>,
-    /// The folder that was taken as the class. One student's several attempts would look the same.
+    /// The subfolder of the input that was taken as the class. It is reported to the teacher, because it
+    /// could also be the folder of a single student with several attempts.
     pub(super) wrapper: Option<&'s str>,
 }
 
@@ -108,7 +109,8 @@ pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
 /// Whether a file has a name that an answer to an exercise could have.
 pub(super) fn is_answer(path: &str) -> bool {
     let name = file_name(path).to_lowercase();
-    // Notepad appends `.txt` to the extension, and an import appends `.gelen`.
+    // Notepad appends `.txt` to the extension, and the web page appends `.gelen` to an imported file that
+    // conflicts with an existing one.
     name.split('.').skip(1).any(|extension| ["yaml", "yml", "ron"].contains(&extension))
         || ["answer", "scenario", "journal", "cevap", "yanıt"]
             .iter()
@@ -126,7 +128,8 @@ fn is_link_out_of(root: &str, path: &str, submissions: &Submissions) -> bool {
         && !link.canonicalize().is_ok_and(|target| target.starts_with(input.join(root)))
 }
 
-/// Finds the folder around the students' own, which results from compressing or unpacking the class's folder.
+/// Finds the subfolder that contains all the students' folders. Compressing or unpacking a class's folder
+/// often adds such a level.
 fn find_wrapper<'s>(
     submissions: &'s Submissions,
     folders: &ExerciseFolders<'s>,
@@ -156,7 +159,8 @@ fn find_wrapper<'s>(
         if children.iter().any(|child| is_part_of_workspace(child, folders)) {
             break;
         }
-        // A teacher may well try a folder with a single student, so a folder needs more evidence than a zip.
+        // A folder on the disk may hold a single student, so two of its children must contain work. A zip
+        // file often has an extra level, so two children or a folder with the zip's name are enough.
         let is_class = are_several_students(submissions, &with_work)
             || is_zip
                 && (are_several_students(submissions, &children)
@@ -213,7 +217,7 @@ impl<'s> Layout<'s> {
     }
 
     /// The path of the student's folder, archive or single file. It is empty for the input itself, and `None`
-    /// for a group.
+    /// for a folder or an archive that holds several students.
     fn student_root<'p>(&self, path: &'p str) -> Option<&'p str> {
         if self.is_one_student {
             return Some("");

@@ -98,7 +98,7 @@ impl Submissions {
         Ok(Submissions { name: name.to_owned(), entries, skipped, _unpacked: unpacker.folder })
     }
 
-    /// An entry's path as the teacher knows it.
+    /// An entry's path for messages, which begins with the input's path from the command line.
     pub(super) fn shown(&self, path: &str) -> String {
         shown_path(&self.name, path)
     }
@@ -223,7 +223,8 @@ pub(super) fn is_hidden(path: &str) -> bool {
     path.split('/').any(|name| name == "__MACOSX" || name.starts_with('.'))
 }
 
-/// Whether a path is Cargo's output, or is hidden and does not tell that a solution was shown.
+/// Whether a path is Cargo's output or is hidden. The hidden files that record whether the student viewed a
+/// solution are not ignored.
 pub(super) fn is_ignored(path: &str) -> bool {
     let records = [PROGRESS_FILE, parent(PROGRESS_FILE), MARKER_FILE];
     let folder = records.iter().find_map(|record| path.strip_suffix(record));
