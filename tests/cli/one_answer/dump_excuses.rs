@@ -192,6 +192,24 @@ fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change
 }
 
 #[test]
+fn a_prediction_that_the_dumped_pod_would_not_have_met_excuses_nothing() {
+    let dir = folder("excuses-unmet");
+    for program in [
+        "command: [sh, -c, 'mkdir /a && httpd -p 8088 && sleep 3600; echo done']",
+        "command: [sleep, '9000'], readinessProbe: {tcpSocket: {port: 8088}}, \
+         lifecycle: {postStart: {exec: {command: [sh, -c, 'mkdir /a && httpd -p 8088; true']}}}",
+    ] {
+        let manifest =
+            ONE_WORKLOAD.replace("CONTAINER", &format!("image: 'busybox:1.36', {program}"));
+        write_dump(&dir, &manifest);
+        let edited = manifest.replace("name: c,", "name: c, securityContext: {runAsUser: 1000},");
+        std::fs::write(dir.join("new.yaml"), edited).unwrap();
+        assert_call(&dir, "run dump.yaml app.yaml -q --until 90s", 0, "");
+        assert_call(&dir, RUN, 1, "deployment/a");
+    }
+}
+
+#[test]
 fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
     let dir = dumped("excuses-ignore");
     for route in [RUN, FITS] {

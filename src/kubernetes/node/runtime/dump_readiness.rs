@@ -272,17 +272,20 @@ impl KnownHealthyContainers {
         (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
         let (old_pod, at, old) = (self.ready_predecessors(pod, new))
             .find(|(old_pod, _, old)| mounts(old_pod, old) == mounts(pod, new))?;
+        // The predictions ignore hooks, which may open ports, write files and install programs.
+        let mut containers = old_pod.spec.init_containers.iter().chain(&*old_pod.spec.containers);
+        if containers.any(|container| container.post_start().is_some()) {
+            return None;
+        }
         let comparable = with_variables_of(new, old_pod, at, &old);
         let disproved = PredictedFailures::of(catalog, &comparable, ContainerIndex(at))
             .intersection(PredictedFailures::of(catalog, pod, index));
-        // A hook may have opened the ports, or installed the programs, that the prediction misses.
-        let keeps_hook = old.post_start().is_none() || new.post_start() == old.post_start();
         let has_same_ports = commands::known_ports(catalog, new)
             == commands::known_ports(catalog, &old)
             && ContainerImage::new(catalog, pod, index)?.main_program() != MainProgram::Script
             && has_same_volumes(pod, new, old_pod, &old)
             && self.has_same_neighbors(pod, old_pod, &new.name);
-        keeps_hook.then_some(PartialEvidence { disproved, has_same_ports })
+        Some(PartialEvidence { disproved, has_same_ports })
     }
 
     /// Returns `None` unless a container is like one that was ready in the dump. Otherwise returns whether its

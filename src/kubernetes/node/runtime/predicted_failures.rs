@@ -6,9 +6,13 @@ use crate::api::pod::Probe;
 use crate::images::Catalog;
 use crate::images::commands::{self, ContainerImage, FileChanges, MainProgram, ProcessEnd};
 use crate::images::rules::{probe_host, probe_port};
+use crate::kernel::Span;
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome};
 
 use super::handler_specs::probe_spec;
+
+/// A ready pod disproves only an exit within this time, because it may not have reached a later one yet.
+pub(super) const EARLY_EXIT: Span = Span::secs(10);
 
 const COMMAND_NOT_FOUND: i32 = 127;
 
@@ -32,7 +36,8 @@ impl PredictedFailures {
         let behavior =
             commands::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
         let exit_code = behavior.and_then(|behavior| {
-            if let ProcessEnd::Exits(_, code) = behavior.end { Some(code) } else { None }
+            let ProcessEnd::Exits(after, code) = behavior.end else { return None };
+            (after < EARLY_EXIT).then_some(code)
         });
         let probes = [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness].map(|kind| {
             predict_probe(catalog, pod, index, probe_spec(index.of(&pod.spec)?, kind)?)
@@ -65,9 +70,10 @@ fn predict_probe(
     let container = (&*pod.spec, index);
     if let Some(exec) = &probe.exec {
         // A script may install programs before the probe runs.
-        let is_script =
-            ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script;
-        let files = FileChanges::default().and_others(is_script);
+        if ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script {
+            return None;
+        }
+        let files = FileChanges::default().and_others(true);
         let (_, code) = commands::predict_exec(catalog, container, &exec.command, files, &|_| None);
         // Only a missing program is certain, because the dry run lacks the container's files and processes.
         return code

@@ -13,7 +13,7 @@ use super::{Verdict, VerdictCause, VerdictStatus};
 /// passed if the webhook had been called.
 pub(super) fn add_caveats(verdict: &mut Verdict, run: &Run) {
     let caveats: Vec<Caveat> =
-        admission_caveats(verdict, run).into_iter().chain(conversion_caveats(run)).collect();
+        admission_caveats(run).into_iter().chain(conversion_caveats(run)).collect();
     // Avoid duplicates: a run of standalone manifests already has a caveat for each object that a webhook
     // matches.
     if caveats.is_empty() || verdict.caveats().any(|caveat| caveat.turn == CaveatKind::Answers) {
@@ -36,7 +36,7 @@ fn is_in_dump(run: &Run, kinds: &[Kind], name: &str) -> bool {
     objects.any(|object| kinds.contains(&object.kind()) && object.meta().name == name)
 }
 
-fn admission_caveats(verdict: &Verdict, run: &Run) -> Vec<Caveat> {
+fn admission_caveats(run: &Run) -> Vec<Caveat> {
     let servers = run.sim().world().api_servers_by_health().into_iter();
     let uncalled: OrderedMap<_, _> =
         servers.flat_map(|(_, server)| server.uncalled_webhooks()).collect();
@@ -44,12 +44,7 @@ fn admission_caveats(verdict: &Verdict, run: &Run) -> Vec<Caveat> {
     let mut caveats = Vec::new();
     for (id, (kind, key)) in uncalled.iter() {
         let owner = id.split('/').next().unwrap_or_default();
-        // A run of standalone manifests has a caveat for each matched object, and the user may have accepted those.
-        let is_judged_by_object = verdict.ignored.iter().any(|cause| {
-            matches!(cause, VerdictCause::Caveat(caveat)
-                if caveat.field.ends_with(&format!("WebhookConfiguration/{owner}")))
-        });
-        if !is_in_dump(run, &kinds, owner) && !is_judged_by_object {
+        if !is_in_dump(run, &kinds, owner) {
             caveats.push(
                 Caveat::uncalled_webhook(&format!("webhook {id}"), *kind, key)
                     .with_webhook_owner(owner),

@@ -12,6 +12,7 @@ use crate::runtime::Runtime;
 use crate::runtime::container_process::{CommandMode, ContainerProcess, PlannedExit};
 use crate::runtime::cri_calls::SIGKILLED;
 use crate::runtime::dump_readiness::ReplicaInputs;
+use crate::runtime::predicted_failures::EARLY_EXIT;
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::process_messages::ProcessMessage;
@@ -156,7 +157,7 @@ impl Runtime {
         };
         let is_disproved = process.partial_evidence.disproved.exit_code == Some(code);
         let ends_at_once = (process.known_healthy || is_disproved)
-            && process.running_since().is_some_and(|since| now.since(since) < Span::secs(10))
+            && process.running_since().is_some_and(|since| now.since(since) < EARLY_EXIT)
             && shell.failed_hosts.is_empty()
             && shell.setup.role.runs_for.is_none();
         let lacks_variable = || {

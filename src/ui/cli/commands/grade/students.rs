@@ -235,6 +235,7 @@ fn is_plain_folder(submissions: &Submissions, path: &str) -> bool {
         submissions.find("", path).is_none_or(|entry| matches!(entry.content, Content::Folder));
     let has_archive = ARCHIVE_EXTENSIONS
         .iter()
+        .flat_map(|extension| [extension.to_lowercase(), extension.to_uppercase()])
         .any(|extension| submissions.find("", &format!("{path}.{extension}")).is_some());
     !path.is_empty() && is_folder && !has_extension(path, &["zip"]) && !has_archive
 }
