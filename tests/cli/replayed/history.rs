@@ -387,6 +387,13 @@ fn history_of_a_built_in_scenario_agrees_with_its_run() {
 }
 
 #[test]
+fn overload_that_moves_between_nodes_is_one_problem() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let checked = check_history(root, "scenarios/with-kubernetes-campaign.ron");
+    assert!((1..20).contains(&checked.phases), "{checked:?}");
+}
+
+#[test]
 fn node_that_the_autoscaler_removes_has_no_problem() {
     let output = crate::prova(
         &["explain", "cluster-autoscaler", "--lang", "en"],

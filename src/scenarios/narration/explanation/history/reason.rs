@@ -117,6 +117,16 @@ fn lacks_quorum(finding: &Finding) -> bool {
     matches!(finding.condition, Condition::NoQuorum { .. })
 }
 
+/// The finding by which a problem is recognized when it recurs. A workload's overload stays one problem, whichever of
+/// its nodes is full at the moment.
+fn recurring_root(finding: &Finding) -> Option<&Finding> {
+    let root = finding.root()?;
+    let is_on_node = object_of_kind(root, Kind::Node).is_some();
+    let overload =
+        finding.path().filter(|part| is_on_node && part.condition == Condition::PodOverloaded);
+    overload.last().or(Some(root))
+}
+
 /// The sentence of a finding's root cause. A lost quorum is a root cause, because no single member explains it.
 pub(super) fn root_text(finding: &Finding) -> Option<String> {
     let first = finding.reasons.first()?;
@@ -153,7 +163,7 @@ impl Reason {
         Reason {
             key: explainer.reason_key(&finding),
             at: explainer.now,
-            root: finding.root().map(|root| explainer.problem_id(root)),
+            root: recurring_root(&finding).map(|root| explainer.problem_id(root)),
             faults,
             onset: explainer.onset(&finding),
             chain_start: explainer.chain_start(&Subject::Cluster, std::slice::from_ref(&finding)),
