@@ -114,7 +114,7 @@ export function choose(node) {
   selectTab(!phone.matches && node.querySelector(".due") ? "cluster" : tabOf(node));
 }
 
-/** Covers the picture and the buttons of the scene before, until the run has reached the new one. @param {boolean} isOpening */
+/** Covers the picture, the editor and the buttons of the scene before, until the run has reached the new one. @param {boolean} isOpening */
 function setOpening(isOpening) {
   if (isOpening && state.player) find("#panes").dataset.opening = "{{Sahne açılıyor…|Opening the scene…}}";
   else delete find("#panes").dataset.opening;
@@ -122,7 +122,11 @@ function setOpening(isOpening) {
 }
 
 const settle = () => state.opening && !pending.scenes && !state.player?.seeking && setOpening(false);
-on("player", settle);
+on("player", (player) => {
+  // When the engine starts, it may first answer for a scene that the reader has already left.
+  if (state.opening && player?.scene !== idOf(current)) setOpening(true);
+  settle();
+});
 
 /** Opens the current scene in the engine. A stage waits for its prediction, and a changed scene or a figure that is a step for the student. */
 export async function openCurrent(play = true) {
