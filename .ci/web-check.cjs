@@ -186,8 +186,10 @@ const journey = async (browser, base) => {
   await page.hover("#screen");
   for (let turns = 0; (await row.count()) === 0; turns++) {
     assert.ok(turns < 400, "node-failure is in the list");
+    const before = await page.innerHTML("#rows");
     await page.mouse.wheel(0, 150);
-    await page.waitForTimeout(50);
+    // Otherwise the turns queue up on a slow machine, and scroll past the row.
+    await page.waitForFunction((html) => document.getElementById("rows").innerHTML !== html, before);
   }
   await page.waitForTimeout(1000);
   await row.click();
