@@ -30,6 +30,7 @@ mod service_selectors;
 mod service_target_ports;
 pub(super) mod simulated_operator_outputs;
 mod stateful_set_peer_dns;
+mod storage_drivers;
 mod unavailable_images;
 pub(super) mod unreadable_dump_objects;
 
@@ -38,13 +39,8 @@ use super::expect::event_filter::EventFilter;
 use super::expect::predicate::Predicate;
 use super::scalar_types::ObjectRef;
 use super::schema::Traffic;
-use crate::api::persistent_volume_claim::template_storage_class;
 use crate::api::service::ServiceType;
-use crate::api::storage_capacity::{CsiStorageCapacity, is_capacity_tracking_enabled};
-use crate::api::{
-    Kind, Object, ObjectKey, ObjectMeta, PersistentVolumeClaim, Resource as _, StorageClass,
-    Unstructured,
-};
+use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Unstructured};
 use crate::images::Catalog;
 use crate::kernel::{OrderedSet, StableSort as _};
 use crate::manifest::Manifest;
@@ -158,7 +154,7 @@ fn collect_caveats(
                 add_caveat("spec.containers[].securityContext.runAsNonRoot", CaveatKind::Waits);
             }
         }
-        caveats.extend(storage_driver_caveats(object, (&all, &bound)));
+        caveats.extend(storage_drivers::storage_driver_caveats(object, (&all, &bound)));
         if let Some(spec) = object.pod_spec() {
             caveats.extend(host_volumes::volume_caveats(object, spec, (&all, &bound)));
             caveats.extend(container_commands::command_caveats(object, spec, &all));
@@ -255,69 +251,6 @@ fn collect_required_names<'a>(node: &'a SyntaxNode, kind: Kind, found: &mut Vec<
         collect_required_names(&entry.value, kind, found);
     }
     node.items().iter().for_each(|item| collect_required_names(item, kind, found));
-}
-
-/// Caveats for provisioners that a pod or claim needs and that might not be installed.
-///
-/// The provisioners of local development clusters are simulated. A missing StorageClass is a failure, not a
-/// caveat.
-fn storage_driver_caveats(
-    object: &Object,
-    (objects, bound): (&ObjectIndex<'_>, &host_volumes::VolumeBindings<'_>),
-) -> Vec<Caveat> {
-    let mut classes: Vec<&str> = Vec::new();
-    let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
-    let claims = volumes.filter_map(|volume| {
-        let name = &volume.persistent_volume_claim.as_ref()?.claim_name;
-        objects.find_by_name(Kind::PersistentVolumeClaim, (&object.meta().namespace, name))
-    });
-    classes.extend(claims.filter_map(PersistentVolumeClaim::of).map(|claim| claim.class()));
-    let volumes = object.pod_spec().into_iter().flat_map(|spec| spec.volumes.iter());
-    let ephemeral = volumes.filter_map(|volume| {
-        template_storage_class(&volume.ephemeral.get()?.volume_claim_template)
-    });
-    classes.extend(ephemeral);
-    if let Object::StatefulSet(set) = object {
-        let templates = set.spec.volume_claim_templates.iter();
-        classes.extend(templates.filter_map(|template| template_storage_class(template)));
-    }
-    // An unused claim is provisioned immediately, unless its class waits for a consumer or the manifests
-    // have a matching volume.
-    let standalone = PersistentVolumeClaim::of(object);
-    let standalone = standalone
-        .filter(|claim| !bound.contains_key(&claim.metadata.key()))
-        .map(|claim| claim.class());
-    let needs_driver = |class: &StorageClass| {
-        let name = class.metadata.name.as_str();
-        class.provisions() && !class.is_on_machines() && (classes.contains(&name) || !class.waits())
-    };
-    let names = classes.iter().copied().chain(standalone);
-    let found = names.filter_map(|name| objects.find_by_name(Kind::StorageClass, ("", name)));
-    let found =
-        found.filter(|class| StorageClass::of(class).is_some_and(|class| needs_driver(class)));
-    let mut caveats = Vec::new();
-    for class in found {
-        caveats.push(Caveat::with_source(object, class, "provisioner", CaveatKind::Asks));
-        if StorageClass::of(class).is_some_and(|class| needs_published_capacity(class, objects)) {
-            // The pods' Services are affected too.
-            let affected = objects.services_selecting(object).into_iter().chain([object]);
-            let caveat = |subject| {
-                Caveat::with_source(subject, class, "CSIStorageCapacity", CaveatKind::Brings)
-            };
-            caveats.extend(affected.map(caveat));
-        }
-    }
-    caveats
-}
-
-/// Whether pods of this class must wait for the driver to publish its CSIStorageCapacity.
-fn needs_published_capacity(class: &StorageClass, objects: &ObjectIndex<'_>) -> bool {
-    let mut published = objects.objects_of_kind(Kind::CSIStorageCapacity);
-    class.waits()
-        && objects
-            .find_by_name(Kind::CSIDriver, ("", &class.driver()))
-            .is_some_and(is_capacity_tracking_enabled)
-        && published.all(|object| CsiStorageCapacity::of(object, &class.metadata.name).is_none())
 }
 
 impl Caveat {
