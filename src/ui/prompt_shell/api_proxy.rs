@@ -78,7 +78,7 @@ pub(super) fn to_direct_request(request: &NetworkRequest) -> Result<Request, Net
     convert(request, anonymous).map_err(|what| not_simulated(&what))
 }
 
-/// Errors: the name of the request's feature that is not simulated.
+/// Converts a command's network request into an API request. The error names the part that is not simulated.
 fn convert(request: &NetworkRequest, caller: Caller) -> Result<Request, String> {
     if let NetworkRequest::Http { path, headers, .. } = request {
         let is_dropped = |(name, _): &&(String, String)| {

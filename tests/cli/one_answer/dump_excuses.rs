@@ -150,7 +150,8 @@ const ONE_WORKLOAD: &str = r#"
 #[test]
 fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change_that_can_cause_others()
  {
-    // Each container works in Prova. The edit gives it a failure that the edited dump then disproves.
+    // Prova dumps each container while it is ready. The row's replacement is then made in both the dump and the
+    // manifest, so that the dump shows a ready pod that Prova could mistake for a failing one.
     let rows: [(&str, Edit); 4] = [
         ("image: 'shop/a:1', readinessProbe: {httpGet: {port: 8088}}", ("shop/a:1", "nginx:1.27")),
         (

@@ -53,7 +53,8 @@ pub(super) struct DumpEvidence {
 pub(super) struct PartialEvidence {
     /// The failures that are predicted for the ready container too.
     pub(super) disproved: PredictedFailures,
-    /// Whether the change cannot have closed a port of the container.
+    /// Whether the container runs no script, and its image's ports, its volumes and the pod's other containers are
+    /// unchanged. It is then assumed to open the same ports.
     pub(super) has_same_ports: bool,
 }
 

@@ -13,7 +13,8 @@ use super::unused_names::{changed_object, uses_failing_image};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RetainedMatches {
     next_fact: u32,
-    /// One fact for each step, target of that step and kind, so that the size does not grow with the run's length.
+    /// The key is the step's index, the index of one of its targets, and the matched object's kind. Only one fact is
+    /// kept for each key, so that the map does not grow with the run's length.
     facts: OrderedMap<(usize, usize, Kind), Fact>,
 }
 

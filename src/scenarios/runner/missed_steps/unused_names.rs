@@ -86,7 +86,8 @@ fn find_unused_pull_failure(
     (!is_used).then(|| Miss::new(MissReason::NoPull, pattern))
 }
 
-/// Whether a fact shows a use of the image while a pull failure that begins at `start` lasts.
+/// Whether a fact is a change of a pod with the fault's image, or an `ErrImagePull` Event, while the fault is active.
+/// The fault begins at `start`.
 pub(super) fn uses_failing_image(fault: &ImagePullFailure, start: SimTime, fact: &Fact) -> bool {
     let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);
     let Some(object) = changed_object(fact).filter(|_| window.contains(&fact.at)) else {
