@@ -264,6 +264,11 @@ fn a_wrapper_hides_no_student_and_is_named() {
         ("ada/try1/- ada/try2/+ ben/notes.pdf", "ada passed, ben missing", ""),
         ("ada/odev/+ ada/odev.zip>+", "ada passed", ""),
         ("ali/- ali.tar/+ ben.tar/+ ben.tar.gz", "ali failed, ali.tar passed, ben passed", ""),
+        (
+            "x/B_2_assignsubmission_file/- x/B_7_assignsubmission_file/+ late/+",
+            "B_2_assignsubmission_file failed, B_7_assignsubmission_file passed, late passed",
+            "",
+        ),
         ("ada/+ exam.ron", "ada passed", "exam.ron was not read"),
     ] {
         let dir = test_dir("shapes-wrapper");
@@ -286,6 +291,35 @@ fn a_link_to_a_classmate_is_not_graded() {
     crate::links::symlink(&answer("ada"), &answer("ben"));
     for input in ["class", "class/x"] {
         assert_eq!(results(input, &dir), ["ada passed", "ben not-graded"], "{input}");
+    }
+}
+
+#[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
+fn a_linked_folder_is_graded_if_it_is_the_students_own() {
+    let (dir, work) = (test_dir("shapes-linked-folder"), exercise_work());
+    let class = dir.join("class/x");
+    write_file(&class, "ada/renamed/answer.ron", &work.solved);
+    write_file(&class, &format!("ben/.hidden/{}", work.path), &work.solved);
+    for (link, target) in [
+        ("ada/alistirmalar/@", "ada/renamed"),
+        ("ben/alistirmalar", "ben/.hidden"),
+        ("ben/.hidden/alistirmalar", "ben"),
+        ("can/alistirmalar/@", "ada/renamed"),
+        ("ece/alistirmalar", "ben/.hidden"),
+    ] {
+        let link = class.join(link.replace('@', EXERCISE));
+        std::fs::create_dir_all(link.parent().unwrap()).unwrap();
+        crate::links::symlink(&class.join(target), &link);
+    }
+    for input in ["class", "class/x"] {
+        assert_eq!(
+            results(input, &dir).join(", "),
+            "ada passed, ben passed, can not-graded, ece not-graded"
+        );
+        assert_eq!(results(&format!("{input} 01-c"), &dir)[0], "ada missing");
+        // Following Ben's cycle would add remarks about copies and about the depth.
+        assert_eq!(students(input, &dir)[1]["remarks"].to_string(), "[]");
     }
 }
 

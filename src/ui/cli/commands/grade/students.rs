@@ -102,8 +102,23 @@ pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
     }
     for student in class.students.values_mut() {
         student.unopened.extend(&unopened_groups);
+        remove_linked_answers(student, submissions);
     }
     class
+}
+
+/// A file is not misplaced if a symbolic link puts it into an exercise's folder.
+fn remove_linked_answers(student: &mut Student<'_>, submissions: &Submissions) {
+    if student.loose.is_empty() {
+        return;
+    }
+    let real_path = |entry: &Entry| entry.file()?.canonicalize().ok();
+    let mut placed = OrderedSet::new();
+    for folder in student.folders.values().flatten() {
+        let files = submissions.below(folder).iter().filter(|entry| parent(&entry.path) == *folder);
+        placed.extend(files.filter_map(real_path));
+    }
+    student.loose.retain(|entry| real_path(entry).is_none_or(|path| !placed.contains(&path)));
 }
 
 /// Whether a file has a name that an answer to an exercise could have.

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
+use crate::course::embedded_assets::{WORKSPACE_DIR, exercise_ids};
 use crate::course::shown_solutions::MARKER_FILE;
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::StableSort as _;
@@ -88,7 +89,7 @@ impl Submissions {
         } else {
             let mut listing = FolderListing { root, graded, lang, entries: Vec::new() };
             listing
-                .add_folder(root, "")
+                .add_folder(root, "", false)
                 .map_err(|error| wrap_read_error(name, error).text(lang))?;
             listing.entries.stable_sort_by(|a, b| compare_paths(&a.path, &b.path));
             listing.entries
@@ -132,7 +133,8 @@ struct FolderListing<'r> {
 
 impl FolderListing<'_> {
     /// Adds the files and folders below `folder`, whose own entry has the path `parent`. Pipes are skipped.
-    fn add_folder(&mut self, folder: &Path, parent: &str) -> io::Result<()> {
+    /// `is_linked` is true if a student's symbolic link led to `folder`.
+    fn add_folder(&mut self, folder: &Path, parent: &str, is_linked: bool) -> io::Result<()> {
         let lang = self.lang;
         // Opening `.` also needs the permission to search the folder.
         for child in std::fs::read_dir(folder.join("."))? {
@@ -141,17 +143,19 @@ impl FolderListing<'_> {
             if is_ignored(&path) {
                 continue;
             }
+            let is_student_link = file.is_symlink() && !parent.is_empty();
             let content = if file.is_symlink() && !self.may_follow(&file, &path) {
                 let cause = GradeCommandText::OutsideLink.text(lang).to_owned();
                 if file.is_file() { Content::Unread(cause) } else { Content::Unopened(cause) }
             } else if file.is_file() {
                 file_content(&file, lang)
-            } else if !file.is_dir() || file.is_symlink() && !parent.is_empty() {
-                // The target of such a link is listed under its own name, and the link may form a cycle.
+            } else if !file.is_dir() || is_student_link && (is_linked || !is_named_as_work(&path)) {
+                // A linked folder is listed under its own name too, so a link matters only if its name
+                // identifies the work. A second link in a path is never followed, because it may form a cycle.
                 continue;
             } else if path.split('/').count() > MAX_DEPTH {
                 Content::Unopened(GradeCommandText::TooDeep.text(lang).to_owned())
-            } else if let Err(error) = self.add_folder(&file, &path) {
+            } else if let Err(error) = self.add_folder(&file, &path, is_linked || is_student_link) {
                 Content::Unopened(describe_io_error(&error, lang))
             } else {
                 Content::Folder
@@ -170,6 +174,12 @@ impl FolderListing<'_> {
         };
         self.graded == Graded::Exercises && student.is_dir() && target.starts_with(student)
     }
+}
+
+/// Whether a path ends in `alistirmalar` or in the ID of an exercise.
+fn is_named_as_work(path: &str) -> bool {
+    let name = file_name(path);
+    name == WORKSPACE_DIR || exercise_ids().contains(&name)
 }
 
 fn file_content(file: &Path, lang: Lang) -> Content {
