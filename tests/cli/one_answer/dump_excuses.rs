@@ -152,7 +152,7 @@ fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change
  {
     // Prova dumps each container while it is ready. The row's replacement is then made in both the dump and the
     // manifest, so that the dump shows a ready pod that Prova could mistake for a failing one.
-    let rows: [(&str, Edit); 4] = [
+    let rows: [(&str, Edit); 6] = [
         ("image: 'shop/a:1', readinessProbe: {httpGet: {port: 8088}}", ("shop/a:1", "nginx:1.27")),
         (
             "image: 'shop/a:1', ports: [{containerPort: 8088}], readinessProbe: {exec: {command: [bash, -c, ':']}}",
@@ -166,6 +166,16 @@ fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change
             "image: 'shop/a:1', ports: [{containerPort: 8088}], volumeMounts: [{name: v, mountPath: /v}], \
              readinessProbe: {exec: {command: [touch, /tmp/ready]}}",
             ("/tmp/ready", "/v/ready"),
+        ),
+        (
+            "image: 'shop/a:1', readinessProbe: {httpGet: {port: 8088}}}, \
+             {name: p, image: 'shop/proxy:1', lifecycle: {postStart: {exec: {command: [proxy, wait]}}}",
+            ("shop/a:1", "nginx:1.28"),
+        ),
+        (
+            "image: 'busybox:1.36', command: [sh, -c, 'httpd -p 8088; sleep 9000'], \
+             readinessProbe: {exec: {command: [whoami]}}",
+            ("whoami", "bash"),
         ),
     ];
     let dns = ("volumes:", "dnsConfig: {options: [{name: ndots, value: '2'}]}, volumes:");

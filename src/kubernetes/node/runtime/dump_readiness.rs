@@ -109,13 +109,20 @@ fn has_same_volumes(pod: &Pod, new: &Container, old_pod: &Pod, old: &Container) 
         && before.iter().all(|(path, _)| layout(old_pod, old, path) == layout(pod, new, path))
 }
 
-/// Whether two pods have the same network and resolve names in the same way.
-fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
+/// Whether two pods have the same `hostNetwork`, and ask the same name server first.
+fn has_same_dns_policy(new: &PodSpec, old: &PodSpec) -> bool {
     let policy = |spec: &PodSpec| {
         spec.rest.get("dnsPolicy").filter(|policy| **policy != "ClusterFirst").cloned()
     };
     new.host_network == old.host_network
         && policy(new) == policy(old)
+        && (policy(new).is_none_or(|policy| policy != "None")
+            || new.rest.get("dnsConfig") == old.rest.get("dnsConfig"))
+}
+
+/// Whether two pods have the same network and resolve names in the same way.
+fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
+    has_same_dns_policy(new, old)
         && ["dnsConfig", "hostAliases"]
             .into_iter()
             .all(|name| new.rest.get(name) == old.rest.get(name))
@@ -263,6 +270,31 @@ impl KnownHealthyContainers {
         })
     }
 
+    /// Whether the script and the `postStart` hook of the container `name` can still do what they did in the dump,
+    /// such as opening a port or installing a program.
+    fn has_same_startup(&self, catalog: &Catalog, pod: &Pod, name: &Str) -> bool {
+        let mut containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers).zip(0..);
+        let Some((new, index)) = containers.find(|(new, _)| new.name == *name) else {
+            return false;
+        };
+        let index = ContainerIndex(index);
+        if self.is_injected(pod, index) {
+            return true;
+        }
+        self.ready_predecessors(pod, new).any(|(old_pod, at, old)| {
+            let old_pod = with_variables_of(new, old_pod, at, &old);
+            let image = ContainerImage::new(catalog, pod, index);
+            let old_image = ContainerImage::new(catalog, &old_pod, ContainerIndex(at));
+            let Some((image, old_image)) = image.zip(old_image) else { return false };
+            new.image == old.image
+                && new.post_start() == old.post_start()
+                && has_same_volumes(pod, new, &old_pod, &old)
+                && has_same_dns_policy(&pod.spec, &old_pod.spec)
+                && self.has_same_neighbors(pod, &old_pod, name)
+                && image.is_predicted_like(&old_image, &[])
+        })
+    }
+
     fn partial_evidence(
         &self,
         catalog: &Catalog,
@@ -275,15 +307,23 @@ impl KnownHealthyContainers {
             .find(|(old_pod, _, old)| mounts(old_pod, old) == mounts(pod, new))?;
         // The predictions ignore hooks, which may open ports, write files and install programs.
         let mut containers = old_pod.spec.init_containers.iter().chain(&*old_pod.spec.containers);
-        if containers.any(|container| container.post_start().is_some()) {
+        if containers.any(|old| {
+            old.post_start().is_some() && !self.has_same_startup(catalog, pod, &old.name)
+        }) {
             return None;
         }
+        let is_script =
+            ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script;
         let comparable = with_variables_of(new, old_pod, at, &old);
-        let disproved = PredictedFailures::of(catalog, &comparable, ContainerIndex(at))
+        let mut disproved = PredictedFailures::of(catalog, &comparable, ContainerIndex(at))
             .intersection(PredictedFailures::of(catalog, pod, index));
+        // A script may have installed the program that a probe runs.
+        if is_script && !self.has_same_startup(catalog, pod, &new.name) {
+            disproved.remove_exec_probes();
+        }
         let has_same_ports = commands::known_ports(catalog, new)
             == commands::known_ports(catalog, &old)
-            && ContainerImage::new(catalog, pod, index)?.main_program() != MainProgram::Script
+            && !is_script
             && has_same_volumes(pod, new, old_pod, &old)
             && self.has_same_neighbors(pod, old_pod, &new.name);
         Some(PartialEvidence { disproved, has_same_ports })

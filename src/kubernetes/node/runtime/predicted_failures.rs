@@ -55,12 +55,18 @@ impl PredictedFailures {
         }
     }
 
+    pub(super) fn remove_exec_probes(&mut self) {
+        for probe in &mut self.probes {
+            probe.take_if(|failure| matches!(failure, ProbeFailure::Exit(_)));
+        }
+    }
+
     pub(super) const fn has_probe(&self, kind: ProbeKind) -> bool {
         self.probes[kind as usize].is_some()
     }
 }
 
-/// Returns `None` unless the probe fails whatever the pod's programs do when they run.
+/// Returns `None` unless the probe needs a program, port or path that the pod's images and commands do not provide.
 fn predict_probe(
     catalog: &Catalog,
     pod: &Pod,
@@ -69,10 +75,6 @@ fn predict_probe(
 ) -> Option<ProbeFailure> {
     let container = (&*pod.spec, index);
     if let Some(exec) = &probe.exec {
-        // A script may install programs before the probe runs.
-        if ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script {
-            return None;
-        }
         let files = FileChanges::default().and_others(true);
         let (_, code) = commands::predict_exec(catalog, container, &exec.command, files, &|_| None);
         // Only a missing program is certain, because the dry run lacks the container's files and processes.
