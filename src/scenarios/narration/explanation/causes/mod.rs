@@ -44,7 +44,7 @@ enum Attribution {
     HidingStep(usize),
     /// The problem occurs even if all steps are omitted.
     NoStep,
-    /// An expectation requires something that does not happen without the steps either.
+    /// The expected state is never reached, whether the steps run or not.
     NeverHappens,
     /// The problem remains if any single step is omitted, and disappears if all steps are omitted.
     NoSingleStep,
