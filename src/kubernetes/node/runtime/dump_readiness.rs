@@ -270,7 +270,7 @@ impl KnownHealthyContainers {
         })
     }
 
-    /// Whether the script and the `postStart` hook of the container `name` can still do what they did in the dump,
+    /// Whether the command and the `postStart` hook of the container `name` can still do what they did in the dump,
     /// such as opening a port or installing a program.
     fn has_same_startup(&self, catalog: &Catalog, pod: &Pod, name: &Str) -> bool {
         let mut containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers).zip(0..);
@@ -305,20 +305,23 @@ impl KnownHealthyContainers {
         (!index.is_init(&pod.spec) || new.restart_policy.is_some()).then_some(())?;
         let (old_pod, at, old) = (self.ready_predecessors(pod, new))
             .find(|(old_pod, _, old)| mounts(old_pod, old) == mounts(pod, new))?;
-        // The predictions ignore hooks, which may open ports, write files and install programs.
-        let mut containers = old_pod.spec.init_containers.iter().chain(&*old_pod.spec.containers);
-        if containers.any(|old| {
-            old.post_start().is_some() && !self.has_same_startup(catalog, pod, &old.name)
-        }) {
-            return None;
+        let mut unchanged = Vec::new();
+        for container in old_pod.spec.init_containers.iter().chain(&*old_pod.spec.containers) {
+            if self.has_same_startup(catalog, pod, &container.name) {
+                unchanged.push(&container.name);
+            } else if container.post_start().is_some() {
+                // The predictions ignore hooks, which may open ports, write files and install programs.
+                return None;
+            }
         }
         let is_script =
             ContainerImage::new(catalog, pod, index)?.main_program() == MainProgram::Script;
         let comparable = with_variables_of(new, old_pod, at, &old);
-        let mut disproved = PredictedFailures::of(catalog, &comparable, ContainerIndex(at))
-            .intersection(PredictedFailures::of(catalog, pod, index));
+        let mut disproved =
+            PredictedFailures::of(catalog, &comparable, ContainerIndex(at), &unchanged)
+                .intersection(PredictedFailures::of(catalog, pod, index, &unchanged));
         // A script may have installed the program that a probe runs.
-        if is_script && !self.has_same_startup(catalog, pod, &new.name) {
+        if is_script && !unchanged.contains(&&new.name) {
             disproved.remove_exec_probes();
         }
         let has_same_ports = commands::known_ports(catalog, new)

@@ -1,11 +1,11 @@
 //! Predicts a container's failures from its pod's spec alone. A cluster dump disproves those that are also predicted
 //! for a pod that was ready in it, even if the template has changed in a way that could cause other failures.
 
-use crate::api::Pod;
 use crate::api::pod::Probe;
+use crate::api::{Pod, Str};
 use crate::images::Catalog;
 use crate::images::commands::{self, ContainerImage, FileChanges, MainProgram, ProcessEnd};
-use crate::images::rules::{probe_host, probe_port};
+use crate::images::rules::{is_listening_on, probe_host, probe_port};
 use crate::kernel::Span;
 use crate::wire::cri::{ContainerIndex, ProbeKind, ProbeOutcome};
 
@@ -32,7 +32,13 @@ pub(super) struct PredictedFailures {
 }
 
 impl PredictedFailures {
-    pub(super) fn of(catalog: &Catalog, pod: &Pod, index: ContainerIndex) -> Self {
+    /// `unchanged` names the pod's containers that start as they did in the dump.
+    pub(super) fn of(
+        catalog: &Catalog,
+        pod: &Pod,
+        index: ContainerIndex,
+        unchanged: &[&Str],
+    ) -> Self {
         let behavior =
             commands::predict_behavior(catalog, (&pod.spec, index), &pod.metadata, &|_| Some(true));
         let exit_code = behavior.and_then(|behavior| {
@@ -40,7 +46,7 @@ impl PredictedFailures {
             (after < EARLY_EXIT).then_some(code)
         });
         let probes = [ProbeKind::Startup, ProbeKind::Readiness, ProbeKind::Liveness].map(|kind| {
-            predict_probe(catalog, pod, index, probe_spec(index.of(&pod.spec)?, kind)?)
+            predict_probe(catalog, pod, index, probe_spec(index.of(&pod.spec)?, kind)?, unchanged)
         });
         Self { exit_code, probes }
     }
@@ -72,6 +78,7 @@ fn predict_probe(
     pod: &Pod,
     index: ContainerIndex,
     probe: &Probe,
+    unchanged: &[&Str],
 ) -> Option<ProbeFailure> {
     let container = (&*pod.spec, index);
     if let Some(exec) = &probe.exec {
@@ -83,22 +90,29 @@ fn predict_probe(
             .map(ProbeFailure::Exit);
     }
     let port = probe_port(index.of(&pod.spec)?, probe)?;
-    if probe_host(probe).is_empty() && !may_listen(catalog, pod, port) {
+    if probe_host(probe).is_empty() && !may_listen(catalog, pod, port, unchanged) {
         return Some(ProbeFailure::Network(ProbeOutcome::Refused));
     }
     commands::known_probe_failure(catalog, container, probe).map(ProbeFailure::Network)
 }
 
 /// Whether any container that keeps running in the pod may open `port`.
-fn may_listen(catalog: &Catalog, pod: &Pod, port: i32) -> bool {
+fn may_listen(catalog: &Catalog, pod: &Pod, port: i32, unchanged: &[&Str]) -> bool {
     let containers = pod.spec.init_containers.iter().chain(&*pod.spec.containers);
     containers.zip((0..).map(ContainerIndex)).any(|(container, index)| {
         if index.is_init(&pod.spec) && container.restart_policy.is_none() {
             return false;
         }
-        let image = ContainerImage::new(catalog, pod, index);
-        let only_sleeps = image.is_some_and(|image| image.main_program() == MainProgram::Sleep);
-        let ports = commands::known_ports(catalog, container);
-        !only_sleeps && ports.is_none_or(|ports| ports.contains(&port))
+        let program = ContainerImage::new(catalog, pod, index).map(|image| image.main_program());
+        if program == Some(MainProgram::Sleep) {
+            return false;
+        }
+        if let Some(ports) = commands::known_ports(catalog, container) {
+            return ports.contains(&port);
+        }
+        // A changed sidecar may have served a port that it does not declare, and may no longer serve it.
+        !unchanged.contains(&&container.name)
+            || program == Some(MainProgram::Script)
+            || is_listening_on(catalog, container, port) != Some(false)
     })
 }
