@@ -221,6 +221,22 @@ fn a_prediction_that_the_dumped_pod_would_not_have_met_excuses_nothing() {
 }
 
 #[test]
+fn a_hook_that_loses_a_host_alias_or_a_search_domain_is_not_excused() {
+    let dir = folder("excuses-name-resolution");
+    let container = "image: 'busybox:1.36', command: [sleep, '9000'], readinessProbe: {tcpSocket: {port: 8088}}, \
+        lifecycle: {postStart: {exec: {command: [sh, -c, 'grep corp /etc/hosts /etc/resolv.conf && httpd -p 8088; true']}}}";
+    let manifest = ONE_WORKLOAD.replace("CONTAINER", container);
+    std::fs::write(dir.join("new.yaml"), &manifest).unwrap();
+    for field in
+        ["hostAliases: [{ip: 127.0.0.1, hostnames: [corp]}]", "dnsConfig: {searches: [corp]}"]
+    {
+        write_dump(&dir, &manifest.replace("volumes:", &format!("{field}, volumes:")));
+        assert_call(&dir, "run dump.yaml app.yaml -q --until 90s", 0, "");
+        assert_call(&dir, RUN, 1, "deployment/a");
+    }
+}
+
+#[test]
 fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
     let dir = dumped("excuses-ignore");
     for route in [RUN, FITS] {

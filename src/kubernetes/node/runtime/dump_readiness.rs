@@ -109,23 +109,23 @@ fn has_same_volumes(pod: &Pod, new: &Container, old_pod: &Pod, old: &Container) 
         && before.iter().all(|(path, _)| layout(old_pod, old, path) == layout(pod, new, path))
 }
 
-/// Whether two pods have the same `hostNetwork`, and ask the same name server first.
-fn has_same_dns_policy(new: &PodSpec, old: &PodSpec) -> bool {
+/// Whether two pods have the same `hostNetwork`, `hostAliases` and DNS settings, apart from `dnsConfig.options`.
+fn has_same_network_except_dns_options(new: &PodSpec, old: &PodSpec) -> bool {
     let policy = |spec: &PodSpec| {
         spec.rest.get("dnsPolicy").filter(|policy| **policy != "ClusterFirst").cloned()
     };
+    let dns_field = |spec: &PodSpec, name: &str| spec.rest.get("dnsConfig")?.get(name).cloned();
     new.host_network == old.host_network
         && policy(new) == policy(old)
-        && (policy(new).is_none_or(|policy| policy != "None")
-            || new.rest.get("dnsConfig") == old.rest.get("dnsConfig"))
+        && new.rest.get("hostAliases") == old.rest.get("hostAliases")
+        && dns_field(new, "nameservers") == dns_field(old, "nameservers")
+        && dns_field(new, "searches") == dns_field(old, "searches")
 }
 
 /// Whether two pods have the same network and resolve names in the same way.
 fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
-    has_same_dns_policy(new, old)
-        && ["dnsConfig", "hostAliases"]
-            .into_iter()
-            .all(|name| new.rest.get(name) == old.rest.get(name))
+    has_same_network_except_dns_options(new, old)
+        && new.rest.get("dnsConfig") == old.rest.get("dnsConfig")
 }
 
 /// Returns `old_pod` with the container `old` at index `at`, and with the variables of `new` in it, so that only
@@ -289,7 +289,7 @@ impl KnownHealthyContainers {
             new.image == old.image
                 && new.post_start() == old.post_start()
                 && has_same_volumes(pod, new, &old_pod, &old)
-                && has_same_dns_policy(&pod.spec, &old_pod.spec)
+                && has_same_network_except_dns_options(&pod.spec, &old_pod.spec)
                 && self.has_same_neighbors(pod, &old_pod, name)
                 && image.is_predicted_like(&old_image, &[])
         })
