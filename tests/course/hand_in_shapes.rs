@@ -324,6 +324,21 @@ fn a_linked_folder_is_graded_if_it_is_the_students_own() {
 }
 
 #[test]
+#[cfg_attr(windows, ignore = "needs symbolic links, which Wine 8.0 lacks")]
+fn a_link_and_its_target_are_not_reported_as_copies() {
+    let (dir, work) = (test_dir("shapes-link-target"), exercise_work());
+    let ada = dir.join("class/ada");
+    write_file(&ada, &format!("work/{}", work.path), &work.solved);
+    crate::links::symlink(&ada.join("work"), &ada.join("alistirmalar"));
+    assert_eq!(results("class", &dir), ["ada passed"]);
+    let row = &students("class", &dir)[0];
+    assert_eq!([row["remarks"].to_string(), row["other_folders"].to_string()], ["[]", "[]"]);
+
+    write_file(&ada, &format!("backup/{}", work.path), &work.solved);
+    assert!(students("class", &dir)[0]["remarks"].to_string().contains("backup"));
+}
+
+#[test]
 fn a_huge_file_beside_the_answer_does_not_change_its_result() {
     let (dir, work) = (test_dir("shapes-huge"), exercise_work());
     let wrong = work.solved.replace("siz", "küme");

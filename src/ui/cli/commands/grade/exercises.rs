@@ -66,7 +66,10 @@ impl StudentGrader<'_> {
             row.grades.push(grade);
             on_graded();
         }
-        row.workspaces.extend(student.folders.values().flatten().map(|path| self.workspace(path)));
+        for id in student.folders.keys() {
+            row.workspaces
+                .extend(self.distinct_folders(id).iter().map(|path| self.workspace(path)));
+        }
         for list in [&mut row.workspaces, &mut row.file_remarks] {
             let mut seen = OrderedSet::new();
             list.retain(|item| seen.insert(item.clone()));
@@ -74,12 +77,23 @@ impl StudentGrader<'_> {
         row
     }
 
+    /// The student's folders for an exercise, by precedence. A symbolic link and its target count as one folder.
+    fn distinct_folders(&self, id: &str) -> Vec<&str> {
+        let mut folders = self.student.folders.get(id).cloned().unwrap_or_default();
+        folders.stable_sort_by(|a, b| precedence(a, id).cmp(&precedence(b, id)));
+        let mut seen = OrderedSet::new();
+        folders.retain(|folder| {
+            // A folder inside an archive has no canonical path.
+            let path = Path::new(&self.submissions.name).join(folder);
+            seen.insert(path.canonicalize().unwrap_or(path))
+        });
+        folders
+    }
+
     fn grade_exercise(&self, exercise: &Exercise, row: &mut StudentGrades) -> Value {
         let (submissions, student) = (self.submissions, self.student);
         let names = answer_files(exercise);
-        let mut folders = student.folders.get(exercise.id.as_str()).cloned().unwrap_or_default();
-        folders
-            .stable_sort_by(|a, b| precedence(a, &exercise.id).cmp(&precedence(b, &exercise.id)));
+        let folders = self.distinct_folders(&exercise.id);
         let mut copies = folders.clone();
         copies.retain(|folder| has_work(submissions, folder, exercise));
         let untouched = folders
