@@ -179,6 +179,10 @@ fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change
         ),
     ];
     let dns = ("volumes:", "dnsConfig: {options: [{name: ndots, value: '2'}]}, volumes:");
+    let alias = (
+        "volumes:",
+        "hostAliases: [{ip: 192.0.2.1, hostnames: [unused.corp]}], dnsConfig: {searches: [corp]}, volumes:",
+    );
     let hook =
         ("name: c,", "name: c, lifecycle: {postStart: {exec: {command: [sh, -c, 'exit 1']}}},");
     let (dir, mut wrong) = (folder("excuses-disproved"), Vec::new());
@@ -187,7 +191,7 @@ fn a_failure_that_is_also_predicted_for_the_dumped_pod_is_excused_after_a_change
         write_dump(&dir, &manifest);
         let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
         std::fs::write(dir.join("dump.yaml"), dump.replace(old, new)).unwrap();
-        for (edit, expected) in [(dns, &[0][..]), (hook, &[1, 7])] {
+        for (edit, expected) in [(dns, &[0][..]), (alias, &[0]), (hook, &[1, 7])] {
             std::fs::write(
                 dir.join("new.yaml"),
                 manifest.replace(old, new).replace(edit.0, edit.1),

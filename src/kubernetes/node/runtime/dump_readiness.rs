@@ -16,6 +16,7 @@ use crate::wire::process_messages::referenced_objects;
 
 use super::Runtime;
 use super::derive_program_model::dependency_key;
+use super::dump_network::{has_same_network, keeps_name_resolution};
 use super::predicted_failures::PredictedFailures;
 use crate::images::commands::{ContainerImage, MainProgram, ServiceDependency};
 use crate::images::reference::repository;
@@ -109,25 +110,6 @@ fn has_same_volumes(pod: &Pod, new: &Container, old_pod: &Pod, old: &Container) 
         && before.iter().all(|(path, _)| layout(old_pod, old, path) == layout(pod, new, path))
 }
 
-/// Whether two pods have the same `hostNetwork`, `hostAliases` and DNS settings, apart from `dnsConfig.options`.
-fn has_same_network_except_dns_options(new: &PodSpec, old: &PodSpec) -> bool {
-    let policy = |spec: &PodSpec| {
-        spec.rest.get("dnsPolicy").filter(|policy| **policy != "ClusterFirst").cloned()
-    };
-    let dns_field = |spec: &PodSpec, name: &str| spec.rest.get("dnsConfig")?.get(name).cloned();
-    new.host_network == old.host_network
-        && policy(new) == policy(old)
-        && new.rest.get("hostAliases") == old.rest.get("hostAliases")
-        && dns_field(new, "nameservers") == dns_field(old, "nameservers")
-        && dns_field(new, "searches") == dns_field(old, "searches")
-}
-
-/// Whether two pods have the same network and resolve names in the same way.
-fn has_same_network(new: &PodSpec, old: &PodSpec) -> bool {
-    has_same_network_except_dns_options(new, old)
-        && new.rest.get("dnsConfig") == old.rest.get("dnsConfig")
-}
-
 /// Returns `old_pod` with the container `old` at index `at`, and with the variables of `new` in it, so that only
 /// other fields can make the predictions for the two containers differ.
 fn with_variables_of(new: &Container, old_pod: &Pod, at: u16, old: &Container) -> Pod {
@@ -187,6 +169,16 @@ impl KnownHealthyContainers {
         self.configs.get(&(kind, ObjectKey::new(pod.metadata.namespace.clone(), name.clone())))
     }
 
+    /// The contents of a container's mounted ConfigMaps and Secrets, as far as the dump has them.
+    fn mounted_texts(&self, pod: &Pod, container: &Container) -> Vec<String> {
+        let sources = mounts(pod, container).into_iter().flat_map(|(_, sources)| sources);
+        sources
+            .filter_map(|(kind, name)| self.config(pod, kind, name))
+            .filter(|object| !is_content_omitted(object))
+            .flat_map(Object::texts)
+            .collect()
+    }
+
     /// The containers with the same name in the working pods of the same workload, resolved as `new` is.
     fn predecessors<'a>(
         &'a self,
@@ -243,17 +235,11 @@ impl KnownHealthyContainers {
         let old_image = ContainerImage::new(catalog, old_pod, old_index);
         let Some((image, old_image)) = image.zip(old_image) else { return false };
         let (new, old) = (image.container(), old_image.container());
-        let sources = mounts(pod, new).into_iter().flat_map(|(_, sources)| sources);
-        let files: Vec<String> = sources
-            .filter_map(|(kind, name)| self.config(pod, kind, name))
-            .filter(|object| !is_content_omitted(object))
-            .flat_map(Object::texts)
-            .collect();
         new.post_start() == old.post_start()
             && has_same_volumes(pod, new, old_pod, old)
             && has_same_network(&pod.spec, &old_pod.spec)
             && self.has_same_neighbors(pod, old_pod, &new.name)
-            && image.is_predicted_like(&old_image, &files)
+            && image.is_predicted_like(&old_image, &self.mounted_texts(pod, new))
     }
 
     /// The predecessors that were ready with the same program, variables and limits.
@@ -286,10 +272,11 @@ impl KnownHealthyContainers {
             let image = ContainerImage::new(catalog, pod, index);
             let old_image = ContainerImage::new(catalog, &old_pod, ContainerIndex(at));
             let Some((image, old_image)) = image.zip(old_image) else { return false };
+            let files = self.mounted_texts(pod, new);
             new.image == old.image
                 && new.post_start() == old.post_start()
                 && has_same_volumes(pod, new, &old_pod, &old)
-                && has_same_network_except_dns_options(&pod.spec, &old_pod.spec)
+                && keeps_name_resolution(&pod.spec, &old_pod.spec, &old, &files)
                 && self.has_same_neighbors(pod, &old_pod, name)
                 && image.is_predicted_like(&old_image, &[])
         })
