@@ -300,6 +300,7 @@ fn a_linked_folder_is_graded_if_it_is_the_students_own() {
     let (dir, work) = (test_dir("shapes-linked-folder"), exercise_work());
     let class = dir.join("class/x");
     write_file(&class, "ada/renamed/answer.ron", &work.solved);
+    write_file(&class, "efe/renamed/answer.ron", &work.solved);
     write_file(&class, &format!("ben/.hidden/{}", work.path), &work.solved);
     for (link, target) in [
         ("ada/alistirmalar/@", "ada/renamed"),
@@ -307,6 +308,10 @@ fn a_linked_folder_is_graded_if_it_is_the_students_own() {
         ("ben/.hidden/alistirmalar", "ben"),
         ("can/alistirmalar/@", "ada/renamed"),
         ("ece/alistirmalar", "ben/.hidden"),
+        ("efe/.hidden/@", "efe/renamed"),
+        ("efe/alistirmalar", "efe/.hidden"),
+        ("gul/.hidden/@", "ada/renamed"),
+        ("gul/alistirmalar", "gul/.hidden"),
     ] {
         let link = class.join(link.replace('@', EXERCISE));
         std::fs::create_dir_all(link.parent().unwrap()).unwrap();
@@ -315,7 +320,7 @@ fn a_linked_folder_is_graded_if_it_is_the_students_own() {
     for input in ["class", "class/x"] {
         assert_eq!(
             results(input, &dir).join(", "),
-            "ada passed, ben passed, can not-graded, ece not-graded"
+            "ada passed, ben passed, can not-graded, ece not-graded, efe passed, gul not-graded"
         );
         assert_eq!(results(&format!("{input} 01-c"), &dir)[0], "ada missing");
         // Following Ben's cycle would add remarks about copies and about the depth.

@@ -89,7 +89,7 @@ impl Submissions {
         } else {
             let mut listing = FolderListing { root, graded, lang, entries: Vec::new() };
             listing
-                .add_folder(root, "", false)
+                .add_folder(root, "", 0)
                 .map_err(|error| wrap_read_error(name, error).text(lang))?;
             listing.entries.stable_sort_by(|a, b| compare_paths(&a.path, &b.path));
             listing.entries
@@ -133,8 +133,8 @@ struct FolderListing<'r> {
 
 impl FolderListing<'_> {
     /// Adds the files and folders below `folder`, whose own entry has the path `parent`. Pipes are skipped.
-    /// `is_linked` is true if a student's symbolic link led to `folder`.
-    fn add_folder(&mut self, folder: &Path, parent: &str, is_linked: bool) -> io::Result<()> {
+    /// `links` is the number of a student's symbolic links that led to `folder`.
+    fn add_folder(&mut self, folder: &Path, parent: &str, links: u8) -> io::Result<()> {
         let lang = self.lang;
         // Opening `.` also needs the permission to search the folder.
         for child in std::fs::read_dir(folder.join("."))? {
@@ -149,13 +149,13 @@ impl FolderListing<'_> {
                 if file.is_file() { Content::Unread(cause) } else { Content::Unopened(cause) }
             } else if file.is_file() {
                 file_content(&file, lang)
-            } else if !file.is_dir() || is_student_link && (is_linked || !is_named_as_work(&path)) {
-                // A linked folder is listed under its own name too, so a link matters only if its name
-                // identifies the work. A second link in a path is never followed, because it may form a cycle.
+            } else if !file.is_dir() || is_student_link && !is_link_to_work(&path, links) {
                 continue;
             } else if path.split('/').count() > MAX_DEPTH {
                 Content::Unopened(GradeCommandText::TooDeep.text(lang).to_owned())
-            } else if let Err(error) = self.add_folder(&file, &path, is_linked || is_student_link) {
+            } else if let Err(error) =
+                self.add_folder(&file, &path, links + u8::from(is_student_link))
+            {
                 Content::Unopened(describe_io_error(&error, lang))
             } else {
                 Content::Folder
@@ -176,10 +176,15 @@ impl FolderListing<'_> {
     }
 }
 
-/// Whether a path ends in `alistirmalar` or in the ID of an exercise.
-fn is_named_as_work(path: &str) -> bool {
-    let name = file_name(path);
-    name == WORKSPACE_DIR || exercise_ids().contains(&name)
+/// A linked folder is listed under its own name too, so a link matters only if its name identifies the work.
+/// Links can form a cycle, so a path has at most two, as `alistirmalar/ID` needs.
+fn is_link_to_work(path: &str, earlier_links: u8) -> bool {
+    let is_exercise = exercise_ids().contains(&file_name(path));
+    match earlier_links {
+        0 => is_exercise || file_name(path) == WORKSPACE_DIR,
+        1 => is_exercise && file_name(parent(path)) == WORKSPACE_DIR,
+        _ => false,
+    }
 }
 
 fn file_content(file: &Path, lang: Lang) -> Content {
