@@ -241,6 +241,54 @@ fn a_hook_that_loses_a_host_alias_or_a_search_domain_is_not_excused() {
 }
 
 #[test]
+fn a_probe_that_a_change_to_another_container_breaks_is_not_excused() {
+    let (dir, mut wrong) = (folder("excuses-neighbor"), Vec::new());
+    let sleeping = "image: 'busybox:1.36', command: [sleep, '9000']";
+    let with_hook = format!(
+        "{sleeping}, env: [{{name: PORT, value: '80'}}, {{name: LOG, value: info}}], \
+         lifecycle: {{postStart: {{exec: {{command: [sh, -c, 'httpd -p $PORT']}}}}}}"
+    );
+    for (sidecar, (old, new), expected) in [
+        ("image: 'nginx:1.27'", ("nginx:", "nginxinc/nginx-unprivileged:"), 1),
+        ("image: 'nginx:1.27'", ("1.27", "1.28"), 0),
+        (&with_hook, ("$PORT", "81"), 1),
+        (&with_hook, ("info", "debug"), 0),
+    ] {
+        let containers = format!(
+            "{sleeping}, readinessProbe: {{tcpSocket: {{port: 80}}}}}}, {{name: p, {sidecar}"
+        );
+        // The Service is left out, because its own check would find the closed port.
+        let deployment = &ONE_WORKLOAD[ONE_WORKLOAD.rfind("---").unwrap()..];
+        let manifest = deployment.replace("CONTAINER", &containers);
+        write_dump(&dir, &manifest);
+        std::fs::write(dir.join("new.yaml"), manifest.replace(old, new)).unwrap();
+        let codes = [ROUTES[0], RUN, FITS].map(|route| call(&dir, route).0);
+        if codes != [expected; 3] {
+            wrong.push((new, codes));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:?}");
+}
+
+#[test]
+fn a_sidecar_that_keeps_the_probed_port_keeps_the_excuse() {
+    let dir = folder("excuses-harmless-neighbor");
+    let containers = "image: 'shop/a:1', readinessProbe: {httpGet: {port: 8088}}}, \
+        {name: p, image: 'shop/proxy:1', args: ['--log=$(LOG)'], env: [{name: LOG, value: info}], \
+        lifecycle: {postStart: {exec: {command: [proxy, wait, '8088']}}}";
+    let manifest = ONE_WORKLOAD.replace("CONTAINER", containers);
+    write_dump(&dir, &manifest);
+    // Prova predicts that nginx does not serve this port, so only the dump lets the probe pass.
+    let with_nginx = |text: &str| text.replace("shop/a:1", "nginx:1.27");
+    let dump = std::fs::read_to_string(dir.join("dump.yaml")).unwrap();
+    std::fs::write(dir.join("dump.yaml"), with_nginx(&dump)).unwrap();
+    for (old, new) in [("info", "debug"), ("wait,", "wait, --quiet,")] {
+        std::fs::write(dir.join("new.yaml"), with_nginx(&manifest).replace(old, new)).unwrap();
+        assert_call(&dir, RUN, 0, "");
+    }
+}
+
+#[test]
 fn an_ignored_doubt_is_listed_and_the_rest_is_judged() {
     let dir = dumped("excuses-ignore");
     for route in [RUN, FITS] {

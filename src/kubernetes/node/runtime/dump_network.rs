@@ -1,8 +1,10 @@
 //! Compares the network settings of a pod with those of a pod that was ready in a cluster dump.
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::api::{Container, PodSpec};
+
+use super::dump_containers::startup_texts;
 
 fn list<'s>(spec: &'s PodSpec, pointer: &str) -> &'s [Value] {
     spec.rest.at(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
@@ -63,7 +65,7 @@ pub(super) fn keeps_name_resolution(
         // A new alias overrides the address that DNS gave for the name.
         let is_mentioned = mentions_host(container, host)
             || new.init_containers.iter().any(|init| mentions_host(init, host))
-            || files.iter().any(|text| text.to_lowercase().contains(host));
+            || files.iter().any(|text| contains_host(text, host));
         if !old_addresses.is_empty() || is_mentioned {
             return false;
         }
@@ -72,12 +74,23 @@ pub(super) fn keeps_name_resolution(
 }
 
 fn mentions_host(container: &Container, host: &str) -> bool {
-    let inputs = json!([container.command, container.args, container.env, container.post_start()]);
-    inputs.to_string().to_lowercase().contains(host)
+    let values = container.env.iter().map(|var| &var.value);
+    startup_texts(container).chain(values).any(|text| contains_host(text, host))
+}
+
+/// Whether `host` occurs in a text, other than inside a longer word.
+fn contains_host(text: &str, host: &str) -> bool {
+    let text = text.to_lowercase();
+    text.match_indices(host).any(|(start, _)| {
+        !text[..start].ends_with(char::is_alphanumeric)
+            && !text[start + host.len()..].starts_with(char::is_alphanumeric)
+    })
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
 
     fn dumped_spec() -> PodSpec {
@@ -111,6 +124,12 @@ mod tests {
             ]);
             assert_eq!(is_kept_with("hostAliases", aliases), name == "unused", "{name}");
         }
+    }
+
+    #[test]
+    fn a_host_name_is_not_found_inside_a_longer_word() {
+        let texts = ["mongodb", "dbus", "${HOST:-db}", "cd /\ndb"];
+        assert_eq!(texts.map(|text| contains_host(text, "db")), [false, false, true, true]);
     }
 
     #[test]

@@ -12,14 +12,15 @@ use crate::api::{
 };
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::cri::{ContainerIndex, SandboxId};
-use crate::wire::process_messages::referenced_objects;
 
 use super::Runtime;
 use super::derive_program_model::dependency_key;
+use super::dump_containers::{
+    has_same_volumes, is_same_program, loses_probed_port, mounts, with_variables_of,
+};
 use super::dump_network::{has_same_network, keeps_name_resolution};
 use super::predicted_failures::PredictedFailures;
 use crate::images::commands::{ContainerImage, MainProgram, ServiceDependency};
-use crate::images::reference::repository;
 use crate::images::{Catalog, commands};
 
 #[derive(Clone, Debug, Default)]
@@ -83,51 +84,6 @@ pub(super) fn workload_key(pod: &Pod) -> ObjectKey {
         Some(_) | None => &pod.metadata.name,
     };
     ObjectKey::new(pod.metadata.namespace.clone(), name)
-}
-
-/// The ConfigMaps and Secrets at each mount path, except for the credentials that admission mounts.
-fn mounts<'p>(pod: &'p Pod, container: &'p Container) -> Vec<(&'p Str, Vec<(Kind, &'p Str)>)> {
-    let all = container.volume_mounts.iter();
-    all.filter(|mount| !mount.mount_path.starts_with("/var/run/secrets/"))
-        .map(|mount| {
-            let volume = pod.spec.volumes.iter().filter(|volume| volume.name == mount.name);
-            (&mount.mount_path, volume.flat_map(referenced_objects).collect())
-        })
-        .collect()
-}
-
-/// Whether each mount of `old` still provides the same files, and is as writable as before.
-fn has_same_volumes(pod: &Pod, new: &Container, old_pod: &Pod, old: &Container) -> bool {
-    let layout = |pod: &Pod, container: &Container, path: &Str| {
-        let mount = container.volume_mounts.iter().find(|mount| mount.mount_path == *path)?;
-        let volume = pod.spec.volumes.iter().find(|volume| volume.name == mount.name)?;
-        let items = volume.config_map.as_ref().map(|source| source.items.clone());
-        let items = items.or(volume.secret.as_ref().map(|source| source.items.clone()));
-        Some((mount.sub_path.clone(), mount.read_only, items, volume.projected.clone()))
-    };
-    let before = mounts(old_pod, old);
-    before == mounts(pod, new)
-        && before.iter().all(|(path, _)| layout(old_pod, old, path) == layout(pod, new, path))
-}
-
-/// Returns `old_pod` with the container `old` at index `at`, and with the variables of `new` in it, so that only
-/// other fields can make the predictions for the two containers differ.
-fn with_variables_of(new: &Container, old_pod: &Pod, at: u16, old: &Container) -> Pod {
-    let resolved =
-        Container { env: new.env.clone(), env_from: new.env_from.clone(), ..old.clone() };
-    Pod { spec: old_pod.spec.with_container(at.into(), resolved).into(), ..old_pod.clone() }
-}
-
-/// Whether a container has the program, ports and probes of its predecessor `old`, and has lost no variable.
-fn is_same_program(new: &Container, old: &Container) -> bool {
-    (repository(&old.image), &old.command, &old.args, &old.ports)
-        == (repository(&new.image), &new.command, &new.args, &new.ports)
-        && old.startup_probe == new.startup_probe
-        && old.readiness_probe == new.readiness_probe
-        && old.liveness_probe == new.liveness_probe
-        && old.env.iter().all(|var| {
-            !new.env_from.is_empty() || new.env.iter().any(|other| other.name == var.name)
-        })
 }
 
 impl KnownHealthyContainers {
@@ -205,17 +161,25 @@ impl KnownHealthyContainers {
             && env.iter().all(|var| old.env.contains(var))
     }
 
-    /// Whether a pod still has the other containers of `old_pod`, which may prepare the files of the container `name`
+    /// Whether a pod still has the other containers of `old_pod`, which may prepare the files of `container`
     /// or answer its probes.
-    fn has_same_neighbors(&self, pod: &Pod, old_pod: &Pod, name: &Str) -> bool {
+    fn has_same_neighbors(
+        &self,
+        catalog: &Catalog,
+        pod: &Pod,
+        old_pod: &Pod,
+        container: &Container,
+    ) -> bool {
         let before = old_pod.spec.init_containers.iter().chain(old_pod.spec.regular_containers());
         let mut neighbors = before.filter(|old| {
-            old.name != *name && !self.injected.contains(&(old.name.clone(), old.image.clone()))
+            old.name != container.name
+                && !self.injected.contains(&(old.name.clone(), old.image.clone()))
         });
         neighbors.all(|old| {
             pod.spec.init_containers.iter().chain(&*pod.spec.containers).any(|new| {
                 (&new.name, &new.command, &new.args) == (&old.name, &old.command, &old.args)
                     && new.ports == old.ports
+                    && !loses_probed_port(catalog, new, old, container)
                     && has_same_volumes(pod, new, old_pod, old)
             })
         })
@@ -238,7 +202,7 @@ impl KnownHealthyContainers {
         new.post_start() == old.post_start()
             && has_same_volumes(pod, new, old_pod, old)
             && has_same_network(&pod.spec, &old_pod.spec)
-            && self.has_same_neighbors(pod, old_pod, &new.name)
+            && self.has_same_neighbors(catalog, pod, old_pod, new)
             && image.is_predicted_like(&old_image, &self.mounted_texts(pod, new))
     }
 
@@ -277,7 +241,7 @@ impl KnownHealthyContainers {
                 && new.post_start() == old.post_start()
                 && has_same_volumes(pod, new, &old_pod, &old)
                 && keeps_name_resolution(&pod.spec, &old_pod.spec, &old, &files)
-                && self.has_same_neighbors(pod, &old_pod, name)
+                && self.has_same_neighbors(catalog, pod, &old_pod, new)
                 && image.is_predicted_like(&old_image, &[])
         })
     }
@@ -315,7 +279,7 @@ impl KnownHealthyContainers {
             == commands::known_ports(catalog, &old)
             && !is_script
             && has_same_volumes(pod, new, old_pod, &old)
-            && self.has_same_neighbors(pod, old_pod, &new.name);
+            && self.has_same_neighbors(catalog, pod, old_pod, new);
         Some(PartialEvidence { disproved, has_same_ports })
     }
 

@@ -22,7 +22,7 @@
 //! | `derive_program_model` | program behavior derived from the command, catalog entry and role |
 //! | `sandbox` `sandbox_stats` | pod sandboxes and IP allocation; their CPU and memory usage |
 //! | `running_pods_from_dump` `dump_readiness` `dump_images` | pods, container readiness and images restored from a cluster dump |
-//! | `dump_network` | the comparison of a pod's network settings with those in a dump |
+//! | `dump_containers` `dump_network` | the comparison of a pod's containers and network settings with those in a dump |
 //! | `predicted_failures` | the predicted failures that a ready pod of a dump can disprove |
 //! | `resource_usage/` | memory and disk pressure |
 //! | `cri_calls` `handler_execution` | CRI call handlers; probes and hooks |
@@ -38,6 +38,7 @@ mod container_process;
 mod cpu_sharing;
 mod cri_calls;
 mod derive_program_model;
+mod dump_containers;
 mod dump_images;
 mod dump_network;
 mod dump_readiness;
