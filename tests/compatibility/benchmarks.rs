@@ -1,7 +1,7 @@
 //! The benchmarks of each release, without their global allocator. They use hidden items, and must compile.
 //!
 //! A file that did not change in a release is stored only in the folder of the earlier release. The
-//! benchmarks of 0.4.0 and 0.5.0 are those of 0.3.0, and those of 0.7.0 to 0.9.0 are those of 0.6.0.
+//! benchmarks of 0.4.0 and 0.5.0 are those of 0.3.0, and those of 0.7.0 to 0.10.0 are those of 0.6.0.
 
 #![expect(dead_code, reason = "compiling is the test")]
 

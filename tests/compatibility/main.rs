@@ -1,6 +1,6 @@
 //! Backward compatibility of the library API, command lines and stored files.
 //!
-//! The folders `0.1.0` to `0.9.0` hold each release's inputs and outputs. They are never regenerated.
+//! The folders `0.1.0` to `0.10.0` hold each release's inputs and outputs. They are never regenerated.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -28,6 +28,7 @@ mod recordings;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;
 mod stored;
+mod stored_0_10_0;
 mod stored_0_2_0;
 mod stored_0_3_0;
 mod stored_0_4_0;

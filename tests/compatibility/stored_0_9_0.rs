@@ -22,15 +22,19 @@ fn samples(name: &str) -> TestDir {
     TestDir::from_release("0.9.0", name)
 }
 
-#[test]
-fn answers_about_a_silent_node_keep_their_marks() {
-    let folder = samples("answers");
+/// Checks that these exercises are stored as done, and that their answers still pass.
+pub(crate) fn assert_answers_pass(folder: &TestDir, ids: &[&str]) {
     let stored = progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
-    for id in SOLVED {
+    for id in ids {
         assert_eq!(stored.state(id), State::Done, "{id}");
-        let grades = run_ok(&folder, &format!("grade . {id} --json")).json();
+        let grades = run_ok(folder, &format!("grade . {id} --json")).json();
         assert_eq!(grades["students"][0]["exercises"][0]["result"], "passed", "{grades}");
     }
+}
+
+#[test]
+fn answers_about_a_silent_node_keep_their_marks() {
+    assert_answers_pass(&samples("answers"), &SOLVED);
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod lesson_clock;
 mod scenes;
 mod script_end;
 mod shell;
+mod stored_0_10_0;
 mod stored_0_3_0;
 mod stored_0_4_0;
 mod stored_0_5_0;
