@@ -14,6 +14,7 @@ use crate::api::{
 use crate::client::InformerUpdate;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::wire::api::{ApiCall, ApiOk, WatchChange};
+use crate::wire::decision_reasons::ReasonNote;
 use crate::wire::metrics_server_messages::{
     ContainerSample, MetricsResponse, PodLocation, PodSample, TimestampedSample,
 };
@@ -40,6 +41,8 @@ pub(super) struct Harness {
     /// All write requests, in order.
     pub(super) writes: Vec<ApiCall>,
     pub(super) events: Vec<PendingEvent>,
+    /// The reasons that the controllers gave for their decisions, in order.
+    pub(super) reasons: Vec<ReasonNote>,
     /// Whether watch events are delivered to the informers.
     pub(super) watching: bool,
     pending_calls: VecDeque<(usize, WorkerCallId, ApiCall)>,
@@ -64,6 +67,7 @@ impl Harness {
             caches,
             writes: Vec::new(),
             events: Vec::new(),
+            reasons: Vec::new(),
             watching: true,
             pending_calls: VecDeque::new(),
             cpu: OrderedMap::new(),
@@ -183,6 +187,7 @@ impl Harness {
                 config: &self.config,
             };
             self.events.extend(self.runners[controller].answer(&view, call_id, result));
+            self.reasons.extend(self.runners[controller].take_reason().map(|reason| *reason));
             return true;
         }
         for (controller, runner) in self.runners.iter_mut().enumerate() {
@@ -195,6 +200,7 @@ impl Harness {
             let worker = runner.take(&view);
             if let Some((worker, _)) = worker {
                 self.events.extend(runner.work(&view, worker));
+                self.reasons.extend(runner.take_reason().map(|reason| *reason));
                 for MetricsQuery { id, pods } in runner.questions() {
                     let measured = |target: &PodLocation| sample_usage(&self.cpu, self.now, target);
                     let samples = pods.iter().filter_map(measured).collect();

@@ -4,12 +4,14 @@
 
 use std::sync::Arc;
 
-use crate::kernel::SimTime;
+use crate::kernel::{SimTime, Slot};
 use prova_api::quota_usage::QuotaViolation;
 use prova_api::{Kind, ObjectKey, Pod, Str};
 
 use super::Note;
+use super::cpu_waits::CpuWait;
 use super::cri::{ProbeKind, ProbeOutcome};
+use super::hpa_report::HpaReport;
 
 /// The maximum number of blocking pods listed in a `RolloutHold`.
 pub const MAX_BLOCKERS: usize = 8;
@@ -37,10 +39,16 @@ pub enum DecisionReason {
     Rollout(Option<RolloutHold>),
     /// The API server rejected a pod of this controller.
     PodRejection(Option<Arc<AdmissionDenial>>),
+    /// What a HorizontalPodAutoscaler measured, calculated and decided.
+    HpaSync(Arc<HpaReport>),
     /// What the cluster autoscaler does for an unschedulable pod.
     ScaleUp(ScaleUpOutcome),
     /// Why the cluster autoscaler keeps or removes a node.
     ScaleDown(ScaleDownOutcome),
+    /// This pod answers the request `number` of a client, which waited for CPU.
+    RequestWaitedForCpu { client: Slot, number: u64, wait: CpuWait },
+    /// A probe times out behind requests. `wait` is that of the oldest one.
+    ProbeWaitedForCpu { probe: ProbeKind, wait: CpuWait },
     /// A probe of a container of this pod failed. `error` leaves out the request that the probe made.
     ProbeFailure { container: Str, probe: ProbeKind, outcome: ProbeOutcome, error: Str },
     /// The kubelet kills the instance of a container that has run since `started`, because of this probe.
@@ -50,6 +58,14 @@ pub enum DecisionReason {
 impl DecisionReason {
     pub const fn about(self, kind: Kind, key: ObjectKey) -> ReasonNote {
         ReasonNote { object: (kind, key), reason: self }
+    }
+
+    /// Whether this reason adds nothing to the previous one about the same object.
+    pub fn repeats(&self, previous: &DecisionReason) -> bool {
+        if let (Self::HpaSync(report), Self::HpaSync(earlier)) = (self, previous) {
+            return report.repeats(earlier);
+        }
+        self == previous
     }
 }
 

@@ -19,8 +19,10 @@
 //! | `etcd_load_messages` `etcd_properties` | a client load on etcd; the names of etcd's safety properties |
 //! | `etcdctl_commands` | `etcdctl` commands |
 //! | `credentials` | credentials and impersonation |
+//! | `cpu_waits` | the time that a request waited for CPU, and why |
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` `decision_reasons` | facts for the observers; why a component decided as it did |
+//! | `hpa_report` | the calculation of a HorizontalPodAutoscaler's sync |
 //! | `request_failure` | why a pod refused a connection or answered with an error |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `setting_definition` `setting_values` | named settings that override defaults; the syntax of their values |
@@ -41,6 +43,8 @@ pub mod admission_webhook_messages;
 mod aliases;
 pub mod api;
 pub mod audit_event;
+#[doc(hidden)]
+pub mod cpu_waits;
 pub mod credentials;
 pub mod cri;
 #[doc(hidden)]
@@ -53,6 +57,8 @@ pub mod etcd_restore_losses;
 pub mod etcdctl_commands;
 #[doc(hidden)]
 pub mod external_writes;
+#[doc(hidden)]
+pub mod hpa_report;
 pub mod observer_notes;
 pub mod pod_api_calls;
 #[doc(hidden)]

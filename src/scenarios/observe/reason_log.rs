@@ -29,7 +29,7 @@ impl ReasonLog {
     pub(super) fn record(&mut self, at: SimTime, note: &Arc<ReasonNote>) {
         let previous = self.latest.get(&note.object).copied();
         let latest = previous.and_then(|index| self.entries.get(index));
-        if latest.is_none_or(|latest| latest.note.reason != note.reason) {
+        if latest.is_none_or(|latest| !note.reason.repeats(&latest.note.reason)) {
             self.latest.insert(note.object.clone(), self.entries.len());
             self.entries.push(LoggedReason { at, note: note.clone(), previous });
         }

@@ -11,9 +11,10 @@ use serde_json::{Value, json};
 
 use crate::api::{Quantity, Str};
 use crate::kernel::Span;
+use crate::wire::hpa_report::{MetricDefinition, MetricSource, TargetType};
 
 use super::desired_replicas::TargetState;
-use super::replica_calculator::{self, CalculatorContext, PodMetric, ReplicaProposal};
+use super::replica_calculator::{self, CalculatorContext, ExplainedProposal, PodMetric};
 use super::replicas_from_resource_metrics::{MetricError, MetricProposal};
 
 /// The error when no custom metrics API is registered.
@@ -42,25 +43,15 @@ pub(super) fn propose_replicas(
     workload: &TargetState<'_>,
 ) -> Result<MetricProposal, MetricError> {
     let kind = raw["type"].as_str().unwrap_or_default();
-    let metric_type = match kind {
-        "Pods" => MetricType::Pods,
-        "Object" => MetricType::Object,
-        "External" => MetricType::External,
-        _ => {
-            let error = format!("unknown metric source type {kind:?}");
-            let reason = arcstr::literal!("InvalidMetricSourceType");
-            return Err(MetricError {
-                reason,
-                message: error.as_str().into(),
-                full_message: error,
-            });
-        }
+    let Some(metric) = CustomMetric::from_spec(raw, namespace) else {
+        let error = format!("unknown metric source type {kind:?}");
+        let reason = arcstr::literal!("InvalidMetricSourceType");
+        return Err(MetricError { reason, message: error.as_str().into(), full_message: error });
     };
     let field = kind.to_ascii_lowercase();
-    let metric = CustomMetric { metric_type, source: &raw[&field], namespace };
     let served = workload.usage.ok().and_then(|usage| usage.served.get(metric.name()).copied());
     let value = served.ok_or_else(|| metric.to_error(&metric.unavailable_message()))?;
-    let proposal =
+    let ExplainedProposal { proposal, calculation } =
         metric.calculate_replicas(workload, value).map_err(|error| metric.to_error(&error))?;
     let measure = if metric.average_target().is_some() { "averageValue" } else { "value" };
     let mut status = metric.source.clone();
@@ -69,10 +60,41 @@ pub(super) fn propose_replicas(
         fields.insert("current".to_owned(), json!({measure: Quantity::from_milli(proposal.usage)}));
     }
     let status = json!({"type": kind, field: status});
-    Ok(MetricProposal { replicas: proposal.replicas, name: metric.display_name().into(), status })
+    Ok(MetricProposal { calculation, name: metric.display_name().into(), status })
 }
 
-impl CustomMetric<'_> {
+/// The name and target of one metric spec. `None` if it has an unknown type or no target.
+pub(super) fn definition(raw: &Value) -> Option<MetricDefinition> {
+    let metric = CustomMetric::from_spec(raw, "")?;
+    let source = match metric.metric_type {
+        MetricType::Pods => MetricSource::Pods,
+        MetricType::Object => MetricSource::Object,
+        MetricType::External => MetricSource::External,
+    };
+    let (target_type, target) = match metric.average_target() {
+        Some(average) => (TargetType::AverageValue, average),
+        None => (TargetType::Value, metric.target_milli("value")?),
+    };
+    Some(MetricDefinition {
+        source,
+        name: metric.name().into(),
+        container: None,
+        target_type,
+        target,
+    })
+}
+
+impl<'a> CustomMetric<'a> {
+    fn from_spec(raw: &'a Value, namespace: &'a str) -> Option<Self> {
+        let (metric_type, field) = match raw["type"].as_str()? {
+            "Pods" => (MetricType::Pods, "pods"),
+            "Object" => (MetricType::Object, "object"),
+            "External" => (MetricType::External, "external"),
+            _ => return None,
+        };
+        Some(CustomMetric { metric_type, source: &raw[field], namespace })
+    }
+
     fn string_at(&self, pointer: &str) -> &str {
         self.source.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
     }
@@ -96,20 +118,23 @@ impl CustomMetric<'_> {
         &self,
         workload: &TargetState<'_>,
         value: i64,
-    ) -> Result<ReplicaProposal, Str> {
+    ) -> Result<ExplainedProposal, Str> {
         let cx = &workload.scene;
         match (self.metric_type, self.average_target(), self.target_milli("value")) {
-            (MetricType::Pods, Some(target), _) => replica_calculator::replicas_for_average_value(
+            (MetricType::Pods, Some(target), _) => replica_calculator::propose_for_average_value(
                 cx,
                 None,
                 target,
                 split_among_ready_pods(cx, value),
             ),
-            (_, Some(target), _) => {
-                Ok(replica_calculator::per_pod_value_replicas(cx, workload.existing, target, value))
-            }
+            (_, Some(target), _) => Ok(replica_calculator::propose_for_value_per_pod(
+                cx,
+                workload.existing,
+                target,
+                value,
+            )),
             (_, None, Some(target)) => {
-                replica_calculator::replicas_for_total_value(cx, target, value)
+                replica_calculator::propose_for_total_value(cx, target, value)
             }
             (_, None, None) => {
                 Err("neither a value target nor an average value target was set".into())

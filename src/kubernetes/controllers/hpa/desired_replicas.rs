@@ -4,20 +4,30 @@
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/horizontal.go
 //! `reconcileAutoscaler` `computeReplicasForMetrics`.
 
+use std::cmp::Ordering;
+
 use serde_json::{Value, json};
 
 use crate::api::conditions::{Condition, ConditionStatus};
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, ObjectReference, Str, Time};
+use crate::kernel::Span;
+use crate::wire::decision_reasons::ReasonNote;
+use crate::wire::hpa_report::{
+    HpaOutcome, MetricReport, ReplicaLimit, ReplicaRecommendation, Stabilization,
+};
 use crate::wire::metrics_server_messages::MetricsResponse;
 
 use super::super::controller_trait::PendingEvent;
 use super::custom_metrics;
-use super::replica_calculator::CalculatorContext;
-use super::replicas_from_resource_metrics::{MetricError, ResourceMetricSource};
+use super::replica_calculator::{CalculatorContext, milli_percent};
+use super::replicas_from_resource_metrics::{MetricError, MetricProposal, ResourceMetricSource};
+use super::report::metric_definition;
 use super::scaling_behavior::{
-    BehaviorRules, LimitedReplicas, ReplicaRange, ScaleEvents, apply_default_limits, apply_limits,
+    BehaviorRules, ReplicaRange, ScaleEvents, apply_default_limits, apply_limits,
 };
-use super::stabilization::{Recommendation, stabilize_recommendation, stabilize_scale_down};
+use super::stabilization::{
+    Recommendation, last_recommended, stabilize_recommendation, stabilize_scale_down,
+};
 
 #[doc(hidden)]
 pub use crate::aliases::hpa_desired_replicas::*;
@@ -107,8 +117,14 @@ impl ScaleDecision {
         self.set(SCALED_TO_ZERO, is_zero.into(), (reason.into(), message.into()), now);
     }
 
-    /// Records a `Normal` Event.
+    /// The former name of `record_event`.
+    #[doc(hidden)]
     pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
+        self.record_event(reason, message);
+    }
+
+    /// Records a `Normal` Event.
+    pub(super) fn record_event(&mut self, reason: Str, message: impl Into<Str>) {
         let involved = ObjectReference::to(Kind::HorizontalPodAutoscaler, &self.scaler.metadata);
         self.events.push(PendingEvent::normal(involved, reason, message));
     }
@@ -185,120 +201,205 @@ pub fn decide_from_metrics(
     history: &mut ScalingHistory,
     target: &TargetState<'_>,
 ) {
-    let Some((proposed, metric)) = max_proposal(decision, target) else {
-        decision.desired = decision.scaler.status.desired_replicas;
-        return;
-    };
-    let desired = proposed.max(0);
-    let mut limited = normalize_replicas(decision, history, desired, &target.scene);
-    if decision.current == 0 {
-        // `minReplicas` may have been raised while there were no pods.
-        limited = limited.max(decision.scaler.spec.min_replicas);
-    }
-    decision.desired = limited;
-    if limited != decision.current {
-        // The rescale reason is based on the replica count proposed before stabilization and limits were
-        // applied.
-        decision.rescale = Some(match desired.cmp(&decision.current) {
-            std::cmp::Ordering::Greater => format!("{metric} above target").into(),
-            std::cmp::Ordering::Less => "All metrics below target".into(),
-            std::cmp::Ordering::Equal if decision.current == 0 => BELOW_MIN,
-            std::cmp::Ordering::Equal => Str::new(),
-        });
-    }
+    decide_and_report(decision, history, target);
 }
 
-/// Returns the highest replica count proposed by any metric, along with that metric's name. Returns `None` if
-/// too few metrics are valid.
-fn max_proposal(decision: &mut ScaleDecision, target: &TargetState<'_>) -> Option<(i32, Str)> {
-    let metrics = decision.scaler.spec.metrics.clone();
-    let mut best: Option<(i32, Str)> = None;
-    let mut first: Option<MetricError> = None;
-    let mut invalid = 0;
+/// Like [`decide_from_metrics`], and returns the report of the calculation.
+pub(super) fn decide_and_report(
+    decision: &mut ScaleDecision,
+    history: &mut ScalingHistory,
+    target: &TargetState<'_>,
+) -> ReasonNote {
+    let proposals = collect_proposals(decision, target);
+    let Some(highest) = max_proposal(decision, &proposals, target.scene.now) else {
+        decision.desired = decision.scaler.status.desired_replicas;
+        let outcome = HpaOutcome::MetricFailed(proposals.highest.map(|highest| highest.metric));
+        return decision.report(outcome, proposals.reports, target.usage.ok());
+    };
+
+    let recommendation = normalize_replicas(decision, history, highest, &target.scene);
+    if decision.desired != decision.current {
+        // The rescale reason is based on the replica count proposed before stabilization and limits were
+        // applied.
+        decision.rescale = Some(match recommendation.proposal.cmp(&decision.current) {
+            Ordering::Greater => format!("{} above target", highest.name).into(),
+            Ordering::Less => "All metrics below target".into(),
+            Ordering::Equal if decision.current == 0 => BELOW_MIN,
+            Ordering::Equal => Str::new(),
+        });
+    }
+    decision.report(HpaOutcome::Recommended(recommendation), proposals.reports, target.usage.ok())
+}
+
+/// What all metrics of an autoscaler propose.
+#[derive(Default)]
+struct Proposals {
+    reports: Vec<MetricReport>,
+    /// The highest proposal of a valid metric. The first one wins a tie.
+    highest: Option<HighestProposal>,
+    errors: Vec<MetricError>,
+}
+
+struct HighestProposal {
+    /// The index in [`Proposals::reports`].
+    metric: usize,
+    /// The metric's name in Events and conditions.
+    name: Str,
+    replicas: i32,
+}
+
+/// Computes the proposal of each metric, and writes the measured values to the status.
+fn collect_proposals(decision: &mut ScaleDecision, target: &TargetState<'_>) -> Proposals {
+    let mut proposals = Proposals::default();
     decision.scaler.status.current_metrics.clear();
-    for (index, spec) in metrics.iter().enumerate() {
-        let reading = match ResourceMetricSource::from_spec(spec) {
-            Some(source) => source.propose_replicas(target),
-            None => custom_metrics::propose_replicas(
-                &raw_metric_spec(&decision.scaler, index),
-                decision.namespace(),
-                target,
-            ),
-        };
-        let status =
-            reading.as_ref().map_or_else(|_| json!({"type": ""}), |reading| reading.status.clone());
-        decision.scaler.status.current_metrics.push(status);
-        match reading {
-            Ok(reading) => {
-                if best.as_ref().is_none_or(|(replicas, _)| reading.replicas > *replicas) {
-                    best = Some((reading.replicas, reading.name));
+    for index in 0..decision.scaler.spec.metrics.len() {
+        let result = match propose_replicas(decision, index, target) {
+            Ok(MetricProposal { calculation, name, status }) => {
+                decision.scaler.status.current_metrics.push(status);
+                let replicas = calculation.proposal;
+                if proposals.highest.as_ref().is_none_or(|highest| replicas > highest.replicas) {
+                    let metric = proposals.reports.len();
+                    proposals.highest = Some(HighestProposal { metric, name, replicas });
                 }
+                Ok(calculation)
             }
-            Err(failure) => {
-                invalid += 1;
-                decision.warn(failure.reason.clone(), failure.message.clone());
-                first.get_or_insert(failure);
+            Err(error) => {
+                decision.scaler.status.current_metrics.push(json!({"type": ""}));
+                let message = error.message.clone();
+                decision.warn(error.reason.clone(), message.clone());
+                proposals.errors.push(error);
+                Err(message)
             }
+        };
+        if let Some(definition) = metric_definition(&decision.scaler, index) {
+            proposals.reports.push(MetricReport { definition, result: Some(result) });
         }
     }
-    let now = target.scene.now;
-    let shrinks = best.as_ref().is_none_or(|(replicas, _)| *replicas < decision.current);
-    let Some((replicas, name)) = best.filter(|_| invalid == 0 || !shrinks) else {
-        let MetricError { reason, message: error, full_message } = first?;
-        let message = format!("the HPA was unable to compute the replica count: {error}");
-        decision.set(SCALING_ACTIVE, ConditionStatus::False, (reason, message.into()), now);
-        let count = metrics.len();
-        let message = format!(
-            "invalid metrics ({invalid} invalid out of {count}), first error is: {full_message}"
-        );
-        decision.warn(FAILED_COMPUTE, message);
-        return None;
-    };
-    let reason = arcstr::literal!("ValidMetricFound");
-    let message = format!("the HPA was able to successfully calculate a replica count from {name}");
-    decision.set(SCALING_ACTIVE, ConditionStatus::True, (reason, message.into()), now);
-    Some((replicas, name))
+    proposals
+}
+
+fn propose_replicas(
+    decision: &ScaleDecision,
+    index: usize,
+    target: &TargetState<'_>,
+) -> Result<MetricProposal, MetricError> {
+    if let Some(source) = ResourceMetricSource::from_spec(&decision.scaler.spec.metrics[index]) {
+        return source.propose_replicas(target);
+    }
+    let spec = raw_metric_spec(&decision.scaler, index);
+    custom_metrics::propose_replicas(&spec, decision.namespace(), target)
+}
+
+/// Returns the highest proposal if the controller may act on it, and sets the ScalingActive condition.
+fn max_proposal<'p>(
+    decision: &mut ScaleDecision,
+    proposals: &'p Proposals,
+    now: Time,
+) -> Option<&'p HighestProposal> {
+    // A failed metric might need more replicas than the others. It forbids a scale-down, but not a scale-up.
+    if let Some(highest) = &proposals.highest
+        && (proposals.errors.is_empty() || highest.replicas >= decision.current)
+    {
+        let name = &highest.name;
+        let reason = arcstr::literal!("ValidMetricFound");
+        let message =
+            format!("the HPA was able to successfully calculate a replica count from {name}");
+        decision.set(SCALING_ACTIVE, ConditionStatus::True, (reason, message.into()), now);
+        return Some(highest);
+    }
+
+    let MetricError { reason, message: error, full_message } = proposals.errors.first()?;
+    let message = format!("the HPA was unable to compute the replica count: {error}");
+    decision.set(SCALING_ACTIVE, ConditionStatus::False, (reason.clone(), message.into()), now);
+    let (invalid, count) = (proposals.errors.len(), decision.scaler.spec.metrics.len());
+    let message = format!(
+        "invalid metrics ({invalid} invalid out of {count}), first error is: {full_message}"
+    );
+    decision.warn(FAILED_COMPUTE, message);
+    None
 }
 
 /// The JSON of one metric spec, including untyped fields.
-fn raw_metric_spec(scaler: &HorizontalPodAutoscaler, index: usize) -> Value {
+pub(super) fn raw_metric_spec(scaler: &HorizontalPodAutoscaler, index: usize) -> Value {
     let mut manifest = json!({"spec": {"metrics": scaler.spec.metrics}});
     scaler.metadata.rest.put_back(&mut manifest);
     manifest["spec"]["metrics"][index].take()
 }
 
-/// Applies the stabilization window, rate limits and replica bounds.
+/// Sets the desired replica count: the proposal after the stabilization window, the rate limits and the bounds.
 fn normalize_replicas(
     decision: &mut ScaleDecision,
     history: &mut ScalingHistory,
-    desired: i32,
+    highest: &HighestProposal,
     cx: &CalculatorContext<'_>,
-) -> i32 {
-    let (now, current) = (cx.now, decision.current);
-    let range = ReplicaRange {
-        min: decision.scaler.spec.min_replicas,
-        max: decision.scaler.spec.max_replicas,
+) -> ReplicaRecommendation {
+    let spec = &decision.scaler.spec;
+    let range = ReplicaRange { min: spec.min_replicas, max: spec.max_replicas };
+    let rules = spec.behavior.as_ref().map(BehaviorRules::of);
+    let current = decision.current;
+    let proposal = highest.replicas.max(0);
+
+    // Stabilizing overwrites an expired recommendation, so this must be read first.
+    let current_recommended_at = last_recommended(&history.recommendations, current, proposal);
+    let (stable, window) = stabilize(decision, history, rules.as_ref(), proposal, cx);
+
+    let limited = match &rules {
+        Some(rules) => apply_limits((current, stable), range, (rules, &history.events), cx.now),
+        None => apply_default_limits(current, stable, range),
     };
-    let down = cx.config.downscale_stabilization;
-    let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
+    let mut limit = limited.limit();
+    let is_limited = ConditionStatus::from(limited.replicas != stable);
+    decision.set(SCALING_LIMITED, is_limited, (limited.reason, limited.message), cx.now);
+    decision.desired = limited.replicas;
+    if current == 0 && decision.desired < range.min {
+        // `minReplicas` may have been raised while there were no pods.
+        decision.desired = range.min;
+        limit = Some(ReplicaLimit::MinReplicas);
+    }
+
+    let stabilization = (stable != proposal).then(|| Stabilization {
+        replicas: stable,
+        window,
+        recommended_at: last_recommended(&history.recommendations, decision.desired, proposal),
+    });
+    ReplicaRecommendation {
+        metric: highest.metric,
+        proposal,
+        stabilization,
+        limit,
+        min_replicas: range.min,
+        up_tolerance: milli_percent(cx.tolerances.up),
+        current_recommended_at: current_recommended_at.filter(|_| decision.desired != current),
+    }
+}
+
+/// Returns the replica count that all recent recommendations support, and the window in which they were made.
+fn stabilize(
+    decision: &mut ScaleDecision,
+    history: &mut ScalingHistory,
+    rules: Option<&BehaviorRules>,
+    proposal: i32,
+    cx: &CalculatorContext<'_>,
+) -> (i32, Span) {
     let past = &mut history.recommendations;
-    let (stable, reason, message) = match &rules {
-        Some(rules) => stabilize_recommendation(past, (current, desired), rules.windows(down), now),
-        None => stabilize_scale_down(past, desired, down, now),
+    let mut window = cx.config.downscale_stabilization;
+    let (stable, reason, message) = match rules {
+        Some(rules) => {
+            let windows = rules.windows(window);
+            window = if proposal < decision.current { windows.down } else { windows.up };
+            stabilize_recommendation(past, (decision.current, proposal), windows, cx.now)
+        }
+        // Without `behavior`, only a scale-down is delayed.
+        None => stabilize_scale_down(past, proposal, window, cx.now),
     };
-    let reason_and_message = if stable == desired {
+
+    let reason_and_message = if stable == proposal {
         (READY_FOR_NEW_SCALE, SIZE_MATCHES_MESSAGE)
     } else {
         (reason, message)
     };
-    decision.set(ABLE_TO_SCALE, ConditionStatus::True, reason_and_message, now);
-    let LimitedReplicas { replicas, reason, message } = match &rules {
-        Some(rules) => apply_limits((current, stable), range, (rules, &history.events), now),
-        None => apply_default_limits(current, stable, range),
-    };
-    let status = ConditionStatus::from(replicas != stable);
-    decision.set(SCALING_LIMITED, status, (reason, message), now);
-    replicas
+    decision.set(ABLE_TO_SCALE, ConditionStatus::True, reason_and_message, cx.now);
+    (stable, window)
 }
 
 #[cfg(test)]

@@ -4,10 +4,11 @@
 //! |---|---|
 //! | `scale_target` | the target's replicas and pods |
 //! | `replicas_from_resource_metrics` `custom_metrics` | replica proposals from resource, custom and external metrics |
-//! | `replica_calculator` `resource_requests` | the replica calculator; the pods' resource requests |
+//! | `replica_calculator` `pod_groups` `resource_requests` | the replica calculator; the pods that it measures; their resource requests |
 //! | `stabilization` | the stabilization window |
 //! | `scaling_behavior` | scaling rate policies |
 //! | `desired_replicas` | one sync as a pure function |
+//! | `report` | the report of a sync's calculation |
 //! | `config` | the flags |
 //!
 //! Each HPA is synced every 15 s. The controller fetches the pod metrics, takes the largest replica proposal
@@ -25,8 +26,10 @@
 mod config;
 mod custom_metrics;
 pub mod desired_replicas;
+mod pod_groups;
 pub mod replica_calculator;
 mod replicas_from_resource_metrics;
+mod report;
 mod resource_requests;
 mod scale_target;
 pub mod scaling_behavior;
@@ -35,6 +38,7 @@ pub mod stabilization;
 #[doc(hidden)]
 pub use crate::aliases::hpa::*;
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use crate::api::conditions::ConditionStatus;
@@ -45,6 +49,7 @@ use crate::api::{
 use crate::client::SelectorIndex;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::wire::api::{ApiCall, ObjectPart, Patch, VerbAndSubresource};
+use crate::wire::hpa_report::HpaOutcome;
 use crate::wire::metrics_server_messages::{MetricsResponse, PodLocation};
 
 use super::controller_trait::{
@@ -52,7 +57,7 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 pub use config::Config;
-use desired_replicas::{ABLE_TO_SCALE, ScaleDecision, ScalingHistory, TargetState};
+use desired_replicas::{ABLE_TO_SCALE, SCALING_ACTIVE, ScaleDecision, ScalingHistory, TargetState};
 use replica_calculator::{CalculatorContext, Tolerances};
 #[doc(hidden)]
 pub use replicas_from_resource_metrics::missing_request;
@@ -97,6 +102,9 @@ enum MetricsQueryState {
     /// The query has completed. The response is `None` if there is no metrics server.
     Completed(Option<Arc<MetricsResponse>>),
 }
+
+/// The pod metrics, or the error from fetching them.
+type MetricsResult = Result<Arc<MetricsResponse>, &'static str>;
 
 /// The step of the sync that is waiting for an API response.
 #[derive(Clone, Debug)]
@@ -164,62 +172,41 @@ impl Controller for HorizontalPodAutoscalerController {
         let reason = arcstr::literal!("SucceededGetScale");
         let message = "the HPA controller was able to get the target's current scale";
         decision.set(ABLE_TO_SCALE, ConditionStatus::True, (reason, message.into()), view.now);
-        let state = self.states.entry(key.clone()).or_default();
-        if matches!(state.query, MetricsQueryState::Idle) {
-            state.sync_start = view.now;
-        }
-        if state.history.recommendations.is_empty() {
-            let first = Recommendation { replicas: scale.replicas, at: view.now };
-            state.history.recommendations.push(first);
-        }
+        self.begin_sync(key, scale.replicas, view.now);
+
+        // A replica count of zero, or one outside the bounds, is settled whatever the metrics say.
         if desired_replicas::decide_without_metrics(&mut decision, view.now).is_some() {
-            state.query = MetricsQueryState::Idle;
-            return apply_decision(view, key, scaler, decision);
+            self.cancel_query(key);
+            let outcome =
+                if scale.replicas == 0 { HpaOutcome::Disabled } else { HpaOutcome::OutOfRange };
+            let report = decision.report_without_metrics(outcome);
+            return apply_decision(view, key, scaler, decision).because(Some(report));
         }
-        let selector: &LabelSelector = &scale.selector;
-        if selector.is_empty() {
-            return on_selector_missing(view, scaler, decision);
-        }
-        let pods: Vec<Arc<Pod>> =
-            view.caches.pods_with(&key.namespace, selector).cloned().collect();
-        self.selectors.set_selector(&key.namespace, key.name.clone(), Some(selector));
-        let conflicting = self.find_hpas_selecting_pods(&key.namespace, &pods);
-        let Some(state) = self.states.get_mut(key) else { return ReconcilePlan::done() };
-        if conflicting.len() > 1 {
-            state.query = MetricsQueryState::Idle;
-            desired_replicas::report_ambiguous_selector(
-                &mut decision,
-                (&printer_columns::selector(selector), &conflicting),
-                view.now,
-            );
-            return apply_decision(view, key, scaler, decision);
-        }
-        let usage = match std::mem::take(&mut state.query) {
-            MetricsQueryState::Idle => return self.request_metrics(view, key, &pods),
-            MetricsQueryState::Pending(at, id) => {
-                let remaining = (at.0 + view.config.hpa.sync_period).since(view.now.0);
-                if !remaining.is_zero() {
-                    state.query = MetricsQueryState::Pending(at, id);
-                    return ReconcilePlan::done_until(remaining);
-                }
-                self.waiting.remove(&id);
-                // The query timed out after a whole sync period, so a new sync begins now.
-                state.sync_start = view.now;
-                Err(METRICS_TIMEOUT)
-            }
-            MetricsQueryState::Completed(usage) => usage.ok_or(NO_METRICS_SERVER),
+
+        let Some(pods) = self.select_pods(view, key, &scale.selector, &mut decision) else {
+            let report = decision.report_failure(&SCALING_ACTIVE);
+            return update_status(view, scaler, decision).because(Some(report));
         };
+
+        // A sync passes here twice: first to send the metrics query, and again with the response.
+        let usage = match self.poll_metrics(view, key, &pods) {
+            ControlFlow::Continue(usage) => usage,
+            ControlFlow::Break(wait) => return ReconcilePlan::done_until(wait),
+        };
+
         let config = &view.config.hpa;
-        let tolerances = Tolerances::of(scaler.spec.behavior.as_ref(), config);
-        let (now, current) = (view.now, scale.replicas);
-        let cx = CalculatorContext { now, config, pods: &pods, current, tolerances };
-        let target = TargetState {
-            scene: cx,
-            existing: scale.existing,
-            usage: usage.as_deref().map_err(|error| *error),
+        let cx = CalculatorContext {
+            now: view.now,
+            config,
+            pods: &pods,
+            current: scale.replicas,
+            tolerances: Tolerances::of(scaler.spec.behavior.as_ref(), config),
         };
-        desired_replicas::decide_from_metrics(&mut decision, &mut state.history, &target);
-        apply_decision(view, key, scaler, decision)
+        let usage = usage.as_deref().map_err(|error| *error);
+        let target = TargetState { scene: cx, existing: scale.existing, usage };
+        let history = &mut self.states.entry(key.clone()).or_default().history;
+        let report = desired_replicas::decide_and_report(&mut decision, history, &target);
+        apply_decision(view, key, scaler, decision).because(Some(report))
     }
 
     fn resume(
@@ -234,6 +221,7 @@ impl Controller for HorizontalPodAutoscalerController {
         };
         let reason = decision.rescale.clone().unwrap_or_default();
         let (desired, now) = (decision.desired, view.now);
+        let mut report = None;
         match answers.into_iter().find_map(Result::err) {
             None => {
                 let message =
@@ -241,7 +229,7 @@ impl Controller for HorizontalPodAutoscalerController {
                 let reason_and_message = (arcstr::literal!("SucceededRescale"), message.into());
                 decision.set(ABLE_TO_SCALE, ConditionStatus::True, reason_and_message, now);
                 let rescaled = arcstr::literal!("SuccessfulRescale");
-                decision.tell(rescaled, format!("New size: {desired}; reason: {reason}"));
+                decision.record_event(rescaled, format!("New size: {desired}; reason: {reason}"));
                 if let Some(state) = self.states.get_mut(key) {
                     let rules = decision.scaler.spec.behavior.as_ref().map(BehaviorRules::of);
                     let change = (decision.current, desired);
@@ -259,10 +247,11 @@ impl Controller for HorizontalPodAutoscalerController {
                 let reason_and_message = (arcstr::literal!("FailedUpdateScale"), message.into());
                 decision.set(ABLE_TO_SCALE, ConditionStatus::False, reason_and_message, now);
                 decision.desired = decision.scaler.status.desired_replicas;
+                report = Some(decision.report_failure(&ABLE_TO_SCALE));
             }
         }
         match view.caches.get::<HorizontalPodAutoscaler>(key) {
-            Some(scaler) => update_status(view, scaler, *decision),
+            Some(scaler) => update_status(view, scaler, *decision).because(report),
             None => ReconcilePlan::done(),
         }
     }
@@ -287,13 +276,93 @@ impl Controller for HorizontalPodAutoscalerController {
 }
 
 impl HorizontalPodAutoscalerController {
-    /// Requests the pod metrics. The HPA is requeued when the response arrives, or after one sync period.
-    fn request_metrics(
+    fn begin_sync(&mut self, key: &ObjectKey, replicas: i32, now: Time) {
+        let state = self.states.entry(key.clone()).or_default();
+        if matches!(state.query, MetricsQueryState::Idle) {
+            state.sync_start = now;
+        }
+        // The current count is the first recommendation, so that a restart causes no immediate scale-down.
+        if state.history.recommendations.is_empty() {
+            state.history.recommendations.push(Recommendation { replicas, at: now });
+        }
+    }
+
+    fn cancel_query(&mut self, key: &ObjectKey) {
+        if let Some(state) = self.states.get_mut(key) {
+            state.query = MetricsQueryState::Idle;
+        }
+    }
+
+    /// Returns the pods to measure. If the selector is unusable, records that in `decision` and returns `None`.
+    ///
+    /// Source: as above, `validateAndParseSelector`.
+    fn select_pods(
+        &mut self,
+        view: &ControllerView<'_>,
+        key: &ObjectKey,
+        selector: &LabelSelector,
+        decision: &mut ScaleDecision,
+    ) -> Option<Vec<Arc<Pod>>> {
+        // A custom resource has no selector until its operator writes one.
+        if selector.is_empty() {
+            decision.desired = decision.scaler.status.desired_replicas;
+            decision.warn(arcstr::literal!("SelectorRequired"), "selector is required");
+            let message = "the HPA target's scale is missing a selector";
+            let cause = ("InvalidSelector".into(), message.into());
+            decision.set(SCALING_ACTIVE, ConditionStatus::False, cause, view.now);
+            return None;
+        }
+
+        let pods: Vec<Arc<Pod>> =
+            view.caches.pods_with(&key.namespace, selector).cloned().collect();
+        self.selectors.set_selector(&key.namespace, key.name.clone(), Some(selector));
+        let conflicting = self.find_hpas_selecting_pods(&key.namespace, &pods);
+        if conflicting.len() > 1 {
+            self.cancel_query(key);
+            let selector = printer_columns::selector(selector);
+            desired_replicas::report_ambiguous_selector(
+                decision,
+                (&selector, &conflicting),
+                view.now,
+            );
+            return None;
+        }
+        Some(pods)
+    }
+
+    /// Returns the result of the metrics query, or else the longest time to wait for it.
+    fn poll_metrics(
         &mut self,
         view: &ControllerView<'_>,
         key: &ObjectKey,
         pods: &[Arc<Pod>],
-    ) -> ReconcilePlan<HpaPhase> {
+    ) -> ControlFlow<Span, MetricsResult> {
+        let timeout = view.config.hpa.sync_period;
+        let state = self.states.entry(key.clone()).or_default();
+        match std::mem::take(&mut state.query) {
+            MetricsQueryState::Idle => {
+                self.request_metrics(key, pods, view.now);
+                ControlFlow::Break(timeout)
+            }
+            MetricsQueryState::Pending(sent, id) => {
+                let remaining = (sent.0 + timeout).since(view.now.0);
+                if !remaining.is_zero() {
+                    state.query = MetricsQueryState::Pending(sent, id);
+                    return ControlFlow::Break(remaining);
+                }
+                self.waiting.remove(&id);
+                // The query timed out after a whole sync period, so a new sync begins now.
+                state.sync_start = view.now;
+                ControlFlow::Continue(Err(METRICS_TIMEOUT))
+            }
+            MetricsQueryState::Completed(usage) => {
+                ControlFlow::Continue(usage.ok_or(NO_METRICS_SERVER))
+            }
+        }
+    }
+
+    /// Requests the pod metrics. The HPA is requeued when the response arrives.
+    fn request_metrics(&mut self, key: &ObjectKey, pods: &[Arc<Pod>], now: Time) {
         self.last_query_id += 1;
         let locate =
             |pod: &Arc<Pod>| PodLocation { pod: pod.key(), node: pod.spec.node_name.clone() };
@@ -302,9 +371,8 @@ impl HorizontalPodAutoscalerController {
         self.unsent_queries.push(query);
         self.waiting.insert(self.last_query_id, key.clone());
         if let Some(state) = self.states.get_mut(key) {
-            state.query = MetricsQueryState::Pending(view.now, self.last_query_id);
+            state.query = MetricsQueryState::Pending(now, self.last_query_id);
         }
-        ReconcilePlan::done_until(view.config.hpa.sync_period)
     }
 
     /// Up to two HPAs that select any of these pods.
@@ -335,23 +403,8 @@ fn on_get_scale_failed(
     let message =
         format!("the HPA controller was unable to get the target's current scale: {error}");
     decision.set(ABLE_TO_SCALE, ConditionStatus::False, (reason, message.into()), view.now);
-    update_status(view, scaler, decision)
-}
-
-/// Reports that the target's `scale` subresource has no selector. A custom resource has no selector until its
-/// operator writes it.
-///
-/// Source: as above, `validateAndParseSelector`.
-fn on_selector_missing(
-    view: &ControllerView<'_>,
-    scaler: &Arc<HorizontalPodAutoscaler>,
-    mut decision: ScaleDecision,
-) -> ReconcilePlan<HpaPhase> {
-    decision.desired = scaler.status.desired_replicas;
-    decision.warn(arcstr::literal!("SelectorRequired"), "selector is required");
-    let cause = ("InvalidSelector".into(), "the HPA target's scale is missing a selector".into());
-    decision.set("ScalingActive".into(), ConditionStatus::False, cause, view.now);
-    update_status(view, scaler, decision)
+    let report = decision.report_failure(&ABLE_TO_SCALE);
+    update_status(view, scaler, decision).because(Some(report))
 }
 
 /// Scales the target if needed, otherwise only updates the status.
@@ -394,5 +447,7 @@ fn update_status(
     ReconcilePlan::then(vec![call], HpaPhase::Report).saying(events)
 }
 
+#[cfg(test)]
+mod report_tests;
 #[cfg(test)]
 mod tests;

@@ -10,16 +10,17 @@
 //! Source: kubernetes/kubernetes:pkg/controller/podautoscaler/replica_calculator.go,
 //! metrics/utilization.go.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
-use crate::api::conditions::ConditionStatus;
 use crate::api::horizontal_pod_autoscaler::{ScalingBehavior, ScalingRules};
 use crate::api::pod::PodPhase;
-use crate::api::well_known_constants::{CPU, READY};
 use crate::api::{Pod, Str, Time};
 use crate::kernel::{OrderedMap, Span};
+use crate::wire::hpa_report::{MetricCalculation, ProposalHold, ReplicaFormula};
 
 use super::config::Config;
+use super::pod_groups::PodGroups;
 use super::resource_requests::calculate_requests;
 
 #[doc(hidden)]
@@ -64,15 +65,22 @@ impl Tolerances {
         }
     }
 
-    /// Whether `ratio` is within the tolerances.
+    /// The tolerance that `ratio` is within, if there is one.
     ///
     /// The ratio is compared with the bounds instead of subtracting 1, because `1.1 - 1` is slightly more
     /// than 0.1 in floating point.
     ///
     /// Source: replica_calculator.go `isWithin`.
-    fn contains_ratio(&self, ratio: f64) -> bool {
-        (1.0 - self.down..=1.0 + self.up).contains(&ratio)
+    fn hold(&self, ratio: f64) -> Option<ProposalHold> {
+        let tolerance = if ratio < 1.0 { self.down } else { self.up };
+        let is_within = (1.0 - self.down..=1.0 + self.up).contains(&ratio);
+        is_within.then(|| ProposalHold::Tolerance(milli_percent(tolerance)))
     }
+}
+
+/// Converts a ratio to thousandths of a percent.
+pub(super) fn milli_percent(ratio: f64) -> i32 {
+    ceil_to_i32((ratio * 100_000.0).round())
 }
 
 /// The inputs to a replica calculation, other than the metric samples.
@@ -98,6 +106,22 @@ pub struct ReplicaProposal {
     pub raw: i64,
 }
 
+/// A proposal, with the steps that led to it.
+#[derive(Clone, Debug)]
+pub(super) struct ExplainedProposal {
+    pub(super) proposal: ReplicaProposal,
+    pub(super) calculation: MetricCalculation,
+}
+
+impl ExplainedProposal {
+    /// For a metric whose target is a value rather than a utilization.
+    fn of_value(calculation: MetricCalculation) -> Self {
+        let usage = calculation.value;
+        let proposal = ReplicaProposal { replicas: calculation.proposal, usage, raw: usage };
+        ExplainedProposal { proposal, calculation }
+    }
+}
+
 /// An error message, worded as in upstream.
 pub type CalculatorError = Str;
 
@@ -112,13 +136,56 @@ pub(super) const NO_METRICS: Str =
 const NO_SAMPLES: &str = "no metrics returned from resource metrics API";
 const NO_MATCHING_METRICS: Str = arcstr::literal!("no metrics returned matched known pods");
 
-/// The pods, grouped by readiness and sample availability.
-#[derive(Clone, Debug, Default)]
-struct PodGroups<'a> {
-    ready: i32,
-    unready: Vec<&'a Str>,
-    missing: Vec<&'a Str>,
-    ignored: Vec<&'a Str>,
+/// The target of a metric that is measured per pod.
+enum PodTarget<'a> {
+    Utilization { percent: i32, requests: &'a OrderedMap<Str, i64> },
+    AverageValue(i64),
+}
+
+/// The average of some pods' samples.
+#[derive(Clone, Copy)]
+struct Usage {
+    /// The average in the unit of the target: thousandths of a percent, or milli-units.
+    value: i64,
+    /// The average divided by the target.
+    ratio: f64,
+}
+
+impl PodTarget<'_> {
+    fn usage(&self, metrics: &PodMetricMap) -> Result<Usage, CalculatorError> {
+        match *self {
+            PodTarget::Utilization { percent: target, requests } => {
+                let (percent, _) = calculate_utilization(metrics, requests)?;
+                let ratio = f64::from(percent) / f64::from(target);
+                Ok(Usage { value: i64::from(percent) * 1_000, ratio })
+            }
+            PodTarget::AverageValue(target) => {
+                let count = i64::try_from(metrics.len()).unwrap_or(i64::MAX).max(1);
+                let sum = metrics.values().fold(0i64, |sum, pod| sum.saturating_add(pod.value));
+                Ok(Usage { value: sum / count, ratio: usage_to_target_ratio(sum / count, target) })
+            }
+        }
+    }
+
+    /// The usage of a busy pod, in the unit of the target.
+    fn full_usage(&self) -> i64 {
+        match *self {
+            PodTarget::Utilization { percent, .. } => i64::from(percent.max(100)) * 1_000,
+            PodTarget::AverageValue(target) => target,
+        }
+    }
+
+    /// The sample that a pod would have if its usage, in the unit of the target, were `usage`.
+    fn assumed_sample(&self, pod: &Pod, usage: i64, now: Time) -> PodMetric {
+        let value = match *self {
+            PodTarget::Utilization { requests, .. } => {
+                let request = requests.get(&pod.metadata.name).copied().unwrap_or(0);
+                request.saturating_mul(usage / 1_000) / 100
+            }
+            PodTarget::AverageValue(_) => usage,
+        };
+        PodMetric { at: now, window: Span::ZERO, value }
+    }
 }
 
 /// The replica count that keeps `resource` at `target` percent of the pods' requests.
@@ -140,18 +207,28 @@ pub fn replicas_for_utilization(
     cx: &CalculatorContext<'_>,
     (resource, container): (&Str, Option<&Str>),
     target: i32,
-    mut metrics: PodMetricMap,
+    metrics: PodMetricMap,
 ) -> Result<ReplicaProposal, CalculatorError> {
+    Ok(propose_for_utilization(cx, resource, container, target, metrics)?.proposal)
+}
+
+pub(super) fn propose_for_utilization(
+    cx: &CalculatorContext<'_>,
+    resource: &Str,
+    container: Option<&Str>,
+    percent: i32,
+    mut metrics: PodMetricMap,
+) -> Result<ExplainedProposal, CalculatorError> {
     require_samples(resource, &metrics)?;
     let groups = retain_usable_metrics(cx, Some(resource), &mut metrics)?;
     let requests = calculate_requests(cx.pods, (resource, container))?;
-    let (ratio, usage, raw) = calculate_utilization(&metrics, &requests, target)?;
-    let full = i64::from(target.max(100));
-    let fallback = |pod: &Str| requests.get(pod).copied().unwrap_or(0).saturating_mul(full) / 100;
-    let recompute =
-        |metrics: &PodMetricMap| Ok(calculate_utilization(metrics, &requests, target)?.0);
-    let replicas = conservative_replicas(cx, &groups, ratio, metrics, (&fallback, &recompute))?;
-    Ok(ReplicaProposal { replicas, usage: i64::from(usage), raw })
+    let (utilization, raw) = calculate_utilization(&metrics, &requests)?;
+
+    let target = PodTarget::Utilization { percent, requests: &requests };
+    let calculation = conservative_replicas(cx, &groups, metrics, &target)?;
+    let usage = i64::from(utilization);
+    let proposal = ReplicaProposal { replicas: calculation.proposal, usage, raw };
+    Ok(ExplainedProposal { proposal, calculation })
 }
 
 /// The replica count that keeps a metric's per-pod average at `target`. `resource` is set for resource
@@ -162,16 +239,24 @@ pub fn replicas_for_average_value(
     cx: &CalculatorContext<'_>,
     resource: Option<&Str>,
     target: i64,
-    mut metrics: PodMetricMap,
+    metrics: PodMetricMap,
 ) -> Result<ReplicaProposal, CalculatorError> {
+    Ok(propose_for_average_value(cx, resource, target, metrics)?.proposal)
+}
+
+pub(super) fn propose_for_average_value(
+    cx: &CalculatorContext<'_>,
+    resource: Option<&Str>,
+    target: i64,
+    mut metrics: PodMetricMap,
+) -> Result<ExplainedProposal, CalculatorError> {
     if let Some(resource) = resource {
         require_samples(resource, &metrics)?;
     }
     let groups = retain_usable_metrics(cx, resource, &mut metrics)?;
-    let (ratio, usage) = average_usage_ratio(&metrics, target);
-    let recompute = |metrics: &PodMetricMap| Ok(average_usage_ratio(metrics, target).0);
-    let replicas = conservative_replicas(cx, &groups, ratio, metrics, (&|_| target, &recompute))?;
-    Ok(ReplicaProposal { replicas, usage, raw: usage })
+    let calculation =
+        conservative_replicas(cx, &groups, metrics, &PodTarget::AverageValue(target))?;
+    Ok(ExplainedProposal::of_value(calculation))
 }
 
 /// The replica count that keeps an Object or External metric at `target`.
@@ -182,19 +267,39 @@ pub fn replicas_for_total_value(
     target: i64,
     usage: i64,
 ) -> Result<ReplicaProposal, CalculatorError> {
-    let ratio = usage_to_target_ratio(usage, target);
-    let replicas = if cx.current == 0 {
-        ceil_to_i32(ratio)
-    } else if cx.tolerances.contains_ratio(ratio) {
-        cx.current
-    } else {
-        if cx.pods.is_empty() {
-            return Err(format!("unable to calculate ready pods: {NO_PODS}").into());
+    Ok(propose_for_total_value(cx, target, usage)?.proposal)
+}
+
+pub(super) fn propose_for_total_value(
+    cx: &CalculatorContext<'_>,
+    target: i64,
+    usage: i64,
+) -> Result<ExplainedProposal, CalculatorError> {
+    let mut groups = PodGroups::default();
+    for pod in cx.pods {
+        if pod.status.phase == PodPhase::Running && pod.is_ready() {
+            groups.ready += 1;
+        } else if !pod.metadata.is_terminating() && !pod.is_terminal() {
+            groups.unready.push(pod);
         }
-        let ready = |pod: &&Arc<Pod>| pod.status.phase == PodPhase::Running && pod.is_ready();
-        ceil_to_i32(ratio * count_as_f64(cx.pods.iter().filter(ready).count()))
-    };
-    Ok(ReplicaProposal { replicas, usage, raw: usage })
+    }
+
+    // A target without replicas scales up as if it had one, and has no tolerance.
+    let ratio = usage_to_target_ratio(usage, target);
+    let pods = (cx.current != 0).then_some(groups.ready);
+    let hold = pods.and(cx.tolerances.hold(ratio));
+    if cx.current != 0 && hold.is_none() && cx.pods.is_empty() {
+        return Err(format!("unable to calculate ready pods: {NO_PODS}").into());
+    }
+    let result = ceil_to_i32(ratio * f64::from(pods.unwrap_or(1)));
+    Ok(ExplainedProposal::of_value(MetricCalculation {
+        value: usage,
+        measured_pods: groups.ready,
+        excluded: groups.report(None, None),
+        formula: ReplicaFormula { pods, value: usage, result },
+        hold,
+        proposal: if hold.is_some() { cx.current } else { result },
+    }))
 }
 
 /// The replica count that keeps an Object or External metric at `target` per replica.
@@ -204,16 +309,32 @@ pub fn per_pod_value_replicas(
     target: i64,
     usage: i64,
 ) -> ReplicaProposal {
-    let ratio = usage as f64 / (target as f64 * f64::from(existing));
-    let replicas = if cx.tolerances.contains_ratio(ratio) {
-        existing
-    } else {
-        ceil_to_i32(usage as f64 / target as f64)
-    };
+    propose_for_value_per_pod(cx, existing, target, usage).proposal
+}
+
+pub(super) fn propose_for_value_per_pod(
+    cx: &CalculatorContext<'_>,
+    existing: i32,
+    target: i64,
+    usage: i64,
+) -> ExplainedProposal {
+    let hold = cx.tolerances.hold(usage as f64 / (target as f64 * f64::from(existing)));
+    let result = ceil_to_i32(usage_to_target_ratio(usage, target));
+
     // With no pods, report the total instead of an average.
+    let divisor = existing.max(1);
     #[expect(clippy::cast_possible_truncation, reason = "the cast keeps within the bounds of i64")]
-    let usage = (usage as f64 / f64::from(existing.max(1))).ceil() as i64;
-    ReplicaProposal { replicas, usage, raw: usage }
+    let average = (usage as f64 / f64::from(divisor)).ceil() as i64;
+    // The status rounds the average up. The formula rounds it down, so that its product never exceeds the total.
+    let pods = (existing > 0).then_some(existing);
+    ExplainedProposal::of_value(MetricCalculation {
+        value: average,
+        measured_pods: existing,
+        excluded: Vec::new(),
+        formula: ReplicaFormula { pods, value: usage / i64::from(divisor), result },
+        hold,
+        proposal: if hold.is_some() { existing } else { result },
+    })
 }
 
 fn require_samples(resource: &Str, metrics: &PodMetricMap) -> Result<(), CalculatorError> {
@@ -233,60 +354,18 @@ fn retain_usable_metrics<'a>(
     if cx.pods.is_empty() {
         return Err(NO_PODS);
     }
-    let groups = group_pods(cx, resource, metrics);
+    let groups = PodGroups::new(cx, resource, metrics);
     for pod in groups.ignored.iter().chain(&groups.unready) {
-        metrics.remove(*pod);
+        metrics.remove(&pod.metadata.name);
     }
     if metrics.is_empty() { Err(NO_METRICS) } else { Ok(groups) }
 }
 
-fn group_pods<'a>(
-    cx: &CalculatorContext<'a>,
-    resource: Option<&Str>,
-    metrics: &PodMetricMap,
-) -> PodGroups<'a> {
-    let mut groups = PodGroups::default();
-    for pod in cx.pods {
-        let name = &pod.metadata.name;
-        if pod.metadata.is_terminating() || pod.status.phase == PodPhase::Failed {
-            groups.ignored.push(name);
-        } else if pod.status.phase == PodPhase::Pending {
-            groups.unready.push(name);
-        } else if let Some(metric) = metrics.get(name) {
-            if resource == Some(&CPU) && is_starting(cx, pod, metric) {
-                groups.unready.push(name);
-            } else {
-                groups.ready += 1;
-            }
-        } else {
-            groups.missing.push(name);
-        }
-    }
-    groups
-}
-
-/// Whether the pod's CPU sample may still include usage from the pod's startup.
-fn is_starting(cx: &CalculatorContext<'_>, pod: &Pod, metric: &PodMetric) -> bool {
-    let (Some(ready), Some(start)) = (pod.status.conditions.get(&READY), pod.status.start_time)
-    else {
-        return true;
-    };
-    let changed = ready.last_transition_time.unwrap_or_default();
-    let is_false = ready.status == ConditionStatus::False;
-    if start.0 + cx.config.cpu_initialization_period > cx.now.0 {
-        is_false || metric.at.0 < changed.0 + metric.window
-    } else {
-        is_false && start.0 + cx.config.initial_readiness_delay > changed.0
-    }
-}
-
-/// Returns the usage ratio, the utilization percentage and the per-pod average. Ignores samples of unknown
-/// pods.
+/// Returns the utilization percentage and the per-pod average. Ignores samples of unknown pods.
 fn calculate_utilization(
     metrics: &PodMetricMap,
     requests: &OrderedMap<Str, i64>,
-    target: i32,
-) -> Result<(f64, i32, i64), CalculatorError> {
+) -> Result<(i32, i64), CalculatorError> {
     let (mut used, mut requested, mut pods) = (0i64, 0i64, 0i64);
     for (pod, metric) in metrics {
         if let Some(request) = requests.get(pod) {
@@ -299,64 +378,72 @@ fn calculate_utilization(
         return Err(NO_MATCHING_METRICS);
     }
     let percent = i32::try_from(used.saturating_mul(100) / requested).unwrap_or(i32::MAX);
-    Ok((f64::from(percent) / f64::from(target), percent, used / pods))
+    Ok((percent, used / pods))
 }
-
-/// Returns the usage ratio and the average of all samples.
-fn average_usage_ratio(metrics: &PodMetricMap, target: i64) -> (f64, i64) {
-    let count = i64::try_from(metrics.len()).unwrap_or(i64::MAX).max(1);
-    let mean = metrics.values().fold(0i64, |sum, metric| sum.saturating_add(metric.value)) / count;
-    (usage_to_target_ratio(mean, target), mean)
-}
-
-/// Two callbacks: one returns the usage to assume on scale-down for a pod without a sample, and the other
-/// recomputes the usage ratio.
-type MissingMetricFallbacks<'a> =
-    (&'a dyn Fn(&Str) -> i64, &'a dyn Fn(&PodMetricMap) -> Result<f64, CalculatorError>);
 
 /// Computes the replica count with conservative values for unready pods and missing samples.
 fn conservative_replicas(
     cx: &CalculatorContext<'_>,
     groups: &PodGroups<'_>,
-    ratio: f64,
     mut metrics: PodMetricMap,
-    (fallback, recompute): MissingMetricFallbacks<'_>,
-) -> Result<i32, CalculatorError> {
-    let up_with_unready = !groups.unready.is_empty() && ratio > 1.0;
-    if !up_with_unready && groups.missing.is_empty() {
-        let same = cx.tolerances.contains_ratio(ratio);
-        return Ok(if same { cx.current } else { ceil_to_i32(ratio * f64::from(groups.ready)) });
-    }
-    let guess = |value| PodMetric { at: cx.now, window: Span::ZERO, value };
-    for pod in &groups.missing {
-        if ratio < 1.0 {
-            metrics.insert((*pod).clone(), guess(fallback(pod)));
-        } else if ratio > 1.0 {
-            metrics.insert((*pod).clone(), guess(0));
+    target: &PodTarget<'_>,
+) -> Result<MetricCalculation, CalculatorError> {
+    let measured = target.usage(&metrics)?;
+    let (assumed_unready, assumed_missing) = if measured.ratio > 1.0 {
+        // Pods that are still starting will soon take load. They count as idle, or the same load would add
+        // replicas again in every sync.
+        (Some(0), Some(0))
+    } else if measured.ratio < 1.0 {
+        // A pod without a sample may be busy, so it must not count in favor of a scale-down.
+        (None, Some(target.full_usage()))
+    } else {
+        (None, None)
+    };
+    for (pods, assumed) in [(&groups.unready, assumed_unready), (&groups.missing, assumed_missing)]
+    {
+        let Some(usage) = assumed else { continue };
+        for pod in pods {
+            metrics.insert(pod.metadata.name.clone(), target.assumed_sample(pod, usage, cx.now));
         }
     }
-    if up_with_unready {
-        for pod in &groups.unready {
-            metrics.insert((*pod).clone(), guess(0));
-        }
+
+    let counts_unready = assumed_unready.is_some() && !groups.unready.is_empty();
+    let is_adjusted = counts_unready || !groups.missing.is_empty();
+    let (usage, pods) = if is_adjusted {
+        (target.usage(&metrics)?, i32::try_from(metrics.len()).unwrap_or(i32::MAX))
+    } else {
+        (measured, groups.ready)
+    };
+    let result = ceil_to_i32(usage.ratio * f64::from(pods));
+
+    let mut hold = cx.tolerances.hold(usage.ratio);
+    if hold.is_none() && is_adjusted {
+        hold = direction_hold(measured.ratio, usage.ratio, result.cmp(&cx.current));
     }
-    let new = recompute(&metrics)?;
-    let reversed = (ratio < 1.0 && new > 1.0) || (ratio > 1.0 && new < 1.0);
-    if cx.tolerances.contains_ratio(new) || reversed {
-        return Ok(cx.current);
+    Ok(MetricCalculation {
+        value: measured.value,
+        measured_pods: groups.ready,
+        excluded: groups.report(assumed_unready, assumed_missing),
+        formula: ReplicaFormula { pods: Some(pods), value: usage.value, result },
+        hold,
+        proposal: if hold.is_some() { cx.current } else { result },
+    })
+}
+
+/// Assumed values may cancel a change, but must never cause one against the measurement. `change` compares the
+/// formula's result with the current replica count.
+fn direction_hold(measured: f64, adjusted: f64, change: Ordering) -> Option<ProposalHold> {
+    if (measured < 1.0 && adjusted > 1.0) || (measured > 1.0 && adjusted < 1.0) {
+        Some(ProposalHold::Reversed)
+    } else if (adjusted < 1.0 && change.is_gt()) || (adjusted > 1.0 && change.is_lt()) {
+        Some(ProposalHold::WrongDirection)
+    } else {
+        None
     }
-    let replicas = ceil_to_i32(new * count_as_f64(metrics.len()));
-    let wrong_direction =
-        (new < 1.0 && replicas > cx.current) || (new > 1.0 && replicas < cx.current);
-    Ok(if wrong_direction { cx.current } else { replicas })
 }
 
 fn usage_to_target_ratio(usage: i64, target: i64) -> f64 {
     usage as f64 / target as f64
-}
-
-fn count_as_f64(pods: usize) -> f64 {
-    f64::from(u32::try_from(pods).unwrap_or(u32::MAX))
 }
 
 /// Rounds up, saturating at the bounds of `i32`.

@@ -11,9 +11,10 @@ use crate::api::horizontal_pod_autoscaler::{MetricSpec, MetricTarget};
 use crate::api::quantity::QuantityFormat;
 use crate::api::well_known_constants::{CPU, MEMORY};
 use crate::api::{HorizontalPodAutoscaler, ObjectKey, Pod, Quantity, Str};
+use crate::wire::hpa_report::{MetricCalculation, MetricDefinition, MetricSource, TargetType};
 
 use super::desired_replicas::TargetState;
-use super::replica_calculator::{self, PodMetric, PodMetricMap, ReplicaProposal};
+use super::replica_calculator::{self, ExplainedProposal, PodMetric, PodMetricMap};
 use super::resource_requests::calculate_requests;
 
 /// A CPU or memory metric for whole pods or for a single container.
@@ -27,7 +28,7 @@ pub(super) struct ResourceMetricSource<'a> {
 /// The replica proposal from one metric.
 #[derive(Clone, Debug)]
 pub(super) struct MetricProposal {
-    pub(super) replicas: i32,
+    pub(super) calculation: MetricCalculation,
     /// The metric name used in Events and conditions.
     pub(super) name: Str,
     /// The entry for `status.currentMetrics`.
@@ -79,6 +80,21 @@ impl<'a> ResourceMetricSource<'a> {
         })
     }
 
+    /// Returns `None` if the metric has no target.
+    pub(super) fn definition(&self) -> Option<MetricDefinition> {
+        let (target_type, target) = match &self.target.average_value {
+            Some(average) => (TargetType::AverageValue, average.milli_value()),
+            None => (TargetType::Utilization, i64::from(self.target.average_utilization?) * 1_000),
+        };
+        Some(MetricDefinition {
+            source: MetricSource::Resource,
+            name: self.resource.clone(),
+            container: self.container.cloned(),
+            target_type,
+            target,
+        })
+    }
+
     pub(super) fn propose_replicas(
         &self,
         workload: &TargetState<'_>,
@@ -87,7 +103,7 @@ impl<'a> ResourceMetricSource<'a> {
         let cx = &workload.scene;
         if let Some(average) = &target.average_value {
             let proposal = self.pod_metrics(workload).and_then(|metrics| {
-                replica_calculator::replicas_for_average_value(
+                replica_calculator::propose_for_average_value(
                     cx,
                     Some(resource),
                     average.milli_value(),
@@ -105,12 +121,7 @@ impl<'a> ResourceMetricSource<'a> {
             return Err(self.metric_error(message.to_owned()));
         };
         let proposal = self.pod_metrics(workload).and_then(|metrics| {
-            replica_calculator::replicas_for_utilization(
-                cx,
-                (resource, container),
-                percent,
-                metrics,
-            )
+            replica_calculator::propose_for_utilization(cx, resource, container, percent, metrics)
         });
         let proposal = proposal.map_err(|message| {
             self.metric_error(format!("failed to get {resource} utilization: {message}"))
@@ -120,7 +131,8 @@ impl<'a> ResourceMetricSource<'a> {
         Ok(self.metric_proposal(proposal, name))
     }
 
-    fn metric_proposal(&self, proposal: ReplicaProposal, name: String) -> MetricProposal {
+    fn metric_proposal(&self, explained: ExplainedProposal, name: String) -> MetricProposal {
+        let ExplainedProposal { proposal, calculation } = explained;
         let format = if *self.resource == MEMORY {
             QuantityFormat::BinarySI
         } else {
@@ -137,7 +149,7 @@ impl<'a> ResourceMetricSource<'a> {
         } else {
             json!({"type": "Resource", "resource": source})
         };
-        MetricProposal { replicas: proposal.replicas, name: name.into(), status }
+        MetricProposal { calculation, name: name.into(), status }
     }
 
     fn metric_error(&self, message: String) -> MetricError {

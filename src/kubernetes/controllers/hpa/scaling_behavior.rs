@@ -8,6 +8,7 @@
 use crate::api::horizontal_pod_autoscaler::{ScalingBehavior, ScalingRules};
 use crate::api::{Str, Time};
 use crate::kernel::Span;
+use crate::wire::hpa_report::ReplicaLimit;
 
 use super::replica_calculator::ceil_to_i32;
 use super::stabilization::StabilizationWindows;
@@ -186,27 +187,45 @@ pub struct LimitedReplicas {
     pub message: Str,
 }
 
+const TOO_MANY_REPLICAS: Str = arcstr::literal!("TooManyReplicas");
+const TOO_FEW_REPLICAS: Str = arcstr::literal!("TooFewReplicas");
+const SCALE_UP_LIMIT: Str = arcstr::literal!("ScaleUpLimit");
+const SCALE_DOWN_LIMIT: Str = arcstr::literal!("ScaleDownLimit");
+
+impl LimitedReplicas {
+    /// The bound or policy that changed the replica count.
+    pub(super) fn limit(&self) -> Option<ReplicaLimit> {
+        let limits = [
+            (TOO_MANY_REPLICAS, ReplicaLimit::MaxReplicas),
+            (TOO_FEW_REPLICAS, ReplicaLimit::MinReplicas),
+            (SCALE_UP_LIMIT, ReplicaLimit::ScaleUpPolicy),
+            (SCALE_DOWN_LIMIT, ReplicaLimit::ScaleDownPolicy),
+        ];
+        limits.into_iter().find(|(reason, _)| *reason == self.reason).map(|(_, limit)| limit)
+    }
+}
+
 /// A replica limit with its condition reason and message.
 type ReplicaBound = (i32, Str, Str);
 
 fn max_replicas_bound(max: i32) -> ReplicaBound {
     let message = "the desired replica count is more than the maximum replica count";
-    (max, arcstr::literal!("TooManyReplicas"), message.into())
+    (max, TOO_MANY_REPLICAS, message.into())
 }
 
 fn min_replicas_bound(min: i32) -> ReplicaBound {
     let message = "the desired replica count is less than the minimum replica count";
-    (min, arcstr::literal!("TooFewReplicas"), message.into())
+    (min, TOO_FEW_REPLICAS, message.into())
 }
 
 fn scale_up_rate_bound(limit: i32) -> ReplicaBound {
     let message = "the desired replica count is increasing faster than the maximum scale rate";
-    (limit, arcstr::literal!("ScaleUpLimit"), message.into())
+    (limit, SCALE_UP_LIMIT, message.into())
 }
 
 fn scale_down_rate_bound(limit: i32) -> ReplicaBound {
     let message = "the desired replica count is decreasing faster than the maximum scale rate";
-    (limit, arcstr::literal!("ScaleDownLimit"), message.into())
+    (limit, SCALE_DOWN_LIMIT, message.into())
 }
 
 fn replicas_limited_by((replicas, reason, message): ReplicaBound) -> LimitedReplicas {

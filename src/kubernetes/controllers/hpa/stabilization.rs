@@ -5,7 +5,7 @@
 //! `stabilizeRecommendation` `stabilizeRecommendationWithBehaviors`.
 
 use crate::api::{Str, Time};
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
 
 #[doc(hidden)]
 pub use crate::aliases::hpa_stabilization::*;
@@ -76,6 +76,21 @@ pub fn stabilize_scale_down(
     let slot = recommendations.iter().rposition(|entry| age(entry) > window);
     store_recommendation(recommendations, slot, Recommendation { replicas: desired, at: now });
     (highest, SCALE_DOWN_STABILIZED, RECENT_HIGHER)
+}
+
+/// The time of the latest recommendation that keeps the target from moving past `replicas` toward `proposal`.
+pub(super) fn last_recommended(
+    recommendations: &[Recommendation],
+    replicas: i32,
+    proposal: i32,
+) -> Option<SimTime> {
+    let keeps = |entry: &&Recommendation| {
+        if proposal < replicas { entry.replicas >= replicas } else { entry.replicas <= replicas }
+    };
+    if proposal == replicas {
+        return None;
+    }
+    recommendations.iter().filter(keeps).map(|entry| entry.at.0).max()
 }
 
 fn store_recommendation(

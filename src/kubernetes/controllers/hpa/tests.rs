@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 /// Creates a harness with the Deployment `default/web`, whose pods request 500m CPU each, and an HPA with a
 /// 50% target.
-fn harness_with_hpa(replicas: i32) -> Harness {
+pub(super) fn harness_with_hpa(replicas: i32) -> Harness {
     let mut harness = Harness::with_controller::<HorizontalPodAutoscalerController>();
     harness.create(web_deployment(replicas, "app:1"));
     let mut scaler = HorizontalPodAutoscaler {
@@ -35,7 +35,7 @@ fn harness_with_hpa(replicas: i32) -> Harness {
 }
 
 /// Replaces the pods with `count` long-running ones that each use `milli` millicores.
-fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
+pub(super) fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
     for pod in harness.list_objects::<Pod>() {
         harness.remove(Kind::Pod, &pod.key());
     }
@@ -56,7 +56,7 @@ fn set_pods(harness: &mut Harness, count: i32, milli: u64) {
     harness.run_until_idle();
 }
 
-fn deployment_replicas(harness: &Harness) -> i32 {
+pub(super) fn deployment_replicas(harness: &Harness) -> i32 {
     harness.get::<Deployment>(&default_namespace_key("web")).map_or(-1, |web| web.spec.replicas)
 }
 
@@ -82,7 +82,7 @@ fn set_scale_target(harness: &mut Harness, api_version: &str, kind: &str) {
     });
 }
 
-fn set_metrics(harness: &mut Harness, metrics: Value) {
+pub(super) fn set_metrics(harness: &mut Harness, metrics: Value) {
     harness.modify::<HorizontalPodAutoscaler>(&default_namespace_key("web"), |scaler| {
         scaler.spec.metrics = serde_json::from_value(metrics).expect("metrics");
     });
@@ -100,7 +100,7 @@ fn hpa_does_not_scale_when_usage_equals_the_target() {
     harness.advance_clock(Span::secs(16));
     assert_eq!(harness.take_writes(), ["update HorizontalPodAutoscaler"]);
     assert_eq!(hpa_condition(&harness, &ABLE_TO_SCALE).1, "ReadyForNewScale");
-    assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ValidMetricFound");
+    assert_eq!(hpa_condition(&harness, &SCALING_ACTIVE).1, "ValidMetricFound");
     assert_eq!(
         hpa_condition(&harness, &desired_replicas::SCALING_LIMITED).0,
         ConditionStatus::False
@@ -159,7 +159,7 @@ fn missing_metrics_prevent_scaling_and_record_events() {
             )
         ]
     );
-    let (status, reason) = hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE);
+    let (status, reason) = hpa_condition(&harness, &SCALING_ACTIVE);
     assert_eq!((status, reason.as_str()), (ConditionStatus::False, "FailedGetResourceMetric"));
 }
 
@@ -214,7 +214,7 @@ fn replica_bounds_apply_without_metrics() {
     harness.modify::<Deployment>(&default_namespace_key("web"), |web| web.spec.replicas = 0);
     harness.advance_clock(Span::secs(16));
     assert_eq!(deployment_replicas(&harness), 0, "a target of zero is left alone");
-    assert_eq!(hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE).1, "ScalingDisabled");
+    assert_eq!(hpa_condition(&harness, &SCALING_ACTIVE).1, "ScalingDisabled");
 }
 
 #[test]
@@ -337,7 +337,7 @@ fn overlapping_hpas_disable_scaling() {
     set_pods(&mut harness, 3, 500);
     harness.advance_clock(Span::mins(1));
     assert_eq!(deployment_replicas(&harness), 3);
-    let (status, reason) = hpa_condition(&harness, &desired_replicas::SCALING_ACTIVE);
+    let (status, reason) = hpa_condition(&harness, &SCALING_ACTIVE);
     assert_eq!((status, reason), (ConditionStatus::False, desired_replicas::AMBIGUOUS_SELECTOR));
     let message = "AmbiguousSelector: pods by selector app=web are controlled by more than one HPA \
                (e.g. [default/second default/web])";
