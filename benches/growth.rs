@@ -36,6 +36,8 @@ struct GrowthCase {
     hours: Option<usize>,
     requests_per_second: usize,
     scale_steps: usize,
+    /// The CPU time of a request in milliseconds, if it is not the default.
+    request_cpu_millis: Option<usize>,
 }
 
 /// A dimension to scale: its name, its base size, and a function that builds the scenario for a given size.
@@ -95,6 +97,8 @@ const AXES: &[GrowthAxis] = &[
     }),
     ("spread", 100, |n| case_with_apps(n, |app| vec![topology_spread_deployment(app)])),
     ("rate", 100, |n| with_clients(default_case(Vec::new()), n)),
+    ("overloaded", 10, |n| overloaded_node(n, None)),
+    ("overloaded-limits", 10, |n| overloaded_node(n, Some("100m"))),
     ("steps", 100, |n| GrowthCase { scale_steps: n, ..with_clients(default_case(Vec::new()), 0) }),
 ];
 
@@ -114,6 +118,21 @@ fn case_with_apps(apps: usize, objects_of: fn(&str) -> Vec<Value>) -> GrowthCase
 fn with_clients(mut case: GrowthCase, requests_per_second: usize) -> GrowthCase {
     case.objects.extend([make_deployment("web", 10), make_service("web")]);
     GrowthCase { requests_per_second, ..case }
+}
+
+/// All pods run on one node, and each gets requests for two cores.
+fn overloaded_node(pods: usize, cpu_limit: Option<&str>) -> GrowthCase {
+    let mut web = make_deployment("web", pods);
+    if let Some(cpu) = cpu_limit {
+        web["spec"]["template"]["spec"]["containers"][0]["resources"]["limits"] =
+            json!({"cpu": cpu});
+    }
+    GrowthCase {
+        nodes: 1,
+        requests_per_second: 10 * pods,
+        request_cpu_millis: Some(200),
+        ..default_case(vec![web, make_service("web")])
+    }
 }
 
 /// Each pod claims one device, and the cluster has only six.
@@ -244,11 +263,14 @@ impl GrowthCase {
             0 => String::new(),
             count => format!(r#", devices: [(driver: "gpu.example.com", count: {count})]"#),
         };
+        let request_cpu = self
+            .request_cpu_millis
+            .map_or_else(String::new, |millis| format!(r#", request_cpu: "{millis}ms""#));
         format!(
             r#"(title: "growth", until: "{until}", apply: [{apply}], traffic: [{clients}], steps: [{steps}],
             cluster: (etcd: {etcd_members}, settings: {settings},
                 nodes: [(name: "n", count: {nodes}, cpu: "16", memory: "64Gi"{devices})],
-                images: {{"grow/app": (start: "300ms", ports: [80]),
+                images: {{"grow/app": (start: "300ms", ports: [80]{request_cpu}),
                     "grow/task": (start: "300ms", runs_for: "10s")}}))"#
         )
     }

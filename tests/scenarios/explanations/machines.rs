@@ -40,14 +40,19 @@ fn overload_is_blamed_on_the_limit_only_if_the_pod_reaches_it() {
 }
 
 #[test]
-fn cpu_sharing_changes_no_built_in_run_but_that_of_full_nodes() {
+fn cpu_sharing_decides_no_built_in_verdict_but_that_of_full_nodes() {
     let runs: Vec<_> = crate::FINISHED_RUNS.iter().collect();
     crate::side_by_side::parallel_map(&runs, |shared| {
-        let options = RunOptions { observe: false, ..RunOptions::default() };
-        let mut run = Run::new(shared.plan.clone(), options).expect("a checked plan is built");
-        run.disable_cpu_sharing();
-        let is_changed = run.finish().digest.to_string() != shared.report.digest.to_string();
-        assert_eq!(is_changed, shared.name == "full-nodes", "{}", shared.name);
+        // A run whose requests never overlap on a node is the same run, and needs no observer.
+        let finish = |observe: bool| {
+            let options = RunOptions { observe, ..RunOptions::default() };
+            let mut run = Run::new(shared.plan.clone(), options).expect("a checked plan is built");
+            run.disable_cpu_sharing();
+            run.finish()
+        };
+        let is_same_run = finish(false).digest.to_string() == shared.report.digest.to_string();
+        let passes = is_same_run || finish(true).passed();
+        assert_eq!(passes, shared.name != "full-nodes", "{}", shared.name);
     });
 }
 

@@ -125,6 +125,7 @@ impl Runtime {
             .filter_map(|(id, process)| Some((*id, process.running_since()?)));
         let running: Vec<_> = running.collect();
         for (id, since) in running {
+            self.cache_request_cpu(since, id);
             self.schedule_natural_exit(cx, id, since);
             self.start_informers(cx, id, true);
         }

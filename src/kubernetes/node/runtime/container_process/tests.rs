@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::api::Quantity;
+use crate::kernel::Slot;
 
 fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
     let mut spec = Container::default();
@@ -16,61 +17,54 @@ fn process_with_cpu_limit(limit_milli: i64) -> ContainerProcess {
     process
 }
 
-/// Sends `process` a request every `gap` for one second.
-fn send_requests(process: &mut ContainerProcess, gap: Span) {
-    let mut now = SimTime::from_secs(2);
-    while now < SimTime::from_secs(3) {
-        process.enqueue_request(now, Slot(9), 0, Span::ZERO);
-        now += gap;
-    }
+/// Adds a request, and grants the container `milli` from then on.
+fn send_request(process: &mut ContainerProcess, now: SimTime, extra_latency: Span, milli: u64) {
+    process.enqueue_request(now, ClientRequest { client: Slot(9), number: 0, extra_latency });
+    process.set_cpu_rate(now, milli);
 }
 
 #[test]
 fn cpu_usage_reflects_the_requests_served() {
     let mut process = process_with_cpu_limit(1000);
-    process.measure_cpu(SimTime::from_secs(2));
-    send_requests(&mut process, Span::millis(20)); // 50 requests of 10 ms
+    let start = SimTime::from_secs(2);
+    process.measure_cpu(start);
+    for index in 0..50 {
+        send_request(&mut process, start + Span::millis(20 * index), Span::ZERO, 1000);
+    }
     let (used, elapsed) = process.measure_cpu(SimTime::from_secs(3));
     assert_eq!((used, elapsed), (Span::millis(500), Span::secs(1)));
-}
-
-#[test]
-fn requests_wait_when_the_cpu_limit_is_reached() {
-    let mut process = process_with_cpu_limit(100); // 10 requests per second at most
-    process.measure_cpu(SimTime::from_secs(2));
-    send_requests(&mut process, Span::millis(50)); // 20 per second
-    let now = SimTime::from_secs(3);
-    let (used, _) = process.measure_cpu(now);
-    assert_eq!(used, Span::millis(100));
-    let last = process.queue.back().expect("it was given requests");
-    assert!(last.done_at > now + Span::millis(900), "{:?}", last.done_at);
-    let probe = process.probe(now, ProbeKind::Liveness, Span::millis(500), Span::ZERO, false);
-    assert_eq!(probe.1, ProbeOutcome::TimedOut);
-}
-
-#[test]
-fn raising_the_cpu_limit_speeds_up_queued_requests() {
-    let mut process = process_with_cpu_limit(100);
-    send_requests(&mut process, Span::millis(50));
-    let now = SimTime::from_secs(3);
-    let last =
-        |process: &ContainerProcess| process.queue.back().expect("a request").done_at.since(now);
-    let (before, delay) = (last(&process), process.queueing_delay(now));
-    let mut spec = Container::default();
-    spec.resources.limits.insert(well_known_constants::CPU, Quantity::from_milli(1000));
-    process.set_limits(now, &spec, 4000);
-    assert_eq!(last(&process), before.scaled(100, 1000));
-    assert_eq!(process.queueing_delay(now), delay.scaled(100, 1000));
 }
 
 #[test]
 fn a_smaller_share_prolongs_only_the_cpu_work_of_a_request() {
     let mut process = process_with_cpu_limit(4000);
     let (now, slow) = (SimTime::from_secs(2), Span::millis(300));
-    process.enqueue_request(now, Slot(9), 0, slow);
-    assert!(process.set_cpu_share(now, 100, slow));
+    send_request(&mut process, now, slow, 100);
     let wait = process.model.wait_per_request + slow;
-    assert_eq!(process.queue[0].done_at, now + Span::millis(100) + wait);
+    assert_eq!(process.next_response_time(), Some(now + Span::millis(100) + wait));
+}
+
+#[test]
+fn request_takes_at_least_its_own_cpu_time_on_many_cores() {
+    let mut process = process_with_cpu_limit(4000);
+    let now = SimTime::from_secs(2);
+    send_request(&mut process, now, Span::ZERO, 4000);
+    let expected = now + Span::millis(10) + process.model.wait_per_request;
+    assert_eq!(process.next_response_time(), Some(expected));
+}
+
+#[test]
+fn backlog_is_an_overload_only_once_it_has_lasted() {
+    let start = SimTime::from_secs(2);
+    // At 1m, a request of 10 ms takes 10 s.
+    let delay_after = |requests: usize, secs: u64| {
+        let mut process = process_with_cpu_limit(4000);
+        (0..requests).for_each(|_| send_request(&mut process, start, Span::ZERO, 1));
+        process.overload_delay(start + Span::secs(secs)).as_millis()
+    };
+    assert_eq!([delay_after(20, 2), delay_after(20, 3)], [0, 2990]);
+    assert_eq!([delay_after(19, 59), delay_after(19, 60)], [0, 59_990]);
+    assert_eq!(delay_after(20, 200), 0);
 }
 
 #[test]

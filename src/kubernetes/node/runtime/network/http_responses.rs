@@ -84,6 +84,14 @@ impl Runtime {
         Some(ServerProcess { catalog: &self.config.catalog, pod: &sandbox.pod, container, now })
     }
 
+    /// Looks up the CPU time of a request to a container's server, which is too slow to do for each request.
+    pub(crate) fn cache_request_cpu(&mut self, now: SimTime, id: ContainerId) {
+        let cpu = self.server_process(now, id).and_then(|server| server.request_cpu());
+        if let Some(process) = self.containers.get_mut(&id) {
+            process.catalog_request_cpu = cpu;
+        }
+    }
+
     /// Determines how a container's server handles a request to a port. Call `catch_up` first, so that the
     /// pod's files are current.
     pub(crate) fn serve(
