@@ -8,6 +8,7 @@ use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 
 use super::committed_state::ObjectChange;
+pub use super::request_cpu_waits::RequestCpuWait;
 
 /// At this length the journal is cleared between events, to keep checkpoints cheap.
 const MAX_ENTRIES: usize = 64;
@@ -44,10 +45,16 @@ pub struct FinishedRequest {
     pub timed_out: bool,
     /// Whether the request was served by a pod on the client's own node.
     pub is_node_local: bool,
+    pub cpu_wait: Option<RequestCpuWait>,
 }
 
 impl FinishedRequest {
-    pub(super) fn new(ended: SimTime, request: &RequestNote, is_node_local: bool) -> Self {
+    pub(super) fn new(
+        ended: SimTime,
+        request: &RequestNote,
+        is_node_local: bool,
+        cpu_wait: Option<RequestCpuWait>,
+    ) -> Self {
         FinishedRequest {
             client: request.client.clone(),
             sent: SimTime::ZERO + ended.since(SimTime::ZERO + request.took),
@@ -57,6 +64,7 @@ impl FinishedRequest {
             timed_out: request.lost == Some(RequestLossReason::TimedOut)
                 || request.name_server.is_some(),
             is_node_local,
+            cpu_wait,
         }
     }
 }

@@ -15,6 +15,7 @@
 //! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | matching of API requests and responses |
 //! | `service_requests_per_second` | requests per second, and recent requests by machine |
+//! | `finished_requests` `request_cpu_waits` | what is recorded of a client's request, and how long it waited for CPU |
 //! | `request_network_paths` | the network paths of each client's latest requests |
 //! | `active_faults` | the faults that make processes and pods unresponsive |
 //! | `fact_fields` | structured descriptions of facts |
@@ -66,6 +67,7 @@ mod etcd_operation_history;
 mod etcd_prefix_counts;
 mod fact_fields;
 mod facts;
+mod finished_requests;
 #[doc(hidden)]
 pub mod invalidation_journal;
 mod invariants;
@@ -80,6 +82,7 @@ mod pod_counts_by_node;
 mod pods_by_owner;
 mod raft_log_terms;
 mod reason_log;
+mod request_cpu_waits;
 mod request_network_paths;
 mod service_requests_per_second;
 mod timer_names;
@@ -128,7 +131,7 @@ use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
 use crate::wire::{Msg, Note};
 use election_log::ElectionLog;
-use invalidation_journal::{FinishedRequest, InvalidationJournal, JournalEntry};
+use invalidation_journal::{InvalidationJournal, JournalEntry};
 
 #[doc(hidden)]
 pub use crate::aliases::root::*;
@@ -181,6 +184,7 @@ pub struct Observation {
     /// The last heartbeat of each node that was marked Unknown, by its name and the time of that mark.
     last_heartbeats: SharedMap<(Str, SimTime), SimTime>,
     journal: InvalidationJournal,
+    cpu_waits: request_cpu_waits::RequestCpuWaits,
     pending_commands: Vec<(SimTime, Str)>,
     alarm: etcd_nospace_alarm::NoSpaceAlarm,
     last_receiver: Slot,
@@ -216,6 +220,7 @@ impl Observation {
             votes: ChunkedList::default(),
             last_heartbeats: SharedMap::default(),
             journal: InvalidationJournal::default(),
+            cpu_waits: request_cpu_waits::RequestCpuWaits::default(),
             pending_commands: Vec::new(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
             last_receiver: Slot::OUTSIDE,
@@ -377,21 +382,7 @@ impl Observation {
         self.history.record_note(&record.note);
         self.changes += u64::from(may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
-            self.flow.record_request(record.at, request, (&self.model, &self.directory));
-            let is_node_local = request.lost.is_none()
-                && service_requests_per_second::is_node_local(
-                    request,
-                    &self.model,
-                    &self.directory,
-                );
-            let finished = FinishedRequest::new(record.at, request, is_node_local);
-            self.journal.push(JournalEntry::Request(finished));
-            if is_node_local {
-                self.metrics.record_node_local_request(request);
-            }
-            if let Some(pod) = request.pod.as_ref().filter(|_| request.keeps) {
-                self.disks.record_order((world, &self.model), pod);
-            }
+            self.record_request(world, record, request);
         }
         if let Note::Wrote { pod, container, path, text } = &record.note {
             self.disks.record_file_write((world, &self.model), pod, container, path, text);
@@ -456,7 +447,9 @@ impl Observer<Cluster> for Observation {
         self.run_etcd_checks(world, notes);
         for record in notes.iter() {
             if let Note::Reason(note) = &record.note {
-                self.reasons.record(record.at, note);
+                if !self.cpu_waits.record(note) {
+                    self.reasons.record(record.at, note);
+                }
             } else {
                 self.process_note(world, record);
             }

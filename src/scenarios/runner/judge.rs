@@ -5,6 +5,7 @@
 //! with the number of expectations.
 
 mod cached_predicate;
+mod cpu_delays;
 mod expectation_state;
 mod partial_match;
 pub(super) mod predicate_dependencies;
@@ -20,6 +21,7 @@ use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::scenario::expect::Expectation;
 
+pub use cpu_delays::{CpuDelay, SlowRequests};
 use expectation_state::{ExpectationState, WindowEdge};
 use predicate_dependencies::StateTopic;
 
@@ -268,6 +270,11 @@ impl ExpectationEvaluator {
     /// numbers of lost and total requests.
     pub(super) fn unmeasured_client(&self, number: usize) -> Option<(&Str, u64, u64)> {
         self.cases.get(number)?.counters.unmeasured_client()
+    }
+
+    /// The slow requests of the expectation at index `number`, if they violate its latency bound.
+    pub(super) fn slow_requests(&self, number: usize) -> Option<SlowRequests> {
+        self.cases.get(number)?.slow_requests()
     }
 
     /// Whether the expectation at index `number` has recorded at least one request.

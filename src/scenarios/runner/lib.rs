@@ -115,6 +115,8 @@ pub use final_health_without_kubernetes::{
 };
 pub use fork::ForkChange;
 pub use incremental_seek::{PredicateSearch, SearchStatus, SeekTarget, TimelinePreview};
+#[doc(hidden)]
+pub use judge::{CpuDelay, SlowRequests};
 pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
 #[doc(hidden)]
 pub use kubectl_session::{KubectlProgress, KubectlSession};

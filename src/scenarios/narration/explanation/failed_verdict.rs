@@ -24,6 +24,29 @@ pub(super) const MAX_SUBJECTS: usize = 3;
 /// fail, or if the cluster was healthy at that time, for example because an expectation requires more than
 /// the manifests specify.
 pub fn explain_failure(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
+    let explanation = explain_failed_subjects(run, report, lang);
+    let Some(mut latency) = explain_missed_latency(run, report, lang) else { return explanation };
+    let Some(mut explanation) = explanation else { return Some(latency) };
+    explanation.diagnosis.append(&mut latency.diagnosis);
+    Some(explanation)
+}
+
+/// Explains the first missed latency bound for which waiting for CPU accounts. No state of the cluster shows it.
+fn explain_missed_latency(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
+    let explainer = Explainer::new(run, lang)?;
+    failures_to_diagnose(run, report).find_map(|reason| {
+        let VerdictCause::Expectation(number) = reason.cause else { return None };
+        let ExpectationOutcome::Broken(failure) = report.outcomes.get(number)? else { return None };
+        let diagnosis = explainer.latency_findings(number);
+        (!diagnosis.is_empty()).then(|| Explanation {
+            at: failure.at,
+            diagnosis,
+            ..Explanation::default()
+        })
+    })
+}
+
+fn explain_failed_subjects(run: &Run, report: &RunReport, lang: Lang) -> Option<Explanation> {
     let failures: Vec<(SimTime, Subject)> = failures_to_diagnose(run, report)
         .filter_map(|reason| failed_subject(run, report, &reason.cause))
         .take(MAX_SUBJECTS)

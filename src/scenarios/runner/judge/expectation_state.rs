@@ -16,7 +16,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use super::cached_predicate::CachedPredicate;
 use super::provisional_result::{PendingUpdates, ProvisionalResult};
 use super::requests_expectation::RequestCounters;
-use super::{ExpectationFailure, ExpectationOutcome};
+use super::{ExpectationFailure, ExpectationOutcome, SlowRequests};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WindowEdge {
@@ -118,6 +118,12 @@ impl ExpectationState {
     /// Whether changes can still affect the outcome.
     pub(super) fn is_open_and_undecided(&self) -> bool {
         self.is_open && (self.decided.is_none() || self.provisional.is_some())
+    }
+
+    /// The slow requests, if they violate the expectation's latency bound.
+    pub(super) fn slow_requests(&self) -> Option<SlowRequests> {
+        let Expectation::Requests(spec) = self.expectation.as_ref() else { return None };
+        self.counters.slow_requests(spec)
     }
 
     pub(super) fn counts_requests(&self) -> bool {

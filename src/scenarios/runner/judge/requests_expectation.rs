@@ -6,6 +6,8 @@ use crate::observe::invalidation_journal::FinishedRequest;
 use crate::observe::{LatencyHistogram, Observation};
 use crate::scenario::expect::requests::Requests;
 
+use super::cpu_delays::{CpuDelays, SlowRequests};
+
 /// The request statistics for the time window of one expectation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RequestCounters {
@@ -23,6 +25,7 @@ pub(super) struct RequestCounters {
     /// For each client, the number of lost requests that have no latency. It is recorded only if the
     /// expectation limits latency.
     unmeasured: OrderedMap<Str, u64>,
+    cpu_delays: CpuDelays,
 }
 
 /// The latencies of one client. The histogram is approximate and only for display, so the outcome is computed
@@ -88,9 +91,25 @@ impl RequestCounters {
             latency.timed_out += u64::from(request.timed_out);
             latency.too_slow +=
                 u64::from(request.timed_out || spec.p99_at_most.is_some_and(|max| took > max.0));
+            if let Some(bound) = spec.p99_at_most
+                && !request.timed_out
+            {
+                self.cpu_delays.record(request, bound.0);
+            }
         } else if spec.p99_at_most.is_some() {
             *self.unmeasured.entry(request.client.clone()).or_default() += 1;
         }
+    }
+
+    /// The requests that took longer than the latency bound, if they violate it.
+    pub(super) fn slow_requests(&self, spec: &Requests) -> Option<SlowRequests> {
+        let bound = spec.p99_at_most?.0;
+        let clients = || self.latencies.values();
+        if !clients().any(|client| client.reaches_p99(client.too_slow)) {
+            return None;
+        }
+        let count = clients().map(|client| client.too_slow - client.timed_out).sum();
+        Some(SlowRequests { bound, count, cpu_delays: self.cpu_delays.to_vec() })
     }
 
     /// Returns a client that lost over 1 % of its requests without a measured latency, with the number of

@@ -3,7 +3,7 @@
 use crate::api::Object;
 use crate::final_health::jobs::{JobState, job_state};
 use crate::final_health::stale_status::is_down_with_node;
-use crate::judge::{ExpectationEvaluator, ExpectationOutcome};
+use crate::judge::{ExpectationEvaluator, ExpectationOutcome, SlowRequests};
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::verdict::expectation_subject::subject_of;
@@ -28,6 +28,12 @@ impl Run {
                 return failure;
             }
         }
+    }
+
+    /// The slow requests of the expectation at index `number`, if they violate its latency bound.
+    #[doc(hidden)]
+    pub fn slow_requests(&self, number: usize) -> Option<SlowRequests> {
+        self.evaluator.slow_requests(number)
     }
 
     /// The outcome of each expectation if the run ended now. Cheaper than a full report.

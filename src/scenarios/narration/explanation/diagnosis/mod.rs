@@ -9,7 +9,7 @@
 //! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
 //! | `pod_creation` | pods that the API server rejects or that no controller creates |
 //! | `pods` `scheduling` `containers` `exits` `probes` | a pod, from the scheduler's queue to its probes |
-//! | `overload` | a pod at its CPU limit, or on a full node |
+//! | `overload` | requests and probes that wait for CPU, at a limit or on a full node |
 //! | `references` `claims` `devices` | the ConfigMaps, Secrets, roles, volumes and devices that a pod needs |
 //! | `name_resolution` | a host name that a program cannot resolve |
 //! | `custom_resources` | a custom resource and its operator |

@@ -1,11 +1,17 @@
-//! Diagnoses a pod whose requests queue, because of its CPU limit or because its node is full.
+//! Diagnoses requests and probes that wait for CPU, because of a CPU limit or because a node is full.
 
-use crate::api::well_known_constants::CPU;
-use crate::api::{Kind, ObjectKey, Pod};
-use crate::kernel::{OrderedMap, Span};
-use crate::runtime::CpuShortage;
+use crate::api::{Kind, ObjectKey, Pod, Quantity};
+use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
+use crate::number_format::format_count;
+use crate::runner::{CpuDelay, OVERLOAD_LATENCY, SlowRequests};
 use crate::simulation_texts::diagnosis::PodDiagnosis;
+use crate::wire::cpu_waits::{CpuBottleneck, CpuWait};
+use crate::wire::cri::ProbeKind;
+use crate::wire::decision_reasons::DecisionReason;
+use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 
+use super::containers::PodContainer;
+use super::explainer::grouped;
 use super::{Args, Condition, Explainer, Finding, name};
 
 crate::simulation_texts::texts! {
@@ -13,43 +19,75 @@ crate::simulation_texts::texts! {
         WithRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (resources.requests.cpu: {request})", en: "{pod} is overloaded: requests queue for {span} (resources.requests.cpu: {request})" },
         WithoutRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (işlemci talebi yok)", en: "{pod} is overloaded: requests queue for {span} (it has no CPU request)" },
         NodeFull { tr: "{node} düğümünün işlemcisi ({cpu}m) dolu; en çok {consumer} kullanıyor", en: "the CPU of {node} ({cpu}m) is fully used; {consumer} uses the most" },
+        SlowRequests { tr: "süresi {bound} üzerine çıkan {slow} istekten {count} tanesi, {object} içinde işlemci beklediği için gecikti (en çok {span})", en: "{count} of the {slow} request(s) that took longer than {bound} did so by waiting for CPU in {object} (up to {span})" },
+        ProbeQueued { tr: "yoklama, {span} boyunca işlemci bekleyen isteklerin arkasında zaman aşımına uğradı", en: "the probe timed out behind requests that had waited {span} for CPU" },
+        Throttled { tr: "{container} konteyneri işlemci sınırında kısıldı (resources.limits.cpu: {limit})", en: "container {container} was throttled at its CPU limit (resources.limits.cpu: {limit})" },
+        NodeWasFull { tr: "{node} düğümünün işlemcisi ({cpu}m) doluydu (resources.requests.cpu: {request})", en: "the CPU of {node} ({cpu}m) was fully used (resources.requests.cpu: {request})" },
+        NodeWasFullWithoutRequest { tr: "{node} düğümünün işlemcisi ({cpu}m) doluydu ve {container} konteynerinin işlemci talebi yok", en: "the CPU of {node} ({cpu}m) was fully used, and container {container} has no CPU request" },
     }
 }
 
+const LIMIT_FIELD: &str = "resources.limits.cpu";
+/// A workload is named for a missed latency bound if it delayed at least one in this many of the slow requests.
+const MIN_SHARE_OF_SLOW_REQUESTS: u64 = 10;
+/// At most this many bottlenecks are named for one workload.
+const MAX_BOTTLENECKS: usize = 3;
+
+fn cpu_quantity(milli: u64) -> Quantity {
+    Quantity::from_milli(i64::try_from(milli).unwrap_or(i64::MAX))
+}
+
 impl Explainer<'_> {
-    /// Says why the requests of a pod queue for `delay`.
-    pub(super) fn overloaded_pod(&self, pod: &Pod, delay: Span) -> Finding {
+    /// Says why the requests of a pod queue, if one of them has waited long for CPU.
+    pub(super) fn overloaded_pod(&self, pod: &Pod) -> Option<Finding> {
+        let runtime = self.run.sim().world().runtime(&pod.spec.node_name)?;
+        let wait = runtime.longest_cpu_wait(pod.metadata.uid, self.now)?;
+        if wait.duration <= OVERLOAD_LATENCY {
+            return None;
+        }
+        let key = pod.metadata.key();
         let args: Args<'_> =
-            &[("pod", &name(Kind::Pod, &pod.metadata.key())), ("span", &self.span(delay))];
-        let runtime = self.run.sim().world().runtime(&pod.spec.node_name);
-        let shortage = runtime.and_then(|runtime| runtime.cpu_shortage(pod.metadata.uid, self.now));
-        let finding = match shortage {
-            Some(shortage) => self.pod_on_full_node(pod, &shortage, args),
-            None => self.pod_at_cpu_limit(pod, args),
+            &[("pod", &name(Kind::Pod, &key)), ("span", &self.span(wait.duration))];
+        let finding = match wait.bottleneck {
+            CpuBottleneck::Limit { milli } => self.pod_at_cpu_limit(pod, milli, args),
+            CpuBottleneck::Node { milli, .. } => self.pod_on_full_node(pod, &wait, milli, args),
         };
-        finding.classified(Condition::PodOverloaded)
+        Some(finding.classified(Condition::PodOverloaded).about(Kind::Pod, &key))
     }
 
-    fn pod_at_cpu_limit(&self, pod: &Pod, args: Args<'_>) -> Finding {
-        let limit = pod.spec.limits().get(&CPU).map_or_else(|| "-".to_owned(), ToString::to_string);
-        let field = "resources.limits.cpu";
+    /// Explains a request that timed out in a backlog, which may be too short to count as an overload.
+    pub(super) fn timeout_in_backlog(&self, request: &RequestNote) -> Option<Finding> {
+        if request.lost != Some(RequestLossReason::TimedOut) {
+            return None;
+        }
+        let key = request.pod.as_ref()?;
+        self.overloaded_pod(self.get(&key.namespace, &key.name)?)
+    }
+
+    fn pod_at_cpu_limit(&self, pod: &Pod, limit_milli: u64, args: Args<'_>) -> Finding {
+        let limit = cpu_quantity(limit_milli);
         let default = self.limit_range_default(pod, None, "cpu", "limit");
         self.problem(PodDiagnosis::Overloaded, &[args, &[("limit", &limit)]].concat())
-            .field(field)
-            .because(default.map(|default| default.field(field)))
+            .field(LIMIT_FIELD)
+            .because(default.map(|default| default.field(LIMIT_FIELD)))
     }
 
-    fn pod_on_full_node(&self, pod: &Pod, shortage: &CpuShortage<'_>, args: Args<'_>) -> Finding {
-        let finding = match shortage.container.resources.requests.get(&CPU) {
+    fn pod_on_full_node(
+        &self,
+        pod: &Pod,
+        wait: &CpuWait,
+        node_milli: u64,
+        args: Args<'_>,
+    ) -> Finding {
+        let finding = match &wait.request {
             Some(request) => {
                 self.problem(OverloadText::WithRequest, &[args, &[("request", request)]].concat())
             }
             None => self.problem(OverloadText::WithoutRequest, args),
         };
         let node = &pod.spec.node_name;
-        let reason = self.largest_consumer(shortage).map(|consumer| {
-            let args: Args<'_> =
-                &[("node", node), ("cpu", &shortage.node_milli), ("consumer", &consumer)];
+        let reason = self.largest_consumer(node).map(|consumer| {
+            let args: Args<'_> = &[("node", node), ("cpu", &node_milli), ("consumer", &consumer)];
             self.problem(OverloadText::NodeFull, args)
                 .about(Kind::Node, &ObjectKey::new("", node.clone()))
         });
@@ -57,12 +95,99 @@ impl Explainer<'_> {
     }
 
     /// The name of the workload whose pods together use the most CPU on the node.
-    fn largest_consumer(&self, shortage: &CpuShortage<'_>) -> Option<String> {
+    fn largest_consumer(&self, node: &str) -> Option<String> {
         let mut totals: OrderedMap<String, u64> = OrderedMap::new();
-        for (pod, milli) in &shortage.usage {
+        for (pod, milli) in self.run.sim().world().runtime(node)?.recent_cpu_usage(self.now) {
             let (kind, key) = self.top_controller(&(Kind::Pod, pod.metadata.key()));
             *totals.entry(name(kind, &key)).or_insert(0) += milli;
         }
         totals.iter().max_by_key(|(_, milli)| **milli).map(|(workload, _)| workload.clone())
     }
+
+    /// Names the limit or the full node behind an earlier wait.
+    fn past_bottleneck(&self, wait: &CpuWait) -> Finding {
+        match &wait.bottleneck {
+            CpuBottleneck::Limit { milli } => {
+                let args: Args<'_> =
+                    &[("container", &wait.container), ("limit", &cpu_quantity(*milli))];
+                self.problem(OverloadText::Throttled, args).field(LIMIT_FIELD)
+            }
+            CpuBottleneck::Node { name, milli } => {
+                let args: Args<'_> =
+                    &[("node", name), ("cpu", milli), ("container", &wait.container)];
+                let finding = match &wait.request {
+                    Some(request) => self.problem(
+                        OverloadText::NodeWasFull,
+                        &[args, &[("request", request)]].concat(),
+                    ),
+                    None => self.problem(OverloadText::NodeWasFullWithoutRequest, args),
+                };
+                finding.about(Kind::Node, &ObjectKey::new("", name.clone()))
+            }
+        }
+    }
+
+    /// Explains a probe that timed out behind its container's backlog between `from` and `until`. After a restart
+    /// the backlog is gone, so only the runtime's report shows it.
+    pub(super) fn probe_behind_backlog(
+        &self,
+        (pod, container): PodContainer<'_>,
+        is_probe: impl Fn(ProbeKind) -> bool,
+        from: SimTime,
+        until: SimTime,
+    ) -> Option<Finding> {
+        let reasons = self.reasons(Kind::Pod, &pod.metadata).take_while(|(at, _)| *at >= from);
+        let wait = reasons.filter(|(at, _)| *at <= until).find_map(|(_, reason)| {
+            let DecisionReason::ProbeWaitedForCpu { probe, wait } = reason else { return None };
+            (wait.container == container.name && is_probe(*probe)).then_some(wait)
+        })?;
+        let finding =
+            self.problem(OverloadText::ProbeQueued, &[("span", &self.span(wait.duration))]);
+        Some(finding.because([self.past_bottleneck(wait)]))
+    }
+
+    /// Names the workloads in which waiting for CPU made requests miss the latency bound of an expectation.
+    pub(crate) fn latency_findings(&self, expectation: usize) -> Vec<Finding> {
+        let Some(slow) = self.run.slow_requests(expectation) else { return Vec::new() };
+        let mut workloads =
+            grouped(&slow.cpu_delays, |delay| self.top_controller(&(Kind::Pod, delay.pod.clone())));
+        workloads.retain(|(_, delays)| {
+            count_requests(delays) * MIN_SHARE_OF_SLOW_REQUESTS >= slow.count
+        });
+        workloads.stable_sort_by_key(|(_, delays)| u64::MAX - count_requests(delays));
+
+        let findings = workloads.iter().map(|((kind, key), delays)| {
+            self.delayed_workload(&name(*kind, key), delays, &slow).about(*kind, key)
+        });
+        findings.collect()
+    }
+
+    fn delayed_workload(
+        &self,
+        workload: &str,
+        delays: &[&CpuDelay],
+        slow: &SlowRequests,
+    ) -> Finding {
+        let longest = delays.iter().map(|delay| delay.longest.duration).max().unwrap_or(Span::ZERO);
+        let args: Args<'_> = &[
+            ("count", &format_count(self.lang, count_requests(delays))),
+            ("slow", &format_count(self.lang, slow.count)),
+            ("bound", &self.span(slow.bound)),
+            ("object", &workload),
+            ("span", &self.span(longest)),
+        ];
+
+        let mut bottlenecks =
+            grouped(delays.iter().copied(), |delay| delay.longest.bottleneck.clone());
+        bottlenecks.stable_sort_by_key(|(_, delays)| u64::MAX - count_requests(delays));
+        let reasons = bottlenecks
+            .iter()
+            .take(MAX_BOTTLENECKS)
+            .filter_map(|(_, delays)| Some(self.past_bottleneck(&delays.first()?.longest)));
+        self.problem(OverloadText::SlowRequests, args).because(reasons)
+    }
+}
+
+fn count_requests(delays: &[&CpuDelay]) -> u64 {
+    delays.iter().map(|delay| delay.requests).sum()
 }

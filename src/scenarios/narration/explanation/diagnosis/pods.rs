@@ -328,9 +328,7 @@ impl Explainer<'_> {
                 let finding = self.problem(PodDiagnosis::Slow, args).classified(Condition::PodSlow);
                 Some(finding.caused_by(fault(&["slow_app"])))
             }
-            PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => {
-                Some(self.overloaded_pod(pod, delay))
-            }
+            PodActivity::Works(delay) if delay > OVERLOAD_LATENCY => self.overloaded_pod(pod),
             PodActivity::Fetches(_)
             | PodActivity::Starts(_)
             | PodActivity::Works(_)

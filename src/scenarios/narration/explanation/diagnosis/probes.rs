@@ -124,6 +124,25 @@ impl Explainer<'_> {
                 self.problem(key, &[("timeout", &probe.timeout_seconds)]).caused_by(Some(fault)),
             );
         }
+        let last_tick = seconds(probe.period_seconds) + seconds(probe.timeout_seconds);
+        let since = failed_at.saturating_sub(last_tick).max(period.0);
+        let is_probe = |kind| field_of(kind) == field;
+        if let Some(backlog) = self.probe_behind_backlog(id, is_probe, since, period.1)
+            && self.serving_problem(pod).is_none()
+        {
+            return Some(backlog.field(field));
+        }
+        self.reported_probe_failure(id, (field, probe), period.0)
+    }
+
+    /// Explains a failing probe by the program's start time, or else by the kubelet's report.
+    fn reported_probe_failure(
+        &self,
+        id: PodContainer<'_>,
+        (field, probe): NamedProbe<'_>,
+        started: SimTime,
+    ) -> Option<Finding> {
+        let pod = id.0;
         let model = self.runs(id).last()?.model;
         let needed = if field == "livenessProbe" { model.listens_after } else { model.ready_after };
         let failures = u64::try_from(probe.failure_threshold).unwrap_or(0);
@@ -152,7 +171,7 @@ impl Explainer<'_> {
         } else {
             ProbeDiagnosis::Reports
         };
-        let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, period.0));
+        let reason = self.serving_problem(pod).or_else(|| self.failed_dependency(pod, started));
         Some(
             self.problem(key, &[("message", &quote(message)), ("timeout", &probe.timeout_seconds)])
                 .field(field)

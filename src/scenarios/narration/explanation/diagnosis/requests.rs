@@ -265,6 +265,7 @@ impl<'r> Explainer<'r> {
                     .or_else(entry_node)
                     .or_else(local)
                     .or_else(|| self.stale_rules(request))
+                    .or_else(|| self.timeout_in_backlog(request))
             }
         }
     }

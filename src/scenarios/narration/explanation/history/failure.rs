@@ -100,7 +100,7 @@ impl Explainer<'_> {
                 ("seen", &observed_values::describe_observed(&failure.seen, self.lang)),
             ],
         );
-        explanation.diagnosis.insert(0, unmet);
+        explanation.diagnosis.insert(0, unmet.because(self.latency_findings(number)));
         Some((explanation, last_step))
     }
 }

@@ -1,0 +1,180 @@
+//! Tests of what a verdict and its diagnosis say about requests and probes that wait for CPU.
+
+use prova::api::ObjectKey;
+use prova::kernel::SimTime;
+use prova::lab::Run;
+use prova::narration::explanation::explain_failure;
+use prova::scenario::source::Sources as _;
+use prova::texts::Lang;
+
+use crate::common::RepositoryFiles;
+
+use super::{deployment, run_until, scenario_of};
+
+const SERVICE: &str = "{apiVersion: v1, kind: Service, metadata: {name: web}, \
+                       spec: {selector: {app: web}, ports: [{port: 80}]}}";
+const NEIGHBOR: &str = "{apiVersion: v1, kind: Pod, metadata: {name: hog}, spec: {containers: [{name: hog, \
+                        image: alexeiled/stress-ng, args: [--cpu, '1'], resources: {requests: {cpu: 700m}}}]}}";
+const P99: &str = r#"requests(p99_at_most: "100ms")"#;
+
+/// One pod `web` and its clients, on a node with one core.
+#[derive(Clone, Copy)]
+struct Load {
+    image: &'static str,
+    /// Further fields of the container.
+    container: &'static str,
+    request_cpu: &'static str,
+    /// The rate and further fields of the client.
+    traffic: &'static str,
+    neighbor: &'static str,
+    steps: &'static str,
+    expect: &'static str,
+}
+
+const LIGHT: Load = Load {
+    image: "shop/web:v1",
+    container: "",
+    request_cpu: "30ms",
+    traffic: "rate: constant(1), even: true",
+    neighbor: "",
+    steps: "",
+    expect: "",
+};
+
+impl Load {
+    fn run(self, seed: u64) -> Run {
+        let web = deployment(&format!("image: '{}', {}", self.image, self.container), "");
+        let Load { request_cpu, traffic, expect, .. } = self;
+        let fields = format!(
+            r#"seed: {seed}, until: "3m", expect: [{expect}],
+            cluster: (nodes: [(name: "n", count: 1, cpu: "1")], images: {{"shop/web": (request_cpu: "{request_cpu}")}}),
+            traffic: [(name: "users", service: "web", start: "40s", {traffic})]"#
+        );
+        let documents: Vec<&str> =
+            [&web, SERVICE, self.neighbor].into_iter().filter(|text| !text.is_empty()).collect();
+        let scenario = scenario_of(&documents, self.steps)
+            .replace(r#"until: "20m", cluster: (nodes: [(name: "n", count: 2)])"#, &fields);
+        let mut run = run_until(&scenario, &[], 0);
+        run.finish();
+        run
+    }
+
+    /// The diagnosis with which the failed verdict begins.
+    fn diagnosis(self) -> String {
+        let run = self.run(1);
+        let report = run.report();
+        assert!(!report.passed(), "the run passes");
+        let explanation = explain_failure(&run, &report, Lang::En).unwrap_or_default();
+        let lines = explanation.findings().into_iter().map(|(_, finding)| finding.text.as_str());
+        lines.collect::<Vec<_>>().join("\n")
+    }
+}
+
+#[test]
+fn missed_latency_bound_names_the_limit_that_throttled() {
+    let container = "resources: {limits: {cpu: 130m}}";
+    let text = Load { container, expect: P99, ..LIGHT }.diagnosis();
+    assert!(text.contains("waiting for CPU in deployment/web"), "{text}");
+    assert!(text.contains("resources.limits.cpu: 130m") && !text.contains("fully used"), "{text}");
+}
+
+#[test]
+fn missed_latency_bound_names_the_full_node_and_not_a_limit_that_was_never_reached() {
+    let container = "resources: {requests: {cpu: 100m}, limits: {cpu: 500m}}";
+    let text = Load { container, neighbor: NEIGHBOR, expect: P99, ..LIGHT }.diagnosis();
+    assert!(
+        text.contains("the CPU of n1 (1000m) was fully used") && !text.contains("limits"),
+        "{text}"
+    );
+}
+
+#[test]
+fn latency_bound_that_is_missed_without_any_wait_is_not_blamed_on_cpu() {
+    let container = "resources: {limits: {cpu: 500m}}";
+    let text = Load { container, request_cpu: "120ms", expect: P99, ..LIGHT }.diagnosis();
+    assert!(!text.contains("CPU"), "{text}");
+}
+
+#[test]
+fn liveness_kill_under_overload_names_the_limit() {
+    let container = "resources: {limits: {cpu: 200m}}, livenessProbe: {tcpSocket: {port: 80}}";
+    let steps = r#"(at: "160s", do: load_change("users", constant(0)))"#;
+    let text = Load { container, traffic: "rate: constant(20)", steps, ..LIGHT }.diagnosis();
+    assert!(
+        text.contains("livenessProbe") && text.contains("resources.limits.cpu: 200m"),
+        "{text}"
+    );
+}
+
+#[test]
+fn reported_wait_is_no_longer_than_the_overload() {
+    let text = Load { neighbor: NEIGHBOR, traffic: "rate: constant(100)", ..LIGHT }.diagnosis();
+    let (_, rest) = text.split_once("requests queue for ").unwrap_or_else(|| panic!("{text}"));
+    let seconds: f64 = rest.split(' ').next().and_then(|word| word.parse().ok()).expect("seconds");
+    assert!((1.0..=140.0).contains(&seconds), "{text}");
+}
+
+#[test]
+fn slow_requests_at_less_than_half_of_the_limit_pass_with_every_seed() {
+    let load = Load {
+        container: "resources: {limits: {cpu: 500m}}",
+        request_cpu: "500ms",
+        traffic: r#"rate: constant(0.4), timeout: "30s""#,
+        ..LIGHT
+    };
+    for seed in 1..=20 {
+        assert!(load.run(seed).report().passed(), "seed {seed}");
+    }
+}
+
+#[test]
+fn traffic_costs_the_cpu_time_that_the_catalogue_states() {
+    let image = "registry.k8s.io/hpa-example";
+    let run = Load { image, traffic: "rate: constant(4), even: true", ..LIGHT }.run(1);
+    let runtime = run.sim().world().runtime("n1").expect("a machine");
+    let is_web = |key: ObjectKey| key.name.starts_with("web-");
+    let mut usage = runtime.recent_cpu_usage(SimTime::from_secs(180));
+    let (_, milli) = usage.find(|(pod, _)| is_web(pod.metadata.key())).expect("the pod");
+    assert!((350..=450).contains(&milli), "{milli}m");
+}
+
+/// The 99th percentile in milliseconds, for the first six cells of a row of the manual's table.
+fn simulated_p99(cells: &[&str]) -> u64 {
+    let &[replicas, cost, rate, request, limit, neighbor, ..] = cells else { panic!("{cells:?}") };
+    let limits = if limit.is_empty() { String::new() } else { format!("limits: {{cpu: {limit}}}") };
+    let container =
+        format!("image: shop/web:v1, resources: {{requests: {{cpu: {request}}}, {limits}}}");
+    let web = deployment(&container, "")
+        .replace("spec: {selector", &format!("spec: {{replicas: {replicas}, selector"));
+    let hog = NEIGHBOR.replace("700m", neighbor);
+    let documents = [web.as_str(), SERVICE, &hog];
+    let fields = format!(
+        r#"cluster: (nodes: [(name: "n", count: 1, cpu: "1")],
+            images: {{"shop/web": (request_cpu: "{cost}", request_wait: "0ms")}}),
+        traffic: [(name: "users", service: "web", rate: constant({rate}), start: "40s", timeout: "10s")]"#
+    );
+    let scenario = scenario_of(&documents[..if neighbor.is_empty() { 2 } else { 3 }], "")
+        .replace(r#"cluster: (nodes: [(name: "n", count: 2)])"#, &fields);
+    let run = run_until(&scenario, &[], 340);
+    let client = run.seen().expect("an observed run").metrics.clients.values().next();
+    client.and_then(|client| client.latency.percentile(99)).expect("latencies").as_millis()
+}
+
+#[test]
+fn latencies_in_the_manual_are_those_of_a_run_and_near_those_of_linux() {
+    let manual = RepositoryFiles.read("book/manual/what-is-simulated.md").expect("the manual");
+    let table = manual.lines().skip_while(|line| !line.ends_with("| Linux | Prova |")).skip(2);
+    let rows: Vec<&str> = table.take_while(|line| line.starts_with('|')).collect();
+    assert_eq!(rows.len(), 5);
+
+    let millis = |cell: &str| cell.trim_end_matches(" ms").parse::<u64>().expect("milliseconds");
+    let (mut documented, mut simulated) = (Vec::new(), Vec::new());
+    for row in rows {
+        let cells: Vec<&str> = row.split('|').skip(1).map(str::trim).collect();
+        let (linux, p99) = (millis(cells[6]), simulated_p99(&cells));
+        assert!((linux * 2 / 3..=linux * 3 / 2).contains(&p99), "{p99} ms for {row}");
+        documented.push(millis(cells[7]));
+        simulated.push(p99);
+    }
+    assert_eq!(documented, simulated);
+}
