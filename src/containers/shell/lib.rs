@@ -48,7 +48,8 @@ pub use host::{
 pub use network::{NetworkReply, NetworkRequest};
 pub use process_table::ProcessTable;
 pub use program_model::{
-    Certainty, Position, ProgramBehavior, ProgramCall, ProgramModels, RequiredRequest, Wrapper,
+    Certainty, OutputTarget, Position, ProgramBehavior, ProgramCall, ProgramModels,
+    RequiredRequest, Wrapper, is_endless_device,
 };
 pub use unknown::{Guess, GuessKind, UNKNOWN_WORD, is_unknown};
 pub use utilities::is_simulated;

@@ -24,6 +24,20 @@ pub enum Position {
     Background,
 }
 
+/// Where a program's standard output goes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OutputTarget {
+    /// `/dev/null`, the container's log or a terminal, which accept any amount.
+    Sink,
+    Pipe,
+    File,
+}
+
+/// Whether reading this file never reaches its end.
+pub fn is_endless_device(path: &str) -> bool {
+    ["/dev/random", "/dev/urandom", "/dev/zero"].contains(&path)
+}
+
 /// A program that is about to run.
 #[derive(Debug)]
 pub struct ProgramCall<'a> {
@@ -36,6 +50,9 @@ pub struct ProgramCall<'a> {
     pub position: Position,
     /// Whether the program's standard input is the session's input, and is still open.
     pub has_stdin: bool,
+    /// Whether the program's standard input comes from an endless device.
+    pub has_endless_stdin: bool,
+    pub stdout: OutputTarget,
     /// Whether a command such as `gosu` has started the program as another user.
     pub is_user_changed: bool,
     /// Whether the program's session may continue with an assumed result.
@@ -91,6 +108,8 @@ pub struct ProgramBehavior {
     pub certainty: Certainty,
     /// The program's standard output, if it is known.
     pub output: Option<String>,
+    /// Whether the program copies an endless device to its standard output.
+    pub has_endless_output: bool,
     pub error: String,
     /// Whether the program starts a daemon that keeps running after the program exits.
     pub detaches: bool,

@@ -33,6 +33,8 @@ pub(crate) struct Buffer {
     pub(crate) is_terminal: bool,
     /// Whether Ctrl-D was typed. Only one reader then sees the end of the file.
     pub(crate) has_end_mark: bool,
+    /// Whether it stands for an endless device, or for a command that copies one.
+    pub(crate) is_endless: bool,
     /// The number of reads and writes so far.
     pub(crate) transfers: u64,
 }

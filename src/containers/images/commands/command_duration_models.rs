@@ -21,8 +21,11 @@ pub(super) enum CommandModel {
         code: Option<i32>,
     },
     RunsForever,
-    /// Runs forever and consumes these resources.
-    GeneratesLoad(StressLoad),
+    /// Consumes these resources until `timeout`, or forever.
+    GeneratesLoad {
+        load: StressLoad,
+        timeout: Option<Span>,
+    },
     /// The behavior depends on the image.
     Unknown,
     /// Exits with this code if the file is missing. Otherwise the behavior is unknown.
@@ -172,9 +175,7 @@ pub(super) fn model_command(name: &str, arguments: &[Argument], stdin: bool) -> 
         "nc" | "ncat" | "netcat" if has_flag('l') || has_option(&["--listen"]) => {
             CommandModel::RunsForever
         }
-        "stress" | "stress-ng" => {
-            CommandModel::GeneratesLoad(stress_resource_usage::parse_load(arguments))
-        }
+        "stress" | "stress-ng" => stress_resource_usage::model(name, arguments),
         "nginx" if has_option(&["-t", "-T", "-v", "-V", "-h", "-s"]) => immediate_exit_model(0),
         _ => model_from_tables(name, arguments, stdin),
     }
@@ -244,7 +245,7 @@ fn model_sleep(arguments: &[Argument]) -> CommandModel {
 ///
 /// The shell's own `sleep` also accepts `1e3` and counts nanoseconds. This parser keeps whole milliseconds,
 /// so replacing it would change when some containers exit.
-fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
+pub(super) fn parse_sleep_duration(word: &str) -> Option<Option<Span>> {
     if ["infinity", "inf"].contains(&word) {
         return Some(None);
     }

@@ -95,6 +95,8 @@ pub(super) fn direct_behavior(
         variables: &environment.variables,
         has_more: environment.has_more,
         has_stdin: has_stdin(fs.spec, fs.index),
+        has_endless_stdin: false,
+        stdout: prova_shell::OutputTarget::Sink,
         has_file: &has_file,
     };
     Some(to_behavior(fs, &process))
@@ -121,6 +123,10 @@ fn to_behavior(fs: ContainerFs<'_>, process: &Process<'_>) -> CommandBehavior {
         }
         Lifetime::Daemonizes => behavior.end = ProcessEnd::Exits(Span::ZERO, 0),
         Lifetime::Forever(load) => behavior.load = load,
+        Lifetime::TimedLoad(load, duration) => {
+            behavior.load = load;
+            behavior.end = ProcessEnd::Exits(duration, 0);
+        }
         Lifetime::Unknown | Lifetime::MayDaemonize => {
             (behavior.end, behavior.term) =
                 (ProcessEnd::Unknown(Span::ZERO), SigtermResponse::Unknown);

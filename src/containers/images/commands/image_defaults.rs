@@ -150,6 +150,17 @@ pub fn first_arg_is_operand(catalog: &Catalog, container: &Container) -> bool {
     container.command.is_empty() && first.is_some() && !is_run()
 }
 
+/// The load generator that an image runs with the container's arguments.
+fn stress_entrypoint(image: &str, first_arg: &str) -> Option<&'static str> {
+    let (_, name) = image.split('@').next()?.rsplit_once('/')?;
+    match name.split(':').next()? {
+        "stress" => Some("stress"),
+        // Some images of this name have no entrypoint, and get a whole command as their arguments.
+        "stress-ng" if first_arg.starts_with('-') => Some("stress-ng"),
+        _ => None,
+    }
+}
+
 /// The full command line of a container, or `None` if it depends on an unknown entrypoint.
 pub(super) fn effective_command(catalog: &Catalog, container: &Container) -> Option<Vec<Str>> {
     let Container { image, command, args, .. } = container;
@@ -158,16 +169,15 @@ pub(super) fn effective_command(catalog: &Catalog, container: &Container) -> Opt
     }
     let program = catalog.mirrored(image);
     let has_prompt = program.runs == Some(DefaultBehavior::Prompt);
-    let is_copy = |name: &str| name.ends_with("/stress");
     match args.first() {
-        // The image has its own entrypoint, which receives these arguments.
-        Some(_)
-            if program.is(ProgramModel::Stress)
-                && image.split(['@', ':']).next().is_some_and(is_copy) =>
-        {
-            Some(std::iter::once(Str::from("stress")).chain(args.iter().cloned()).collect())
-        }
         Some(first) => {
+            if program.is(ProgramModel::Stress)
+                && let Some(entrypoint) = stress_entrypoint(image, first)
+            {
+                return Some(
+                    std::iter::once(Str::from(entrypoint)).chain(args.iter().cloned()).collect(),
+                );
+            }
             if program.is(ProgramModel::Curl) {
                 let name = first.rsplit('/').next().unwrap_or_default();
                 let is_command = !first.contains("://")

@@ -1,12 +1,13 @@
 //! Predicts the behavior of one process from the tables of well-known commands.
 
-use prova_shell::signals;
+use prova_shell::{OutputTarget, signals};
 
 use crate::crash::{Crash, CrashKind};
 use crate::kernel::{OrderedMap, Span};
 
 use super::command_duration_models::{Argument, CommandModel, contains_word, model_command};
 use super::daemonizing_servers::{Daemonizes, daemon_behavior, listen_port};
+use super::endless_reads::{self, EndlessRead};
 use super::failures::program_argument_checks::{ProgramInvocation, argument_failure};
 use super::failures::required_startup_files::find_missing_file;
 use super::filesystem::container_filesystem::ContainerFs;
@@ -25,6 +26,8 @@ pub(super) struct Process<'a> {
     /// Whether variables that are not in `variables` may be set.
     pub(super) has_more: bool,
     pub(super) has_stdin: bool,
+    pub(super) has_endless_stdin: bool,
+    pub(super) stdout: OutputTarget,
     /// Returns whether a file exists, or `None` if that is unknown.
     pub(super) has_file: &'a dyn Fn(&str) -> Option<bool>,
 }
@@ -37,6 +40,8 @@ pub(super) enum Lifetime {
     Fails(Crash),
     /// The process runs forever, and has no SIGTERM handler.
     Forever(StressLoad),
+    /// The process generates this load for this duration, and then succeeds.
+    TimedLoad(StressLoad, Span),
     /// The process exits immediately and leaves a server running in the background.
     Daemonizes,
     /// The lifetime is unknown. It is inferred from the position in the script and from `ProgramRole`.
@@ -100,6 +105,9 @@ impl Process<'_> {
         if let Some((file, code)) = required {
             return missing(file, code);
         }
+        if endless_reads::classify(self) == Some(EndlessRead::NeverEnds) {
+            return Lifetime::Forever(StressLoad { memory: None, cpu_milli: Some(1000) });
+        }
         match (
             model_command(self.path, words, self.has_stdin),
             daemon_behavior(self.path, words, Some(fs)),
@@ -113,7 +121,10 @@ impl Process<'_> {
             (_, Some(Daemonizes::Maybe)) => Lifetime::MayDaemonize,
             (CommandModel::Done { duration, code }, None) => Lifetime::Exits(duration, code),
             (CommandModel::RunsForever, None) => Lifetime::Forever(StressLoad::default()),
-            (CommandModel::GeneratesLoad(load), None) => Lifetime::Forever(load),
+            (CommandModel::GeneratesLoad { load, timeout }, None) => match timeout {
+                Some(duration) => Lifetime::TimedLoad(load, duration),
+                None => Lifetime::Forever(load),
+            },
             (CommandModel::Unknown | CommandModel::RequiresFile(..), None) => Lifetime::Unknown,
         }
     }

@@ -24,6 +24,7 @@ use crate::servers::ServerProcess;
 use super::command_duration_models::{Argument, contains_word, may_create_files, wrapper};
 use super::contacted_hosts::{DefaultServer, is_client, ping_output, required_request};
 use super::direct_start::catalog_failure;
+use super::endless_reads::{self, EndlessRead};
 use super::environment::Environment;
 use super::failures::service_env_conflicts;
 use super::file_effects::{expose_mounts, forget_edited_files};
@@ -173,6 +174,8 @@ impl ScriptPrograms<'_> {
             variables: &environment.variables,
             has_more: environment.has_more,
             has_stdin: call.has_stdin,
+            has_endless_stdin: call.has_endless_stdin,
+            stdout: call.stdout,
             has_file: &has_file,
         };
         let settings = effective.server_settings(Some(files));
@@ -334,10 +337,17 @@ impl ScriptPrograms<'_> {
                     Some(_) => Certainty::Known,
                 };
                 behavior.signal = process.signal_by_name();
+                behavior.has_endless_output =
+                    endless_reads::classify(process) == Some(EndlessRead::FeedsPipe);
             }
             Lifetime::Fails(crash) => behavior = self.fail(call, crash.clone(), None),
             Lifetime::Forever(load) => {
                 (started.load, started.ports) = (*load, ports);
+                behavior.certainty = Certainty::Known;
+            }
+            Lifetime::TimedLoad(load, duration) => {
+                started.load = *load;
+                behavior.duration = Some(duration.as_nanos());
                 behavior.certainty = Certainty::Known;
             }
             Lifetime::Daemonizes => return self.server(fs, true),

@@ -1,9 +1,9 @@
 //! The resource usage of load generators: `stress --vm 1 --vm-bytes 250M`,
 //! `stress -mem-total 150Mi -cpus 2`.
 //!
-//! Source: the manual of stress(1); vishh/stress:main.go.
+//! Source: the manuals of stress(1) and stress-ng(1); vishh/stress:main.go.
 
-use super::command_duration_models::{Argument, option_value};
+use super::command_duration_models::{Argument, CommandModel, option_value, parse_sleep_duration};
 
 /// The resource usage of a load generator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -21,23 +21,49 @@ const DEFAULT_VM_BYTES: u64 = 256 << 20;
 const MAX_BYTES: u64 = 1 << 50;
 const MAX_CPUS: u64 = 10_000;
 
-pub(super) fn parse_load(arguments: &[Argument]) -> StressLoad {
-    let option = |names: &[&str]| {
-        let index = arguments.iter().position(|arg| {
-            arg.as_deref().is_some_and(|arg| names.contains(&arg.split('=').next().unwrap_or(arg)))
-        })?;
-        option_value(&arguments[index..], arguments[index].as_deref()?.split('=').next()?)
+/// The value of the first option that has one of these names.
+fn option<'a>(arguments: &'a [Argument], names: &[&str]) -> Option<&'a str> {
+    let index = arguments.iter().position(|arg| {
+        arg.as_deref().is_some_and(|arg| names.contains(&arg.split('=').next().unwrap_or(arg)))
+    })?;
+    option_value(&arguments[index..], arguments[index].as_deref()?.split('=').next()?)
+}
+
+fn number(arguments: &[Argument], names: &[&str]) -> Option<u64> {
+    option(arguments, names)?.parse().ok()
+}
+
+/// The behavior of the program `name`, which is `stress` or `stress-ng`.
+pub(super) fn model(name: &str, arguments: &[Argument]) -> CommandModel {
+    let is_stress_ng = name == "stress-ng";
+    let load = StressLoad {
+        memory: memory_bytes(arguments, is_stress_ng),
+        cpu_milli: cpu_milli(arguments, is_stress_ng),
     };
-    let number = |names: &[&str]| option(names).and_then(|arg| arg.parse::<u64>().ok());
-    let workers = number(&["--vm", "-m"]).map(|count| {
-        let per_worker = option(&["--vm-bytes"]).and_then(parse_bytes).unwrap_or(DEFAULT_VM_BYTES);
-        count.saturating_mul(per_worker).min(MAX_BYTES)
-    });
-    StressLoad {
-        memory: workers.or_else(|| option(&["-mem-total", "--mem-total"]).and_then(parse_bytes)),
-        cpu_milli: number(&["--cpu", "-c", "-cpus", "--cpus"])
-            .map(|count| count.min(MAX_CPUS) * 1000),
+    let timeout = option(arguments, &["--timeout", "-t"]).and_then(parse_sleep_duration).flatten();
+    CommandModel::GeneratesLoad { load, timeout: timeout.filter(|span| !span.is_zero()) }
+}
+
+fn memory_bytes(arguments: &[Argument], is_stress_ng: bool) -> Option<u64> {
+    let Some(workers) = number(arguments, &["--vm", "-m"]) else {
+        return option(arguments, &["-mem-total", "--mem-total"]).and_then(parse_bytes);
+    };
+    let bytes =
+        option(arguments, &["--vm-bytes"]).and_then(parse_bytes).unwrap_or(DEFAULT_VM_BYTES);
+    // The workers of stress-ng divide the amount, and those of stress each allocate it.
+    // Source: ColinIanKing/stress-ng:stress-vm.c.
+    Some(if is_stress_ng { bytes } else { workers.saturating_mul(bytes).min(MAX_BYTES) })
+}
+
+fn cpu_milli(arguments: &[Argument], is_stress_ng: bool) -> Option<u64> {
+    let workers = number(arguments, &["--cpu", "-c", "-cpus", "--cpus"])?.min(MAX_CPUS);
+    if !is_stress_ng {
+        return Some(workers * 1000);
     }
+    // Zero means one worker for each core. Simplified: `--cpu-load` then has no effect, unless it is 0.
+    let workers = if workers == 0 { MAX_CPUS } else { workers };
+    let percent = number(arguments, &["--cpu-load", "-l"]).unwrap_or(100).min(100);
+    Some(workers * 10 * percent)
 }
 
 /// Parses a size such as `150M`, `150Mi` or `1g`.
@@ -57,12 +83,30 @@ fn parse_bytes(text: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::kernel::Span;
+
+    fn parse(name: &str, line: &str) -> (StressLoad, Option<Span>) {
+        let arguments: Vec<Argument> = line.split(' ').map(|arg| Some(arg.to_owned())).collect();
+        let CommandModel::GeneratesLoad { load, timeout } = model(name, &arguments) else {
+            panic!("{name} generates no load")
+        };
+        (load, timeout)
+    }
+
+    #[test]
+    fn stress_ng_has_a_duty_cycle_and_a_timeout_and_divides_its_memory() {
+        let (load, timeout) =
+            parse("stress-ng", "--cpu=2 --cpu-load 30 --vm 2 --vm-bytes 1G -t 2m");
+        assert_eq!(load, StressLoad { memory: Some(1 << 30), cpu_milli: Some(600) });
+        assert_eq!(timeout, Some(Span::mins(2)));
+
+        let (load, timeout) = parse("stress-ng", "--cpu 0 --timeout 0");
+        assert_eq!((load.cpu_milli, timeout), (Some(MAX_CPUS * 1000), None));
+    }
 
     #[test]
     fn parses_cpu_and_memory_load_from_stress_arguments() {
-        let load = |line: &str| {
-            parse_load(&line.split(' ').map(|arg| Some(arg.to_owned())).collect::<Vec<_>>())
-        };
+        let load = |line: &str| parse("stress", line).0;
         let expected = |memory: Option<u64>, cpu_milli| StressLoad {
             memory: memory.map(|mib| mib << 20),
             cpu_milli,

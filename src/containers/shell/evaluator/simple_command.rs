@@ -215,7 +215,11 @@ impl Shell {
         } else if kind == RedirectKind::Read {
             cx.guess(GuessKind::File, &path);
             cx.set_unknown_source(&path);
-            return cx.reader(format!("{}\n", unknown::OUTPUT).into_bytes().into());
+            let reader = cx.reader(format!("{}\n", unknown::OUTPUT).into_bytes().into())?;
+            if crate::is_endless_device(&path) {
+                cx.mark_endless(&reader);
+            }
+            return Ok(reader);
         }
         let directory = absolute_path(&path, "..");
         cx.guess(GuessKind::File, &directory);

@@ -7,7 +7,8 @@ use crate::commands::support::exchange;
 use crate::host::{Event, NotSimulated, Pid, signals};
 use crate::limits::BYTES_PER_STEP;
 use crate::network::NetworkReply;
-use crate::program_model::{Certainty, Position, ProgramBehavior, ProgramCall};
+use crate::program_model::{Certainty, OutputTarget, Position, ProgramBehavior, ProgramCall};
+use crate::streams::Descriptor;
 use crate::unknown::{self, GuessKind, STATUS_ASSUMED, STATUS_GUESSED, STATUS_UNKNOWN};
 
 const STOP_SIGNALS: [u8; 3] = [signals::INT, signals::QUIT, signals::TERM];
@@ -74,6 +75,8 @@ impl Context<'_> {
             cwd: &process.env.cwd,
             position: self.table.position(process.pid),
             has_stdin: self.table.has_open_stdin(process.pid),
+            has_endless_stdin: self.has_endless_stdin(),
+            stdout: self.output_target(),
             is_user_changed: process.env.is_user_changed,
             assumes: self.assumes(),
             reason: &reason,
@@ -87,6 +90,47 @@ impl Context<'_> {
                 if wrapper.is_init { supervise(self, argv) } else { Ok(self.exec(&argv)) }
             }
             None => send_requests(self, behavior, 0),
+        }
+    }
+
+    fn has_endless_stdin(&self) -> bool {
+        match self.current().env.descriptors.get(&0) {
+            Some(Descriptor::Zero) => true,
+            Some(Descriptor::Reader(id)) => {
+                self.table.buffers.get(id).is_some_and(|buffer| buffer.is_endless)
+            }
+            Some(
+                Descriptor::Null
+                | Descriptor::Writer(_)
+                | Descriptor::Output(..)
+                | Descriptor::File(_),
+            )
+            | None => false,
+        }
+    }
+
+    fn output_target(&self) -> OutputTarget {
+        match self.current().env.descriptors.get(&1) {
+            Some(Descriptor::Null | Descriptor::Zero | Descriptor::Output(..)) => {
+                OutputTarget::Sink
+            }
+            Some(Descriptor::Writer(_)) => OutputTarget::Pipe,
+            Some(Descriptor::File(_) | Descriptor::Reader(_)) | None => OutputTarget::File,
+        }
+    }
+
+    /// Records that the data behind a descriptor has no end, for the model of the program that reads it.
+    pub(crate) fn mark_endless(&mut self, descriptor: &Descriptor) {
+        if let Descriptor::Reader(id) | Descriptor::Writer(id) = descriptor
+            && let Some(buffer) = self.table.buffers.get_mut(id)
+        {
+            buffer.is_endless = true;
+        }
+    }
+
+    pub(crate) fn mark_output_endless(&mut self) {
+        if let Some(stdout) = self.current().env.descriptors.get(&1).cloned() {
+            self.mark_endless(&stdout);
         }
     }
 
@@ -178,6 +222,9 @@ fn run(cx: &mut Context, behavior: &ProgramBehavior) -> Outcome {
         cx.process().program = Some(pid);
     }
     cx.eprint(&behavior.error);
+    if behavior.has_endless_output {
+        cx.mark_output_endless();
+    }
     match &behavior.output {
         Some(text) => cx.print(text),
         None => cx.print_unknown(),

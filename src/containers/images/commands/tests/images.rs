@@ -142,3 +142,55 @@ fn stress_memory_usage_follows_its_arguments() {
     let behavior = predict_container_behavior(container, "Always", &|_| Some(true));
     assert_eq!((behavior.end, behavior.load.memory), (ProcessEnd::Never, Some(250 << 20)));
 }
+
+#[test]
+fn stress_ng_image_passes_its_arguments_to_the_load_generator() {
+    for image in ["alexeiled/stress-ng", "ghcr.io/colinianking/stress-ng:latest"] {
+        let container = serde_json::json!({"image": image, "args": ["--cpu", "2", "-t", "90s"]});
+        let behavior = predict_container_behavior(container, "Never", &|_| Some(true));
+        assert_eq!((behavior.end, behavior.load.cpu_milli), (exits_after(90, 0), Some(2000)));
+    }
+}
+
+#[test]
+fn reading_an_endless_device_to_its_end_keeps_one_core_busy() {
+    for script in [
+        "dd if=/dev/zero of=/dev/null",
+        "dd if=/dev/urandom bs=1M > /dev/null",
+        "dd of=/dev/null < /dev/zero",
+        "sha1sum /dev/zero",
+        "/usr/bin/sha512sum /dev/urandom | head -c 8",
+        "md5sum < /dev/urandom",
+        "cat /dev/urandom > /dev/null",
+        "cat /dev/urandom | md5sum",
+        "cat /dev/zero | sha256sum",
+        "dd if=/dev/urandom | bzip2 -9 > /dev/null",
+        "dd if=/dev/zero | gzip | cksum",
+    ] {
+        let behavior = run_script(script, "Never");
+        assert_eq!(
+            (behavior.end, behavior.load.cpu_milli),
+            (ProcessEnd::Never, Some(1000)),
+            "{script}"
+        );
+    }
+}
+
+#[test]
+fn reading_part_of_an_endless_device_or_into_a_file_ends() {
+    for script in [
+        "dd if=/dev/zero of=/dev/null count=1",
+        "dd if=/dev/zero of=/tmp/fill",
+        "dd if=/dev/zero > /tmp/fill",
+        "dd if=/dev/urandom | head -c 32",
+        "dd if=/dev/urandom | gzip | head -c 32",
+        "dd if=/dev/urandom bs=16 count=1 | md5sum",
+        "head -c 16 /dev/urandom | md5sum",
+        "head -c 16 /dev/zero | md5sum",
+        "cat /dev/urandom | tr -dc a-z | head -c 32",
+        "md5sum /etc/hosts",
+    ] {
+        let behavior = run_script(script, "Never");
+        assert_eq!((behavior.end, behavior.load.cpu_milli), (exits_after(0, 0), None), "{script}");
+    }
+}

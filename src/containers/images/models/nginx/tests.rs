@@ -45,6 +45,8 @@ fn start(text: &str, uid: u32) -> (Result<Startup, String>, Volume) {
         cwd: "/",
         position: Position::Last,
         has_stdin: false,
+        has_endless_stdin: false,
+        stdout: prova_shell::OutputTarget::Sink,
         is_user_changed: false,
         assumes: true,
         reason: &reason,
