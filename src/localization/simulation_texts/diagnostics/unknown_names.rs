@@ -248,6 +248,16 @@ super::codes! {
               "The cluster autoscaler orders machines from the cloud in groups. You say which group may grow to \
                how many machines; it never touches the others.";
     }
+    NO_CLUSTER_AUTOSCALER = "P0478" {
+        "{name} grubunda `autoscale` var, ama `cluster_autoscaler` eklentisi açık değil; grup büyümez",
+        "the node group {name} has `autoscale`, but the add-on `cluster_autoscaler` is not enabled, so it will not grow";
+        help: "`cluster` içine şunu yazın: `addons: [{addons}]`", "write this in `cluster`: `addons: [{addons}]`";
+        page: "`autoscale` yalnızca bir düğüm grubunun sınırlarını belirler. Düğümleri ekleyip çıkaran, düğüm \
+               ölçekleyicidir (cluster autoscaler). `addons` listesi varsayılan listenin yerini alır; bu yüzden \
+               HPA'nın ihtiyaç duyduğu `metrics_server` eklentisini de yazın.",
+              "`autoscale` only sets the bounds of a node group. It is the cluster autoscaler that adds and removes \
+               nodes. The list `addons` replaces the default one, so also name `metrics_server`, which an HPA needs.";
+    }
     OBJECT_NOT_FOUND = "P0420" {
         "kümede şu an {name} adlı bir `{kind}` yok", "the cluster has no `{kind}` called {name} now";
         page: "Koşu sırasında elle yapılan bir eylem, o anda var olan nesnelere uygulanır. Aradığınız nesne henüz \

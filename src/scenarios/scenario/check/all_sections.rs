@@ -215,6 +215,7 @@ fn node_count(group: &NodeGroup) -> usize {
 }
 
 fn check_autoscaling(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
+    let autoscaler = cluster.addons.iter().find(|addon| addon.value == Addon::ClusterAutoscaler);
     for group in &cluster.nodes {
         let Some(sizes) = &group.autoscale else { continue };
         let (min, max) = (sizes.min, sizes.max.value);
@@ -230,9 +231,21 @@ fn check_autoscaling(cluster: &Cluster, check: &mut ScenarioChecker<'_>) {
             check.push_diagnostic(
                 diagnostic.arg("count", max.to_string()).arg("most", NODE_LIMIT.to_string()),
             );
+        } else if autoscaler.is_none() {
+            // A list of add-ons replaces the default one, so the help gives the whole list.
+            let has_metrics =
+                cluster.addons.iter().any(|addon| addon.value == Addon::MetricsServer);
+            let addons = if has_metrics {
+                "metrics_server, cluster_autoscaler"
+            } else {
+                "cluster_autoscaler"
+            };
+            let location = check.location(sizes.max.span);
+            let diagnostic = Diagnostic::warning(&unknown_names::NO_CLUSTER_AUTOSCALER, location);
+            let diagnostic = diagnostic.arg("name", group.name.value.as_str());
+            check.push_diagnostic(diagnostic.arg("addons", addons));
         }
     }
-    let autoscaler = cluster.addons.iter().find(|addon| addon.value == Addon::ClusterAutoscaler);
     if let Some(addon) =
         autoscaler.filter(|_| cluster.nodes.iter().all(|group| group.autoscale.is_none()))
     {
