@@ -1,28 +1,37 @@
 //! Tests `--lesson` with a user's own notes and chapters.
 
-use prova::course::chapter::ProseBlock;
-use prova::course::plain_notes::parse_plain_notes;
-
 use crate::teachers::{run_prova, test_dir, write_file};
 
 const FRAME: &str = "frame node-failure --lang en --size 140x40 --lesson";
 
 #[test]
-fn notes_keep_their_text_and_name_their_images() {
-    let cases: [(&str, &[&str]); 8] = [
-        ("{{#alistirma 01-a}} {{/x}}", &["{{#alistirma 01-a}} {{/x}}"]),
-        ("logs <pod-name>", &["logs <pod-name>"]),
-        ("3. a\r4. b\r\t- [x] c", &["3. a", "4. b", "· - [x] c"]),
-        ("![](a/b.png) ![c](data:image/png;base64,AA)", &["[image: b.png] [image: c, image/png]"]),
-        ("<img alt=\"a\" src=\"x/b\" />\nc", &["[image: a, b]", "c"]),
-        ("[a](b.md) <https://c.example>", &["a (b.md) https://c.example"]),
-        ("\u{1b}[2J &#27;c `\u{9b}`", &["\\u001b[2J \\u001bc \\u009b"]),
-        ("<!-- ders (id: 1) -->", &["<!-- ders (id: 1) -->"]),
-    ];
-    for (text, expected) in cases {
-        let expected: Vec<_> =
-            expected.iter().map(|text| ProseBlock::Text((*text).to_owned())).collect();
-        assert_eq!(parse_plain_notes(text, "image"), expected);
+fn folder_of_notes_follows_the_run_and_names_what_it_skips() {
+    let dir = test_dir("notes-folder");
+    write_file(&dir, "vault/.trash/a.md", "# Node controller\nA hidden walnut was deleted.");
+    write_file(&dir, "vault/a.md", &"A long first file.\n".repeat(50_000));
+    write_file(&dir, "vault/b.txt", "\0\0\0\0");
+    write_file(&dir, "vault/c.yaml", "# Node controller\nThis walnut is no note.");
+    write_file(&dir, "vault/d/E.MD", "\u{feff}# Node controller\r\nIt watches every apricot.");
+    #[cfg(unix)]
+    std::os::unix::fs::symlink("..", dir.join("vault/d/circle")).expect("a link");
+
+    let (exit, text) = run_prova(FRAME, &["vault", "--at", "104s"], &dir);
+    assert!(exit == 0 && text.contains("▌ It watches every apricot."), "{text}");
+    assert!(text.contains("Lesson  d/E.MD") && !text.contains("walnut"), "{text}");
+    assert_eq!(text.matches("b.txt was skipped").count(), 1, "{text}");
+}
+
+#[test]
+fn folder_without_notes_or_beyond_a_limit_is_refused() {
+    let dir = test_dir("notes-limits");
+    write_file(&dir, "empty/a.md", "\n");
+    write_file(&dir, "large/a.md", "");
+    let large = std::fs::File::create(dir.join("large/b.md")).expect("a file");
+    large.set_len((64 << 20) + 1).expect("a sparse file");
+    (0..=5_000).for_each(|number| write_file(&dir, &format!("many/{number}.md"), "a"));
+    for (name, reason) in [("empty", "no notes"), ("large", "is b.md"), ("many", "too many")] {
+        let (exit, text) = run_prova(FRAME, &[name], &dir);
+        assert!(exit == 3 && text.contains(name) && text.contains(reason), "{exit} {text}");
     }
 }
 
@@ -48,7 +57,7 @@ fn unreadable_notes_are_named_and_never_replaced() {
     let dir = test_dir("notes-unreadable");
     write_file(&dir, "course/book/src/23-mine.md", "# No front matter");
     std::fs::write(dir.join("a.png"), b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\xff").expect("a file");
-    for name in ["missing.md", "course", "a.png", "23-mine"] {
+    for name in ["missing.md", "a.png", "23-mine"] {
         let (exit, text) = run_prova(FRAME, &[name, "--course", "course"], &dir);
         assert!(exit > 2 && text.contains(name) && !text.contains("database"), "{exit} {text}");
     }

@@ -6,6 +6,7 @@
 #[path = "../common/allocator.rs"]
 mod allocator;
 mod answers;
+mod back_to_work;
 mod branch_comparison;
 mod branch_notes;
 mod chance;
@@ -17,6 +18,7 @@ mod elections;
 mod english;
 mod exercise_screen;
 mod exercises;
+mod figure_results;
 mod figure_steps;
 mod frame;
 mod guided_path;
@@ -37,10 +39,12 @@ mod map_truth;
 mod newcomer;
 mod notes;
 mod notes_appendix;
+mod own_notes;
 mod picture;
 mod practice;
 #[path = "../common/program.rs"]
 mod program;
+mod progress_0_10_0;
 mod progress_0_9_0;
 mod random_input;
 mod remedies;
@@ -55,7 +59,9 @@ mod stage;
 mod student_actions;
 mod view_pages;
 mod views;
+mod whole_headlines;
 mod why;
+mod why_card;
 
 use prova::dashboard::app::{App, DisplayOptions, HostEffect};
 use prova::dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};

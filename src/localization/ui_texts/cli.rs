@@ -67,7 +67,7 @@ crate::texts! {
         Theme { tr: "tema: koyu, açık, yüksek-karşıtlık, renk-körü, 16-renk, tek-renk", en: "Color theme: dark, light, high-contrast, colour-blind, 16-colours, monochrome" },
         Ascii { tr: "yalnızca ASCII karakterleri kullanır", en: "Use only ASCII characters" },
         Mouse { tr: "fare desteği: acik ya da kapali", en: "Mouse support: on or off" },
-        Lesson { tr: "koşunun yanında gösterilecek bölüm ya da Markdown dosyası; ek-notlar, ders notları ekini açar", en: "Chapter or Markdown file to show beside the run; ek-notlar opens the appendix on the notes" },
+        Lesson { tr: "koşunun yanında gösterilecek bölüm, not dosyası ya da not klasörü; ek-notlar, ders notları ekini açar", en: "Chapter, notes file or folder of notes to show beside the run; ek-notlar opens the appendix on the notes" },
         Frame {
             tr: "Gösterge panelinin tek bir karesini metin, ANSI, SVG ya da düz cümleler olarak verir",
             en: "Render one screen of the dashboard as text, ANSI, SVG or plain sentences",
@@ -136,7 +136,7 @@ crate::texts! {
             en: "Scenario (.ron), manifests (.yaml, .json), folder, built-in scenario, or - for standard input; several manifests or folders are applied in order",
         },
         Recording { tr: "--trace ya da --record ile yazılmış dosya", en: "File written by --trace or --record" },
-        ExplainWhat { tr: "senaryo dosyası ya da P0201 gibi bir kod", en: "Scenario file, or an error code such as P0201" },
+        ExplainWhat { tr: "`run` komutundaki gibi bir ya da birkaç girdi, ya da P0201 gibi bir kod", en: "One or several inputs, as for `run`, or an error code such as P0201" },
         ExplainObject {
             tr: "nesne: pod/web, node/n2, deployment/shop/web; adın başı da yeter. Bileşen ya da istemci: etcd, scheduler, müşteriler. Verilmezse aksayan her şey. etcd için anahtar: /registry/pods. Ya da \"who-can delete pods -n shop\": kimin izni var? \"audit delete pods -n shop\": kim yaptı? \"can-i delete pods --as ayse\": izni var mı? \"request İSTEMCİ\": isteğin yolu. \"dns SERVİS\": DNS kayıtları",
             en: "Object (pod/web, node/n2, deployment/shop/web; a name prefix is enough), component or client (etcd, scheduler, customers), nothing (all that is wrong), etcd key (/registry/pods), or query: \"who-can delete pods -n shop\", \"audit delete pods -n shop\", \"can-i delete pods --as ayse\", \"request CLIENT\" (path of a request), \"dns SERVICE\" (DNS records)",

@@ -28,6 +28,18 @@ const MAX_TITLE_CHARS: usize = 26;
 /// What precedes each line of a listing.
 pub(crate) const CODE_MARGIN: &str = "│ ";
 
+/// Begins a line of the user's own notes. Such lines keep their indentation, and no blank lines are put between
+/// them.
+pub(crate) fn note_line(indent: usize) -> Text {
+    Text::new(Role::Key, " ".repeat(indent))
+}
+
+/// The indentation of a line that [`note_line`] began.
+pub(crate) fn note_line_indent(text: &Text) -> Option<usize> {
+    let first = text.0.first().filter(|first| first.role == Role::Key)?;
+    first.text.bytes().all(|byte| byte == b' ').then_some(first.text.len())
+}
+
 /// The inputs for showing a chapter beside a run.
 #[derive(Clone, Copy, Debug)]
 pub struct LessonPanel<'r> {

@@ -1,24 +1,49 @@
 //! Reports when the clients' request rates rise and fall. The rates are read from the plan.
 
 use crate::client_names::client_name;
-use crate::kernel::{OrderedMap, SimTime, Span};
+use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
+use crate::runner::Run;
 use crate::scenario::Plan;
 use crate::scenario::schema::Traffic;
 use crate::scenario::steps::Action;
-use crate::simulation_texts::Lang;
+use crate::scenario::steps::load_change::LoadChange;
 use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::traffic_client_messages::RateCurve;
 use crate::{LineSeverity, number_format};
 
 use super::story_line::{StoryLine, list_names};
 
-/// One line for each period in which the rates of some clients change in one direction, in time order.
-pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
+/// The changes of a load that the user has made.
+pub(super) fn performed_load_changes(run: &Run) -> Vec<(SimTime, &LoadChange)> {
+    let changes = run.actions().iter().filter_map(|(at, entry)| {
+        let Action::LoadChange(change) = &entry.action else { return None };
+        Some((at, change))
+    });
+    changes.collect()
+}
+
+/// The times at which a load begins to rise, in the scenario or by the user's action.
+pub fn load_rise_times(run: &Run) -> Vec<SimTime> {
+    let lines = load_lines(run.plan(), &performed_load_changes(run), run.plan().until, Lang::En);
+    let rises = lines.iter().filter(|line| line.message == StoryText::LoadRises.pair());
+    rises.map(|line| line.from).collect()
+}
+
+/// One line for each period in which the rates of some clients change in one direction, in time order. The
+/// lines include the changes that the user has `performed`, and go no further than `end`.
+pub(super) fn load_lines(
+    plan: &Plan,
+    performed: &[(SimTime, &LoadChange)],
+    end: SimTime,
+    lang: Lang,
+) -> Vec<StoryLine> {
     let rate = |rate: u64| number_format::format_rate(lang, rate);
     let mut changes: OrderedMap<(SimTime, SimTime, StoryText, String), Vec<String>> =
         OrderedMap::new();
-    let curves: Vec<_> = plan.traffic.iter().map(|client| client_curves(plan, client)).collect();
-    let points: Vec<_> = curves.iter().map(|curves| rate_points(curves, plan.until)).collect();
+    let curves: Vec<_> =
+        plan.traffic.iter().map(|client| client_curves(plan, performed, client)).collect();
+    let points: Vec<_> = curves.iter().map(|curves| rate_points(curves, end)).collect();
     let first_request =
         points.iter().flatten().filter(|(_, rate)| *rate > 0).map(|(at, _)| *at).min();
     for ((client, curves), points) in plan.traffic.iter().zip(&curves).zip(&points) {
@@ -66,24 +91,33 @@ pub(super) fn load_lines(plan: &Plan, lang: Lang) -> Vec<StoryLine> {
             .filter(|step| step.at == *from && matches!(step.action.value, Action::LoadChange(_)));
         line.details.extend(steps.map(|step| step.note.clone()).find(|note| !note.is_empty()));
         line.to = *to;
+        line.is_step = performed.iter().any(|(at, _)| at == from);
         line
     };
     changes.iter().map(line).collect()
 }
 
 /// Returns a client's request rate curves, each with the time from which it applies.
-fn client_curves(plan: &Plan, client: &Traffic) -> Vec<(SimTime, RateCurve)> {
+fn client_curves(
+    plan: &Plan,
+    performed: &[(SimTime, &LoadChange)],
+    client: &Traffic,
+) -> Vec<(SimTime, RateCurve)> {
     let (start, curve) = (client.start.value.0, client.rate.value.curve(false));
     let until = client.until.as_ref().map(|until| until.value.0);
     let first = match curve.repeats_every {
         Some(_) => (SimTime::ZERO + start, curve),
         None => (SimTime::ZERO, curve.between(start, until)),
     };
-    let later = plan.steps.iter().filter_map(|step| {
+    let planned = plan.steps.iter().filter_map(|step| {
         let Action::LoadChange(change) = &step.action.value else { return None };
-        (change.traffic.value == client.name.value)
-            .then(|| (step.at, change.rate.value.curve(false)))
+        Some((step.at, change))
     });
+    let mut changes: Vec<(SimTime, &LoadChange)> =
+        planned.chain(performed.iter().copied()).collect();
+    changes.retain(|(_, change)| change.traffic.value == client.name.value);
+    changes.stable_sort_by_key(|(at, _)| *at);
+    let later = changes.into_iter().map(|(at, change)| (at, change.rate.value.curve(false)));
     std::iter::once(first).chain(later).collect()
 }
 

@@ -6,6 +6,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `entries` | finished lines with their waits, for a front end |
+//! | `aftermath` | the lines that follow the user's latest action |
 //! | `timeline` `story_line` `times` | ordering and merging of lines; one summary line; rounded times |
 //! | `start_up` | the start of a run |
 //! | `workloads` `pods` | the outcome of a workload's change; pod failures and warnings |
@@ -15,6 +16,7 @@
 //! | `elections` | etcd's leader elections and quorum |
 //! | `lost_requests` | periods of lost requests |
 
+mod aftermath;
 mod elections;
 mod entries;
 mod events;
@@ -56,8 +58,11 @@ use story_line::{Folding, StoryLine};
 use timeline::{START_UP_LIMIT, Timeline};
 use workloads::Workloads;
 
+#[doc(hidden)]
+pub use aftermath::aftermath;
 pub use entries::{Highlight, StoryEntry};
 pub use events::translate_status;
+pub use load_changes::load_rise_times;
 pub use story_line::list_names;
 pub use times::column_width;
 
@@ -116,6 +121,8 @@ pub struct Story {
     elections: Elections,
     /// Whether etcd had no quorum when the lines were last taken.
     lacks_quorum: bool,
+    /// When the quorum was last checked.
+    quorum_checked_at: SimTime,
     losses: RequestLosses,
     /// The scenario author's notes on the steps that have not been reported yet.
     notes: Vec<(SimTime, String)>,
@@ -156,11 +163,12 @@ impl Story {
             last_command: (SimTime::ZERO, String::new()),
             elections: Elections::default(),
             lacks_quorum: false,
+            quorum_checked_at: SimTime::ZERO,
             losses: RequestLosses::default(),
             notes: noted.map(|step| (step.at, step.note.clone())).collect(),
             bookmarks: marks.collect(),
             reached_bookmarks: Vec::new(),
-            load: load_lines(plan, lang).into_iter().rev().collect(),
+            load: load_lines(plan, &[], plan.until, lang).into_iter().rev().collect(),
             last_tick: SimTime::ZERO,
             shown: ShownLines::default(),
             hides_causes: false,
@@ -182,7 +190,7 @@ impl Story {
             pod = self.track_pod(fact.at, change, observation);
             self.on_workload_change(fact.at, change);
             if let Some(Object::HorizontalPodAutoscaler(scaler)) = &change.new {
-                self.on_autoscaler_change((id, fact.at), change, scaler);
+                self.on_autoscaler_change(id, fact.at, change, scaler, observation);
             }
         }
         let mut aspects = describe_fact(fact, &observation.directory);
@@ -202,7 +210,7 @@ impl Story {
             "bookmark" => self.reached_bookmarks.push((fact.at, fact.field("name").to_owned())),
             "hand.set-up" | "hand.first-table" => self.start_up.on_manual_setup(fact.at),
             what if what.starts_with("hand.") => self.add_own_line(fact, fact.field("machine")),
-            what if what.starts_with("machine.") => self.add_own_line(fact, fact.field("node")),
+            what if what.starts_with("machine.") => self.add_own_line(fact, fact.name()),
             what if what.starts_with("node.") => self.on_node_fact(fact),
             "access.denied" => self.add_own_line(fact, fact.field("user")),
             "pod.held" | "access.warned" | "etcd.restored" => self.add_own_line(fact, fact.name()),
@@ -263,6 +271,7 @@ impl Story {
         if !target.is_empty() {
             line = line.about(target, Folding::Alike);
         }
+        line.is_step = true;
         self.timeline.add_step(line);
     }
 

@@ -106,15 +106,8 @@ struct BlockBuilder {
 }
 
 fn parse_markdown(text: &str, code_mark: &'static str) -> Vec<TextBlock> {
-    events_to_blocks(&mut Parser::new_ext(text, Options::ENABLE_TABLES), code_mark)
-}
-
-pub(super) fn events_to_blocks(
-    events: &mut dyn Iterator<Item = Event<'_>>,
-    code_mark: &'static str,
-) -> Vec<TextBlock> {
     let mut builder = BlockBuilder { code_mark, ..BlockBuilder::default() };
-    for event in events {
+    for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
         builder.handle_event(event);
     }
     builder.flush();

@@ -11,8 +11,8 @@
 //! | `lesson_positions` | restores the learner's saved position after a chapter is edited |
 //! | `optional_sections` | the sections that a learner may skip |
 //! | `chapter_time` | the time of a chapter's lesson, and of its exercises |
-//! | `quiz` `quiz_gift` | questions with known answers; quizzes in Moodle's GIFT format |
-//! | `plain_notes` | a user's own notes, as Markdown without directives |
+//! | `quiz` `quiz_checks` `quiz_gift` | questions with known answers; those that accept none; quizzes in Moodle's GIFT format |
+//! | `plain_notes` | a user's own notes, and their passages that follow a run |
 //! | `option_order` | the order in which options are shown |
 
 #[doc(hidden)]
@@ -38,6 +38,7 @@ pub mod optional_sections;
 #[doc(hidden)]
 pub mod plain_notes;
 pub mod quiz;
+pub(super) mod quiz_checks;
 #[doc(hidden)]
 pub mod quiz_gift;
 #[doc(hidden)]

@@ -211,8 +211,8 @@ pub(crate) fn create_app(args: &DashboardArgs, screen: &mut CliScreen) -> Result
             app.set_unchanged_plan(plan);
         }
     }
-    if let LessonOption::Notes { title, text } = &option {
-        app.show_own_notes(title, text);
+    if let LessonOption::Notes { notes, warnings } = option {
+        app.show_own_notes(notes, warnings);
     }
     if let Some(at) = &at {
         app.go(at).map_err(|error| {

@@ -1,9 +1,10 @@
-//! Resolves `--lesson` to a chapter or to a file of the user's own notes.
+//! Resolves `--lesson` to a chapter or to the user's own notes.
 
 use std::path::Path;
 
 use crate::course::chapter::localized_chapter;
 use crate::course::notes_appendix::NOTES_APPENDIX;
+use crate::course::plain_notes::{NotesFile, PlainNotes};
 use crate::course::ron_loader::render_load_errors;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
@@ -16,17 +17,16 @@ use crate::cli::input_sources::DEFAULT_SCENARIO;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::read_text_file::read_decoded;
-
-/// A file with more NUL characters than this is rejected as binary. Otherwise they are shown as escape sequences.
-const STRAY_NULS_MAX: usize = 2;
+use crate::cli::tui::notes_folder::{NOTES_BYTES_MAX, NOTES_LINES_MAX, is_binary, read_folder};
 
 pub(super) enum LessonOption {
     Absent,
     /// The ID of a chapter or of the appendix.
     Chapter(String),
     Notes {
-        title: String,
-        text: String,
+        notes: PlainNotes,
+        /// A sentence for each file that was skipped or shortened.
+        warnings: Vec<String>,
     },
 }
 
@@ -70,18 +70,39 @@ fn read_notes(
     screen: &mut CliScreen,
 ) -> Result<LessonOption, CliExit> {
     let lang = screen.lang;
-    let file = read_decoded(name).map_err(|error| wrap_read_error(name, error).report(screen))?;
-    let mut report =
-        |text: String| screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
-    if file.text.matches('\0').count() > STRAY_NULS_MAX {
-        report(OwnNotesText::NotText.fill(lang, &[("file", name)]));
-        return Err(CliExit::Invalid);
-    }
+    let mut warnings = Vec::new();
+    let notes = match Path::new(name).is_dir() {
+        true => read_folder(name, &mut warnings, screen)?,
+        false => read_file(name, &mut warnings, screen)?,
+    };
     if !has_scenario {
         let command = format!("prova dashboard {DEFAULT_SCENARIO} --lesson {}", shell_quote(name));
-        report(OwnNotesText::NeedsScenario.fill(lang, &[("command", command)]));
+        let text = OwnNotesText::NeedsScenario.fill(lang, &[("command", command)]);
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
         return Err(CliExit::Usage);
     }
-    let title = Path::new(name).file_name().unwrap_or_default().to_string_lossy().into_owned();
-    Ok(LessonOption::Notes { title, text: file.text })
+    Ok(LessonOption::Notes { notes, warnings })
+}
+
+fn read_file(
+    name: &str,
+    warnings: &mut Vec<String>,
+    screen: &mut CliScreen,
+) -> Result<PlainNotes, CliExit> {
+    let lang = screen.lang;
+    let decoded =
+        read_decoded(name).map_err(|error| wrap_read_error(name, error).report(screen))?;
+    if is_binary(&decoded.text) {
+        let text = OwnNotesText::NotText.fill(lang, &[("file", name)]);
+        screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
+        return Err(CliExit::Invalid);
+    }
+
+    let title = Path::new(name).file_name().unwrap_or_default().to_string_lossy();
+    let mut file = NotesFile::new(&title, decoded.text);
+    if file.truncate(NOTES_BYTES_MAX, NOTES_LINES_MAX) {
+        let size = file.text().len().div_ceil(1_024).to_string();
+        warnings.push(OwnNotesText::Shortened.fill(lang, &[("size", size)]));
+    }
+    Ok(PlainNotes::from_file(file))
 }

@@ -5,6 +5,7 @@ pub(super) mod event_loop;
 pub(super) mod exit_signals;
 pub(super) mod file_effects;
 mod lesson_option;
+mod notes_folder;
 pub(super) mod open_in_editor;
 pub(super) mod plain_text_mode;
 pub(super) mod server;

@@ -48,12 +48,25 @@ impl OpenScenario {
 
     /// The time to fast-forward to when playback starts at zero and the lesson skips cluster startup.
     pub(super) fn prologue_end(&self) -> Option<SimTime> {
-        let (lesson, scenario) = (self.lesson.as_ref()?, short_name(&self.name));
-        let in_scenario = |moment: &ScenarioBookmark| moment.scenario == scenario;
-        let has_passage =
-            lesson.passages.iter().any(|passage| passage.moment.as_ref().is_some_and(in_scenario));
-        let to = self.lesson_start_time();
-        (has_passage && self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)
+        let to = self.has_chapter_on_run().then(|| self.lesson_start_time())?;
+        (self.now() == SimTime::ZERO && to > SimTime::ZERO).then_some(to)
+    }
+
+    /// Whether a chapter is open that has passages about this scenario.
+    fn has_chapter_on_run(&self) -> bool {
+        let in_scenario = |moment: &ScenarioBookmark| moment.scenario == short_name(&self.name);
+        let mut passages = self.lesson.iter().flat_map(|lesson| &lesson.passages);
+        passages.any(|passage| passage.moment.as_ref().is_some_and(in_scenario))
+    }
+
+    /// Makes the lesson panel follow the run again after the user has scrolled it. A text that cannot follow
+    /// this run stays where it is.
+    pub(super) fn resume_following(&mut self) {
+        if let Some(notes) = &mut self.own_notes {
+            notes.resume(self.lesson_pane.selected.take());
+        } else if self.has_chapter_on_run() && !self.is_fork() {
+            self.lesson_pane.selected = None;
+        }
     }
 
     /// Whether the current branch is the user's own, which the scenario's notes do not describe.
@@ -113,11 +126,8 @@ impl OpenScenario {
         self.is_reading || self.focus == Focus::Lesson
     }
 
-    /// The lesson panel's page: the user's notes, the chapter, or else the scenario's notes.
+    /// The lesson panel's page: the chapter, or else the scenario's notes.
     pub(super) fn lesson_page(&self, words: MessageFormatter<'_>) -> Page {
-        if let Some(notes) = &self.own_notes {
-            return notes.page(words.lang).clone();
-        }
         let page = self.with_lesson_reader(words, |reading| {
             reading.page_with_question(reading.question().filter(|_| self.notes_ask()))
         });
@@ -232,10 +242,16 @@ impl UiState {
         };
         let [panel] = panels else { return };
         if panel.page.picture().is_none() && !session.has_view_of_notes()
-            || session.own_notes.is_some()
             || session.comparison.is_some()
             || self.display.projector.is_some()
         {
+            return;
+        }
+        let caption_page = |sentences| {
+            vec![Arc::new(Page { title: Text::default(), blocks: vec![Block::Prose(sentences)] })]
+        };
+        if let Some(caption) = session.own_notes_caption(self.display.size.0) {
+            panel.spare = caption_page(vec![Text::plain(caption)]);
             return;
         }
         let passage = session.with_lesson_reader(self.words(), |reading| {
@@ -254,9 +270,7 @@ impl UiState {
         // Replace a final colon, because the list that it introduces is not shown.
         let text = text.strip_suffix(':').map_or_else(|| text.clone(), |start| format!("{start}."));
         let text = text.replace('`', "");
-        let sentences = split_sentences(&text).map(Text::plain).collect();
-        panel.spare =
-            vec![Arc::new(Page { title: Text::default(), blocks: vec![Block::Prose(sentences)] })];
+        panel.spare = caption_page(split_sentences(&text).map(Text::plain).collect());
     }
 
     pub(super) fn prompt_for_prediction(&mut self, name: &str) {

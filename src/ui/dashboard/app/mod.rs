@@ -15,7 +15,7 @@
 //! | `exercises` | exercises and incidents |
 //! | `lessons` | the guided path and the course overview |
 //! | `lesson_reader` `scene_view` | the lesson panel; the view and the last frame of a lesson's scene |
-//! | `own_notes` | a user's Markdown file in the lesson panel |
+//! | `own_notes` | a user's own notes in the lesson panel, which follow the run |
 //! | `open_scenario_state` `branches` | an open scenario with its panes and panels; forks and comparisons |
 //! | `changed_settings` | the effect of `--set` on the verdict and on remedies |
 //! | `replay_search` | the background search for the causes and remedies of an explanation |
@@ -131,6 +131,7 @@ impl App {
     /// Sets the terminal size.
     pub fn resize(&mut self, columns: u16, rows: u16) {
         self.ui.display.size = (columns, rows);
+        self.ui.focus_unseen_own_notes();
     }
 
     /// Whether any effects are pending.

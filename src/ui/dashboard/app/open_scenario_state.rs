@@ -97,6 +97,8 @@ pub(super) struct OpenScenario {
     pub(super) seek: Option<PendingSeek>,
     /// The cursor's time when the seek started.
     pub(super) seek_start: SimTime,
+    /// The time at which the pending step to the next or previous event began.
+    pub(super) step_origin: Option<SimTime>,
     /// The compared branch that is catching up, and its target time.
     pub(super) following: Option<(usize, SimTime)>,
     /// Elapsed real time that playback has not consumed yet.
@@ -202,6 +204,7 @@ impl OpenScenario {
             playing: false,
             seek: None,
             seek_start: SimTime::ZERO,
+            step_origin: None,
             following: None,
             pending_time: Span::ZERO,
             behind: false,

@@ -1,71 +1,179 @@
-//! Shows a user's own notes in the lesson panel. They do not scroll with playback, and no progress is recorded.
+//! Shows a user's own notes in the lesson panel, and makes them follow the run. No progress is recorded.
 
-use crate::course::plain_notes::parse_plain_notes;
-use crate::dashboard::effective_keymap::MessageFormatter;
-use crate::dashboard::lesson_panel::prose_to_lines;
-use crate::dashboard::page_model::{Block, Page, PassageView, Role, Text};
-use crate::ui_texts::dashboard::own_notes::OwnNotesText;
-use crate::ui_texts::escaping::escape_unprintable;
-use crate::ui_texts::{Key as _, Lang};
+mod notes_layout;
+
+use std::sync::Arc;
+
+use crate::course::plain_notes::{NoteTurn, PlainNotes};
+use crate::dashboard::lesson_panel::split_sentences;
+use crate::dashboard::page_model::{Page, Role, Target};
+use crate::dashboard::screen_model::Focus;
+use crate::dashboard::selectable_lines::LineSelection;
+use crate::kernel::SimTime;
+use crate::runner::SeekTarget;
+use crate::ui_texts::wrap_words;
 
 use super::App;
+use super::open_scenario_state::OpenScenario;
+use super::playback::playback_controls::PlaybackSpeed;
 use super::screen::build_screen::PageCache;
+use super::ui_state::UiState;
+use notes_layout::{MarkedPassage, NotesLayout, NotesView};
 
-/// The panel lays out its whole page for every frame, so longer notes would stall playback.
-const SHOWN_KIB: usize = 512;
-const SHOWN_LINES: usize = 10_000;
-/// A longer listing is split, because `paragraph_line_index` numbers fewer than 1,000 lines of a passage.
-const PASSAGE_LINES_MAX: usize = 900;
+/// The columns of a caption's row that its mark, its margins and an ellipsis take.
+const CAPTION_MARGIN: usize = 6;
 
-/// The page of the notes, with Prova's own labels in each language.
 #[derive(Debug)]
 pub(super) struct OwnNotes {
-    turkish: Page,
-    english: Page,
+    notes: PlainNotes,
+    layout: NotesLayout,
+    /// The line that the user had scrolled to before playing or seeking. It stays until a passage is marked.
+    resting: Option<LineSelection>,
+    /// The last page, and what it shows.
+    cached: Option<(NotesView, Arc<Page>)>,
+    /// Whether a screen has been built since the notes were opened.
+    pub(super) is_seen: bool,
 }
 
 impl OwnNotes {
-    pub(super) fn page(&self, lang: Lang) -> &Page {
-        if lang == Lang::En { &self.english } else { &self.turkish }
+    /// Follows the run again. `scrolled_to` is the user's selection, if there was one.
+    pub(super) fn resume(&mut self, scrolled_to: Option<LineSelection>) {
+        if let Some(line @ LineSelection::Line(..)) = scrolled_to {
+            self.resting = Some(line);
+        }
+    }
+
+    fn can_follow(&self) -> bool {
+        self.notes.passages().next().is_some()
     }
 }
 
 impl App {
-    /// Shows Markdown beside the open run, instead of a chapter or the scenario's notes.
+    /// Shows notes beside the open run, instead of a chapter or the scenario's notes. `warnings` are shown above
+    /// them.
     #[doc(hidden)]
-    pub fn show_own_notes(&mut self, title: &str, text: &str) {
-        let page = |lang| build_page(title, text, MessageFormatter { lang, ..self.ui.words() });
-        let notes = OwnNotes { turkish: page(Lang::Tr), english: page(Lang::En) };
+    pub fn show_own_notes(&mut self, notes: PlainNotes, warnings: Vec<String>) {
+        if let Some(warning) = warnings.first() {
+            self.ui.notify(Role::Warning, warning);
+        }
         self.ui.begin_reading();
         self.ui.cache = PageCache::default();
         let Some(session) = &mut self.ui.session else { return };
+        let layout = NotesLayout::new(&notes, warnings);
+        let notes = OwnNotes { notes, layout, resting: None, cached: None, is_seen: false };
+        if notes.can_follow() {
+            session.pace = PlaybackSpeed::Facts;
+        }
         session.own_notes = Some(notes);
         session.lesson = None;
         // An empty ID matches no chapter, so switching the language does not reload one.
         session.lesson_source.0 = Some(String::new());
         session.shows_notes = true;
         session.hides_future = false;
+        self.ui.focus_unseen_own_notes();
     }
 }
 
-fn build_page(title: &str, text: &str, words: MessageFormatter<'_>) -> Page {
-    let lang = words.lang;
-    let passage = |lines: &[Text]| PassageView { lines: lines.to_vec(), ..PassageView::default() };
-    let length: usize = text.split_inclusive('\n').take(SHOWN_LINES).map(str::len).sum();
-    let shown = (0..=length.min(SHOWN_KIB * 1_024)).rev().find_map(|end| text.get(..end));
-    let shown = shown.unwrap_or_default();
-    let mut passages = Vec::new();
-    if shown.len() < text.len() {
-        let warning = OwnNotesText::Shortened
-            .fill(lang, &[("size", shown.len().div_ceil(1_024).to_string())]);
-        passages.push(passage(&[Text::new(Role::Warning, warning)]));
+impl UiState {
+    /// On a narrow screen, notes that can follow the run open on the picture, whose caption quotes them. A
+    /// terminal reports its size only after the notes are opened, so this is decided again until they are seen.
+    pub(super) fn focus_unseen_own_notes(&mut self) {
+        let is_narrow = self.is_screen_narrow();
+        let Some(session) = &mut self.session else { return };
+        if let Some(notes) = session.own_notes.as_ref().filter(|notes| !notes.is_seen) {
+            let shows_picture = is_narrow && notes.can_follow();
+            session.focus = if shows_picture { Focus::Main } else { Focus::Lesson };
+        }
     }
-    for block in parse_plain_notes(shown, OwnNotesText::Image.text(lang)) {
-        passages.extend(prose_to_lines(&[block], words).chunks(PASSAGE_LINES_MAX).map(passage));
+
+    /// Moves the notes to the passage for the cursor's time, and returns their page.
+    pub(super) fn own_notes_page(&mut self) -> Option<Arc<Page>> {
+        let session = self.session.as_deref_mut()?;
+        let state = session.own_notes.as_mut()?;
+        let turns = state.notes.turns(session.branches[session.current].timeline.run());
+        let marked = turns.last().and_then(|turn| {
+            let lines = turn.passage?.lines.clone();
+            Some(MarkedPassage { lines, at: turn.at, fact_at: turn.fact_at })
+        });
+        let last_shown = turns.iter().rev().find_map(|turn| turn.passage);
+        let last_shown = last_shown.map(|passage| state.layout.selection_of(passage.lines.start));
+
+        // Without a passage on the current fact, the notes stay where the user or an earlier fact left them.
+        let pane = &mut session.lesson_pane;
+        if let Some(marked) = &marked {
+            state.resting = None;
+            pane.followed = Some(LineSelection::On(Target::Moment(marked.at)));
+        } else {
+            pane.followed = state.resting.clone().or(last_shown);
+        }
+        let mut positions = [&pane.selected, &pane.followed].into_iter().flatten();
+        let section = positions.find_map(NotesLayout::section_of_selection);
+        let marked_section =
+            marked.as_ref().map(|marked| state.layout.section_of(marked.lines.start));
+        let section = section.or(marked_section).unwrap_or(0);
+
+        let view =
+            NotesView { section, marked, lang: self.display.lang, is_playing: session.playing };
+        if state.cached.as_ref().is_none_or(|(cached, _)| *cached != view) {
+            let page = Arc::new(state.layout.page(&state.notes, &view));
+            state.cached = Some((view, page));
+        }
+        state.cached.as_ref().map(|(_, page)| page.clone())
     }
-    if passages.is_empty() {
-        passages.push(passage(&[Text::new(Role::Faint, OwnNotesText::Empty.text(lang))]));
+}
+
+impl OpenScenario {
+    /// The title and the first sentence of the marked passage, for a screen with this many columns.
+    pub(super) fn own_notes_caption(&self, columns: u16) -> Option<String> {
+        let passage = self.own_notes.as_ref()?.notes.turns(self.timeline().run()).last()?.passage?;
+        let sentence = split_sentences(&passage.opening).next().unwrap_or_default();
+        let colon = if passage.title.ends_with(['?', '!', '.']) { "" } else { ":" };
+        let caption = format!("{}{colon} {}", passage.title, sentence.trim_end_matches(':'));
+
+        // The picture would shorten the sentence by clauses, which can change what the user wrote.
+        let rows = wrap_words(&caption, usize::from(columns).saturating_sub(CAPTION_MARGIN));
+        Some(match rows.as_slice() {
+            [first, second, _, ..] => format!("{first} {second}…"),
+            _ => caption,
+        })
     }
-    let title = Text::plain(escape_unprintable(title).replace(['\t', '\n'], " "));
-    Page { title, blocks: vec![Block::Passages(passages)] }
+
+    /// The turns in all of the run that has been simulated. There are none while the notes are closed.
+    fn known_turns(&self) -> Vec<NoteTurn<'_>> {
+        let (cursor, known) = (self.timeline().run(), self.timeline().known());
+        let run = if cursor.now() > known.now() { cursor } else { known };
+        match &self.own_notes {
+            Some(state) if self.shows_notes => state.notes.turns(run),
+            Some(_) | None => Vec::new(),
+        }
+    }
+
+    /// The first time after `after`, and up to `to`, at which a new passage pauses playback. At a constant speed,
+    /// playback does not pause.
+    pub(super) fn next_pause_of_own_notes(&self, after: SimTime, to: SimTime) -> Option<SimTime> {
+        if self.pace != PlaybackSpeed::Facts || self.is_served {
+            return None;
+        }
+        let turns = self.known_turns();
+        let mut pauses = turns.iter().enumerate().filter(|(index, turn)| {
+            let is_repeat = turns[..*index].last().is_some_and(|previous| turn.repeats(previous));
+            turn.passage.is_some() && !is_repeat
+        });
+        pauses.find(|(_, turn)| after < turn.at && turn.at <= to).map(|(_, turn)| turn.at)
+    }
+
+    /// After a step to the next or previous event, returns to the nearest passage that the step has passed over.
+    pub(super) fn return_to_skipped_passage(&mut self) {
+        let Some(origin) = self.step_origin.take() else { return };
+        let now = self.now();
+        let turns = self.known_turns();
+        let mut times = turns.iter().filter(|turn| turn.passage.is_some()).map(|turn| turn.at);
+        let skipped = match origin < now {
+            true => times.find(|at| origin < *at && *at < now),
+            false => times.rfind(|at| now < *at && *at < origin),
+        };
+        if let Some(at) = skipped {
+            self.seek_to(SeekTarget::Time(at));
+        }
+    }
 }

@@ -1,6 +1,6 @@
 //! Lays out a page as lines of a given width.
 
-use crate::dashboard::lesson_panel::CODE_MARGIN;
+use crate::dashboard::lesson_panel::{CODE_MARGIN, note_line_indent};
 use crate::dashboard::page_model::{
     Block, ChainLink, Page, PassageView, Role, SizeTier, Sparkline, Text,
 };
@@ -241,6 +241,16 @@ fn is_code(text: &Text) -> bool {
     text.0.first().is_some_and(|span| span.text == CODE_MARGIN)
 }
 
+/// Wraps a line of the user's own notes below its own indentation, which takes at most half of the width.
+fn wrap_note_line(text: &Text, indent: usize, width: usize) -> Vec<Text> {
+    let indent = indent.min(width / 2);
+    let mut parts = wrap_styled_text(&Text(text.0[1..].to_vec()), width - indent);
+    for part in &mut parts {
+        part.0.splice(..0, Text::plain(" ".repeat(indent)).0);
+    }
+    parts
+}
+
 fn passage_lines(
     number: usize,
     line: usize,
@@ -255,7 +265,8 @@ fn passage_lines(
     };
     let mut out = Vec::new();
     if !passage.at.is_empty() {
-        let mut head = StyledLine::default();
+        let scrolls_to_top = passage.lines.first().and_then(note_line_indent).is_some();
+        let mut head = StyledLine { scrolls_to_top, ..StyledLine::default() };
         head.push(Role::Key, bar);
         let sign = Role::Mark.sign(layout.ascii).unwrap_or_default();
         head.push(Role::Mark, format!("{sign} {}", passage.at));
@@ -265,13 +276,22 @@ fn passage_lines(
     }
     for (index, text) in passage.lines.iter().enumerate() {
         let stop = LineSelection::Line(number, paragraph_line_index(line, index + 1));
-        for part in wrap_styled_text(text, layout.width.saturating_sub(2)) {
-            let mut row = StyledLine { is_prose: true, ..StyledLine::default() };
+        let note_indent = note_line_indent(text);
+        let scrolls_to_top = note_indent.is_some();
+        let width = layout.width.saturating_sub(2);
+        let parts = match note_indent {
+            Some(indent) => wrap_note_line(text, indent, width),
+            None => wrap_styled_text(text, width),
+        };
+        for part in parts {
+            let mut row = StyledLine { is_prose: true, scrolls_to_top, ..StyledLine::default() };
             row.push(Role::Key, bar);
             row.push_text(&part);
             out.push(row.with_selection(Some(stop.clone())));
         }
-        if is_code(text) && passage.lines.get(index + 1).is_some_and(is_code) {
+        if note_indent.is_some()
+            || is_code(text) && passage.lines.get(index + 1).is_some_and(is_code)
+        {
             continue;
         }
         let mut gap = StyledLine::default();

@@ -27,6 +27,9 @@ pub(super) fn scroll_offset(
     // paragraph is not cut off.
     let is_prose = lines[first..].iter().take(2).any(|line| line.is_prose);
     let mut offset = first.saturating_sub(if is_prose { height / 3 } else { height * 2 / 3 });
+    if lines[first].scrolls_to_top {
+        offset = first;
+    }
     if focus == Focus::Task {
         // The rows of a failed check end with what was seen.
         let end = lines.iter().rposition(is_selected).unwrap_or(first) + 1;

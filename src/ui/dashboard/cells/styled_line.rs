@@ -23,6 +23,8 @@ pub(super) struct StyledLine {
     pub(super) is_header: bool,
     /// Whether the line is prose, whose selection is highlighted only in the margin.
     pub(super) is_prose: bool,
+    /// Whether the panel scrolls this line to its top row when it is selected, as a pager does.
+    pub(super) scrolls_to_top: bool,
     /// The index of the line's block.
     pub(super) block: usize,
 }

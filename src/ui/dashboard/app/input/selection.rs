@@ -28,6 +28,8 @@ pub(in crate::app) struct PaneNavigation {
     pub(in crate::app) open_targets: Vec<Target>,
     /// `None` until the user moves the selection.
     pub(in crate::app) selected: Option<LineSelection>,
+    /// The line that the user's own notes show while nothing is selected.
+    pub(in crate::app) followed: Option<LineSelection>,
     /// The selections to restore on the outer pages.
     saved_selections: Vec<Option<LineSelection>>,
     pub(in crate::app) filter: TextFilter,
@@ -59,7 +61,8 @@ impl PaneNavigation {
     /// The selected row, or the page's default.
     pub(in crate::app) fn selection(&self, page: &Page) -> Option<LineSelection> {
         let exists = |stop: &&LineSelection| selectable_lines(page).contains(*stop);
-        self.selected.as_ref().filter(exists).cloned().or_else(|| default_selection(page))
+        let selected = self.selected.as_ref().filter(exists).or(self.followed.as_ref());
+        selected.cloned().or_else(|| default_selection(page))
     }
 
     pub(in crate::app) fn open_detail_page(&mut self, target: Target) {

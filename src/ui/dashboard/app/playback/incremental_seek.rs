@@ -394,7 +394,7 @@ impl App {
         } else {
             session.build_seek_for_target(target?)
         };
-        session.stop();
+        session.stop_to_seek();
         let update = session.start_seek(seek);
         self.ui.try_apply_update(update)
     }

@@ -256,13 +256,19 @@ impl OpenScenario {
     /// The first time after `after`, and up to `to`, at which the notes pause playback, an election ends, or
     /// the scenario adds a fault to one of the user's.
     fn next_stop(&mut self, after: SimTime, to: SimTime) -> Option<SimTime> {
-        let stops = [self.next_pause_of_notes(after, to), self.next_election_result(after, to)];
+        let stops = [
+            self.next_pause_of_notes(after, to),
+            self.next_pause_of_own_notes(after, to),
+            self.next_election_result(after, to),
+        ];
         let faults = self.later_scripted_faults().map(|step| step.at);
         stops.into_iter().flatten().chain(faults.filter(|at| after < *at && *at <= to)).min()
     }
 
-    /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run.
+    /// Pauses fact-by-fact playback at a lesson's bookmark or at the end of the run, and ends a step at a
+    /// passage of the user's own notes.
     pub(super) fn on_seek_finished(&mut self) {
+        self.return_to_skipped_passage();
         self.pause_if_bookmark_passed(self.seek_start);
     }
 
@@ -286,10 +292,25 @@ impl OpenScenario {
         self.playing = false;
         self.fast_forward = None;
         self.seek = None;
+        self.step_origin = None;
         self.pending_time = Span::ZERO;
     }
 
+    /// Stops before the user moves the cursor, which the lesson panel then follows.
+    pub(super) fn stop_to_seek(&mut self) {
+        self.stop();
+        self.resume_following();
+    }
+
+    /// Stops a step that finds no further event. It can still end at a passage of the user's own notes.
+    pub(super) fn stop_after_last_fact(&mut self) {
+        let origin = self.step_origin;
+        self.stop();
+        self.step_origin = origin;
+    }
+
     pub(in crate::app) fn play(&mut self) {
+        self.resume_following();
         if self.now() >= self.timeline().end() {
             self.timeline_mut().seek(SimTime::ZERO);
         }
@@ -302,12 +323,12 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn step_forward(&mut self) {
-        self.stop();
+        self.stop_to_seek();
         self.animation.stepped = self.timeline_mut().forward();
     }
 
     pub(in crate::app) fn step_back(&mut self) {
-        self.stop();
+        self.stop_to_seek();
         self.animation.stepped = true;
         if let Some(step) = self.timeline().cursor().step.checked_sub(1) {
             self.seek_to(SeekTarget::Step(step));
@@ -315,7 +336,8 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn step_to_next_fact(&mut self) {
-        self.stop();
+        self.stop_to_seek();
+        self.step_origin = Some(self.now());
         (self.animation.stepped, self.on_pause) = (true, PauseAction::AskPrediction);
         self.seek_to_next_fact();
     }
@@ -324,7 +346,10 @@ impl OpenScenario {
     fn seek_to_next_fact(&mut self) {
         match self.next_known_fact(SimTime::ZERO) {
             Some(fact) => self.seek_to(SeekTarget::Fact(fact)),
-            None if self.timeline().is_explored() => self.go_to_end(),
+            None if self.timeline().is_explored() => {
+                self.stop_after_last_fact();
+                self.seek_to(SeekTarget::Time(self.timeline().end()));
+            }
             None => {
                 self.seek_start = self.now();
                 self.seek = Some(PendingSeek::Fact);
@@ -351,14 +376,14 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn go_to_time(&mut self, at: SimTime) {
-        self.stop();
+        self.stop_to_seek();
         self.seek_to(SeekTarget::Time(at));
     }
 
     /// Seeks to just after a fact.
     pub(in crate::app) fn go_to_fact(&mut self, fact: FactId) {
         if self.frontier_observation().facts.get(fact).is_some() {
-            self.stop();
+            self.stop_to_seek();
             self.seek_to(SeekTarget::Fact(fact));
         }
     }
@@ -376,7 +401,7 @@ impl OpenScenario {
     }
 
     pub(in crate::app) fn go_to_start(&mut self) {
-        self.stop();
+        self.stop_to_seek();
         self.seek_to(SeekTarget::Step(0));
     }
 

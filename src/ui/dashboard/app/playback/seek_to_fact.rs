@@ -68,7 +68,8 @@ impl OpenScenario {
 
     /// Seeks to the previous notable fact.
     pub(in crate::app) fn seek_to_previous_fact(&mut self) {
-        self.stop();
+        self.stop_to_seek();
+        self.step_origin = Some(self.now());
         self.animation.stepped = true;
         let (origin, below) =
             (self.timeline().cursor(), saturating_u32(self.observation().facts.len()));
@@ -89,7 +90,7 @@ impl OpenScenario {
         while budget > 0 {
             let before = saturating_u32(self.observation().facts.len());
             if !self.timeline_mut().forward() {
-                self.stop();
+                self.stop_after_last_fact();
                 return SeekProgress::done_with_message(Role::Warning, DashboardText::NoMoreFacts);
             }
             let (observation, total) =
@@ -228,7 +229,7 @@ impl UiState {
     pub(in crate::app) fn seek_to_match(&mut self, forward: bool) {
         let lang = self.display.lang;
         let Some(session) = &mut self.session else { return };
-        session.stop();
+        session.stop_to_seek();
         let filter = session.focused_pane_mut().filter.clone();
         if filter.text.trim().is_empty() {
             self.notify(Role::Unknown, self.words().text(DashboardText::FilterFirst));

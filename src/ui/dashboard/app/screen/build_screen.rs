@@ -28,6 +28,7 @@ use crate::dashboard::app::menus::palette_line::PaletteLine;
 use crate::dashboard::app::menus::prompt_overlay::{PromptKind, PromptOverlay};
 use crate::dashboard::app::open_scenario_state::{ComparisonBase, OpenScenario};
 use replayed_pages::has_cause_chain;
+use view_context::selected_target;
 
 /// The pages built for the current state.
 #[derive(Debug, Default)]
@@ -72,6 +73,7 @@ impl App {
         self.ui.translate_lesson();
         if let Some(session) = &mut self.ui.session {
             session.mark_time_reached();
+            session.own_notes.iter_mut().for_each(|notes| notes.is_seen = true);
         }
         let options = self.ui.display;
         let mut panels = self.build_panels();
@@ -326,6 +328,11 @@ impl App {
         if focus == Focus::Task {
             return Arc::new(self.exercises.task_page(&self.ui));
         }
+        if focus == Focus::Lesson
+            && let Some(page) = self.ui.own_notes_page()
+        {
+            return page;
+        }
         if focus == Focus::Why && tier_for_screen_size(self.ui.display.size) >= SizeTier::Wide {
             // The causes page takes its target from the main page, so build that first.
             self.cached_page(Focus::Main);
@@ -481,17 +488,4 @@ impl App {
             }
         }
     }
-}
-
-/// A panel's selection. The messages view shows the history of the object selected or opened in the previous
-/// view.
-fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&Target> {
-    let pane = session.pane_for_focus(focus);
-    let is_history = VIEWS[session.view].id == "messages" && pane.open_targets.is_empty();
-    if focus != Focus::Main || !is_history || !pane.filter.is_empty() {
-        return pane.selected.as_ref().and_then(LineSelection::target);
-    }
-    let before = session.panes.get(session.last_view)?;
-    let targets = before.selected.as_ref().and_then(LineSelection::target).into_iter();
-    targets.chain(before.open_targets.last()).find(|target| matches!(target, Target::Object(..)))
 }

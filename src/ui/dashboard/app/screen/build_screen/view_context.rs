@@ -1,9 +1,11 @@
 //! Builds the context that views are rendered from.
 
+use crate::dashboard::page_model::Target;
 use crate::dashboard::screen_model::{Focus, page_tier};
+use crate::dashboard::selectable_lines::LineSelection;
 use crate::dashboard::view_context::ViewContext;
+use crate::dashboard::views::VIEWS;
 
-use super::selected_target;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::ui_state::UiState;
 
@@ -34,4 +36,17 @@ impl UiState {
             hides_answers: session.hides_answers(),
         }
     }
+}
+
+/// A panel's selection. The messages view shows the history of the object selected or opened in the previous
+/// view.
+pub(super) fn selected_target(session: &OpenScenario, focus: Focus) -> Option<&Target> {
+    let pane = session.pane_for_focus(focus);
+    let is_history = VIEWS[session.view].id == "messages" && pane.open_targets.is_empty();
+    if focus != Focus::Main || !is_history || !pane.filter.is_empty() {
+        return pane.selected.as_ref().and_then(LineSelection::target);
+    }
+    let before = session.panes.get(session.last_view)?;
+    let targets = before.selected.as_ref().and_then(LineSelection::target).into_iter();
+    targets.chain(before.open_targets.last()).find(|target| matches!(target, Target::Object(..)))
 }
