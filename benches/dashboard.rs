@@ -3,10 +3,13 @@
 //! The target is one frame, 33 ms. Each time is also printed relative to drawing the lesson list. Run with
 //! `cargo bench --bench dashboard`; `cargo test` runs a small version. With `-- --full`, all 150,000 pods are
 //! running before the keys are pressed, which takes a minute. `-- --paste` only measures pasting, where ten
-//! times the text may cost at most 12 times as much.
+//! times the text may cost at most 12 times as much. `-- --notes` only measures the program opening a folder of
+//! notes, with the same target, and with one second for 200 files and 5 MB.
 
 #![expect(clippy::disallowed_types, clippy::print_stdout, reason = "a benchmark reads the clock")]
 
+use std::path::Path;
+use std::process::Command;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -109,6 +112,49 @@ fn print_paste_costs(options: DisplayOptions, line_count: usize) {
     }
 }
 
+/// Writes files of 25 kB in ten subfolders. Only the end of the last one has a passage on the node controller.
+fn write_notes(folder: &Path, file_count: usize) {
+    const SECTION: &str = "## Düğüm ve pod\n\n\
+        Bir **pod**, aynı düğümde birlikte çalışan konteynerlerden oluşur ve tek bir IP adresi alır.\n\
+        - **Kubelet**: Podları başlatır, yoklamaları çalıştırır ve durumu API sunucusuna bildirir.\n\
+        - Service Account: gives the programs of a pod an identity, see [[RBAC|the roles]].\n\n\
+        ```yaml\nrules:\n- apiGroups: [\"*\"]\n```\n\n";
+    for index in 0..file_count {
+        let mut text = SECTION.repeat(25_000_usize.div_ceil(SECTION.len()));
+        if index + 1 == file_count {
+            text += "## Node controller\nIt notices silent nodes.\n";
+        }
+        let subfolder = folder.join((index * 10 / file_count).to_string());
+        std::fs::create_dir_all(&subfolder).expect("a folder");
+        std::fs::write(subfolder.join(format!("{index:04}.md")), text).expect("a file");
+    }
+}
+
+/// Prints the time that the program takes to start, read a folder of notes and draw a frame with the last passage.
+fn print_notes_costs(file_count: usize, repeats: usize) {
+    let time_opening = |count: usize| {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("bench-notes-{count}"));
+        write_notes(&folder, count);
+        let mut command = Command::new(env!("CARGO_BIN_EXE_prova"));
+        command.args("frame node-failure --at 104s --size 140x40 --lesson".split(' ')).arg(&folder);
+        let time_run = |_| {
+            let start = Instant::now();
+            let output = command.output().expect("the program starts");
+            let elapsed = elapsed_ms(start);
+            assert!(String::from_utf8_lossy(&output.stdout).contains("It notices silent nodes."));
+            elapsed
+        };
+        let fastest = (0..repeats).map(time_run).fold(f64::MAX, f64::min);
+        std::fs::remove_dir_all(&folder).expect("the folder was written above");
+        fastest
+    };
+    let [short, long] = [file_count, 10 * file_count].map(time_opening);
+    println!(
+        "notes: {file_count} files {short:>7.0} ms, ten times the notes {long:>7.0} ms ({:.1}x)",
+        long / short
+    );
+}
+
 fn main() {
     let has_flag = |flag: &str| std::env::args().any(|arg| arg == flag);
     let tiny = !has_flag("--bench");
@@ -117,11 +163,15 @@ fn main() {
     } else {
         ("scenarios/scale/5000-nodes.ron", if has_flag("--full") { "600s" } else { "60s" })
     };
+    if has_flag("--notes") {
+        return print_notes_costs(200, 5);
+    }
     let options = DisplayOptions { size: (160, 45), ..DisplayOptions::default() };
     print_paste_costs(options, if tiny && !has_flag("--paste") { 10 } else { 500 });
     if has_flag("--paste") {
         return;
     }
+    print_notes_costs(if tiny { 1 } else { 200 }, 1);
     let mut app = App::new(options, LearnerProgress::default());
     draw_frame(&mut app);
     let start = Instant::now();
