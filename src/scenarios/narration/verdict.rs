@@ -28,7 +28,7 @@ use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::{VerdictStatusText, VerdictText};
 use crate::simulation_texts::{Key as _, Lang};
 
-pub(super) use command_errors::with_order_hint;
+pub(super) use command_errors::{with_order_hint, without_repeats};
 pub use comparison::{ComparisonText, RunComparison};
 pub use expected_outage::{failures_to_diagnose, lacks_outage};
 use left_out::LeftOutText;
@@ -183,11 +183,12 @@ pub fn main_reason(run: &Run, report: &RunReport, lang: Lang) -> Option<String> 
     Some(describe_cause(&first.cause, run, report, lang))
 }
 
-/// Lists the objects that are unhealthy only because their node is down. Each key names a DaemonSet or a static pod.
+/// Lists the objects that are unhealthy only because their node is down. Each key names a DaemonSet, a static pod
+/// or the Deployment of CoreDNS.
 fn describe_down_with_node(keys: &[ObjectKey], run: &Run, lang: Lang) -> String {
     let objects = keys.iter().map(|key| {
-        let is_set = run.sim().world().find(Kind::DaemonSet, key).is_some();
-        (if is_set { Kind::DaemonSet } else { Kind::Pod }, key)
+        let mut kinds = [Kind::DaemonSet, Kind::Deployment].into_iter();
+        (kinds.find(|kind| run.sim().world().find(*kind, key).is_some()).unwrap_or(Kind::Pod), key)
     });
     OutcomeText::DownWithNode.fill(lang, &[("names", list_objects(objects, lang))])
 }
@@ -270,7 +271,9 @@ pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> Strin
 
 pub fn describe_failure(failure: &CommandFailure, run: &Run, lang: Lang) -> String {
     match failure {
-        CommandFailure::Answer(detail) => with_order_hint(detail, run, lang),
+        CommandFailure::Answer(detail) => {
+            with_order_hint(&without_repeats(detail, "; "), run, lang)
+        }
         CommandFailure::Step(fact) => {
             let description = run
                 .seen()

@@ -164,7 +164,8 @@ pub(super) struct FinalHealth {
     pub(super) unhealthy: OrderedMap<ObjectId, UnhealthyReason>,
     /// The objects that are exempt, because they were already unhealthy in the initial cluster dump.
     pub(super) exempt: Vec<ObjectId>,
-    /// The static pods on nodes that a step took down, and the DaemonSets that lack only the pods there.
+    /// The static pods on nodes that a step took down, and the DaemonSets and CoreDNS if they lack only the
+    /// pods there.
     pub(super) down_with_node: Vec<ObjectKey>,
     pub(super) past_failures: Vec<(ObjectId, past_failures::PastFailure)>,
     pub(super) uncertain_ports: Vec<UncertainPort>,

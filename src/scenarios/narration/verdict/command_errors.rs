@@ -2,6 +2,7 @@
 
 use crate::api::{Kind, ObjectKey};
 use crate::fact_sentence::object_name;
+use crate::kernel::OrderedSet;
 use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::shorten_messages::truncate_lines;
@@ -42,6 +43,12 @@ pub(super) fn list_errors(joined: &str, run: &Run, lang: Lang) -> Vec<String> {
     let errors =
         single.map_or_else(|| fold_errors(&joined, lang), |error| vec![truncate_lines(error)]);
     errors.iter().map(|error| with_order_hint(error, run, lang)).collect()
+}
+
+/// Keeps the first of equal errors. kubectl reports a missing Namespace once for each object in it.
+pub(crate) fn without_repeats(errors: &str, separator: &str) -> String {
+    let mut seen = OrderedSet::new();
+    errors.split(separator).filter(|error| seen.insert(*error)).collect::<Vec<_>>().join(separator)
 }
 
 /// Adds to an error that the object whose absence it reports was created only afterwards.

@@ -13,6 +13,9 @@ use crate::wire::etcd::AlarmType;
 use super::pod_faults::{degradation, has_recent_restart, is_left_on_removed_node, node_of};
 use super::{ObjectId, UnhealthyReason, is_blocked};
 
+/// The name of the Deployment that kubeadm creates for the cluster's DNS.
+const CORE_DNS: &str = "coredns";
+
 /// A control plane failure that can leave statuses stale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ControlPlaneOutage {
@@ -95,10 +98,12 @@ pub(super) fn was_last_reported_ready(pod: &Pod) -> bool {
     is_system_pod(pod) || !statuses.is_empty() && statuses.iter().all(|status| status.ready)
 }
 
-/// Whether a static pod, or each unhealthy pod of a DaemonSet, is on a node that a step took down, and worked
-/// until then.
+/// Whether a static pod, or each unhealthy pod of a DaemonSet or of CoreDNS, is on a node that a step took down,
+/// and worked until then. CoreDNS also needs a ready pod on another node.
 pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
-    let is_judged = matches!(*kind, Kind::DaemonSet | Kind::Pod) && run.plan().is_bare;
+    let is_dns =
+        *kind == Kind::Deployment && key.namespace == NS_KUBE_SYSTEM && key.name == CORE_DNS;
+    let is_judged = (is_dns || matches!(*kind, Kind::DaemonSet | Kind::Pod)) && run.plan().is_bare;
     let Some(observation) = run.seen().filter(|_| is_judged) else { return false };
     let (model, sim) = (&observation.model, run.sim());
     let is_node_down = |pod: &Pod| {
@@ -122,14 +127,14 @@ pub(crate) fn is_down_with_node(run: &Run, (kind, key): &ObjectId) -> bool {
     let progress = model.get(*kind, key).and_then(Object::progress);
     let desired = progress.and_then(|progress| usize::try_from(progress.wanted).ok());
     !down.is_empty()
-        && (!up.is_empty() || down.iter().all(|pod| was_last_reported_ready(pod)))
+        && (!up.is_empty() || !is_dns && down.iter().all(|pod| was_last_reported_ready(pod)))
         && desired <= Some(down.len() + up.len())
         && !down.iter().any(|pod| is_blocked(pod))
         && up.iter().all(|pod| pod.is_well() && !has_recent_restart(run, pod))
         && observation.facts.first_fault().is_some()
 }
 
-/// Removes and returns the DaemonSets and static pods that are [down with a node](is_down_with_node).
+/// Removes and returns the objects that are [down with a node](is_down_with_node).
 pub(super) fn remove_objects_down_with_node(
     run: &Run,
     unhealthy: &mut OrderedMap<ObjectId, UnhealthyReason>,

@@ -6,6 +6,7 @@
 
 use super::object_index::ObjectIndex;
 use super::{Caveat, CaveatKind, PORTLESS_POD};
+use crate::api::omitted_values::is_content_omitted;
 use crate::api::{Container, IntOrString, Kind, Object, PodSpec, Str};
 use crate::images::container_index::ContainerIndex;
 use crate::images::reference::repository;
@@ -17,14 +18,18 @@ const PRIVILEGED_MAX: i32 = 1023;
 
 const LOCAL_HOSTS: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
 
-/// Whether nothing in the spec or the mounted files of an unknown program suggests that it listens on `port`.
-/// `find` looks up a ConfigMap or Secret in the namespace of the workload.
+/// Whether nothing in the spec, the variables or the mounted files of an unknown program suggests that it listens
+/// on `port`. `find` looks up a ConfigMap or Secret in the namespace of the workload.
 pub fn seems_closed<'o>(
     catalog: &Catalog,
     (workload, container): (&Object, &Container),
     port: i32,
     find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
 ) -> bool {
+    // A source whose values a dump omits stays unresolved, because it could name any port.
+    let find_visible =
+        |kind: Kind, name: &Str| find(kind, name).filter(|source| !is_content_omitted(source));
+    let container = &container.with_values(&find_visible);
     workload.pod_spec().is_none_or(|spec| {
         let is_closed =
             |texts: &[String]| is_port_closed(catalog, workload, spec, container, port, texts);

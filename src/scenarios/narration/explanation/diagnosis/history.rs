@@ -7,7 +7,7 @@ use crate::observe::{FactId, RecordedCommand};
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, PodDiagnosis};
 use crate::simulation_texts::earlier_problems::EarlierText;
 use crate::story::translate_status;
-use crate::verdict::with_order_hint;
+use crate::verdict::{with_order_hint, without_repeats};
 use crate::wire::{FaultEffect, Note};
 
 use super::containers::quote;
@@ -105,6 +105,7 @@ impl Explainer<'_> {
                 .zip(change.new.as_ref())
                 .is_none_or(|(old, new)| !old.same_spec(new))
         });
+        let error = without_repeats(error, "\n");
         let args: Args<'_> = &[
             ("at", &self.time(self.time_of(id))),
             ("command", &RecordedCommand::parse(command).shown()),
@@ -125,11 +126,16 @@ impl Explainer<'_> {
         if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
             return None;
         }
+        let message = without_repeats(error, "\n");
         let args: Args<'_> = &[
             ("command", &quote(RecordedCommand::parse(command).shown())),
             (
                 "message",
-                &with_order_hint(&quote(&translate_status(error, self.lang)), self.run, self.lang),
+                &with_order_hint(
+                    &quote(&translate_status(&message, self.lang)),
+                    self.run,
+                    self.lang,
+                ),
             ),
         ];
         let outage =
