@@ -26,7 +26,7 @@ use crate::grader::grading_cases::list_grading_runs;
 use crate::grader::grading_seeds::find_failing_seed;
 use crate::grader::grading_texts::GradingMessage;
 use crate::grader::prediction_checks;
-use crate::lessons::{chapter, quiz};
+use crate::lessons::{chapter, quiz_checks};
 
 #[doc(hidden)]
 pub use crate::aliases::exercise_author_checks::*;
@@ -75,7 +75,7 @@ pub fn verify_exercises(ids: &[&str], seeds: u64, lang: Lang) -> Vec<String> {
     errors
 }
 
-/// Returns the parse errors in the lessons and quizzes of a custom course.
+/// Returns the parse errors in the lessons and quizzes of a custom course, and the questions that accept no answer.
 pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
     let custom = |paths: Vec<String>| {
         paths.into_iter().flat_map(|path| {
@@ -93,7 +93,7 @@ pub fn verify_custom_lessons(lang: Lang) -> Vec<String> {
     let lessons = custom(embedded_assets::chapter_paths())
         .map(|(text, path)| ron_loader::render_load_errors(&chapter::parse(&path, text), lang));
     let quizzes = custom(embedded_assets::quiz_paths())
-        .map(|(text, path)| ron_loader::render_load_errors(&quiz::parse(&path, text), lang));
+        .flat_map(|(text, path)| quiz_checks::check_quiz(&path, text, lang));
     lessons.chain(quizzes).filter(|errors| !errors.trim().is_empty()).collect()
 }
 

@@ -85,7 +85,8 @@ impl QuizKind {
         match self {
             QuizKind::Choice(choice) => {
                 let right = choice.options.iter().enumerate().filter(|(_, option)| option.right);
-                let right: Vec<String> = right.map(|(at, _)| (at + 1).to_string()).collect();
+                let mut right: Vec<String> = right.map(|(at, _)| (at + 1).to_string()).collect();
+                right.sort_unstable();
                 let mut submitted = parts;
                 submitted.sort_unstable();
                 submitted == right
