@@ -26,11 +26,11 @@ fn create_submissions_dir(name: &str) -> std::path::PathBuf {
 fn csv_grades_escape_formula_like_names() {
     let (code, output) = run_prova("grade sinif --csv", &[], &create_submissions_dir("class-csv"));
     let expected = format!(
-        "\u{feff}student,passed,of,{QUESTION},{PROGRAM}\n\
-         \"'=1+1, x;'@y\",0,2,failed,missing\n\
-         Ayşe,1,2,passed,missing\n\
-         can,0,2,invalid,not-graded\n\
-         deniz,0,2,missing,missing\n"
+        "\u{feff}student,passed,of,{QUESTION},{PROGRAM},ungraded\n\
+         \"'=1+1, x;'@y\",0,2,failed,missing,0\n\
+         Ayşe,1,2,passed,missing,0\n\
+         can,0,2,invalid,not-graded,1\n\
+         deniz,0,2,missing,missing,0\n"
     );
     let remarks = output.strip_prefix(&expected).expect(&output);
     let subjects = Vec::from_iter(remarks.lines().filter_map(|line| line.split(':').next()));

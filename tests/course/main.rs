@@ -9,6 +9,7 @@ mod book;
 mod certifications;
 mod class;
 mod class_files;
+mod class_layouts;
 mod class_lists;
 mod class_report;
 mod exams;
@@ -38,6 +39,7 @@ mod repairs;
 mod resilience;
 mod review;
 mod search;
+mod secret_seeds;
 mod seeds;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;

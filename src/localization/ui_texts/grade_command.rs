@@ -27,6 +27,10 @@ crate::texts! {
             en: "{passed} passed  {failed} failed  ! unreadable  - not handed in  ? not graded",
         },
         NoWork { tr: "`alistirmalar` klasörü yok", en: "has no folder `alistirmalar`" },
+        OnlyOtherFiles {
+            tr: "`alistirmalar` klasörü yok; şu dosyalar alıştırma yanıtı olmadığı için notlandırılmadı: {files}",
+            en: "has no folder `alistirmalar`; these files answer no exercise, and were not graded: {files}",
+        },
         TooDeep {
             tr: "çok derinde olduğu için okunmadı; üst klasörlerden birine taşıyın",
             en: "not read, because it is nested too deeply; move it further up",
@@ -39,9 +43,41 @@ crate::texts! {
             tr: "{graded} klasörünün notu geçerli; yanıtı farklı olan şu kopyalar notlandırılmadı: {others}",
             en: "the mark is that of {graded}; these copies have a different answer, and were not graded: {others}",
         },
+        EarlierCopies {
+            tr: "yanıtı daha sonra kaydedildiği için {graded} klasörünün notu geçerli; yanıtı farklı olan şu eski kopyalar notlandırılmadı: {others}",
+            en: "the mark is that of {graded}, whose answer was saved later; these earlier copies have a different answer, and were not graded: {others}",
+        },
         TakenAsClass {
-            tr: "{folder} sınıfın klasörü, içindeki her klasör ve arşiv de ayrı bir öğrenci sayıldı; hepsi tek bir öğrenciye aitse bunları {folder}/alistirmalar altına taşıyıp yeniden notlandırın",
-            en: "{folder} was taken as the class, and each folder or archive in it as a student; if they are all one student's, move them into {folder}/alistirmalar and grade again",
+            tr: "{folder} sınıfın klasörü, içindeki her klasör ve arşiv de ayrı bir öğrenci sayıldı; hepsi tek bir öğrenciye aitse şöyle notlandırın: {command}",
+            en: "{folder} was taken as the class, and each folder or archive in it as a student; if they are all one student's, run: {command}",
+        },
+        TakenAsStudent {
+            tr: "{folder} tek bir öğrencinin çalışması sayıldı; içindeki her klasör ve arşiv ayrı bir öğrenciye aitse şöyle notlandırın: {command}",
+            en: "{folder} was taken as one student's work; if it holds a folder or archive for each student, run: {command}",
+        },
+        StudentsIn {
+            tr: "girdinin içinde, her öğrencinin klasörünü ya da zip dosyasını barındıran klasör; girdinin kendisi için `.`; verilmezse kendiliğinden bulunur",
+            en: "The folder inside the input that holds a folder or zip file for each student, or `.` for the input itself; default: detected",
+        },
+        NoSuchFolder {
+            tr: "{input} içinde `{folder}` adlı bir klasör yok; --students-in için girdinin içindeki bir yolu ya da `.` yazın",
+            en: "{input} has no folder `{folder}`; give --students-in a path inside the input, or `.`",
+        },
+        NoneHandedIn {
+            tr: "seçilen alıştırmaları kimse teslim etmemiş: {chosen}. Teslim edilenler: {found}. Kimlikler ilk karakterlerine göre seçilir; 2. bölüm için 02 yazın",
+            en: "nobody has handed in any of the chosen exercises: {chosen}. The class has handed in: {found}. IDs are chosen by their first characters, so chapter 2 is 02",
+        },
+        MissedSeeds {
+            tr: "{all} açık tohumun {count} tanesinde şu koşul sağlanmadı: {demands}",
+            en: "fails on {count} of {all} public seeds: {demands}",
+        },
+        MissedSecretSeeds {
+            tr: "{all} gizli tohumun {count} tanesinde, yani dörtte birinden fazlasında şu koşul sağlanmadı: {demands}",
+            en: "fails on {count} of {all} secret seeds, which is more than a quarter: {demands}",
+        },
+        MissedFewSecretSeeds {
+            tr: "{all} gizli tohumun {count} tanesinde şu koşul sağlanmadı (dörtte biri aşmadığı için notu etkilemez): {demands}",
+            en: "fails on {count} of {all} secret seeds, which is at most a quarter and costs no mark: {demands}",
         },
         NothingReadable {
             tr: "{folder} içinde okunabilen bir alıştırma yok; yukarıdaki dosyaları düzeltin ya da notlandırılacak alıştırmaları belirtin",

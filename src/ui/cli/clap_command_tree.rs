@@ -10,7 +10,7 @@ use crate::ui_texts::{Key, Lang, wrap_words};
 /// The options that few users need. `--help` lists them, and `-h` does not.
 const RARE_OPTIONS: &str = "ascii assume-crds bug catalog cause class classes color course create-namespace \
     edition engine ignore-file junit kustomize limit merge mouse outputs plain record repair run-programs \
-    shard theme threads trace verify";
+    shard students-in theme threads trace verify";
 /// The width of the column of command names in the help.
 const NAME_COLUMNS: usize = 11;
 

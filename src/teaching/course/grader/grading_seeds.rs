@@ -7,9 +7,56 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::runner::each;
 use crate::simulation_texts::Lang;
 
-use super::grading::{CheckResult, Submission};
+use super::grading::{CheckResult, GradeReport, Submission};
 use super::grading_runs::{Detail, run_checks_and_rules};
 use crate::exercises::exercise_schema::Exercise;
+
+/// How a submission fares on a range of seeds. It names no seed, because those of a class are secret.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SeedResults {
+    /// The number of seeds on which every check held.
+    pub passed: usize,
+    /// The number of seeds.
+    pub total: usize,
+    /// The demands that failed on any seed. The run of a seed may end at its first failure.
+    pub failed_demands: Vec<String>,
+}
+
+impl SeedResults {
+    /// Whether at least three quarters of the seeds passed, which is enough for the secret ones. An honest answer
+    /// can miss a few seeds by chance, while one that is tuned to the public seeds misses far more.
+    pub fn is_enough_for_secret_seeds(&self) -> bool {
+        self.passed * 4 >= self.total * 3
+    }
+}
+
+/// Grades every seed of a range. `first` is the submission's report on the first seed.
+///
+/// Errors: the same as for [`check_seed`].
+pub fn grade_seeds(
+    exercise: &Exercise,
+    work: &Submission,
+    first: &GradeReport,
+    seeds: RangeInclusive<u64>,
+    lang: Lang,
+) -> Result<SeedResults, String> {
+    let mut results = SeedResults::default();
+    for lines in each(seeds.collect(), |seed| check_seed_in(exercise, work, seed, lang)) {
+        let lines = lines?;
+        results.total += 1;
+        results.passed += usize::from(lines.iter().all(|line| line.held));
+        for line in lines.iter().filter(|line| !line.held) {
+            // A run that ends at its first failure reports only the name of that check.
+            let described = first.lines.iter().find(|other| other.name == line.name);
+            let demand = &described.unwrap_or(line).demand;
+            if !results.failed_demands.contains(demand) {
+                results.failed_demands.push(demand.clone());
+            }
+        }
+    }
+    Ok(results)
+}
 
 /// Grades one seed without explaining a failure, so its runs can stop as soon as a failure is certain.
 ///
@@ -19,8 +66,17 @@ pub fn check_seed(
     work: &Submission,
     seed: u64,
 ) -> Result<Vec<CheckResult>, String> {
+    check_seed_in(exercise, work, seed, Lang::En)
+}
+
+fn check_seed_in(
+    exercise: &Exercise,
+    work: &Submission,
+    seed: u64,
+    lang: Lang,
+) -> Result<Vec<CheckResult>, String> {
     let Submission::Scenario(parsed) = work else { return Ok(Vec::new()) };
-    Ok(run_checks_and_rules(exercise, &parsed.0, Some(seed), Detail::Outcome, Lang::En)?.0)
+    Ok(run_checks_and_rules(exercise, &parsed.0, Some(seed), Detail::Outcome, lang)?.0)
 }
 
 /// Returns the lowest seed that fails.
@@ -54,4 +110,16 @@ pub fn find_lowest<T: Send>(
         Some((seed, found))
     });
     finds.into_iter().flatten().min_by_key(|(seed, _)| *seed).map(|(_, found)| found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fifteen_of_twenty_secret_seeds_are_enough_and_fourteen_are_not() {
+        let results = |passed| SeedResults { passed, total: 20, ..SeedResults::default() };
+        assert!(results(15).is_enough_for_secret_seeds());
+        assert!(!results(14).is_enough_for_secret_seeds());
+    }
 }

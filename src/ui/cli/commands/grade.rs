@@ -1,6 +1,7 @@
 //! `prova grade`: grades a directory of student submissions and prints a table.
 
 mod archive;
+mod class_folder;
 mod copied_journals;
 mod exam_files;
 mod exams;
@@ -9,6 +10,7 @@ mod exercises;
 mod grading_process;
 mod html_report;
 mod html_task;
+mod saved_time;
 mod student_names;
 mod students;
 mod submissions;
@@ -20,7 +22,9 @@ use clap::{ArgAction, ArgMatches};
 use indicatif::ProgressBar;
 
 use crate::course::embedded_assets;
+use crate::kernel::{OrderedSet, StableSort as _};
 use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::escaping::shell_quote;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
@@ -34,10 +38,11 @@ use crate::cli::output::atomic_write::resolve_symlinks;
 use crate::cli::output::console::CliScreen;
 use crate::cli::output::temporary_dirs::exit_if_interrupted;
 use crate::cli::shared_options;
+use exercise_folders::short_id;
 use exercises::{StudentGrader, StudentGrades};
 use grading_process::SubprocessGrader;
 use students::{Class, Student};
-use submissions::{Submissions, is_zip_file};
+use submissions::{Submissions, is_zip_file, parent};
 
 use crate::cli::environment::env_var;
 
@@ -51,6 +56,12 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(positional_arg(lang, "folder", "KLASÖR", GradeCommandText::Folder).required(true))
         .arg(exercises.action(ArgAction::Append))
         .arg(option(lang, ("class", "sinif"), "AD", HelpText::LearnClass))
+        .arg(option(
+            lang,
+            ("students-in", "ogrenci-klasoru"),
+            "KLASÖR",
+            GradeCommandText::StudentsIn,
+        ))
         .arg(flag(
             lang,
             "run-programs",
@@ -60,6 +71,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         .arg(option(lang, ("exam", "sinav"), "DOSYA", ExamText::ExamHelp).conflicts_with_all([
             "exercises",
             "class",
+            "students-in",
             "run-programs",
         ]))
         .arg(
@@ -140,9 +152,10 @@ fn grade_exercises(
 ) -> Result<CliExit, CliExit> {
     let lang = screen.lang;
     let folder = shared_options::string_value(matches, "folder").unwrap_or_default();
-    let found = students::find_students(submissions);
+    let students_in = read_students_in(submissions, matches, screen)?;
+    let found = students::find_students(submissions, students_in.as_deref());
     if !found.students.values().any(Student::has_handed_in) {
-        report_layout(&found, submissions, screen);
+        report_layout(&found, submissions, matches, screen);
         let text = GradeCommandText::NoStudents.fill(lang, &[("folder", &folder)]);
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
@@ -176,7 +189,7 @@ fn grade_exercises(
     }
     // A signal also ends the grading processes or removes their files, so the grades would be incomplete.
     exit_if_interrupted();
-    report_layout(&found, submissions, screen);
+    report_layout(&found, submissions, matches, screen);
     if ids.is_empty() {
         // A table without exercises would give every student a zero.
         for remark in rows.iter().flat_map(|row| table::remarks(row, lang)) {
@@ -186,16 +199,77 @@ fn grade_exercises(
         let text = format!("{text}\n  {}", ExamText::NeedsCodes.text(lang));
         return Err(report_error(&text, CliExit::Io, screen));
     }
-    write_grades((&ids, &rows), grader.class.is_some(), matches, screen)
+    report_unused_choice(&ids, &found, screen);
+    write_grades(&ids, rows, grader.class.is_some(), matches, screen)
+}
+
+/// The value of `--students-in` as a path of the submissions.
+///
+/// Errors: the exit code, after reporting that there is no such folder.
+fn read_students_in(
+    submissions: &Submissions,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) -> Result<Option<String>, CliExit> {
+    let Some(folder) = shared_options::string_value(matches, "students-in") else {
+        return Ok(None);
+    };
+    let names = folder.split(['/', '\\']).filter(|name| !["", "."].contains(name));
+    let path = names.collect::<Vec<_>>().join("/");
+    if !path.is_empty() && submissions.below(&path).iter().all(|entry| entry.path == path) {
+        let args = [("input", submissions.shown("")), ("folder", folder)];
+        let text = GradeCommandText::NoSuchFolder.fill(screen.lang, &args);
+        return Err(report_error(&text, CliExit::Usage, screen));
+    }
+    Ok(Some(path))
+}
+
+/// Names the chosen exercises if nobody has handed in any of them, because a prefix is then probably wrong.
+fn report_unused_choice(ids: &[&str], class: &Class<'_>, screen: &mut CliScreen) {
+    let handed_in: OrderedSet<&str> =
+        class.students.values().flat_map(|student| student.folders.keys().copied()).collect();
+    if ids.iter().any(|id| handed_in.contains(id)) {
+        return;
+    }
+    let chosen = Vec::from_iter(ids.iter().map(|id| short_id(id))).join(", ");
+    let found = Vec::from_iter(handed_in.iter().map(|id| short_id(id))).join(", ");
+    let found = if found.is_empty() { "-".to_owned() } else { found };
+    let args = [("chosen", chosen), ("found", found)];
+    screen.error(&GradeCommandText::NoneHandedIn.fill(screen.lang, &args));
+}
+
+/// The command that grades the same exercises with the students of the folder `path`. It leaves out the secret
+/// word of the class.
+fn command_for_folder(path: &str, matches: &ArgMatches, screen: &CliScreen) -> String {
+    let mut words = vec!["prova".to_owned(), VERB.name.to_owned()];
+    words.extend(shared_options::string_value(matches, "folder"));
+    words.extend(shared_options::string_values(matches, "exercises"));
+    words.extend(screen.course.iter().flat_map(|course| ["--course".to_owned(), course.clone()]));
+    words.extend(["--students-in", if path.is_empty() { "." } else { path }].map(str::to_owned));
+    Vec::from_iter(words.iter().map(|word| shell_quote(word))).join(" ")
 }
 
 /// Prints the remarks that belong to no student's row.
-fn report_layout(class: &Class<'_>, submissions: &Submissions, screen: &mut CliScreen) {
+fn report_layout(
+    class: &Class<'_>,
+    submissions: &Submissions,
+    matches: &ArgMatches,
+    screen: &mut CliScreen,
+) {
     let lang = screen.lang;
-    if let Some(path) = class.wrapper {
-        let args = [("folder", submissions.shown(path))];
-        let remark = GradeCommandText::TakenAsClass.fill(lang, &args);
-        screen.error(&table::replace_control_chars(&remark));
+    let mut report_reading = |text: GradeCommandText, path: &str, other_reading: &str| {
+        let command = command_for_folder(other_reading, matches, screen);
+        let args = [("folder", submissions.shown(path)), ("command", command)];
+        screen.error(&table::replace_control_chars(&text.fill(lang, &args)));
+    };
+    if let Some(path) = class.folder.ambiguous_student {
+        report_reading(GradeCommandText::TakenAsStudent, path, path);
+    } else if !class.folder.path.is_empty() && !matches.contains_id("students-in") {
+        report_reading(
+            GradeCommandText::TakenAsClass,
+            class.folder.path,
+            parent(class.folder.path),
+        );
     }
     for path in &class.unassigned {
         let remark = GradeCommandText::NoOwner.fill(lang, &[("file", submissions.shown(path))]);
@@ -204,32 +278,37 @@ fn report_layout(class: &Class<'_>, submissions: &Submissions, screen: &mut CliS
 }
 
 fn write_grades(
-    (ids, rows): (&[&str], &[StudentGrades]),
+    ids: &[&str],
+    mut rows: Vec<StudentGrades>,
     has_class_seeds: bool,
     matches: &ArgMatches,
     screen: &mut CliScreen,
 ) -> Result<CliExit, CliExit> {
     let (lang, value) = (screen.lang, |name| shared_options::string_value(matches, name));
     let folder = value("folder").unwrap_or_default();
+    let is_csv = matches.get_flag("csv") || matches.contains_id("out");
     if matches.get_flag("json") {
         table_file::write_text(
             value("out"),
-            &table::json_line(&table::to_json(ids, rows, has_class_seeds, lang)),
+            &table::json_line(&table::to_json(ids, &rows, has_class_seeds, lang)),
             &[&folder],
             screen,
         )?;
-    } else if matches.get_flag("csv") || matches.contains_id("out") {
-        table_file::write_table(&table::to_csv(ids, rows), &[&folder], matches, screen)?;
+    } else if is_csv {
+        table_file::write_table(&table::to_csv(ids, &rows), &[&folder], matches, screen)?;
         for remark in rows.iter().flat_map(|row| table::remarks(row, lang)) {
             screen.error(&remark);
         }
-    } else {
-        table::print_table(ids, rows, screen);
+    }
+    // JSON and CSV keep the order of the characters' codes, on which scripts may rely.
+    rows.stable_sort_by_key(|row| table::alphabetical_key(&row.name));
+    if !is_csv && !matches.get_flag("json") {
+        table::print_table(ids, &rows, screen);
     }
     if matches.contains_id("html") {
         table_file::write_text(
             value("html"),
-            &table::to_html(ids, rows, lang),
+            &table::to_html(ids, &rows, lang),
             &[&folder],
             screen,
         )?;

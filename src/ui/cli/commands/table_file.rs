@@ -27,7 +27,7 @@ use crate::cli::shared_options::string_value;
 
 /// The Turkish translations of the tables' headings and result values. The class list parser accepts these
 /// headings, so an exported list of exam codes can be read back.
-const TURKISH: [(&str, &str); 16] = [
+const TURKISH: [(&str, &str); 17] = [
     ("student", "Ad Soyad"),
     ("idnumber", "Öğrenci No"),
     ("email", "E-posta"),
@@ -35,6 +35,7 @@ const TURKISH: [(&str, &str); 16] = [
     ("code", "Kod"),
     ("total", "Toplam"),
     ("of", "Alıştırma Sayısı"),
+    ("ungraded", "Notlandırılmayan"),
     ("result", "Sonuç"),
     ("remarks", "Açıklama"),
     ("passed", "geçti"),
@@ -109,6 +110,7 @@ impl OutputKind {
             }
             (_, ["student", "passed", "of", ids @ ..]) => {
                 let known = embedded_assets::exercise_ids();
+                let ids = ids.strip_suffix(&["ungraded"]).unwrap_or(ids);
                 ids.iter()
                     .all(|id| known.contains(id))
                     .then_some(OutputKind::Table(Graded::Exercises))

@@ -11,9 +11,8 @@ use serde_json::{Value, json};
 use crate::course::embedded_assets::{self, WorkspaceSources};
 use crate::course::exercise_attempt::{MORE_SEEDS, class_seeds, first_seed};
 use crate::course::exercise_revision::{RevisionStatus, workspace_path};
-use crate::course::{
-    Exercise, Submission, grade_extra_seeds, grade_submission, load_submission, ron_loader,
-};
+use crate::course::grading_seeds::{SeedResults, grade_seeds};
+use crate::course::{Exercise, Submission, grade_submission, load_submission, ron_loader};
 use crate::course::{
     ExerciseState, LearnerProgress, incident_journal, learner_progress, review, shown_solutions,
 };
@@ -167,19 +166,40 @@ fn grade_readable_file(
         json!({"name": line.name, "demand": line.demand, "held": line.held, "seen": line.seen})
     });
     let mut grade = json!({"checks": checks.collect::<Vec<_>>(), "unanswered": verdict.open});
-    grade["remarks"] = json!(verdict.remarks(exercise));
+    let mut remarks = verdict.remarks(exercise);
     let mut passed = verdict.passed();
     if passed && exercise.needs_more_seeds() {
-        let hidden = class.map(|class| ("class_seeds", class_seeds(class, &exercise.id)));
-        // Report only the count, so that the class's seeds stay hidden.
-        for (name, seeds) in [("seeds", MORE_SEEDS)].into_iter().chain(hidden) {
-            let (pass_count, failure) = grade_extra_seeds(exercise, submission, seeds.clone())?;
-            grade[name] = json!({"passed": pass_count, "of": seeds.count()});
-            passed &= failure.is_none();
+        let public = grade_seeds(exercise, submission, &verdict, MORE_SEEDS, lang)?;
+        grade["seeds"] = json!({"passed": public.passed, "of": public.total});
+        remarks.extend(seed_remark(GradeCommandText::MissedSeeds, &public, lang));
+        passed = public.passed == public.total;
+        if let Some(class) = class {
+            let seeds = class_seeds(class, &exercise.id);
+            let secret = grade_seeds(exercise, submission, &verdict, seeds, lang)?;
+            grade["class_seeds"] = json!({"passed": secret.passed, "of": secret.total});
+            let text = if secret.is_enough_for_secret_seeds() {
+                GradeCommandText::MissedFewSecretSeeds
+            } else {
+                GradeCommandText::MissedSecretSeeds
+            };
+            remarks.extend(seed_remark(text, &secret, lang));
+            passed &= secret.is_enough_for_secret_seeds();
         }
     }
+    grade["remarks"] = json!(remarks);
     grade["result"] = json!(if passed { "passed" } else { "failed" });
     Ok(grade)
+}
+
+/// The remark on the missed seeds, if there are any.
+fn seed_remark(text: GradeCommandText, results: &SeedResults, lang: Lang) -> Option<String> {
+    let demands = Vec::from_iter(results.failed_demands.iter().map(|demand| format!("“{demand}”")));
+    let args = [
+        ("count", (results.total - results.passed).to_string()),
+        ("all", results.total.to_string()),
+        ("demands", demands.join(", ")),
+    ];
+    (results.passed < results.total).then(|| text.fill(lang, &args))
 }
 
 /// Errors: if the submission is missing or unreadable, returns the grade to report for it.

@@ -20,6 +20,7 @@ use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
+use super::saved_time::SavedTime;
 use super::student_names::{moodle_folder, shared_depth};
 use super::submissions::{
     ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, MAX_FILE_BYTES, file_name, has_extension,
@@ -88,6 +89,7 @@ struct Member {
     /// The size that the archive declares.
     size: u64,
     is_folder: bool,
+    saved: SavedTime,
     /// Why the entry must not be unpacked.
     refusal: Option<ExamText>,
 }
@@ -244,11 +246,11 @@ impl<'n> Unpacker<'n> {
     ) -> Result<Entry, String> {
         let lang = self.lang;
         if member.is_folder {
-            return Ok(Entry { path: member.path, content: Content::Folder });
+            return Ok(Entry { path: member.path, content: Content::Folder, saved: member.saved });
         }
         if member.path.matches('/').count() > MAX_DEPTH {
             let content = Content::Unread(GradeCommandText::TooDeep.text(lang).to_owned());
-            return Ok(Entry { path: member.path, content });
+            return Ok(Entry { path: member.path, content, saved: member.saved });
         }
         let content = match read_member(archive, &member) {
             Err(cause) => Content::Unread(cause.text(lang).to_owned()),
@@ -259,7 +261,7 @@ impl<'n> Unpacker<'n> {
                     .fill(lang, &[("file", self.name), ("folder", &folder), ("reason", &reason)])
             })?),
         };
-        Ok(Entry { path: member.path, content })
+        Ok(Entry { path: member.path, content, saved: member.saved })
     }
 
     fn write(&mut self, member: &Member, bytes: &[u8]) -> io::Result<PathBuf> {
@@ -321,10 +323,12 @@ fn list_members(archive: &mut Archive<'_>) -> Vec<Member> {
 fn describe_member(archive: &mut Archive<'_>, index: usize) -> Member {
     let mut name = archive.name_for_index(index).map(from_turkish_code_page).unwrap_or_default();
     let (mut size, mut refusal) = (0, Some(ExamText::EntryDamaged));
+    let mut saved = SavedTime::default();
     if let Ok(entry) = archive.by_index_raw(index) {
         // Many programs write UTF-8 without setting the zip flag.
         name = String::from_utf8(entry.name_raw().to_vec()).unwrap_or(name);
         size = entry.size();
+        saved = SavedTime::of_zip_entry(entry.last_modified(), entry.extra_data_fields());
         refusal = entry.encrypted().then_some(ExamText::EntryEncrypted);
     }
     let name = name.replace('\\', "/");
@@ -334,7 +338,7 @@ fn describe_member(archive: &mut Archive<'_>, index: usize) -> Member {
         refusal = Some(ExamText::EntryName);
     }
     let parts: Vec<&str> = name.split('/').filter(|part| !["", ".", ".."].contains(part)).collect();
-    Member { index, path: parts.join("/"), size, is_folder: name.ends_with('/'), refusal }
+    Member { index, path: parts.join("/"), size, is_folder: name.ends_with('/'), saved, refusal }
 }
 
 /// Errors: why the entry cannot be unpacked.

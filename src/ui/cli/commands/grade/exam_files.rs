@@ -158,7 +158,7 @@ pub(super) fn assign_files(
     let names = StudentNames::new(class.iter().map(|row| &row.student));
     let owners: OrderedMap<ExamCode, usize> = class.iter().map(|row| row.code).zip(0..).collect();
     let mut rejected = Vec::new();
-    for Entry { path, content } in entries() {
+    for Entry { path, content, .. } in entries() {
         let read = match content {
             Content::Folder => continue,
             Content::File(on_disk) => read_exam_file(on_disk, lang).map(|file| (on_disk, file)),

@@ -14,9 +14,13 @@ use crate::ui_texts::grade_command::GradeCommandText;
 
 use super::exercise_folders::{answer_files, create_workspace, has_work, is_source, is_work};
 use super::grading_process::SubprocessGrader;
+use super::saved_time::SavedTime;
 use super::students::{Student, is_answer};
 use super::submissions::{Entry, Submissions, file_name, has_extension, join, parent};
 use crate::cli::output::io_error_messages::describe_io_error;
+
+/// The most files that the remark on a student without an exercise names.
+const MAX_NAMED_FILES: usize = 5;
 
 #[derive(Default)]
 pub(super) struct StudentGrades {
@@ -57,7 +61,7 @@ impl StudentGrader<'_> {
             row.file_remarks.extend(student.loose.iter().map(|entry| self.remark(entry)));
         }
         if !row.has_handed_in {
-            row.file_remarks.push(GradeCommandText::NoWork.text(self.grader.lang).to_owned());
+            row.file_remarks.push(self.remark_on_missing_work());
         }
         for exercise in exercises {
             let mut grade = self.grade_exercise(exercise, &mut row);
@@ -75,6 +79,21 @@ impl StudentGrader<'_> {
             list.retain(|item| seen.insert(item.clone()));
         }
         row
+    }
+
+    /// Names the files of a student who has handed in no exercise.
+    fn remark_on_missing_work(&self) -> String {
+        let (files, lang) = (&self.student.other_files, self.grader.lang);
+        if files.is_empty() {
+            return GradeCommandText::NoWork.text(lang).to_owned();
+        }
+        let mut shown = Vec::from_iter(
+            files.iter().take(MAX_NAMED_FILES).map(|path| self.submissions.shown(path)),
+        );
+        if files.len() > MAX_NAMED_FILES {
+            shown.push(format!("… (+{})", files.len() - MAX_NAMED_FILES));
+        }
+        GradeCommandText::OnlyOtherFiles.fill(lang, &[("files", shown.join(", "))])
     }
 
     /// The student's folders for an exercise, by precedence. A symbolic link and its target count as one folder.
@@ -96,6 +115,7 @@ impl StudentGrader<'_> {
         let folders = self.distinct_folders(&exercise.id);
         let mut copies = folders.clone();
         copies.retain(|folder| has_work(submissions, folder, exercise));
+        self.move_latest_to_front(&mut copies, exercise);
         let untouched = folders
             .iter()
             .find(|folder| names.iter().any(|name| submissions.find(folder, name).is_some()));
@@ -109,7 +129,7 @@ impl StudentGrader<'_> {
                 row.journals.insert(exercise.id.clone(), journal);
             }
         }
-        row.file_remarks.extend(self.remarks_on_copies(&copies, &names));
+        row.file_remarks.extend(self.remarks_on_copies(&copies, exercise));
         let entries = folders.iter().flat_map(|folder| submissions.below(folder));
         let mut ungraded: Vec<&Entry> = entries.filter(|entry| is_unread_source(entry)).collect();
         if grade["result"] != "passed" {
@@ -138,14 +158,42 @@ impl StudentGrader<'_> {
         grade
     }
 
-    /// Names the copies after the first, which is the graded one. `names` are the files that hold the answer.
-    fn remarks_on_copies(&self, copies: &[&str], names: &[String]) -> Vec<String> {
+    /// When the student last saved a changed file of the answer in this folder.
+    fn saved_time(&self, folder: &str, exercise: &Exercise) -> SavedTime {
+        let mut names = answer_files(exercise);
+        names.retain(|name| {
+            self.submissions.read(folder, name).is_some_and(|text| is_work(&text, exercise))
+        });
+        let entries = names.iter().filter_map(|name| self.submissions.find(folder, name));
+        entries.map(|entry| entry.saved).max().unwrap_or_default()
+    }
+
+    /// Moves the first copy whose answer is not older than that of another to the front.
+    fn move_latest_to_front(&self, copies: &mut [&str], exercise: &Exercise) {
+        if copies.len() < 2 {
+            return;
+        }
+        let times = Vec::from_iter(copies.iter().map(|folder| self.saved_time(folder, exercise)));
+        let is_latest = |time: &SavedTime| !times.iter().any(|other| other.is_later_than(*time));
+        if let Some(index) = times.iter().position(is_latest) {
+            copies[..=index].rotate_right(1);
+        }
+    }
+
+    /// Names the copies after the first, which is the graded one.
+    fn remarks_on_copies(&self, copies: &[&str], exercise: &Exercise) -> Vec<String> {
         let (submissions, mut remarks) = (self.submissions, Vec::new());
-        let Some((graded, others)) = copies.split_first() else { return remarks };
+        let [graded, others @ ..] = copies else { return remarks };
+        let names = answer_files(exercise);
         let (same, different): (Vec<&str>, Vec<&str>) = others.iter().copied().partition(|other| {
             names.iter().all(|name| submissions.read(other, name) == submissions.read(graded, name))
         });
+        let (earlier, different): (Vec<&str>, Vec<&str>) =
+            different.into_iter().partition(|other| {
+                self.saved_time(graded, exercise).is_later_than(self.saved_time(other, exercise))
+            });
         for (text, folders) in [
+            (GradeCommandText::EarlierCopies, earlier),
             (GradeCommandText::DifferentCopies, different),
             (GradeCommandText::SeveralCopies, same),
         ] {
@@ -234,8 +282,8 @@ impl StudentGrader<'_> {
     }
 }
 
-/// Orders the copies of an exercise: `alistirmalar/ID` before other names, plain folders before zip files, and
-/// a workspace before those inside it.
+/// Orders the copies of an exercise that were saved at the same time: `alistirmalar/ID` before other names, plain
+/// folders before zip files, and a workspace before those inside it.
 fn precedence<'f>(folder: &'f str, id: &str) -> (bool, bool, Vec<&'f str>) {
     let is_renamed = file_name(folder) != id || file_name(parent(folder)) != WORKSPACE_DIR;
     let is_zipped = folder.split('/').any(|name| has_extension(name, &["zip"]));

@@ -6,11 +6,12 @@ use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::practice::Request;
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::exercise_folders::{ExerciseFolders, find_exercise_folders, short_id};
+use super::class_folder::ClassFolder;
+use super::exercise_folders::{ExerciseFolders, find_exercise_folders};
 use super::student_names::moodle_folder;
 use super::submissions::{
-    ARCHIVE_EXTENSIONS, Content, Entry, MAX_DEPTH, Submissions, file_name, has_extension,
-    is_hidden, is_zip_file, leading, parent,
+    ARCHIVE_EXTENSIONS, Content, Entry, Submissions, file_name, has_extension, is_hidden, leading,
+    parent,
 };
 
 /// In a Moodle download, this text follows the student's name and number. After it come the kind of
@@ -27,6 +28,8 @@ pub(super) struct Student<'s> {
     pub(super) loose: Vec<&'s Entry>,
     /// The symbolic links whose targets are inside the class's folder but outside this student's folder.
     pub(super) outside_links: Vec<&'s str>,
+    /// The files that do not look like answers. They are named if the student has handed in nothing else.
+    pub(super) other_files: Vec<&'s str>,
 }
 
 impl Student<'_> {
@@ -41,15 +44,22 @@ pub(super) struct Class<'s> {
     pub(super) students: OrderedMap<String, Student<'s>>,
     /// The files beside the students' folders that are neither work nor tables of grades.
     pub(super) unassigned: Vec<&'s str>,
-    /// The subfolder of the input that was taken as the class. It is reported to the teacher, because it
-    /// could also be the folder of a single student with several attempts.
-    pub(super) wrapper: Option<&'s str>,
+    /// Where the students' folders were looked for.
+    pub(super) folder: ClassFolder<'s>,
 }
 
-pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
+/// `students_in` is the folder that holds the students, if the teacher has named it.
+pub(super) fn find_students<'s>(
+    submissions: &'s Submissions,
+    students_in: Option<&'s str>,
+) -> Class<'s> {
     let folders = find_exercise_folders(submissions);
-    let layout = Layout::of(submissions, &folders);
-    let mut class = Class { wrapper: layout.wrapper, ..Class::default() };
+    let folder = match students_in {
+        Some(path) => ClassFolder { path, ambiguous_student: None },
+        None => ClassFolder::find(submissions, &folders),
+    };
+    let layout = Layout::of(submissions, &folders, folder.path);
+    let mut class = Class { folder, ..Class::default() };
     let (mut unopened_groups, mut single_files) = (Vec::new(), Vec::new());
     for entry in &submissions.entries {
         let path = entry.path.as_str();
@@ -83,10 +93,14 @@ pub(super) fn find_students(submissions: &Submissions) -> Class<'_> {
             && !is_practice()
         {
             student.loose.push(entry);
+        } else if is_file(entry) {
+            student.other_files.push(path);
         }
     }
     for (folder, id) in &folders {
-        let name = student_name(submissions, layout.student_root(folder).unwrap_or(folder));
+        // The folder of the class may be named after an exercise.
+        let Some(root) = layout.student_root(folder) else { continue };
+        let name = student_name(submissions, root);
         class.students.entry(name).or_default().folders.entry(*id).or_default().push(*folder);
     }
     for entry in single_files {
@@ -132,7 +146,7 @@ pub(super) fn is_answer(path: &str) -> bool {
             .any(|word| name.contains(word))
 }
 
-fn is_file(entry: &Entry) -> bool {
+pub(super) fn is_file(entry: &Entry) -> bool {
     matches!(entry.content, Content::File(_) | Content::Unread(_))
 }
 
@@ -143,77 +157,28 @@ fn is_link_out_of(root: &str, path: &str, submissions: &Submissions) -> bool {
         && !link.canonicalize().is_ok_and(|target| target.starts_with(input.join(root)))
 }
 
-/// Finds the subfolder that contains all the students' folders. Compressing or unpacking a class's folder
-/// often adds such a level.
-fn find_wrapper<'s>(
-    submissions: &'s Submissions,
-    folders: &ExerciseFolders<'s>,
-) -> Option<&'s str> {
-    let is_zip = is_zip_file(&submissions.name);
-    let (mut current, mut wrapper) = ("", None);
-    for depth in 1..=MAX_DEPTH {
-        let (mut children, mut with_work) = (OrderedSet::new(), OrderedSet::new());
-        for entry in &submissions.entries {
-            let path = entry.path.as_str();
-            let child = leading(path, depth);
-            if is_hidden(path) || parent(child) != current {
-                continue;
-            }
-            if moodle_folder(child).is_some() {
-                return (is_zip && current == student_name(submissions, "")).then_some(current);
-            }
-            if child != path || !is_file(entry) {
-                children.insert(child);
-            }
-            let may_be_work =
-                is_answer(path) || entry.problem().is_some() || folders.contains_key(&parent(path));
-            if child != path && may_be_work {
-                with_work.insert(child);
-            }
-        }
-        if children.iter().any(|child| is_part_of_workspace(child, folders)) {
-            break;
-        }
-        // A folder on the disk may hold a single student, so two of its children must contain work. A zip
-        // file often has an extra level, so two children or a folder with the zip's name are enough.
-        let is_class = are_several_students(submissions, &with_work)
-            || is_zip
-                && (are_several_students(submissions, &children)
-                    || current == student_name(submissions, ""));
-        if is_class && !current.is_empty() {
-            wrapper = Some(current);
-        }
-        let [only] = Vec::from_iter(children)[..] else { break };
-        current = only;
-    }
-    wrapper
-}
-
-/// Whether a folder or an archive is named after `alistirmalar` or an exercise, and so not after a student.
-fn is_part_of_workspace(path: &str, folders: &ExerciseFolders<'_>) -> bool {
-    let name = file_name(path).to_lowercase().replace('ı', "i").replace('ş', "s");
-    name.starts_with(WORKSPACE_DIR)
-        || folders.get(path).is_some_and(|id| name.starts_with(short_id(id)))
-}
-
 /// Where the students' own folders and archives are.
 struct Layout<'s> {
     /// Whether the input is the work of one student, such as the zip file that the page exports.
     is_one_student: bool,
     /// The folders and archives that hold several students.
     groups: OrderedSet<&'s str>,
-    wrapper: Option<&'s str>,
 }
 
 impl<'s> Layout<'s> {
-    fn of(submissions: &'s Submissions, folders: &ExerciseFolders<'s>) -> Self {
+    fn of(
+        submissions: &'s Submissions,
+        folders: &ExerciseFolders<'s>,
+        class_folder: &'s str,
+    ) -> Self {
         let may_be_of_another_student = |entry: &Entry| {
             let top = leading(&entry.path, 1);
             let is_file = matches!(entry.content, Content::File(_)) && top == entry.path;
             !is_file && !is_hidden(top) && top != WORKSPACE_DIR && folders.get(top) != Some(&top)
         };
-        let is_one_student =
-            !folders.is_empty() && !submissions.entries.iter().any(may_be_of_another_student);
+        let is_one_student = class_folder.is_empty()
+            && !folders.is_empty()
+            && !submissions.entries.iter().any(may_be_of_another_student);
         let paths = || submissions.entries.iter().map(|entry| entry.path.as_str());
         let mut groups = OrderedSet::new();
         let mut first_in_folder = OrderedMap::new();
@@ -223,12 +188,11 @@ impl<'s> Layout<'s> {
                 groups.extend(folder.match_indices('/').map(|(end, _)| &folder[..end]));
             }
         }
-        let wrapper = find_wrapper(submissions, folders);
-        if let Some(folder) = wrapper {
-            groups.extend(folder.match_indices('/').map(|(end, _)| &folder[..end]));
-            groups.insert(folder);
+        if !class_folder.is_empty() {
+            groups.extend(class_folder.match_indices('/').map(|(end, _)| &class_folder[..end]));
+            groups.insert(class_folder);
         }
-        Layout { is_one_student, groups, wrapper }
+        Layout { is_one_student, groups }
     }
 
     /// The path of the student's folder, archive or single file. It is empty for the input itself, and `None`
@@ -244,7 +208,7 @@ impl<'s> Layout<'s> {
 
 /// Whether a path is a folder whose name does not come from an archive. The folder `ali.tar` is taken for a
 /// username, unless an archive such as `ali.tar.gz` is beside it.
-fn is_plain_folder(submissions: &Submissions, path: &str) -> bool {
+pub(super) fn is_plain_folder(submissions: &Submissions, path: &str) -> bool {
     // A zip file need not have entries for its folders.
     let is_folder =
         submissions.find("", path).is_none_or(|entry| matches!(entry.content, Content::Folder));
@@ -255,22 +219,16 @@ fn is_plain_folder(submissions: &Submissions, path: &str) -> bool {
     !path.is_empty() && is_folder && !has_extension(path, &["zip"]) && !has_archive
 }
 
-/// Whether these folders and archives would get more than one row in the table.
-fn are_several_students(submissions: &Submissions, roots: &OrderedSet<&str>) -> bool {
-    let mut names = roots.iter().map(|root| student_name(submissions, root));
-    let Some(first) = names.next() else { return false };
-    names.any(|name| name != first)
-}
-
 /// Returns the name of a student's row. `ben`, `ben.zip` and `ben.tar.gz` all give `ben`.
-fn student_name(submissions: &Submissions, root: &str) -> String {
+pub(super) fn student_name(submissions: &Submissions, root: &str) -> String {
     let input = Path::new(&submissions.name).file_name().and_then(|name| name.to_str());
     let mut name =
         if root.is_empty() { input.unwrap_or(&submissions.name) } else { file_name(root) };
-    if let Some((student, rest)) = name.split_once(MOODLE_SEPARATOR)
-        && (rest.contains('.') || rest.split_once('_').is_some_and(|(_, file)| !file.is_empty()))
-    {
-        return format!("{student}{MOODLE_SEPARATOR}file");
+    // Moodle writes one folder or file for each kind of submission, such as `file` and `onlinetext`.
+    if let Some((student, rest)) = name.split_once(MOODLE_SEPARATOR) {
+        // The name of a folder may end with an underscore after the kind.
+        let end = if matches!(rest.split_once('_'), Some((_, ""))) { "_" } else { "" };
+        return format!("{student}{MOODLE_SEPARATOR}file{end}");
     }
     if name.contains('.') && is_plain_folder(submissions, root) {
         return name.to_owned();

@@ -16,6 +16,7 @@ use crate::ui_texts::grade_command::GradeCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::archive::Unpacker;
+use super::saved_time::SavedTime;
 use crate::cli::commands::table_file::Graded;
 use crate::cli::output::file_error::wrap_read_error;
 use crate::cli::output::io_error_messages::describe_io_error;
@@ -44,6 +45,7 @@ pub(super) struct Entry {
     /// a single file is graded.
     pub(super) path: String,
     pub(super) content: Content,
+    pub(super) saved: SavedTime,
 }
 
 impl Entry {
@@ -85,7 +87,11 @@ impl Submissions {
             }));
             entries
         } else if root.is_file() {
-            vec![Entry { path: String::new(), content: file_content(root, lang) }]
+            vec![Entry {
+                path: String::new(),
+                content: file_content(root, lang),
+                saved: SavedTime::of_file(root),
+            }]
         } else {
             let mut listing = FolderListing { root, graded, lang, entries: Vec::new() };
             listing
@@ -160,7 +166,7 @@ impl FolderListing<'_> {
             } else {
                 Content::Folder
             };
-            self.entries.push(Entry { path, content });
+            self.entries.push(Entry { path, content, saved: SavedTime::of_file(&file) });
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::ui_texts::escaping::escape_unprintable;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
-use crate::ui_texts::{Key as _, Lang};
+use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
 use super::StudentGrades;
 use super::exercise_folders::short_id;
@@ -56,6 +56,26 @@ fn passed_count(row: &StudentGrades) -> usize {
     row.grades.iter().filter(|grade| grade_result(grade) == "passed").count()
 }
 
+/// The number of exercises that `passed` leaves out although they may be right.
+fn ungraded_count(row: &StudentGrades) -> usize {
+    row.grades.iter().filter(|grade| grade_result(grade) == "not-graded").count()
+}
+
+/// The key that sorts names by the Turkish alphabet, whatever their case: each letter without its diacritic, and
+/// whether it is the later one of a pair such as `c` and `ç`, or `ı` and `i`.
+pub(super) fn alphabetical_key(name: &str) -> Vec<(String, bool)> {
+    let mut key: Vec<(String, bool)> = Vec::new();
+    for ch in name.chars() {
+        // macOS stores the diacritics in file names as separate characters.
+        if let (Some(last), '\u{300}'..='\u{36f}') = (key.last_mut(), ch) {
+            last.1 |= ch != '\u{302}';
+        } else {
+            key.push((fold_case_and_diacritics(&ch.to_string()), "çÇğĞiİîöÖşŞüÜ".contains(ch)));
+        }
+    }
+    key
+}
+
 /// Formats the grades in the `prova.class/1` schema.
 pub(super) fn to_json(
     ids: &[&str],
@@ -68,7 +88,8 @@ pub(super) fn to_json(
             "name": row.name, "handed_in": row.has_handed_in, "remarks": remarks(row, lang),
             "folder": row.workspaces.first(),
             "other_folders": row.workspaces.get(1..).unwrap_or_default(),
-            "passed": passed_count(row), "of": ids.len(), "exercises": row.grades,
+            "passed": passed_count(row), "of": ids.len(), "ungraded": ungraded_count(row),
+            "exercises": row.grades,
         })
     };
     json!({
@@ -116,12 +137,14 @@ pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> Strin
 
 /// Formats the grades as CSV with a byte order mark, which Excel needs to read UTF-8.
 pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
-    let mut text =
-        String::from('\u{feff}') + &csv_line([&["student", "passed", "of"], ids].concat());
+    let mut text = String::from('\u{feff}')
+        + &csv_line([&["student", "passed", "of"], ids, &["ungraded"]].concat());
     for row in rows {
         let (passed, total) = (passed_count(row).to_string(), ids.len().to_string());
         let start = [row.name.as_str(), &passed, &total];
-        text += &csv_line(start.into_iter().chain(row.grades.iter().map(grade_result)));
+        let ungraded = ungraded_count(row).to_string();
+        let results = row.grades.iter().map(grade_result);
+        text += &csv_line(start.into_iter().chain(results).chain([ungraded.as_str()]));
     }
     text
 }
