@@ -39,6 +39,7 @@ mod prompt_options;
 mod prompt_steps;
 mod proxies_and_tokens;
 mod replayed;
+mod same_inputs;
 mod serve;
 mod server_settings;
 mod shell;

@@ -80,6 +80,9 @@ fn a_guessed_step_shows_the_right_one_and_not_all_the_others() {
         (r#"node_drain("n1")"#, "the nearest steps: drain, "),
         (r#"scael("deployment/web", 2)"#, "example: scale("),
         (r#"kill_node("n1")"#, "the nearest steps: crash, "),
+        (r#"disconnect(node("n1"))"#, "example: partition("),
+        (r#"isolate_node("n1")"#, "the nearest steps: partition, "),
+        ("reconnect()", "example: heal()"),
         ("zzz()", "the nearest steps: "),
     ] {
         let printed = errors(&[guess]).expect(guess);

@@ -18,6 +18,7 @@ crate::texts! {
         ManDescription { tr: "AÇIKLAMA", en: "DESCRIPTION" },
         ManCommands { tr: "KOMUTLAR", en: "COMMANDS" },
         Junit { tr: "sonucu CI için JUnit XML raporu olarak yazar", en: "Write the verdict as a JUnit XML report" },
+        Namespace { tr: "Ad alanı yazılmamış nesnelerin ad alanı", en: "The namespace of the objects that have none" },
         NoJunit {
             tr: "`{file}` Prova'nın yazdığı bir JUnit raporu olmadığı için üstüne yazılmaz; --junit için başka bir ad verin",
             en: "`{file}` is not a JUnit report written by Prova and is not overwritten; give --junit another name",
@@ -29,6 +30,42 @@ crate::texts! {
         ApplyHint {
             tr: "bildirim dosyalarını benzetilen bir kümeye uygulamak için: prova run {files}",
             en: "to apply manifests to a simulated cluster: prova run {files}",
+        },
+        KubectlHint {
+            tr: "kubectl komutları bir senaryonun ya da bildirim dosyalarının kümesinde çalışır; örneğin: prova kubectl node-failure -- {command}",
+            en: "a kubectl command runs on the cluster of a scenario or of manifests, for example: prova kubectl node-failure -- {command}",
+        },
+        KustomizeHint {
+            tr: "`fits`, kustomize çıktısını standart girdiden okur: kubectl kustomize {folder} | prova ask {arguments}",
+            en: "`fits` reads the output of kustomize from standard input: kubectl kustomize {folder} | prova ask {arguments}",
+        },
+        RunOptionHint {
+            tr: "bu seçenek `run` komutunda var: prova run {arguments}",
+            en: "`run` has this option: prova run {arguments}",
+        },
+        ListScenariosHint {
+            tr: "hazır senaryoları görmek için: prova list",
+            en: "to see the built-in scenarios: prova list",
+        },
+        DefaultScenario {
+            tr: "not: dosya verilmediği için hazır senaryo {name} oynatılıyor; kendi dosyalarınız için: prova run DOSYA…",
+            en: "note: no file was given, so the built-in scenario {name} runs; for your own files: prova run FILE…",
+        },
+        OneSeed {
+            tr: "not: --seeds {seed} yalnızca {seed} numaralı tohumu oynatır; {seed} tohum için: --seeds 1..{seed}",
+            en: "note: --seeds {seed} runs only the seed {seed}; for {seed} seeds: --seeds 1..{seed}",
+        },
+        OneObject {
+            tr: "dosyalardan sonra tek bir nesne (pod/web) ya da tırnak içinde bir sorgu (\"who-can delete pods\") yazın",
+            en: "after the files, give one object (pod/web) or a query in quotes (\"who-can delete pods\")",
+        },
+        ObjectOrFolder {
+            tr: "not: `{name}` bir nesnenin adı sayıldı; aynı adlı klasör için `{name}/` yazın",
+            en: "note: `{name}` was taken as the name of an object; for the folder of that name, write `{name}/`",
+        },
+        RecordHint {
+            tr: "önce bir koşuyu kaydedin: prova run {shell_file} --record kayit.jsonl; sonra: prova replay kayit.jsonl",
+            en: "record a run first: prova run {shell_file} --record run.jsonl; then: prova replay run.jsonl",
         },
         OutputHint {
             tr: "sonucu JSON olarak almak için: --json; nesneler için: prova kubectl DOSYA -- get pods -o yaml",

@@ -87,7 +87,10 @@ mod tests {
     #[test]
     fn hundred_savepoints_take_13_clones_and_a_rollback_restores_the_last() {
         let sources = |_: &str| Ok::<_, ReadError>(DUMP.to_owned());
-        let dump = LoadedDump::read(&["dump.json"], &[], &sources).value.expect("a valid dump");
+        let dump =
+            LoadedDump::read(&["dump.json"], &[], &crate::scenario::Overrides::default(), &sources)
+                .value
+                .expect("a valid dump");
         let (inputs, options) = (AskInputs::default(), AskOptions::default());
         let study = ClusterDumpStudy::new(dump, inputs, options, Box::new(drop)).expect("a study");
         let mut trial = study.fork_trial(study.base.clone()).expect("a trial");

@@ -20,6 +20,7 @@ use crate::scenario::normalize_windows_paths::normalize_path;
 use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::text_encoding::{DecodedFile, decode};
 use crate::ui_texts::cli::CliMessage;
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::output_files::OutputFileText;
 use crate::ui_texts::{Key as _, Lang};
 
@@ -369,6 +370,8 @@ pub(super) fn not_found_error(name: &str, lang: Lang) -> InputArgError {
     if !similar.is_empty() {
         let hint = CliMessage::DidYouMean.fill(lang, &[("names", similar.join(", "))]);
         text = format!("{text}\n  {hint}");
+    } else if !name.contains(['.', '/', '\\']) {
+        text = format!("{text}\n  {}", MinorCommandText::ListScenariosHint.text(lang));
     }
     InputArgError(text)
 }

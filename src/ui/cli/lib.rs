@@ -19,7 +19,7 @@
 //! | `explanation_text` | a diagnosis and a causal chain as text |
 //! | `prepared_run` `run_playback_loop` | a loaded plan; the loop that runs it |
 //! | `shards` | `--shard` and `--merge`: one job on many machines |
-//! | `verdict_options` | `--ignore` and `--namespace` |
+//! | `verdict_options` | `--ignore` and `--ignore-file` |
 //! | `shared_options` `clap_command_tree` | options that commands share; builders for clap |
 //! | `bug_option` `catalog_option` `chapter_argument` | `--bug`, `--catalog` and chapter names |
 //! | `skipped_folders` | the subfolders that a folder argument leaves out |

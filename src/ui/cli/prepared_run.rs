@@ -78,6 +78,10 @@ pub(super) fn format_command_line(
         let name = files.first().map(|name| folder_of(name).unwrap_or(name));
         args.extend(name.map(|name| match name.strip_prefix(KUSTOMIZED) {
             Some(folder) => format!("-k {}", quoted(folder)),
+            // Without the slash, `explain` could take a folder for the object.
+            None if verb == "explain" && Path::new(name).is_dir() => {
+                quoted(&format!("{}/", name.trim_end_matches('/')))
+            }
             None => quoted(name),
         }));
     }

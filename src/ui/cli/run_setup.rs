@@ -73,12 +73,7 @@ pub(super) fn load_inputs(
     };
     screen.hides_answers = names.iter().any(|name| is_in_unsolved_exercise(name));
     let overrides = Overrides { folders: fully_listed_folders(inputs), ..overrides.clone() };
-    let mut prepared =
-        load_resolved(names, &overrides, sources, json, screen).inspect_err(|_| {
-            if let Some(file) = inputs.iter().find(|name| is_recording(name)) {
-                screen.error(&MinorCommandText::ReplayHint.fill(screen.lang, &[("file", file)]));
-            }
-        })?;
+    let mut prepared = load_resolved(names, &overrides, sources, json, screen)?;
     if let Some(note) =
         super::skipped_folders::skipped_folders_note(inputs, &prepared.names, screen.lang)
     {
@@ -110,7 +105,15 @@ pub(super) fn load_resolved(
     drop(progress);
     let (diagnostics, files) = (&loaded.diagnostics, &loaded.files);
     let Some(mut plan) = loaded.value else {
-        show_errors(diagnostics, files, json, screen);
+        // Each line of a recording would give an error.
+        let recording = names.iter().find(|name| is_recording(name));
+        if json || recording.is_none() {
+            show_errors(diagnostics, files, json, screen);
+        }
+        if let Some(file) = recording {
+            let hint = MinorCommandText::ReplayHint.fill(lang, &[("file", file)]);
+            screen.error(&format!("{}: {hint}", CliMessage::Error.text(lang)));
+        }
         return Err(load_exit_code(diagnostics, files, &names));
     };
     let mut remarks = super::output::folded_diagnostics::format_lines(diagnostics, files, lang);

@@ -9,6 +9,7 @@ use crate::scenario::Overrides;
 use crate::scenario::load::KUSTOMIZED;
 use crate::ui_texts::cli::HelpText;
 use crate::ui_texts::diagnostics::charts::ChartText;
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::clap_command_tree::{
@@ -44,6 +45,16 @@ pub(super) fn kustomize_arg(lang: Lang) -> Arg {
     arg.action(ArgAction::Append).help(HelpText::Kustomize.text(lang))
 }
 
+/// Defines the `-n` option, which [`parse_overrides`] turns into a setting.
+pub(super) fn namespace_arg(lang: Lang) -> Arg {
+    option(lang, ("namespace", "ad-alani"), "AD", MinorCommandText::Namespace).short('n')
+}
+
+/// The options with which every command that judges or shows a run reads its inputs.
+pub(super) fn input_args(lang: Lang) -> impl Iterator<Item = Arg> {
+    [kustomize_arg(lang), namespace_arg(lang)].into_iter().chain(override_args(lang))
+}
+
 /// The options for the dashboard's start time, lesson and appearance.
 pub(super) fn display_args(lang: Lang) -> [Arg; 4] {
     let [theme, ascii] = theme_args(lang);
@@ -73,12 +84,17 @@ pub(super) fn parse_overrides(matches: &ArgMatches) -> Overrides {
         .into_iter()
         .filter_map(|name| bug_option::setting_for_bug(&name));
     let definitions = is_set(matches, "assume-crds").then(|| "assume-crds=true".to_owned());
+    let namespace = string_value(matches, "namespace").map(|name| format!("namespace={name}"));
     Overrides {
         seed: integer_value(matches, "seed"),
         until: string_value(matches, "until"),
         nodes: integer_value(matches, "nodes")
             .map(|count| u32::try_from(count).unwrap_or(u32::MAX)),
-        settings: bugs.chain(definitions).chain(string_values(matches, "set")).collect(),
+        settings: bugs
+            .chain(definitions)
+            .chain(string_values(matches, "set"))
+            .chain(namespace)
+            .collect(),
         namespaces: is_set(matches, "create-namespace"),
         folders: Vec::new(),
     }

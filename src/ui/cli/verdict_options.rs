@@ -1,5 +1,5 @@
-//! The options `--ignore` and `--namespace`. They are stored as settings, so that they also apply to recordings and to
-//! other commands.
+//! The options `--ignore` and `--ignore-file`. They are stored as a setting, so that they also apply to recordings and
+//! to other commands.
 
 use clap::{Arg, ArgMatches};
 
@@ -15,14 +15,12 @@ use super::shared_options::{string_value, string_values};
 texts! {
     enum OptionText {
         Ignore { tr: "Bu nesnenin arızalarını ve belirsizliklerini sonuca katmaz: shop/web, shop/*", en: "Leave this object's failures and doubts out of the verdict: shop/web, shop/*" },
-        Namespace { tr: "Ad alanı yazılmamış nesnelerin ad alanı", en: "The namespace of the objects that have none" },
         Form { tr: "{error}. Ad alanını ve adı birlikte yazın; örneğin `{name}`", en: "{error}. Write the namespace and the name, such as `{name}`" },
     }
 }
 
-pub(super) fn args(lang: Lang) -> [Arg; 3] {
+pub(super) fn args(lang: Lang) -> [Arg; 2] {
     [
-        option(lang, ("namespace", "ad-alani"), "AD", OptionText::Namespace).short('n'),
         repeatable_option(lang, ("ignore", "yok-say"), "AD", OptionText::Ignore),
         option(lang, ("ignore-file", "yok-say-dosyasi"), "DOSYA", AskCommandText::IgnoreFile),
     ]
@@ -45,9 +43,7 @@ pub(super) fn read_ignored_names(matches: &ArgMatches) -> Result<Vec<String>, St
 /// The options as `NAME=VALUE` settings.
 pub(super) fn parse_settings(matches: &ArgMatches) -> Result<Vec<String>, String> {
     let names = read_ignored_names(matches)?;
-    let ignore = (!names.is_empty()).then(|| format!("ignore={}", names.join(",")));
-    let namespace = string_value(matches, "namespace").map(|name| format!("namespace={name}"));
-    Ok(namespace.into_iter().chain(ignore).collect())
+    Ok(Vec::from_iter((!names.is_empty()).then(|| format!("ignore={}", names.join(",")))))
 }
 
 /// The error for the first ignored name that matches no object.

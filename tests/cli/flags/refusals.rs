@@ -56,6 +56,7 @@ fn a_typo_gets_a_suggestion() {
             "max-requests-inflght=1",
             "P0451 there is no setting called `max-requests-inflght` [\"max-requests-inflight\"",
         ),
+        ("grace=20s", "\"node-monitor-grace-period\""),
         ("eviction-hrad=x", "[\"eviction-hard\""),
         ("evictionHard.memory.avialable=1Gi", "[\"evictionHard.memory.available\""),
         ("audit-log-pth=-", "P0451 there is no setting called `audit-log-pth` [\"audit-log-path\""),

@@ -71,7 +71,7 @@ fn merged_shards_report_the_same_inconclusive_result_as_an_unsharded_run() {
         "      volumes: [{name: v, hostPath: {path: /d, type: Directory}}]\n      containers:";
     let text = scenario(FAILING).replace("      containers:", volume);
     // One seed, so that the second shard is empty.
-    assert_merge_matches_unsharded("shards-open", &text, "a.ron --seeds 7", &[""], 7);
+    assert_merge_matches_unsharded("shards-open", &text, "a.ron --seeds 7..7", &[""], 7);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! `fits FILE`: whether manifests can be scheduled, what a quota rejects, which pods are preempted, and how
+//! `fits FILE...`: whether manifests can be scheduled, what a quota rejects, which pods are preempted, and how
 //! many more replicas would fit.
 
 mod final_health;
@@ -41,7 +41,7 @@ pub(super) const QUESTION: QuestionSpec = QuestionSpec {
     name: "fits",
     arguments: &["DOSYA"],
     about: AskQuestionText::Fits,
-    options: &[],
+    options: &["namespace"],
     failure_is_risk: true,
     ask: answer_question,
 };
@@ -53,7 +53,9 @@ const CREATE_JOB: &str = "kubectl create job ";
 const HEADROOM_LIMITS: (usize, usize) = (5, 200);
 
 struct FitExperiment {
-    /// The `FILE` argument.
+    /// The `FILE` arguments.
+    arguments: Vec<String>,
+    /// The arguments as one name, for messages.
     name: String,
     /// The files that have objects to apply.
     files: Vec<String>,
@@ -71,7 +73,7 @@ fn answer_question(
     study: &ClusterDumpStudy,
     arguments: &[String],
 ) -> Result<Vec<QuestionAnswer>, AskError> {
-    let fits = FitExperiment::load(study, arguments.first().cloned().unwrap_or_default())?;
+    let fits = FitExperiment::load(study, arguments.to_vec())?;
     answer_experiments(study, &[fits], study.seed_count(3))
 }
 
@@ -382,7 +384,7 @@ impl Experiment for FitExperiment {
     }
 
     fn args(&self) -> Vec<String> {
-        vec![QUESTION.name.to_owned(), self.name.clone()]
+        [QUESTION.name.to_owned()].into_iter().chain(self.arguments.iter().cloned()).collect()
     }
 
     fn run(

@@ -47,4 +47,9 @@ impl QuestionSpec {
     pub fn required_arg_count(&self) -> usize {
         self.arguments.iter().filter(|arg| !arg.starts_with('[')).count()
     }
+
+    /// Whether the arguments are files of manifests, of which there may be any number.
+    pub fn takes_files(&self) -> bool {
+        self.arguments == ["DOSYA"]
+    }
 }

@@ -21,10 +21,12 @@ pub struct LoadedDump {
 }
 
 impl LoadedDump {
-    /// Reads the named files, as `cluster: (from: …)` does in a scenario that applies `manifests`.
+    /// Reads the named files, as `cluster: (from: …)` does in a scenario that applies `manifests`. The
+    /// `overrides` may give those a namespace.
     pub fn read(
         names: &[&str],
         manifests: &[&str],
+        overrides: &Overrides,
         sources: &dyn Sources,
     ) -> LoadOutcome<LoadedDump> {
         let mut loader = ScenarioLoader::new(sources);
@@ -41,6 +43,7 @@ impl LoadedDump {
             loader.diagnostics.push(Diagnostic::error(&NOT_A_DUMP, location).arg("file", name));
             return loader.finish(None);
         }
+        loader.read_namespace(None, overrides);
         loader.read_manifest_values(manifests, None);
         loader.import_dump(texts);
         let caveats = unreadable_dump_objects::skipped_object_caveats(&loader.diagnostics);

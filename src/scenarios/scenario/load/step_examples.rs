@@ -15,6 +15,11 @@ pub(super) const ACTION_FIELD: &str = "do";
 /// One line for each of [`Action::WORDS`].
 const EXAMPLES: &str = include_str!("step_examples.txt");
 const NODE_STEPS: [&str; 4] = ["crash", "recover", "shut_down", "drain"];
+/// Words that users guess for a network fault or its end, with the steps that they mean.
+const NETWORK_WORDS: [(&[&str], [&str; 2]); 2] = [
+    (&["disconnect", "isolate", "unplug", "cut", "split", "netsplit"], ["partition", "slow_link"]),
+    (&["reconnect", "connect"], ["heal", "recover"]),
+];
 
 static UNKNOWN_STEP: CodeText = CodeText {
     help: Some(LocalizedText {
@@ -77,8 +82,14 @@ pub(super) fn add_example(error: &mut Diagnostic, action: &SyntaxNode) {
     if !Action::WORDS.contains(&word) && text_argument(error, "choices") == Action::WORDS.join(", ")
     {
         let mut nearest = find_nearest_words(word, Action::WORDS);
-        // No step has `node` in its name, so by spelling alone `kill_node` would lead to `fill_inodes`.
-        if word.split('_').any(|part| part == "node") {
+        let meant = NETWORK_WORDS
+            .iter()
+            .find(|(guesses, _)| word.split('_').any(|part| guesses.contains(&part)));
+        if let Some((_, steps)) = meant {
+            nearest = steps.to_vec();
+            error.suggestions.clear();
+        } else if word.split('_').any(|part| part == "node") {
+            // No step has `node` in its name, so by spelling alone `kill_node` would lead to `fill_inodes`.
             nearest.retain(|step| word.contains(step));
             nearest.extend(NODE_STEPS.into_iter().filter(|step| !word.contains(step)));
             error.suggestions.retain(|step| word.contains(step.as_str()));

@@ -6,6 +6,7 @@ use crate::diagnostic::{Diagnostic, PlaceholderValue, Severity};
 use crate::did_you_mean::find_similar_words;
 use crate::kernel::{OrderedMap, StableSort as _};
 use crate::schema::Scalar;
+use crate::simulation_texts::LocalizedText;
 use crate::simulation_texts::diagnostics::CodeText;
 use crate::simulation_texts::diagnostics::component_flags::{self as texts, SettingOrigin};
 use crate::source::SourceLocation;
@@ -20,6 +21,16 @@ use super::{
 };
 
 pub(crate) type ScenarioSettings = OrderedMap<Spanned<String>, Spanned<Scalar>>;
+
+static PART_OF_SETTING: CodeText = CodeText {
+    help: Some(LocalizedText {
+        tr: "adında bu sözcük geçen ayarları görmek için: prova settings {word}",
+        en: "to list the settings that have this word in their name: prova settings {word}",
+    }),
+    ..texts::UNKNOWN_SETTING
+};
+/// The most names that are suggested for a word of a setting's name.
+const MAX_SUGGESTIONS: usize = 3;
 
 /// If a setting is assigned twice, the higher precedence wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -121,6 +132,11 @@ fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
         let elsewhere = settings_named(flag).into_iter().map(SettingInfo::full_name);
         return not_simulated_error(flag, first.origin, &components.join(", ")).suggest(elsewhere);
     }
+    let containing = settings_with_word(flag);
+    if !containing.is_empty() && settings_named(flag).is_empty() {
+        let error = error_without_location(&PART_OF_SETTING).arg("name", name).arg("word", flag);
+        return error.suggest(containing);
+    }
     let others = upstream_flag_list::find_unsimulated(flag)
         .into_iter()
         .filter(|entry| names_match(entry.name, flag));
@@ -140,6 +156,19 @@ fn unknown_setting_error(name: &str, suggestions: Vec<String>) -> Diagnostic {
         );
     }
     error_without_location(&texts::UNKNOWN_SETTING).arg("name", name).suggest(suggestions)
+}
+
+/// The first settings whose names have `word` between hyphens, such as `node-monitor-grace-period` for `grace`.
+fn settings_with_word(word: &str) -> Vec<String> {
+    let part = format!("-{word}-");
+    let mut names: Vec<String> = Vec::new();
+    for setting in super::ALL.iter().filter(|setting| format!("-{}-", setting.flag).contains(&part))
+    {
+        let is_unique = find(setting.flag).is_ok_and(|found| found == *setting);
+        names.push(if is_unique { setting.flag.to_owned() } else { setting.full_name() });
+    }
+    names.truncate(MAX_SUGGESTIONS);
+    names
 }
 
 fn invalid_value_error(

@@ -3,6 +3,7 @@
 use clap::ArgMatches;
 use serde_json::json;
 
+use crate::scenario::Overrides;
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::{Key as _, Lang};
 
@@ -19,6 +20,7 @@ pub(super) const VERB: SubcommandSpec =
 
 struct CheckArgs {
     files: Vec<String>,
+    overrides: Overrides,
     json: bool,
 }
 
@@ -29,15 +31,17 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
                 .num_args(1..)
                 .required_unless_present("kustomize"),
         )
-        .arg(shared_options::kustomize_arg(lang))
+        .args(shared_options::input_args(lang))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
-    check_files(
-        &CheckArgs { files: shared_options::input_paths(matches), json: matches.get_flag("json") },
-        screen,
-    )
+    let args = CheckArgs {
+        files: shared_options::input_paths(matches),
+        overrides: shared_options::parse_overrides(matches),
+        json: matches.get_flag("json"),
+    };
+    check_files(&args, screen)
 }
 
 /// Checks each scenario separately and all manifests together.
@@ -49,7 +53,7 @@ fn check_files(args: &CheckArgs, screen: &mut CliScreen) -> CliExit {
     let manifests: Vec<String> = inputs.iter().filter(|name| !is_scenario(name)).cloned().collect();
     let mut worst = CliExit::Success;
     for files in scenarios.into_iter().chain((!manifests.is_empty()).then_some(manifests)) {
-        match load_inputs(&files, &crate::scenario::Overrides::default(), args.json, screen) {
+        match load_inputs(&files, &args.overrides, args.json, screen) {
             Ok(prepared) => print_success(&prepared, args.json, screen),
             Err(exit) => worst = worst.max(exit),
         }

@@ -18,8 +18,7 @@ pub(super) const VERB: SubcommandSpec =
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     subcommand(lang, names, HelpText::Dashboard, "[DOSYA…]")
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::DashboardFiles).num_args(1..))
-        .arg(shared_options::kustomize_arg(lang))
-        .args(shared_options::override_args(lang))
+        .args(shared_options::input_args(lang))
         .args(shared_options::display_args(lang))
         .arg(shared_options::mouse_arg(lang))
 }

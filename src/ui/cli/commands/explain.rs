@@ -19,6 +19,9 @@ use crate::ui_texts::{Key as _, Lang, diagnostics};
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::commands::explain_answer::{Answer, AnswerOptions};
+use crate::cli::commands::explain_arguments::{
+    find_stray_word, is_manifest_folder, may_be_input, take_object,
+};
 use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
 use crate::cli::commands::explain_json::{with_explanation, with_past};
@@ -38,9 +41,12 @@ use crate::cli::{number_format, object_state, shared_options};
 pub(super) const VERB: SubcommandSpec =
     SubcommandSpec { name: "explain", alias: "acikla", define, run };
 
+#[derive(Clone)]
 struct ExplainArgs {
-    /// A file or a diagnostic code.
-    subject: String,
+    /// The inputs, or a diagnostic code.
+    files: Vec<String>,
+    /// The inputs that were given with `-k`.
+    kustomized: Vec<String>,
     object: Option<String>,
     /// The value of the `--at` option, as an unparsed string.
     at: Option<String>,
@@ -53,21 +59,40 @@ impl ExplainArgs {
     fn lang(&self, screen: &CliScreen) -> Lang {
         if self.json { Lang::En } else { screen.lang }
     }
+
+    /// The only input, if nothing else was given.
+    fn single_word(&self) -> Option<&str> {
+        let [word] = &self.files[..] else { return None };
+        (self.object.is_none() && self.kustomized.is_empty()).then_some(word)
+    }
 }
 
 fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
-    subcommand(lang, names, HelpText::Explain, "DOSYA --at 2m [NESNE] | P0201")
-        .arg(positional_arg(lang, "what", "DOSYA", HelpText::ExplainWhat).required(true))
-        .arg(positional_arg(lang, "object", "NESNE", HelpText::ExplainObject))
+    subcommand(lang, names, HelpText::Explain, "DOSYA… --at 2m [NESNE] | P0201")
+        .arg(
+            positional_arg(lang, "what", "DOSYA", HelpText::ExplainWhat)
+                .required_unless_present("kustomize"),
+        )
+        .arg(positional_arg(lang, "object", "NESNE", HelpText::ExplainObject).num_args(1..))
         .arg(option(lang, ("at", "an"), "2m30s", HelpText::At))
-        .args(shared_options::override_args(lang))
+        .args(shared_options::input_args(lang))
         .arg(flag(lang, "json", None, HelpText::Json))
 }
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
+    let mut files = shared_options::string_values(matches, "what");
+    files.extend(shared_options::string_values(matches, "object"));
+    let kustomized = shared_options::input_paths(matches);
+    let object = take_object(&mut files, !kustomized.is_empty());
+    if let Some(word) = find_stray_word(&files) {
+        let text = CliMessage::UnknownArgument.fill(screen.lang, &[("word", word)]);
+        let hint = MinorCommandText::OneObject.text(screen.lang);
+        return report_usage_error(&format!("{text}\n  {hint}"), screen);
+    }
     let args = ExplainArgs {
-        subject: shared_options::string_value(matches, "what").unwrap_or_default(),
-        object: shared_options::string_value(matches, "object"),
+        files,
+        kustomized,
+        object,
         at: shared_options::string_value(matches, "at"),
         overrides: shared_options::parse_overrides(matches),
         json: matches.get_flag("json"),
@@ -77,8 +102,8 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
 
 /// Explains a diagnostic code or an object.
 fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
-    if is_diagnostic_code(&args.subject) && args.object.is_none() {
-        return print_diagnostic_page(&args.subject, screen);
+    if let Some(code) = args.single_word().filter(|word| is_diagnostic_code(word)) {
+        return print_diagnostic_page(code, screen);
     }
     let who_can = args.object.as_deref().and_then(PermissionQuery::parse);
     let audit = args.object.as_deref().and_then(AuditLogQuery::parse);
@@ -88,19 +113,13 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
         Ok(at) => at,
         Err(text) => return report_usage_error(&text, screen),
     };
-    let prepared = match load_inputs(
-        std::slice::from_ref(&args.subject),
-        &args.overrides,
-        args.json,
-        screen,
-    ) {
+    let inputs = [&args.files[..], &args.kustomized].concat();
+    let is_unknown =
+        |word: &str| !std::path::Path::new(word).exists() && built_in_path(word).is_none();
+    let prepared = match load_inputs(&inputs, &args.overrides, args.json, screen) {
         Ok(prepared) => prepared,
         // If the only argument names no file or scenario, the user probably meant `kubectl explain`.
-        Err(CliExit::Io)
-            if args.object.is_none()
-                && !std::path::Path::new(&args.subject).exists()
-                && built_in_path(&args.subject).is_none() =>
-        {
+        Err(CliExit::Io) if args.single_word().is_some_and(is_unknown) => {
             screen.error(MinorCommandText::ExplainHint.text(screen.lang));
             return CliExit::Usage;
         }
@@ -191,9 +210,11 @@ fn explain_subject(
     let name = args.object.as_deref().map(SubjectName);
     let subjects = name.map_or(vec![Subject::Cluster], |name| name.find(run));
     let Some(subject) = subjects.first() else {
-        let text = name.map(|name| describe_unknown_object(run, name, screen.lang));
-        return report_usage_error(&text.unwrap_or_default(), screen);
+        return retry_or_refuse_unknown_object(prepared, run, args, screen);
     };
+    if let Some(word) = args.object.as_deref().filter(|word| is_manifest_folder(word)) {
+        screen.print_info(&MinorCommandText::ObjectOrFolder.fill(screen.lang, &[("name", word)]));
+    }
     let name_of = |subject: &Subject| subject_name(subject, args, lang);
     let past = recorder
         .map(|recorder| recorder.finish(run, subject, args.at.is_none()))
@@ -247,6 +268,23 @@ fn explain_subject(
     answer.print(run, &state, screen);
     print_remedies(answer.replayed.as_ref(), prepared, screen);
     CliExit::Success
+}
+
+/// If the last word names no object but may be an input, explains the cluster with that input.
+fn retry_or_refuse_unknown_object(
+    prepared: &PreparedPlan,
+    run: &Run,
+    args: &ExplainArgs,
+    screen: &mut CliScreen,
+) -> CliExit {
+    let word = args.object.as_deref().unwrap_or_default();
+    // A pipe cannot be read again.
+    let is_piped = prepared.names.iter().any(|name| prepared.sources.is_piped(name));
+    if may_be_input(word) && !is_piped {
+        let files = args.files.iter().chain(&args.object).cloned().collect();
+        return explain(&ExplainArgs { files, object: None, ..args.clone() }, screen);
+    }
+    report_usage_error(&describe_unknown_object(run, SubjectName(word), screen.lang), screen)
 }
 
 fn subject_name(subject: &Subject, args: &ExplainArgs, lang: Lang) -> String {

@@ -63,8 +63,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
             .hide_possible_values(true);
     subcommand(lang, names, HelpText::Frame, "[DOSYA…]")
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
-        .arg(shared_options::kustomize_arg(lang))
-        .args(shared_options::override_args(lang))
+        .args(shared_options::input_args(lang))
         .args(shared_options::display_args(lang))
         .arg(option(lang, ("size", "boyut"), "80x24", HelpText::FrameSize))
         .arg(option(lang, ("view", "gorunum"), "5", HelpText::FrameView))

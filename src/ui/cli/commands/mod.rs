@@ -13,6 +13,7 @@ mod dashboard;
 mod exam;
 mod explain;
 mod explain_answer;
+mod explain_arguments;
 mod explain_audit_log;
 mod explain_etcd_keys;
 mod explain_json;

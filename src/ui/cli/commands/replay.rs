@@ -1,6 +1,7 @@
 //! `prova replay`: replays a recorded run and reports the first difference.
 
 use std::collections::VecDeque;
+use std::path::Path;
 
 use clap::ArgMatches;
 use serde::Deserialize;
@@ -9,7 +10,9 @@ use serde_json::{Value, json};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{FactId, Observation, TRACE_SCHEMA, format_trace_lines};
 use crate::runner::{Checkpoint, DigestDivergence, Run, first_difference};
+use crate::scenario::load::classify_manifest_name;
 use crate::ui_texts::cli::{CliMessage, HelpText};
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::verdict::ReplayText;
 use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 use crate::ui_texts::{Key as _, Lang};
@@ -18,10 +21,11 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, positional_arg, subcommand};
 use crate::cli::engine_fingerprint::BuildIdentity;
 use crate::cli::exit_codes::CliExit;
-use crate::cli::input_sources::InputSources;
+use crate::cli::input_sources::{InputSources, built_in_path};
 use crate::cli::output::console::{CliScreen, CliTextStyle};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
+use crate::cli::reports::output_files::is_recording;
 use crate::cli::reports::recording_format::ParsedRecording;
 use crate::cli::run_playback_loop::{RunReader, advance_run};
 use crate::cli::run_setup::{load_resolved, start_run};
@@ -81,6 +85,10 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
         Ok(recording) => recording,
         Err((text, exit)) => {
             screen.error(&format!("{}: {text}", CliMessage::Error.text(lang)));
+            if is_runnable(&args.file) {
+                let hint = MinorCommandText::RecordHint.fill(lang, &[("file", &args.file)]);
+                screen.error(&format!("  {hint}"));
+            }
             return exit;
         }
     };
@@ -134,6 +142,14 @@ fn replay(args: &ReplayArgs, screen: &mut CliScreen) -> CliExit {
         screen.write_wrapped("  ", &caveat, CliTextStyle::Warning, 4);
     }
     if same { CliExit::Success } else { CliExit::Mismatch }
+}
+
+/// Whether an argument names a scenario or manifests, which `run` can record.
+fn is_runnable(name: &str) -> bool {
+    if !Path::new(name).exists() {
+        return built_in_path(name).is_some();
+    }
+    classify_manifest_name(name).is_some() && !is_recording(name)
 }
 
 fn read_recording(file: &str, lang: Lang) -> Result<ParsedRecording, (String, CliExit)> {

@@ -17,7 +17,8 @@ use crate::ui_texts::{Key as _, Lang};
 use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand, value_name};
 use crate::cli::exit_codes::CliExit;
-use crate::cli::output::console::CliScreen;
+use crate::cli::input_sources::DEFAULT_SCENARIO;
+use crate::cli::output::console::{CliScreen, print_stderr};
 use crate::cli::output::io_error_messages::describe_io_error;
 use crate::cli::output::progress::ProgressIndicator;
 use crate::cli::prepared_run::PreparedPlan;
@@ -39,8 +40,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
     let junit = Arg::new("junit").long("junit").value_name(value_name(lang, "DOSYA"));
     subcommand(lang, names, HelpText::Run, "DOSYA…")
         .arg(positional_arg(lang, "files", "DOSYA", HelpText::Files).num_args(1..))
-        .arg(shared_options::kustomize_arg(lang))
-        .args(shared_options::override_args(lang))
+        .args(shared_options::input_args(lang))
         .args(verdict_options::args(lang))
         .arg(option(lang, ("trace", "iz"), "DOSYA", HelpText::Trace))
         .arg(option(lang, ("record", "kayit"), "DOSYA", HelpText::Record))
@@ -61,6 +61,13 @@ fn parse_run_args(matches: &ArgMatches) -> RunArgs {
 
 fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
     let mut args = parse_run_args(matches);
+    if shared_options::input_paths(matches).is_empty() {
+        // Print this even with `--quiet`, because `prova run $FILES` with an empty variable would otherwise pass
+        // unnoticed.
+        print_stderr(
+            &MinorCommandText::DefaultScenario.fill(screen.lang, &[("name", DEFAULT_SCENARIO)]),
+        );
+    }
     let settings = verdict_options::parse_settings(matches);
     args.overrides.settings.extend(settings.iter().flatten().cloned());
     let (args, error) = (&args, settings.err());

@@ -19,6 +19,7 @@ use crate::scenario::Overrides;
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::ui_texts::cli::{CliMessage, HelpText};
 use crate::ui_texts::escaping::shell_quote;
+use crate::ui_texts::minor_commands::MinorCommandText;
 use crate::ui_texts::shards::ShardText;
 use crate::ui_texts::sweep_plots::SweepPlotText;
 use crate::ui_texts::verdict::SweepText;
@@ -81,8 +82,7 @@ fn define(lang: Lang, names: (&'static str, &'static str)) -> clap::Command {
         )
         .arg(option(lang, ("seeds", "tohumlar"), "1..1000", HelpText::Seeds))
         .arg(repeatable_option(lang, ("measure", "olcu"), "AD", HelpText::Measure))
-        .arg(shared_options::kustomize_arg(lang))
-        .args(shared_options::override_args(lang))
+        .args(shared_options::input_args(lang))
         .arg(
             repeatable_option(lang, ("vary", "degistir"), "AD=DEĞER", SweepPlotText::VaryHelp)
                 .allow_hyphen_values(true),
@@ -169,6 +169,7 @@ const JOB_OPTIONS: &[&str] = &[
     "until",
     "set",
     "bug",
+    "namespace",
     "create-namespace",
     "assume-crds",
 ];
@@ -248,6 +249,10 @@ fn load_sweep_inputs(
     let parsed = parse_seeds(&args.seeds, lang)
         .and_then(|seeds| Ok((seeds, resolve_measures(&args.measures, lang)?)));
     let (seeds, measures) = parsed.map_err(|text| report_error(&text, CliExit::Usage, screen))?;
+    // In `ask` and `learn`, the same option takes a number of seeds.
+    if let Ok(2..=MAX_SEEDS) = args.seeds.trim().parse::<u64>() {
+        screen.print_info(&MinorCommandText::OneSeed.fill(lang, &[("seed", args.seeds.trim())]));
+    }
     Ok((load_inputs(&args.files, &args.overrides, screen.is_json, screen)?, seeds, measures))
 }
 

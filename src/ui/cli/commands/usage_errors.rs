@@ -11,6 +11,10 @@ use crate::cli::exit_codes::CliExit;
 use crate::cli::input_sources::built_in_names;
 use crate::cli::output::console::{CliScreen, OutputOptions, print_stderr};
 
+/// The commands of kubectl that users type after `prova`. `apply` and `create` lead to `prova run` instead.
+const KUBECTL_VERBS: &str = "annotate api-resources auth cluster-info cordon delete describe drain edit events exec \
+    expose get label logs patch rollout scale set taint top uncordon wait";
+
 /// Prints clap's help to stdout, or its error to stderr.
 pub(crate) fn report_clap_error(error: &clap::Error, args: &[String], lang: Lang) -> CliExit {
     if matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) {
@@ -20,7 +24,10 @@ pub(crate) fn report_clap_error(error: &clap::Error, args: &[String], lang: Lang
     }
     let mut lines =
         vec![format!("{}: {}", CliMessage::Error.text(lang), error_message(error, lang))];
-    match suggest_run_command(error, args, lang) {
+    let hint = suggest_run_command(error, args, lang)
+        .or_else(|| suggest_kubectl_command(error, args, lang))
+        .or_else(|| suggest_input_for_fits(error, args, lang));
+    match hint {
         Some(hint) => lines.push(format!("  {hint}")),
         None => lines.extend(usage_hints(error, lang)),
     }
@@ -95,6 +102,53 @@ fn suggest_run_command(error: &clap::Error, args: &[String], lang: Lang) -> Opti
     }
     let files = if files.is_empty() { "shop.yaml".to_owned() } else { files.join(" ") };
     Some(MinorCommandText::ApplyHint.fill(lang, &[("files", files)]))
+}
+
+/// The arguments after `word`, quoted for a shell. The option for the language is left out.
+fn words_after(word: &str, args: &[String]) -> Vec<String> {
+    let mut rest = args.iter().skip(1).skip_while(|arg| *arg != word).skip(1);
+    let mut words = Vec::new();
+    while let Some(arg) = rest.next() {
+        if ["--lang", "--dil"].contains(&arg.as_str()) {
+            rest.next();
+        } else if !arg.starts_with("--lang=") && !arg.starts_with("--dil=") {
+            words.push(shell_quote(arg));
+        }
+    }
+    words
+}
+
+/// Suggests `prova kubectl` for input such as `prova get pods`.
+fn suggest_kubectl_command(error: &clap::Error, args: &[String], lang: Lang) -> Option<String> {
+    let verb = context_text(error, ContextKind::InvalidSubcommand)?;
+    if !KUBECTL_VERBS.split(' ').any(|known| known == verb) {
+        return None;
+    }
+    let command = format!("{verb} {}", words_after(&verb, args).join(" "));
+    Some(MinorCommandText::KubectlHint.fill(lang, &[("command", command.trim_end())]))
+}
+
+/// Suggests a working command for an input option of `prova run` that `prova ask … fits` does not have.
+fn suggest_input_for_fits(error: &clap::Error, args: &[String], lang: Lang) -> Option<String> {
+    let verb = find_subcommand(args).filter(|name| *name == "ask" || *name == "sor")?;
+    let option = context_text(error, ContextKind::InvalidArg)?;
+    let mut words = words_after(verb, args);
+    let question = words.iter().position(|word| word == "fits")?;
+    match option.as_str() {
+        "-k" | "--kustomize" => {
+            let index =
+                words.iter().position(|word| *word == option).filter(|at| *at > question)?;
+            let folder = words.get(index + 1)?.clone();
+            words.splice(index..=index + 1, ["-".to_owned()]);
+            let args = [("folder", folder), ("arguments", words.join(" "))];
+            Some(MinorCommandText::KustomizeHint.fill(lang, &args))
+        }
+        "--create-namespace" | "--assume-crds" => {
+            words.remove(question);
+            Some(MinorCommandText::RunOptionHint.fill(lang, &[("arguments", words.join(" "))]))
+        }
+        _ => None,
+    }
 }
 
 /// Suggests similar arguments, and `prova run` for a file given without a subcommand.

@@ -5,6 +5,7 @@ use unicode_width::UnicodeWidthStr as _;
 use crate::course::chapter::localized_front_matter;
 use crate::narration::story::Highlight;
 use crate::runner::{RunReport, VerdictStatus};
+use crate::scenario::load::KUSTOMIZED;
 use crate::ui_texts::escaping::shell_quote;
 use crate::ui_texts::story::StoryEnding;
 use crate::ui_texts::verdict::VerdictText;
@@ -42,11 +43,11 @@ pub(super) fn print_next_commands(
         }
         None => None,
     };
-    // Suggest `explain` only for a built-in scenario or a single regular file. It accepts only one input and
-    // cannot reread a pipe.
+    // `explain` cannot read a pipe again.
     let is_piped = names.iter().any(|name| prepared.sources.is_piped(name));
-    let can_explain =
-        built_in.is_some() || matches!(&names[..], [name] if std::path::Path::new(name).is_file());
+    let is_readable =
+        |name: &String| name.starts_with(KUSTOMIZED) || std::path::Path::new(name).is_file();
+    let can_explain = built_in.is_some() || names.iter().all(is_readable);
     if let Some(options) = question.filter(|_| can_explain && !is_piped) {
         let remark = if screen.options.verbose { "" } else { StoryEnding::EveryEvent.text(lang) };
         print_command(

@@ -35,7 +35,11 @@ impl ClusterDumpStudy {
 }
 
 impl FitExperiment {
-    pub(super) fn load(study: &ClusterDumpStudy, name: String) -> Result<FitExperiment, AskError> {
+    pub(super) fn load(
+        study: &ClusterDumpStudy,
+        arguments: Vec<String>,
+    ) -> Result<FitExperiment, AskError> {
+        let name = arguments.join(", ");
         let plan = study.plan_with_manifests()?;
         let objects: Vec<Object> =
             plan.steps.iter().flat_map(|step| step.objects.clone()).collect();
@@ -66,7 +70,7 @@ impl FitExperiment {
             .filter(|key| !study.is_ignored(key))
             .collect();
         let (stubs, remarks) = (build_stubs(study, &objects), loader_remarks(study));
-        Ok(FitExperiment { name, files, remarks, objects, stubs, unsimulated })
+        Ok(FitExperiment { arguments, name, files, remarks, objects, stubs, unsimulated })
     }
 }
 

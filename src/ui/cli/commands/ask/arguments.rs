@@ -9,7 +9,9 @@ use crate::ask::{
 use crate::cli::clap_command_tree::{
     flag, number_option, option, positional_arg, repeatable_option, subcommand, value_name,
 };
-use crate::cli::shared_options::{integer_value, is_set, string_value, string_values};
+use crate::cli::shared_options::{
+    integer_value, is_set, namespace_arg, parse_overrides, string_value, string_values,
+};
 use crate::cli::verdict_options::read_ignored_names;
 use crate::kernel::Span;
 use crate::scenario::did_you_mean::find_similar_words;
@@ -46,9 +48,11 @@ pub(super) struct AskArgs {
 impl AskArgs {
     /// The arguments that name files.
     pub(super) fn manifest_paths(&self) -> Vec<String> {
-        let kinds = self.question.map(|spec| spec.arguments).unwrap_or_default();
-        let files = self.arguments.iter().zip(kinds).filter(|(_, kind)| **kind == "DOSYA");
-        files.map(|(name, _)| name.clone()).collect()
+        if self.question.is_some_and(QuestionSpec::takes_files) {
+            self.arguments.clone()
+        } else {
+            Vec::new()
+        }
     }
 }
 
@@ -62,6 +66,7 @@ fn format_usage(question: &QuestionSpec, lang: Lang) -> String {
     let argument = |name: &&'static str| match *name {
         "[AD]" => select_by_language(lang, "[AD]", "[NAME]"),
         "KAT" => select_by_language(lang, "KAT", "FACTOR"),
+        "DOSYA" => select_by_language(lang, "DOSYA…", "FILE…"),
         other => value_name(lang, other),
     };
     [question.name]
@@ -114,6 +119,7 @@ pub(super) fn build_ask_command(lang: Lang, names: (&'static str, &'static str))
         )
         .short('l'),
     )
+    .arg(namespace_arg(lang))
     .arg(flag(lang, "in-place", Some("yerinde"), AskCommandText::InPlace))
     .arg(flag(lang, "force", Some("zorla"), AskCommandText::Force))
     .arg(option(lang, ("fail-on", "basarisiz-say"), "outage", AskCommandText::FailOn))
@@ -219,7 +225,8 @@ fn find_question(
             localize!(lang, AskCommandText::UnknownQuestion, word = name)
         ));
     };
-    if !(spec.required_arg_count()..=spec.arguments.len()).contains(&arguments) {
+    let max = if spec.takes_files() { usize::MAX } else { spec.arguments.len() };
+    if !(spec.required_arg_count()..=max).contains(&arguments) {
         return Err(localize!(
             lang,
             AskCommandText::WrongArguments,
@@ -286,6 +293,6 @@ fn parse_options(
         seeds: count("seeds", ClusterDumpStudy::MAX_SEEDS)?,
         classes: count("classes", 100_000)?,
         ignore,
-        settings: string_values(matches, "set"),
+        settings: parse_overrides(matches).settings,
     })
 }

@@ -8,6 +8,7 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::{folded_diagnostics, progress};
 use crate::cli::run_setup::show_errors;
 use crate::cli::{catalog_option, windows_support};
+use crate::scenario::Overrides;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{SourceFiles, Sources as _};
@@ -63,7 +64,8 @@ pub(super) fn load_inputs(
     sources.progress = loading.line.clone();
     let [dumps, manifests] =
         [&names, &inputs.manifests].map(|all| all.iter().map(String::as_str).collect::<Vec<_>>());
-    let loaded = LoadedDump::read(&dumps, &manifests, &sources);
+    let overrides = Overrides { settings: args.options.settings.clone(), ..Overrides::default() };
+    let loaded = LoadedDump::read(&dumps, &manifests, &overrides, &sources);
     drop(loading);
     let Some(dump) = loaded.value else {
         show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);
