@@ -125,12 +125,6 @@ impl MetricsServer {
         }
     }
 
-    /// The time between two scrapes.
-    #[doc(hidden)]
-    pub const fn resolution(&self) -> kernel::Span {
-        self.config.metric_resolution
-    }
-
     /// The time of the node's last successful scrape, unless its samples have expired.
     #[doc(hidden)]
     pub fn scraped_at(&self, node: &str, now: SimTime) -> Option<SimTime> {

@@ -36,7 +36,6 @@ crate::texts! {
         Min { tr: "Karar: {to} pod. minReplicas daha azına izin vermedi.", en: "Decision: {to} pod(s). minReplicas allowed no fewer." },
         UpPolicy { tr: "Karar: {to} pod. Büyüme kuralı (scaleUp policy) daha fazlasına izin vermedi.", en: "Decision: {to} pod(s). The scale-up policy allowed no more." },
         DownPolicy { tr: "Karar: {to} pod. Küçülme kuralı (scaleDown policy) daha azına izin vermedi.", en: "Decision: {to} pod(s). The scale-down policy allowed no fewer." },
-        Unreported { tr: "Karar: {to} pod. Olası neden: hazır olmayan pod, eksik ölçüm, yuvarlama.", en: "Decision: {to} pod(s), perhaps from unready pods, missing data or rounding." },
         Disabled { tr: "Hesap yok: kopya sayısı elle sıfırlanınca ölçekleme kapanır.", en: "No calculation: a workload that is scaled to zero by hand is left alone." },
         NoRequest { tr: "Hesap yok: hedef, talebe (requests) oranlanır; bir konteynerin talebi yok.", en: "No calculation: the target is a share of requests; a container has none." },
         NoMetrics { tr: "Hesap yok: bir ölçüm alınamadı. Pod sayısı değişmez.", en: "No calculation: a metric is missing. The number of pods stays." },

@@ -91,10 +91,12 @@ fn cluster_autoscaler_says_why_it_keeps_each_node() {
 }
 
 #[test]
-fn formula_multiplies_only_the_pods_that_were_measured() {
+fn formula_counts_a_pending_pod_as_idle_and_omits_a_rejected_one() {
     let quota = object("v1", "ResourceQuota", "team", &json!({"spec": {"hard": {"pods": "3"}}}));
     // A quota rejects the fourth pod, or no node has room for it.
-    for (cpu, others) in [("200m", vec![quota]), ("2200m", Vec::new())] {
+    let rejected = ["ceil(3 pods", "!Decision: 3 pods", "!counted as"];
+    let pending = ["ceil(6 pods", "on 3 pods", "3 unready pods counted as 0%"];
+    for (cpu, others, parts) in [("200m", vec![quota], rejected), ("2200m", Vec::new(), pending)] {
         let web = deployment(
             "web",
             &json!({"image": "shop/web:v1", "resources": {"requests": {"cpu": cpu}}}),
@@ -107,7 +109,7 @@ fn formula_multiplies_only_the_pods_that_were_measured() {
             traffic: [(name: "users", service: "web", rate: constant({rate}), start: "30s")]"#
         );
         let text = findings(&Scenario::new("measured", objects.concat(), &fields), &["hpa/web"]);
-        check(&text, &["ceil(3 pods", "!Decision: 3 pods"]);
+        check(&text, &parts);
     }
 }
 

@@ -1,9 +1,8 @@
 //! The claims of the chart's headline and of the autoscaler's decision.
 
-use prova::api::Kind;
+use prova::api::{Kind, ObjectKey};
 use prova::cluster::ActorRole;
 use prova::kernel::Span;
-use prova::observe::FactKind;
 use regex_lite::Captures;
 use serde_json::Value;
 
@@ -12,10 +11,10 @@ use super::world::{World, number};
 
 pub(super) const CLAIMS: &[Claim] = &[
     (r"^At (\d+) s,", |world, found| {
-        let facts = world.seen().facts.iter().map(|(_, fact)| fact);
-        facts.filter(|fact| fact.at.as_secs() == number(found, 1)).any(|fact| {
-            matches!(&fact.what, FactKind::Changed(change) if change.key.name == shown_scaler(world))
-        })
+        // A sync that changes no status, such as one in which another pod is unready, leaves only its report.
+        let key = ObjectKey::new("default", shown_scaler(world));
+        let mut syncs = world.seen().reasons.about(Kind::HorizontalPodAutoscaler, &key);
+        syncs.any(|(at, _)| at.as_secs() == number(found, 1))
     }),
     (r"scaled (?:up |down )?from (\d+) to (\d+) pod", |world, found| {
         let status = &scaler(world)["status"];

@@ -1,6 +1,8 @@
 //! Tests of explanations: the diagnosis of broken manifests, and the verification of causal chains and waits
 //! by replay.
 
+mod autoscaler;
+mod cpu;
 mod diagnosis;
 mod machines;
 mod reasons;

@@ -38,7 +38,7 @@ fn text(explanation: &Explanation) -> String {
 /// Checks that the English explanation contains each phrase, or lacks it if the phrase starts with `!`. Also
 /// checks that neither language has unfilled placeholders.
 #[track_caller]
-fn check(scenario: &str, secs: u64, subject: &str, phrases: &[&str]) -> Explanation {
+pub(super) fn check(scenario: &str, secs: u64, subject: &str, phrases: &[&str]) -> Explanation {
     let run = run_until(scenario, &[], secs);
     let explanation = explain_named(&run, subject, Lang::En);
     let (english, turkish) = (text(&explanation), text(&explain_named(&run, subject, Lang::Tr)));

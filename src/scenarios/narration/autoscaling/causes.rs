@@ -1,20 +1,23 @@
-//! The causes of a rescale: the autoscaler's decision, its metric and the load.
+//! The causes of a rescale: the autoscaler's decision, its metric, and the change of load or the edit.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, Resource as _};
 use crate::client_names::client_name;
 use crate::kernel::{SimTime, Span};
-use crate::observe::{Fact, FactId, FactKind};
+use crate::observe::{FactId, FactKind};
 use crate::runner::Run;
 use crate::simulation_texts::autoscaling::ScalingCauseText;
 use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::hpa_report::ProposalHold;
 use crate::{fact_sentence, number_format};
 
-use super::decision::{ScalingDecision, decision_history, replica_change};
+use super::decision::{ScalingDecision, decision_history, replica_change, status_update};
+use super::edits::EditSearch;
 use super::formula::ValueUnit;
 use super::load::ClientLoad;
+use super::metric::MetricReading;
 use super::{describe_other_workloads, scale_target};
 
-/// An upper bound of the time from a measurement to its arrival at the metrics server.
+/// An upper bound of the time from a measurement to its arrival at the metrics server, which dates it.
 const SCRAPE_DURATION: Span = Span::millis(100);
 
 /// Finds the scaling decision for a fact, which is either an autoscaler's status update or the rescale of its
@@ -25,93 +28,155 @@ pub fn decision_behind(
 ) -> Option<(&HorizontalPodAutoscaler, ScalingDecision)> {
     let observation = run.seen()?;
     let fact = observation.facts.get(id)?;
+    let FactKind::Changed(change) = &fact.what else { return None };
     let mut scalers = observation.model.of::<HorizontalPodAutoscaler>();
-    if let FactKind::Changed(change) = &fact.what
-        && change.kind == Kind::HorizontalPodAutoscaler
-    {
+    if status_update(change).is_some() {
         let scaler = scalers.find(|scaler| scaler.key() == change.key)?;
-        let decision =
-            decision_history(run, scaler).into_iter().find(|decision| decision.fact == id)?;
-        return Some((scaler, decision));
+        let mut history = decision_history(run, scaler).into_iter();
+        return Some((scaler, history.rfind(|decision| decision.at <= fact.at)?));
     }
-    let change = replica_change(&fact.what)?;
-    scalers.filter(|scaler| is_about_scale_target(scaler, fact)).find_map(|scaler| {
-        let next =
-            decision_history(run, scaler).into_iter().find(|decision| decision.fact >= id)?;
-        (next.rescaled && (next.current, next.desired) == change)
-            .then_some((scaler, ScalingDecision { at: fact.at, ..next }))
+
+    replica_change(change)?;
+    let target = (change.kind, change.key.clone());
+    scalers.filter(|scaler| scale_target(scaler) == target).find_map(|scaler| {
+        let mut history = decision_history(run, scaler).into_iter();
+        Some((scaler, history.find(|decision| decision.rescale_fact == Some(id))?))
     })
 }
 
-fn is_about_scale_target(scaler: &HorizontalPodAutoscaler, fact: &Fact) -> bool {
-    let (kind, key) = scale_target(scaler);
-    fact.is_about(kind, &key)
-}
-
-/// The period that the CPU samples of a decision at `at` cover: that between the last two scrapes before it.
-///
-/// Simplified: scrapes are not recorded, so their times are counted back from the latest one.
-fn sample_window(run: &Run, at: SimTime) -> (SimTime, SimTime) {
-    let world = run.sim().world();
-    let Some(server) = world.metrics_server() else { return (at, at) };
-    let latest = world.node_names().find_map(|node| server.scraped_at(node, run.now()));
-    let Some(latest) = latest else { return (at, at) };
-    let period = server.resolution();
-    let later_scrapes = latest.since(at.min(latest)).as_nanos().div_ceil(period.as_nanos().max(1));
-    let end = latest.saturating_sub(period.saturating_mul(later_scrapes) + SCRAPE_DURATION);
-    (end.saturating_sub(period), end)
-}
-
-/// Returns one sentence each for the decision, the metric and the load, plus the step that changed the load.
+/// Returns one sentence each for the decision, the metric and what changed, plus the fact of that change.
+/// Each sentence is a reason for the one before it, so a steady load is stated within the metric's sentence.
 pub fn describe_decision(
     run: &Run,
     scaler: &HorizontalPodAutoscaler,
     decision: &ScalingDecision,
     lang: Lang,
 ) -> (Vec<String>, Option<FactId>) {
+    let history = decision_history(run, scaler);
+    let earlier = &history[..history.partition_point(|other| other.at < decision.at)];
+    let reading = decision.deciding_metric();
+    let is_upward = if decision.rescaled {
+        decision.desired > decision.current
+    } else {
+        reading.is_some_and(MetricReading::is_above_target)
+    };
+    // The autoscaler had caught up with whatever changed before this time, so only a later change is a cause.
+    let settled = earlier.iter().rfind(|other| is_settled(other, decision, is_upward));
+    let created = scaler.metadata.creation_timestamp.map_or(SimTime::ZERO, |created| created.0);
+    let since = settled.map_or(created, |settled| sample_period(settled).0);
+
     let name = fact_sentence::object_name(Kind::HorizontalPodAutoscaler, &scaler.key());
     let mut lines = vec![format!("{name}: {}", decision.build_formula(lang).to_sentence())];
-    let Some(reading) = decision.deciding_metric() else { return (lines, None) };
-    let is_above = reading.value > Some(reading.target);
+    let mut changes: Vec<Change> = Vec::new();
+    if let Some(reading) = reading {
+        let mut measurement = vec![describe_reading(reading, lang)];
+        measurement.extend(decision.describe_inputs(lang));
+        let (kind, key) = scale_target(scaler);
+        if reading.is_cpu()
+            && let Some(load) = ClientLoad::for_workload(run, (kind, &key))
+        {
+            match load_change(&load, decision, since, is_upward, lang) {
+                Some(change) => changes.push(change),
+                None => measurement.push(describe_load(&load, decision, lang)),
+            }
+        }
+        lines.push(measurement.join("; "));
+        lines.extend(describe_other_workloads(run, scaler, decision.at, lang));
+    }
+
+    let search = EditSearch { run, scaler, decision, earlier, is_upward, lang };
+    if let Some(edit) = search.latest_since(since) {
+        changes.push(Change { at: edit.at, fact: Some(edit.fact), text: edit.text });
+    }
+    // If both changed, the chain follows the later one, which set the decision off.
+    let cause = changes.iter().max_by_key(|change| change.at).and_then(|change| change.fact);
+    if !changes.is_empty() {
+        let texts: Vec<String> = changes.into_iter().map(|change| change.text).collect();
+        lines.push(texts.join("; "));
+    }
+    (lines, cause)
+}
+
+/// A change that contributed to a decision.
+struct Change {
+    at: SimTime,
+    /// The step or edit that made the change, if one did.
+    fact: Option<FactId>,
+    text: String,
+}
+
+/// Whether the `earlier` sync saw no need to scale in the direction of `decision`.
+fn is_settled(earlier: &ScalingDecision, decision: &ScalingDecision, is_upward: bool) -> bool {
+    let Some(reading) = earlier.deciding_metric() else { return false };
+    let Some(calculation) = reading.calculation() else { return false };
+    if reading.is_above_target() != is_upward {
+        return true;
+    }
+    // Values that are assumed for some pods only postpone a change.
+    if calculation.excluded.iter().any(|pods| pods.assumed.is_some()) {
+        return false;
+    }
+    let was_enough = earlier.proposal == earlier.current && decision.proposal != decision.current;
+    was_enough || matches!(calculation.hold, Some(ProposalHold::Tolerance(_)))
+}
+
+/// The start and end of the period that the samples of a decision cover.
+fn sample_period(decision: &ScalingDecision) -> (SimTime, SimTime) {
+    let Some(period) = &decision.report.sample_period else { return (decision.at, decision.at) };
+    (period.start.saturating_sub(SCRAPE_DURATION), period.end.saturating_sub(SCRAPE_DURATION))
+}
+
+fn describe_reading(reading: &MetricReading, lang: Lang) -> String {
     let args = [
         ("metric", reading.label(lang)),
         ("value", reading.unit.format_value(lang, reading.value.unwrap_or(0))),
         ("target", reading.unit.format_value(lang, reading.target)),
     ];
-    let key = if reading.unit == ValueUnit::Percent {
-        ScalingCauseText::Utilization
+    if reading.unit == ValueUnit::Percent {
+        ScalingCauseText::Utilization.fill(lang, &args)
     } else {
-        ScalingCauseText::Value
-    };
-    lines.push(key.fill(lang, &args));
-    lines.extend(describe_other_workloads(run, scaler, decision.at, lang));
-    let (kind, key) = scale_target(scaler);
-    let Some(load) = ClientLoad::for_workload(run, (kind, &key)).filter(|_| reading.is_cpu())
-    else {
-        return (lines, None);
-    };
-    let rate = |rate: u64| ValueUnit::Rate.format_value(lang, rate);
-    let (start, end) = sample_window(run, decision.at);
-    let trend = load.find_trend_start(end, is_above);
-    // Without a load trend that matches the decision, report the load in the middle of the window. The sample is an
-    // average, so an opposite change near the end of the window has barely affected it.
-    let at = if trend.is_some() { end } else { start + end.since(start) / 2 };
-    let shares = load.client_rates(at).filter(|(_, share)| *share > 0);
-    let shares: Vec<String> = shares
-        .map(|(name, share)| format!("{} {}", client_name(lang, name), rate(share)))
-        .collect();
-    let (since, before) = trend.unwrap_or((at, 0));
+        ScalingCauseText::Value.fill(lang, &args)
+    }
+}
+
+/// The rise or fall of the load between `since` and the samples of a decision, if it has their direction.
+fn load_change(
+    load: &ClientLoad,
+    decision: &ScalingDecision,
+    since: SimTime,
+    is_upward: bool,
+    lang: Lang,
+) -> Option<Change> {
+    let (_, end) = sample_period(decision);
+    if load.is_steady_between(since, end) {
+        return None;
+    }
+    let (start, before) = load.find_trend_start(end, is_upward)?;
     let args = [
-        ("rate", rate(load.total_rate(at))),
-        ("before", rate(before)),
-        ("since", number_format::compact_duration(lang, since.since(SimTime::ZERO))),
+        ("rate", ValueUnit::Rate.format_value(lang, load.total_rate(end))),
+        ("before", ValueUnit::Rate.format_value(lang, before)),
+        ("since", number_format::compact_duration(lang, start.since(SimTime::ZERO))),
     ];
-    let key = match (trend, is_above) {
-        (None, _) => ScalingCauseText::Load,
-        (Some(_), true) => ScalingCauseText::LoadRose,
-        (Some(_), false) => ScalingCauseText::LoadFell,
-    };
-    let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
-    lines.push(format!("{}{shares}", key.fill(lang, &args)));
-    (lines, trend.and_then(|_| load.last_load_change_between(since, at)))
+    let key = if is_upward { ScalingCauseText::LoadRose } else { ScalingCauseText::LoadFell };
+    let text = key.fill(lang, &args) + &client_shares(load, end, lang);
+    Some(Change { at: start, fact: load.last_load_change_between(start, end), text })
+}
+
+/// States the load in the middle of the samples' period. A sample is an average, so a change near its end has
+/// barely affected it.
+fn describe_load(load: &ClientLoad, decision: &ScalingDecision, lang: Lang) -> String {
+    let (start, end) = sample_period(decision);
+    let middle = start + end.since(start) / 2;
+    let rate = ValueUnit::Rate.format_value(lang, load.total_rate(middle));
+    ScalingCauseText::Load.fill(lang, &[("rate", rate)]) + &client_shares(load, middle, lang)
+}
+
+/// The rate of each client in parentheses, if several send requests.
+fn client_shares(load: &ClientLoad, at: SimTime, lang: Lang) -> String {
+    let mut shares = Vec::new();
+    for (name, rate) in load.client_rates(at).filter(|(_, rate)| *rate > 0) {
+        let rate = ValueUnit::Rate.format_value(lang, rate);
+        shares.push(format!("{} {rate}", client_name(lang, name)));
+    }
+    if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() }
 }

@@ -2,7 +2,7 @@
 
 use crate::number_format;
 use crate::simulation_texts::autoscaling::FormulaText;
-use crate::simulation_texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang, localize_decimal};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ValueUnit {
@@ -21,7 +21,7 @@ pub enum ValueUnit {
 pub struct ScalingFormula {
     /// The terms from left to right. Empty if the formula was not evaluated.
     pub terms: Vec<(FormulaTerm, String)>,
-    /// The decision and any limit that applied.
+    /// The decision, any limit that applied, and what was assumed for pods that were not measured.
     pub outcome: String,
 }
 
@@ -29,7 +29,7 @@ pub struct ScalingFormula {
 pub enum FormulaTerm {
     /// An operator or a bracket.
     Sign,
-    /// The current replicas.
+    /// The pods that the value is an average of.
     Replicas,
     /// A measured value at or below the target.
     Usage,
@@ -47,6 +47,21 @@ impl ScalingFormula {
 }
 
 impl ValueUnit {
+    /// Formats a value without rounding it, so that a reader can check a formula's result.
+    pub(super) fn format_exact(self, lang: Lang, thousandths: u64) -> String {
+        let number = |thousandths: u64| {
+            let fraction = format!(".{:03}", thousandths % 1_000);
+            let fraction = fraction.trim_end_matches('0').trim_end_matches('.');
+            number_format::format_count(lang, thousandths / 1_000)
+                + &localize_decimal(lang, fraction)
+        };
+        match self {
+            ValueUnit::Count | ValueUnit::Rate => number(thousandths),
+            ValueUnit::Bytes => format!("{}Mi", number(thousandths >> 20)),
+            ValueUnit::Percent | ValueUnit::Cores => self.format_value(lang, thousandths),
+        }
+    }
+
     /// Formats a value with its unit: `%60`, `150m`, `256Mi`, `0,5`.
     pub fn format_value(self, lang: Lang, thousandths: u64) -> String {
         let number = |thousandths: u64| match thousandths {

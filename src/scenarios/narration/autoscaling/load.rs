@@ -136,6 +136,13 @@ impl ClientLoad {
         start
     }
 
+    /// Whether the rate is the same in every second from `from` to `to`.
+    pub(super) fn is_steady_between(&self, from: SimTime, to: SimTime) -> bool {
+        let rate = self.total_rate(to);
+        let mut seconds = (from.as_secs()..=to.as_secs()).rev().take(TREND_SECS);
+        seconds.all(|second| self.total_rate(SimTime::from_secs(second)) == rate)
+    }
+
     /// The latest `load_change` step between `from` and `to`.
     pub fn last_load_change_between(&self, from: SimTime, to: SimTime) -> Option<FactId> {
         let within = |at: SimTime| at + Span::secs(1) >= from && at <= to;

@@ -1,20 +1,23 @@
 //! The decisions of a HorizontalPodAutoscaler and the load behind them, read from a run.
 //!
-//! Every measured value and replica count comes from the status that the controller wrote, so the
-//! chart, the causal chain and `kubectl describe hpa` agree.
+//! Every measured value, assumption and replica count comes from the controller's own report of a sync.
+//! Nothing here repeats its calculation.
 //!
 //! | File | Contents |
 //! |---|---|
 //! | `metric` | a metric's target and measured value |
-//! | `decision` | the calculation and limits behind a status update |
+//! | `decision` | the reports of the controller, and the writes that followed them |
+//! | `cpu_ceiling` | a CPU limit that keeps the target out of reach |
 //! | `other_workloads` | the workloads besides the target that are measured |
 //! | `load` | the request rate over time |
 //! | `formula` | the formula as terms, and the units of its values |
 //! | `sentences` | text descriptions of decisions |
-//! | `causes` | the decision, the metric and the load behind a rescale |
+//! | `causes` `edits` | the decision, the metric and the load behind a rescale; the edit behind it |
 
 mod causes;
+mod cpu_ceiling;
 mod decision;
+mod edits;
 mod formula;
 mod load;
 mod metric;
@@ -22,6 +25,8 @@ mod other_workloads;
 mod sentences;
 
 pub use causes::{decision_behind, describe_decision};
+pub use cpu_ceiling::CpuCeiling;
+pub(crate) use decision::decision_in_status;
 pub use decision::{ScalingDecision, ScalingLimit, decision_history};
 pub use formula::{FormulaTerm, ScalingFormula, ValueUnit};
 pub use load::ClientLoad;

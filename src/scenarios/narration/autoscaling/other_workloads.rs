@@ -21,10 +21,7 @@ const KINDS: [Kind; 6] = [
 ];
 
 /// The selector by which an autoscaler finds the pods to measure.
-pub(super) fn target_selector(
-    run: &Run,
-    scaler: &HorizontalPodAutoscaler,
-) -> Option<LabelSelector> {
+fn target_selector(run: &Run, scaler: &HorizontalPodAutoscaler) -> Option<LabelSelector> {
     let (kind, key) = scale_target(scaler);
     let target = run.seen()?.model.get(kind, &key)?;
     // The selector of a custom resource is elsewhere, and the owner of a target has the same pods.
@@ -39,7 +36,7 @@ pub(super) fn target_selector(
 }
 
 /// Whether an object is a workload or a bare pod other than the target, whose pods `selector` matches.
-pub(super) fn is_also_measured(
+fn is_also_measured(
     object: &Object,
     scaler: &HorizontalPodAutoscaler,
     selector: &LabelSelector,

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use crate::LineSeverity;
 use crate::api::{HorizontalPodAutoscaler, Kind, Object};
-use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_history, scale_target};
+use crate::autoscaling::{ScalingDecision, ScalingLimit, decision_in_status, scale_target};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Span};
-use crate::observe::{FactId, ObjectChange};
+use crate::observe::{FactId, ObjectChange, Observation};
 use crate::runner::Run;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::{Key as _, Lang};
@@ -36,30 +36,43 @@ struct Series {
     scaler: Arc<HorizontalPodAutoscaler>,
     workload: String,
     sizes: Vec<i32>,
-    /// The first and the last decision.
-    ends: [(FactId, SimTime); 2],
+    first: Rescale,
+    last: Rescale,
     /// The time that each new pod took to become ready.
     start_times: Vec<Span>,
+}
+
+/// The status update that records a rescale.
+#[derive(Clone, Debug)]
+struct Rescale {
+    fact: FactId,
+    at: SimTime,
+    /// Kept here because a long run drops the controller's reports before the series ends.
+    decision: Option<ScalingDecision>,
 }
 
 impl Story {
     pub(super) fn on_autoscaler_change(
         &mut self,
-        decision: (FactId, SimTime),
+        fact: FactId,
+        at: SimTime,
         change: &ObjectChange,
         scaler: &Arc<HorizontalPodAutoscaler>,
+        observation: &Observation,
     ) {
         let Some(Object::HorizontalPodAutoscaler(old)) = &change.old else { return };
         let status = &scaler.status;
         if status.conditions.is_true("ScalingActive") {
             let name = object_name(Kind::HorizontalPodAutoscaler, &change.key);
-            self.timeline.withdraw(&name, &name, decision.1);
+            self.timeline.withdraw(&name, &name, at);
         }
         if old.status.last_scale_time == status.last_scale_time {
             return;
         }
         let workload = workload_name(&scale_target(scaler).1);
-        self.episode(&workload, decision.1).is_autoscaled = true;
+        self.episode(&workload, at).is_autoscaled = true;
+        let decision = decision_in_status(observation, &change.key, fact, at);
+        let rescale = Rescale { fact, at, decision };
         let (from, to) = (status.current_replicas, status.desired_replicas);
         let latest = self.series.0.iter_mut().rfind(|series| series.workload == workload);
         match latest
@@ -67,13 +80,14 @@ impl Story {
         {
             Some(series) => {
                 series.sizes.push(to);
-                series.ends[1] = decision;
+                series.last = rescale;
             }
             None => self.series.0.push(Series {
                 scaler: scaler.clone(),
                 workload,
                 sizes: vec![from, to],
-                ends: [decision; 2],
+                first: rescale.clone(),
+                last: rescale,
                 start_times: Vec::new(),
             }),
         }
@@ -82,7 +96,7 @@ impl Story {
 
 impl ScalingSeries {
     pub(super) fn since(&self) -> Option<SimTime> {
-        self.0.first().map(|series| series.ends[0].1)
+        self.0.first().map(|series| series.first.at)
     }
 
     /// Adds the startup times of new pods to the workload's series of scaling decisions. Returns `false` if
@@ -103,11 +117,13 @@ impl ScalingSeries {
         lang: Lang,
     ) {
         let is_over = |series: &mut Series| {
-            let [first, last] = series.ends.map(|(_, at)| run.now().since(at));
-            is_end || last > MAX_PAUSE || first > MAX_LENGTH
+            let now = run.now();
+            is_end
+                || now.since(series.last.at) > MAX_PAUSE
+                || now.since(series.first.at) > MAX_LENGTH
         };
         for series in self.0.extract_if(.., is_over) {
-            timeline.add(series.line(run, lang));
+            timeline.add(series.line(lang));
         }
     }
 }
@@ -117,7 +133,7 @@ impl Series {
         self.sizes.last() > self.sizes.first()
     }
 
-    fn line(&self, run: &Run, lang: Lang) -> StoryLine {
+    fn line(&self, lang: Lang) -> StoryLine {
         let mut sizes: Vec<String> = self.sizes.iter().map(i32::to_string).collect();
         if sizes.len() > MAX_SHOWN_SIZES {
             sizes.splice(3..sizes.len() - 3, ["…".to_owned()]);
@@ -128,23 +144,25 @@ impl Series {
             (LineSeverity::Neutral, StoryText::Shrinks)
         };
         let args = [("subject", self.workload.clone()), ("steps", sizes.join(" → "))];
-        let [(first, from), (last, to)] = self.ends;
+        let (first, last) = (&self.first, &self.last);
         let mut line =
-            StoryLine::new(from, tone, message, &args).about(&self.workload, Folding::Never);
-        (line.to, line.outcome, line.object) = (to, Some(first), Some(scale_target(&self.scaler)));
+            StoryLine::new(first.at, tone, message, &args).about(&self.workload, Folding::Never);
+        line.to = last.at;
+        line.outcome = Some(first.fact);
+        line.object = Some(scale_target(&self.scaler));
         if let Some((min, max)) = self.start_times.iter().min().zip(self.start_times.iter().max()) {
             line.clauses.push(
                 StoryText::NewPodsReady.fill(lang, &[("span", format_range(lang, *min, *max))]),
             );
         }
-        for decision in decision_history(run, &self.scaler) {
-            let label = match (decision.fact == first, decision.fact == last) {
-                (true, true) => StoryText::OnlyDecision,
-                (true, false) => StoryText::FirstDecision,
-                (false, true) => StoryText::LastDecision,
-                (false, false) => continue,
-            };
-            line.details.push(label.fill(lang, &[("formula", describe_decision(&decision, lang))]));
+        let shown = if first.fact == last.fact {
+            vec![(StoryText::OnlyDecision, first)]
+        } else {
+            vec![(StoryText::FirstDecision, first), (StoryText::LastDecision, last)]
+        };
+        for (label, rescale) in shown {
+            let Some(decision) = &rescale.decision else { continue };
+            line.details.push(label.fill(lang, &[("formula", describe_decision(decision, lang))]));
         }
         line
     }
@@ -154,13 +172,19 @@ impl Series {
 fn describe_decision(decision: &ScalingDecision, lang: Lang) -> String {
     let formula = decision.build_formula(lang);
     let terms: String = formula.terms.iter().map(|(_, term)| term.as_str()).collect();
-    let message = match decision.limit {
-        _ if terms.is_empty() => return formula.outcome,
-        None => return terms,
-        Some(ScalingLimit::MaxReplicas) => StoryText::AtMax,
-        Some(ScalingLimit::MinReplicas) => StoryText::AtMin,
-        Some(ScalingLimit::DownWindow(_) | ScalingLimit::UpWindow(_)) => StoryText::InWindow,
-        Some(_) => return format!("{terms}. {}", formula.outcome),
+    let limit = |message: StoryText| {
+        format!("{terms}; {}", message.fill(lang, &[("count", decision.desired.to_string())]))
     };
-    format!("{terms}; {}", message.fill(lang, &[("count", decision.desired.to_string())]))
+    let calculation = match decision.limit {
+        _ if terms.is_empty() || decision.describe_interplay(lang).is_some() => {
+            return formula.to_sentence();
+        }
+        None => terms.clone(),
+        Some(ScalingLimit::MaxReplicas) => limit(StoryText::AtMax),
+        Some(ScalingLimit::MinReplicas) => limit(StoryText::AtMin),
+        Some(ScalingLimit::DownWindow(_) | ScalingLimit::UpWindow(_)) => limit(StoryText::InWindow),
+        Some(_) => return formula.to_sentence(),
+    };
+    let notes = decision.formula_notes(lang);
+    if notes.is_empty() { calculation } else { format!("{calculation}. {}", notes.join(" ")) }
 }

@@ -3,7 +3,7 @@
 use crate::api::{
     CronJob, HorizontalPodAutoscaler, Job, Kind, ObjectKey, OwnerReference, Pod, PodPhase, Service,
 };
-use crate::autoscaling::{decision_behind, decision_history, describe_decision};
+use crate::autoscaling::{decision_behind, describe_decision};
 use crate::controllers::WallClock;
 use crate::controllers::job::pod_failure_backoff::{INITIAL_BACKOFF, MAX_BACKOFF};
 use crate::kernel::SimTime;
@@ -18,15 +18,13 @@ use super::super::explainer::name;
 use super::{Args, Explainer, MAX_UNEXPLAINED_DELAY, Step, WaitKind, seconds, versions};
 
 impl<'r> Explainer<'r> {
-    /// Explains a rescale with the autoscaler's calculation, its metric and the load. An autoscaler syncs on
-    /// a timer, so the causal graph alone would give the autoscaler's creation as the cause.
+    /// Explains a rescale with the autoscaler's calculation, its metric and the load or edit. An autoscaler
+    /// syncs on a timer, so the causal graph alone would give the autoscaler's creation as the cause.
     pub(super) fn rescale(&self, id: FactId) -> Option<Step> {
         self.model.of::<HorizontalPodAutoscaler>().next()?;
         let (scaler, decision) = decision_behind(self.run, id)?;
-        let (sentences, load_change) = describe_decision(self.run, scaler, &decision, self.lang);
-        let mut history = decision_history(self.run, scaler);
-        history.retain(|earlier| earlier.fact < decision.fact);
-        let wait = self.stabilization_wait(scaler, (&decision, &history), decision.current);
+        let (sentences, change) = describe_decision(self.run, scaler, &decision, self.lang);
+        let wait = self.stabilization_wait(scaler, &decision, decision.current);
         let wait = wait.filter(|wait| {
             decision.rescaled
                 && wait.until.is_some_and(|due| due <= decision.at + MAX_UNEXPLAINED_DELAY)
@@ -37,9 +35,10 @@ impl<'r> Explainer<'r> {
         let metric_step = causes.find(|cause| {
             matches!(self.note(*cause), Some(Note::Fault { name: "set_metric", .. }))
         });
-        let reasons = sentences.into_iter().map(|text| (decision.at, text, None)).collect();
+        // The sync that wrote this fact may have repeated an earlier decision, so its time is the fact's.
+        let reasons = sentences.into_iter().map(|text| (self.time_of(id), text, None)).collect();
         Some(
-            Step { reasons, ..Step::to(load_change.or(metric_step)) }
+            Step { reasons, ..Step::to(change.or(metric_step)) }
                 .after(wait.map(|wait| self.end_timer(wait, decision.at))),
         )
     }

@@ -1,8 +1,9 @@
 //! Diagnoses a HorizontalPodAutoscaler, and states its latest calculation.
 
-use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, PodSpec, Str};
+use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, Pod, PodSpec, Str};
 use crate::autoscaling::{
-    ScalingDecision, ScalingLimit, decision_history, describe_other_workloads, scale_target,
+    CpuCeiling, ScalingDecision, ScalingLimit, decision_history, describe_other_workloads,
+    scale_target,
 };
 use crate::explanation::wait_limits::DelayText;
 use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
@@ -12,6 +13,12 @@ use super::waits::{Wait, WaitKind, seconds};
 use super::{Args, Explainer, Finding, FindingLevel, name};
 
 const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-sync-period";
+
+crate::simulation_texts::texts! {
+    enum CeilingDiagnosis {
+        NeverScalesUp { tr: "{scaler}, yük ne kadar artarsa artsın CPU ölçümüne göre pod ekleyemez", en: "{scaler} cannot scale up on CPU, however high the load is" },
+    }
+}
 
 /// A resource whose utilization an autoscaler targets, with a container that does not request it.
 fn missing_request<'s>(
@@ -55,7 +62,9 @@ impl Explainer<'_> {
                 .get("ScalingLimited")
                 .filter(|condition| condition.status == ConditionStatus::True);
             if limit.is_none_or(|condition| condition.reason != "TooManyReplicas") {
-                return self.override_remark(scaler);
+                let history = decision_history(self.run, scaler);
+                let unreachable = self.unreachable_target(scaler, &history);
+                return unreachable.or_else(|| self.override_remark(scaler, &history));
             }
             return Some(self.scaling_remark(scaler)?.field("spec.maxReplicas"));
         };
@@ -79,7 +88,9 @@ impl Explainer<'_> {
         } else {
             self.problem(AutoscalerDiagnosis::Reports, &[("message", &failed.message)])
         };
-        Some(inactive.because([reason]))
+        let unreachable = is_resource_metric
+            .then(|| self.unreachable_target(scaler, &decision_history(self.run, scaler)));
+        Some(inactive.because([reason]).because(unreachable.flatten()))
     }
 
     /// Explains a `scaleTargetRef` that names no object, by its wrong kind or else by its wrong name.
@@ -105,13 +116,45 @@ impl Explainer<'_> {
         finding.field("spec.scaleTargetRef")
     }
 
+    /// Reports the autoscaler that would relieve an overloaded pod, if the pod's limit keeps its target out of reach.
+    pub(super) fn blocked_autoscaler(&self, pod: &Pod) -> Option<Finding> {
+        let workload = self.top_controller(&(Kind::Pod, pod.metadata.key()));
+        let mut scalers = self.all::<HorizontalPodAutoscaler>(&pod.metadata.namespace);
+        let scaler = scalers.find(|scaler| scale_target(scaler) == workload)?;
+        let finding =
+            self.unreachable_target(scaler, decision_history(self.run, scaler).last()?)?;
+        finding.root().is_some().then(|| finding.at_level(FindingLevel::Problem))
+    }
+
+    /// Reports a CPU target that the pods' limit keeps out of reach. It is a problem once they use that limit.
+    fn unreachable_target(
+        &self,
+        scaler: &HorizontalPodAutoscaler,
+        history: &[ScalingDecision],
+    ) -> Option<Finding> {
+        let ceiling = CpuCeiling::find(self.run, scaler, history)?;
+        let (key, (kind, target)) = (scaler.metadata.key(), scale_target(scaler));
+        let level = if ceiling.is_blocking { FindingLevel::Problem } else { FindingLevel::Remark };
+        let reason = Finding::new(level, ceiling.reason(self.lang));
+        let args: Args<'_> = &[("scaler", &name(Kind::HorizontalPodAutoscaler, &key))];
+        let remark = self.remark(CeilingDiagnosis::NeverScalesUp, args);
+        Some(
+            remark
+                .about(Kind::HorizontalPodAutoscaler, &key)
+                .because([reason.about(kind, &target).field("resources.limits.cpu")]),
+        )
+    }
+
     /// Reports that the autoscaler's last action was to reset a replica count that was outside the range from
     /// `minReplicas` to `maxReplicas`.
-    fn override_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
+    fn override_remark(
+        &self,
+        scaler: &HorizontalPodAutoscaler,
+        history: &[ScalingDecision],
+    ) -> Option<Finding> {
         let (min, max) = (scaler.spec.min_replicas, scaler.spec.max_replicas);
         scaler.status.last_scale_time?;
-        let rescale =
-            decision_history(self.run, scaler).into_iter().rfind(|decision| decision.rescaled)?;
+        let rescale = history.iter().rfind(|decision| decision.rescaled)?;
         let args: Args<'_> = &[
             ("scaler", &name(Kind::HorizontalPodAutoscaler, &scaler.metadata.key())),
             ("at", &self.time(rescale.at)),
@@ -125,7 +168,7 @@ impl Explainer<'_> {
     pub(super) fn scaling_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
         let key = scaler.metadata.key();
         let history = decision_history(self.run, scaler);
-        let (decision, earlier) = history.split_last()?;
+        let decision = history.last()?;
         let period = self.duration_setting(SYNC_PERIOD);
         let formula = decision.build_formula(self.lang).to_sentence();
         let args: Args<'_> = &[
@@ -137,16 +180,15 @@ impl Explainer<'_> {
         ];
         let is_held =
             matches!(decision.limit, Some(ScalingLimit::DownWindow(_) | ScalingLimit::UpWindow(_)));
-        let wait = self
-            .stabilization_wait(scaler, (decision, earlier), decision.desired)
-            .filter(|_| is_held);
+        let wait = self.stabilization_wait(scaler, decision, decision.desired).filter(|_| is_held);
         let others = describe_other_workloads(self.run, scaler, decision.at, self.lang)
             .filter(|_| decision.deciding_metric().is_some());
+        let inputs = decision.describe_inputs(self.lang).into_iter().chain(others);
         Some(
             self.remark(AutoscalerDiagnosis::Calculation, args)
                 .about(Kind::HorizontalPodAutoscaler, &key)
                 .waiting(wait)
-                .because(others.map(|text| Finding::new(FindingLevel::Remark, text))),
+                .because(inputs.map(|text| Finding::new(FindingLevel::Remark, text))),
         )
     }
 
@@ -155,17 +197,11 @@ impl Explainer<'_> {
     pub(crate) fn stabilization_wait(
         &self,
         scaler: &HorizontalPodAutoscaler,
-        (decision, earlier): (&ScalingDecision, &[ScalingDecision]),
+        decision: &ScalingDecision,
         replicas: u64,
     ) -> Option<Wait> {
         let is_down = decision.proposal < replicas;
-        let keeps = |other: &ScalingDecision| {
-            if is_down { other.proposal >= replicas } else { other.proposal <= replicas }
-        };
-        // A sync that changes nothing writes no status, so the recommendation was last made one sync period
-        // before the next decision.
-        let changed = earlier.get(earlier.iter().rposition(keeps)? + 1).unwrap_or(decision).at;
-        let since = changed.saturating_sub(self.duration_setting(SYNC_PERIOD));
+        let since = decision.last_recommended(replicas)?;
         // A window that ends before the next sync holds nothing back.
         let sync = self.timer((WaitKind::Schedule, DelayText::SyncPeriod), since, SYNC_PERIOD);
         let longer = |window: Wait| if window.until < sync.until { sync } else { window };

@@ -33,7 +33,7 @@ impl Explainer<'_> {
                 left.desired == right.current
                     && (left.desired > left.current) == (right.desired > right.current)
             });
-            remarks.extend(series.filter_map(|series| self.rescales(scaler, series, &history)));
+            remarks.extend(series.filter_map(|series| self.rescales(scaler, series)));
         }
         if *subject == Subject::Cluster {
             remarks.extend(self.machine_changes());
@@ -46,7 +46,6 @@ impl Explainer<'_> {
         &self,
         scaler: &HorizontalPodAutoscaler,
         series: &[&ScalingDecision],
-        history: &[ScalingDecision],
     ) -> Option<(SimTime, Finding)> {
         let (first, last, key) = (*series.first()?, series.last()?, scaler.metadata.key());
         let (kind, target) = scale_target(scaler);
@@ -61,12 +60,11 @@ impl Explainer<'_> {
             ("limit", &if is_at_maximum { " (maxReplicas)" } else { "" }),
         ];
         let remark = self.remark(HistoryText::Scaled, args);
-        // The first sentence is the formula, and the others are the metric and the load.
+        // The first sentence is the formula, and the others are the metric and what changed.
         let (sentences, _) = describe_decision(self.run, scaler, first, self.lang);
         let reason = sentences.get(1..).map(|rest| rest.join("; ")).filter(|text| !text.is_empty());
         let reason = reason.or(sentences.into_iter().next())?;
-        let earlier = &history[..history.partition_point(|other| other.fact < first.fact)];
-        let wait = self.stabilization_wait(scaler, (first, earlier), first.current);
+        let wait = self.stabilization_wait(scaler, first, first.current);
         let wait = wait.filter(|wait| wait.until.is_some_and(|due| due <= first.at + STATUS_DELAY));
         let reason = self
             .remark(HistoryText::AtFirstStep, &[("at", &self.time(first.at)), ("reason", &reason)]);

@@ -9,7 +9,7 @@ use crate::dashboard::picture::{
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{SimTime, Span, StableSort as _};
 use crate::narration::autoscaling::{
-    ClientLoad, MetricReading, ScalingDecision, ScalingLimit, decision_history, scale_target,
+    ClientLoad, CpuCeiling, MetricReading, ScalingDecision, decision_history, scale_target,
 };
 use crate::observe::election_log::ElectionEventKind;
 use crate::ui_texts::Key as _;
@@ -59,7 +59,11 @@ pub(crate) fn build_autoscaler_chart(cx: &ViewContext<'_>) -> Option<MetricsChar
         terms: Vec::new(),
         outcome: ScalingDecisionText::NotYet.text(lang).to_owned(),
     };
-    chart.formula = Some(latest.map_or_else(pending, |decision| decision.build_formula(lang)));
+    let mut formula = latest.map_or_else(pending, |decision| decision.build_formula(lang));
+    if let Some(ceiling) = CpuCeiling::find(cx.run, scaler, &history) {
+        formula.outcome = format!("{} {}", formula.outcome, ceiling.summary(lang));
+    }
+    chart.formula = Some(formula);
     chart.head.says = latest.map_or_else(
         || ScalingDecisionText::NotYet.text(lang).to_owned(),
         |decision| decision.headline(lang),
@@ -120,10 +124,7 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
     let (lang, unit) = (cx.lang, reading.unit);
     let point = |decision: &ScalingDecision| {
         let same = decision.readings.iter().find(|other| other.is_same_metric(reading));
-        // An autoscaler that measures nothing keeps the last value in its status.
-        let is_stale =
-            matches!(decision.limit, Some(ScalingLimit::Disabled | ScalingLimit::Failed(_)));
-        (decision.at, same.and_then(|same| same.value).filter(|_| !is_stale))
+        (decision.at, same.and_then(|same| same.value))
     };
     let points = without_controller_outages(cx, history.iter().map(point).collect());
     let label = match points
@@ -144,8 +145,8 @@ fn usage_plot(cx: &ViewContext<'_>, reading: &MetricReading, history: &[ScalingD
     Plot { unit, rule, ..new_plot(PlotKind::Usage, &reading.label(lang), curve) }
 }
 
-/// Interrupts a curve of the autoscaler's readings while the controller manager has no leader, because the
-/// status then keeps a value that nothing has measured.
+/// Interrupts a curve of the autoscaler's readings while the controller manager has no leader, because
+/// nothing is measured then.
 fn without_controller_outages(
     cx: &ViewContext<'_>,
     mut points: Vec<(SimTime, Option<u64>)>,
@@ -198,8 +199,8 @@ fn find_scale_up_pod<'a>(
         .rfind(|decision| decision.rescaled)
         .filter(|decision| decision.desired > decision.current)?;
     let created = |pod: &Pod| pod.metadata.creation_timestamp.map(|time| time.0);
-    // Allow a margin: timestamps have one-second resolution, and the status is written after the rescale.
-    let since = scaling.at.saturating_sub(Span::secs(2));
+    // Timestamps have a resolution of one second.
+    let since = SimTime::from_secs(scaling.at.as_secs());
     let pods = cx.seen.model.pods_of(kind, key).into_iter();
     pods.filter(|pod| created(pod) >= Some(since)).min_by_key(|pod| (created(pod), pod.key()))
 }
