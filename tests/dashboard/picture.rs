@@ -81,6 +81,25 @@ fn healthy_cluster_renders_without_warning_colors() {
 }
 
 #[test]
+fn first_scale_up_shows_its_ready_pods_and_is_not_orange() {
+    let mut app = open_at("scale-up", "366s", (80, 24));
+    keys(&mut app, "9");
+    let buffer = render(&mut app);
+    let text = screen_text(&mut app);
+    assert!(text.contains("hazır 3") && text.contains("istenen 4"), "{text}");
+    let row_of = |part: &str| text.lines().position(|line| line.contains(part)).expect(part);
+    let pods = row_of("frontend podları")..row_of("└");
+    let orange = tinted_cells(&buffer, &ALARM);
+    assert!(orange.iter().all(|(_, row)| !pods.contains(&usize::from(*row))), "{text}");
+
+    // The last bar is beside the cursor, in the bottom row of the plot.
+    let cursor = text.lines().nth(pods.end).and_then(|axis| axis.chars().position(|ch| ch == '◉'));
+    let last_bar = (cursor.expect("a cursor") - 1, pods.end - 1);
+    let ready = tinted_cells(&buffer, &[Tint::New]);
+    assert!(ready.iter().any(|(x, y)| (usize::from(*x), usize::from(*y)) == last_bar), "{text}");
+}
+
+#[test]
 fn partition_colors_only_the_affected_nodes_orange() {
     for size in [(120, 36), (80, 24)] {
         let mut app = open_at("partition", "118200ms", size);

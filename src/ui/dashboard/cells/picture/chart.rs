@@ -4,8 +4,8 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{FormulaTerm, MetricsChart, Plot, PlotKind, ScalingFormula};
 use crate::dashboard::screen_model::TimelineStrip;
-use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::chart::ChartLabel;
+use crate::ui_texts::{Key as _, wrap_words};
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};
@@ -18,6 +18,10 @@ const MIN_PLOT_ROWS: usize = 2;
 const MAX_ROWS_PER_WEIGHT: usize = 4;
 /// The minimum height at which the chart includes blank separator rows and bookmark names.
 const TALL_LAYOUT_ROWS: usize = 27;
+/// The outcome of a formula may take one row for each this many rows of the chart, and at least one.
+const ROWS_PER_OUTCOME_ROW: usize = 5;
+/// The columns beside the outcome of a formula.
+const OUTCOME_MARGIN: usize = 5;
 
 pub(super) fn draw_chart(
     canvas: &mut PictureCanvas<'_>,
@@ -25,9 +29,12 @@ pub(super) fn draw_chart(
     chart: &MetricsChart,
     strip: Option<&TimelineStrip>,
 ) {
-    let is_tall = frame.bottom.saturating_sub(frame.top) >= TALL_LAYOUT_ROWS;
+    let height = frame.bottom.saturating_sub(frame.top);
+    let is_tall = height >= TALL_LAYOUT_ROWS;
     let mut y = frame.top + usize::from(is_tall);
-    let formula_rows = if chart.formula.is_none() { 0 } else { 2 + usize::from(is_tall) };
+    let outcome =
+        chart.formula.as_ref().map(|formula| wrap_outcome(formula, canvas.width(), height));
+    let formula_rows = outcome.as_ref().map_or(0, |rows| 1 + rows.len() + usize::from(is_tall));
     let axis_rows = 2 + usize::from(is_tall);
     let columns = canvas.width().saturating_sub(GUTTER + 4).max(1);
     let scale = TimeScale { left: GUTTER + 1, columns, now: chart.now, end: chart.end };
@@ -60,14 +67,37 @@ pub(super) fn draw_chart(
     if let Some(strip) = strip {
         draw_bookmarks(canvas, (y, is_tall), strip, scale);
     }
-    if let Some(calculation) = &chart.formula {
+    if let Some((calculation, outcome)) = chart.formula.as_ref().zip(outcome) {
         draw_formula(
             canvas,
             (frame.bottom.saturating_sub(formula_rows), is_tall),
             chart,
             calculation,
+            &outcome,
         );
     }
+}
+
+/// Wraps a formula's outcome, between its sentences if possible. If the chart is too low for all of it, the
+/// last row is truncated.
+fn wrap_outcome(formula: &ScalingFormula, width: usize, height: usize) -> Vec<String> {
+    let width = width.saturating_sub(OUTCOME_MARGIN).max(1);
+    let mut rows: Vec<String> = Vec::new();
+    for sentence in formula.outcome.split_inclusive(". ").map(str::trim_end) {
+        match rows.last_mut() {
+            Some(row) if display_width(row) + 1 + display_width(sentence) <= width => {
+                row.push(' ');
+                row.push_str(sentence);
+            }
+            Some(_) | None => rows.extend(wrap_words(sentence, width)),
+        }
+    }
+    let max_rows = (height / ROWS_PER_OUTCOME_ROW).max(1);
+    if rows.len() > max_rows {
+        let rest = rows.split_off(max_rows - 1).join(" ");
+        rows.push(truncate(&rest, width));
+    }
+    rows
 }
 
 /// Returns the plots that fit, each with its height.
@@ -161,15 +191,17 @@ fn draw_formula(
     (y, is_tall): (usize, bool),
     chart: &MetricsChart,
     formula: &ScalingFormula,
+    outcome: &[String],
 ) {
     let band_width = canvas.width().saturating_sub(4);
-    canvas.fill_background((2, y), (band_width, 2 + usize::from(is_tall)), Tint::Band);
+    canvas.fill_background(
+        (2, y),
+        (band_width, 1 + outcome.len() + usize::from(is_tall)),
+        Tint::Band,
+    );
     let terms: usize = formula.terms.iter().map(|(_, text)| display_width(text)).sum();
-    let left = if is_tall && GUTTER + terms.max(display_width(&formula.outcome)) < band_width {
-        GUTTER + 1
-    } else {
-        3
-    };
+    let widest = outcome.iter().map(|row| display_width(row)).fold(terms, usize::max);
+    let left = if is_tall && GUTTER + widest < band_width { GUTTER + 1 } else { 3 };
     let row = y + usize::from(is_tall);
     let mut x = left;
     for (term, text) in &formula.terms {
@@ -182,8 +214,9 @@ fn draw_formula(
         };
         x = canvas.draw_text(x, row, text, tint);
     }
-    let outcome = truncate(&formula.outcome, canvas.width().saturating_sub(left + 2));
-    canvas.draw_text(left, row + 1, &outcome, Tint::Text);
+    for (index, text) in outcome.iter().enumerate() {
+        canvas.draw_text(left, row + 1 + index, text, Tint::Text);
+    }
     if is_tall {
         x = canvas.draw_text(left, y, ChartLabel::Calculation.text(canvas.lang), Tint::Quiet);
     }

@@ -9,6 +9,9 @@ use crate::ui_texts::dashboard::views::chart::ChartLabel;
 
 use super::canvas::{PictureCanvas, Point};
 
+/// Pods that are wanted but not ready are grey, because orange marks a metric above its target.
+const UNREADY_TINT: Tint = Tint::Rest;
+
 /// Maps times to screen columns.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TimeScale {
@@ -126,9 +129,9 @@ fn block_symbol(eighths: usize, ascii: bool) -> &'static str {
 /// Without colours, a pattern distinguishes unready pods from ready ones.
 fn unready_pods_symbol(canvas: &PictureCanvas<'_>, eighths: usize) -> (&'static str, Tint) {
     match (canvas.ascii, canvas.palette) {
-        (true, _) => ("o", Tint::Wait),
+        (true, _) => ("o", Tint::Quiet),
         (false, None) => ("░", Tint::Text),
-        (false, Some(_)) => (block_symbol(eighths, false), Tint::Wait),
+        (false, Some(_)) => (block_symbol(eighths, false), UNREADY_TINT),
     }
 }
 
@@ -251,15 +254,18 @@ fn draw_bar(
         let y = bottom - row;
         let [filled, desired_fill] =
             [height, desired].map(|eighths| eighths.saturating_sub(row * 8).min(8));
-        if desired_fill == 8 && (1..8).contains(&filled) && has_colours {
+        // A cell has only two colours. If both levels end in it, the ready pods take precedence in the
+        // bottom row, so that a bar with ready pods never looks as if it had none.
+        let is_shared = filled > 0 && desired_fill > filled;
+        if is_shared && has_colours && (desired_fill == 8 || row == 0) {
             canvas.draw_on_background(
                 x,
                 y,
                 block_symbol(filled, false),
                 tint_for_plot_kind(plot.subject),
-                Tint::Held,
+                UNREADY_TINT,
             );
-        } else if desired_fill > filled {
+        } else if desired_fill > filled && !(is_shared && row == 0) {
             let (sign, sign_tint) = unready_pods_symbol(canvas, desired_fill);
             canvas.draw_text(x, y, sign, sign_tint);
         } else if filled > 0 && excess_from.is_some_and(|from| row >= from) {
