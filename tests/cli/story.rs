@@ -223,3 +223,27 @@ fn long_notes_are_wrapped_but_their_commands_and_lists_are_not() {
     let notes: Vec<&str> = story.lines().skip(1).take(4).map(str::trim).collect();
     assert_eq!(notes, [&format!("{full}end"), "* item", "Try this:", command.trim()]);
 }
+
+#[test]
+fn taint_that_only_some_failed_nodes_get_names_them() {
+    let crash = |node: &str| format!(r#"(at: "1m", do: crash(node("{node}")))"#);
+    let fields = format!(r#"until: "4m", steps: [{}]"#, ["n1", "n2", "n3"].map(crash).join(", "));
+    let entries = web_timeline("all-workers", "", &fields).join("\n");
+    assert_has(&entries, &["unreachable:NoExecute (n", "unreachable:NoSchedule"]);
+    assert!(!entries.contains("NoSchedule (n"), "{entries}");
+}
+
+#[test]
+fn memory_pressure_is_told_when_it_begins_and_does_not_end_with_a_crash() {
+    let leak = r#"cluster: (nodes: [(name: "n", count: 1, memory: "2Gi")]),
+        steps: [(at: "30s", do: memory_leak(of: "deployment/web", by: "1980Mi", over: "300s", pods: 1)), STEP]"#;
+    let told = |name: &str, step: &str, until: &str| {
+        let fields = format!(r#"until: "{until}", {}"#, leak.replace("STEP", step));
+        let entries = web_timeline(name, "", &fields);
+        let is_condition =
+            |entry: &String| entry.contains("node n1") && entry.contains("MemoryPressure");
+        entries.into_iter().filter(is_condition).collect::<Vec<_>>()
+    };
+    assert_eq!(told("pressure-ends", "", "15m").len(), 2);
+    assert_eq!(told("pressure-crash", r#"(at: "400s", do: crash(node("n1")))"#, "8m").len(), 1);
+}

@@ -265,19 +265,12 @@ fn describe_node_update(change: &ObjectChange, old: &Node, new: &Node) -> Vec<Fa
                 ),
         );
     }
-    for kind in [
-        well_known_constants::MEMORY_PRESSURE,
-        well_known_constants::DISK_PRESSURE,
-        well_known_constants::PID_PRESSURE,
-    ] {
-        let is_true = |node: &Node| node.status.conditions.is_true(&kind);
-        if is_true(old) != is_true(new) {
-            entries.push(
-                FactFields::for_change("node.pressure", change)
-                    .with_field("condition", &kind)
-                    .with_field("holds", is_true(new)),
-            );
-        }
+    for (kind, holds) in super::notable_changes::pressure_changes(old, new) {
+        entries.push(
+            FactFields::for_change("node.pressure", change)
+                .with_field("condition", &kind)
+                .with_field("holds", holds),
+        );
     }
     let name = |taint: &crate::api::Taint| format!("{}:{}", taint.key, taint.effect.name());
     let missing = |node: &Node, other: &Node| -> Vec<String> {

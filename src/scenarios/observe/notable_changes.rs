@@ -1,7 +1,7 @@
 //! Decides which object changes are significant enough to report. Heartbeat updates are ignored.
 
 use crate::api::{
-    ConditionStatus, Kind, Node, Object, ObjectKey, Pod, PodPhase, well_known_constants,
+    ConditionStatus, Kind, Node, Object, ObjectKey, Pod, PodPhase, Str, well_known_constants,
 };
 use crate::cluster::{ActorRole, Cluster, Directory};
 use crate::kernel::{KernelNote, SimTime};
@@ -78,12 +78,31 @@ pub(super) fn is_notable_change(change: &ObjectChange) -> bool {
             old.spec != new.spec
                 || old.status.conditions.status(&well_known_constants::READY)
                     != new.status.conditions.status(&well_known_constants::READY)
+                || !pressure_changes(old, new).is_empty()
         }
         (Object::Lease(old), Object::Lease(new)) => {
             old.spec.holder_identity != new.spec.holder_identity
         }
         _ => true,
     }
+}
+
+/// The pressure conditions that begin (`true`) or end (`false`) with an update of a node. A condition that becomes
+/// Unknown has not ended: the kubelet has only stopped reporting it.
+pub(super) fn pressure_changes(old: &Node, new: &Node) -> Vec<(Str, bool)> {
+    let mut changes = Vec::new();
+    for kind in [
+        well_known_constants::MEMORY_PRESSURE,
+        well_known_constants::DISK_PRESSURE,
+        well_known_constants::PID_PRESSURE,
+    ] {
+        let held = old.status.conditions.is_true(&kind);
+        let opposite = if held { ConditionStatus::False } else { ConditionStatus::True };
+        if new.status.conditions.status(&kind) == Some(opposite) {
+            changes.push((kind, !held));
+        }
+    }
+    changes
 }
 
 pub(super) fn is_container_restart(change: &ObjectChange) -> bool {

@@ -4,7 +4,7 @@ use crate::LineSeverity;
 use crate::explanation::{Condition, is_transfer_term, lost_quorum};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::number_format::rounded_duration;
-use crate::runner::{CHECKPOINT_EVERY, Run};
+use crate::runner::Run;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::waits::ChainText;
@@ -72,10 +72,11 @@ impl Story {
         let outage = lost_quorum(run, self.lang)
             .filter(|outage| matches!(outage.condition, Condition::NoQuorum { voters: 2.., .. }));
         let is_known = std::mem::replace(&mut self.lacks_quorum, outage.is_some());
+        let checked_at = std::mem::replace(&mut self.quorum_checked_at, run.now());
         let Some(outage) = outage.filter(|_| !is_known && !self.hides_causes) else { return };
         let fault = outage.cause.and_then(|id| run.seen()?.facts.get(id));
         // A change of the membership can lose the quorum long after the last fault.
-        let at = fault.map(|fault| fault.at).filter(|at| run.now().since(*at) <= CHECKPOINT_EVERY);
+        let at = fault.map(|fault| fault.at).filter(|at| *at >= checked_at);
         let text = (LineSeverity::Bad, outage.text);
         self.timeline.add(StoryLine::sentence(at.unwrap_or(run.now()), text));
     }

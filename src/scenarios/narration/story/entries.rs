@@ -75,7 +75,7 @@ impl Story {
         self.shown.highlight.as_ref().map(|(_, highlight)| highlight.clone())
     }
 
-    fn entry(&mut self, run: &Run, mut line: StoryLine) -> StoryEntry {
+    pub(super) fn entry(&mut self, run: &Run, mut line: StoryLine) -> StoryEntry {
         let lang = self.lang;
         let mut waits = line.outcome.into_iter().flat_map(|id| waits_before(run, id, lang));
         if line.message == StoryText::Evicted.pair()

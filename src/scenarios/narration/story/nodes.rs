@@ -71,7 +71,9 @@ impl Story {
         }
         match (condition, self.node_line(fact.name(), fact.at, !is_added)) {
             (Some(taint), Some(line)) => {
-                line.effects.extend(is_added.then(|| (StoryText::Tainted, taint.to_owned())))
+                if is_added {
+                    line.taints.entry(taint.to_owned()).or_default().push(fact.name().to_owned());
+                }
             }
             _ => self.add_own_line(fact, fact.name()),
         }

@@ -56,9 +56,11 @@ pub(super) struct StoryLine {
     pub(super) members: OrderedMap<String, (String, u64)>,
     /// The other subjects that had the same change.
     pub(super) others: Vec<String>,
-    /// The expected consequences of the change, such as an added taint. Each is a message template and the
+    /// The expected consequences of the change, such as pods that are no longer ready. Each is a message template and the
     /// name to insert into it.
     pub(super) effects: OrderedSet<(StoryText, String)>,
+    /// The taints that followed the change, each with the nodes that got it.
+    pub(super) taints: OrderedMap<String, Vec<String>>,
     /// The number of ready endpoints before and after the change, by Service.
     pub(super) endpoints: OrderedMap<String, (String, String)>,
     /// Additional sentences that are appended to the line.
@@ -75,6 +77,8 @@ pub(super) struct StoryLine {
     /// Whether the line reports a finished rollout and its duration. The delays shown below it must then
     /// include the longest one, if needed to explain that duration.
     pub(super) is_rollout: bool,
+    /// Whether the line reports a command, a fault or a `load_change` step.
+    pub(super) is_step: bool,
     /// The object to suggest as the argument of `prova explain`.
     pub(super) object: Option<(Kind, ObjectKey)>,
 }
@@ -99,6 +103,7 @@ impl StoryLine {
             members: OrderedMap::new(),
             others: Vec::new(),
             effects: OrderedSet::new(),
+            taints: OrderedMap::new(),
             endpoints: OrderedMap::new(),
             clauses: Vec::new(),
             details: Vec::new(),
@@ -106,6 +111,7 @@ impl StoryLine {
             outcome: None,
             waits_from: at.saturating_sub(CONSEQUENCE_WINDOW),
             is_rollout: false,
+            is_step: false,
             object: None,
         }
     }
@@ -165,7 +171,14 @@ impl StoryLine {
         let changes = self.endpoints.iter().map(|(service, (from, to))| {
             (StoryText::Endpoints, format!("{service} {from} → {to}"))
         });
-        let effects: Vec<_> = self.effects.iter().cloned().chain(changes).collect();
+        let taints = self.taints.iter().map(|(taint, nodes)| {
+            // The node controller may taint only some of the nodes that fail together.
+            if nodes.len() > self.others.len() {
+                return (StoryText::Tainted, taint.clone());
+            }
+            (StoryText::Tainted, format!("{taint} ({})", list_names(lang, nodes)))
+        });
+        let effects: Vec<_> = taints.chain(self.effects.iter().cloned()).chain(changes).collect();
         clauses.extend(effects.chunk_by(|one, next| one.0 == next.0).map(|group| {
             let names = list_names(lang, group.iter().map(|(_, name)| name));
             group[0].0.fill(lang, &[("names", names)])
