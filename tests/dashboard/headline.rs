@@ -50,8 +50,8 @@ fn diagram_never_covers_the_second_row_of_the_headline() {
 #[test]
 fn why_headline_dates_an_earlier_event_and_is_never_only_a_label() {
     for (scenario, pressed, expected) in [
-        ("node-failure", "down enter esc g 104s enter w", "(3,675 s)"),
-        ("scale-up", "g 9m enter w", "İlk neden: "),
+        ("node-failure", "down enter esc g 104s enter w", "Son değişiklik 3,7 s anında"),
+        ("scale-up", "g 9m enter w", "Son değişiklik "),
     ] {
         let mut app =
             open(scenario, DisplayOptions { size: (80, 24), ..DisplayOptions::default() });

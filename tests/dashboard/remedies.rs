@@ -240,7 +240,7 @@ fn chain_does_not_end_at_a_step_that_the_replay_cleared() {
     ask_why(&mut app, Kind::Deployment, ObjectKey::new("default", "web"));
     let text = text_when_idle(&mut app);
     assert!(text.contains("cause: at 40"), "{text}");
-    assert!(app.screen().headline.says.contains("set resources"), "{text}");
+    assert!(!format!("{:?}", app.screen().headline).contains("cordon"), "{text}");
     keys(&mut app, "w");
     let text = text_when_idle(&mut app);
     let (_, chain) = text.split_once("What led to it").expect(&text);

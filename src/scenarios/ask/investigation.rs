@@ -1,7 +1,7 @@
 //! Runs the replays for one explanation: first the search for causes, then the search for remedies.
 
 use crate::narration::explanation::{CauseSearch, Causes, EarlierProblem, Explanation};
-use crate::narration::explanation::{Problem, Subject};
+use crate::narration::explanation::{FindingLevel, Problem, Subject};
 use crate::runner::Run;
 use crate::ui_texts::Lang;
 
@@ -76,6 +76,32 @@ impl Investigation {
             subject: subject.clone(),
             problems,
             cause_search: CauseSearch::new(run, searched),
+            causes: None,
+            remedy_search: RemedySearch::new(run, subject.clone()),
+        })
+    }
+
+    /// Prepares the replays for the problem with which an explanation opens: its first finding or, if it has none,
+    /// the `earlier` problem. Returns `None` if that finding is still in progress, and so has no cause.
+    #[doc(hidden)]
+    pub fn of_opening(
+        run: &Run,
+        subject: &Subject,
+        explanation: &Explanation,
+        earlier: Option<&EarlierProblem>,
+    ) -> Option<Self> {
+        let Some(first) = explanation.diagnosis.first() else {
+            return Investigation::with_past(run, subject, &[explanation], earlier.as_slice());
+        };
+        if first.level != FindingLevel::Problem {
+            return None;
+        }
+        let problems = vec![Problem::of_explanation(run, subject, explanation)?];
+        Some(Investigation {
+            is_labeled: *subject == Subject::Cluster && explanation.diagnosis.len() > 1,
+            subject: subject.clone(),
+            cause_search: CauseSearch::new(run, problems.clone()),
+            problems,
             causes: None,
             remedy_search: RemedySearch::new(run, subject.clone()),
         })

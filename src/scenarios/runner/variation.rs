@@ -106,6 +106,8 @@ pub struct NumberedStep {
     pub action: Action,
     /// The events that the step created. They are known only for a step of the plan that has run.
     pub events: Option<RangeInclusive<EventId>>,
+    /// The events that the step created later, because it had to wait for its target or acts several times.
+    pub later_events: Vec<RangeInclusive<EventId>>,
 }
 
 impl Run {
@@ -120,11 +122,17 @@ impl Run {
                 at,
                 action: action.clone(),
                 events: None,
+                later_events: Vec::new(),
             })
             .collect();
         for executed in self.executed_steps() {
             if let Some(step) = steps.get_mut(executed.number) {
                 step.events = Some(executed.events.clone());
+            }
+        }
+        for (number, events) in self.executed_retries() {
+            if let Some(step) = steps.get_mut(*number) {
+                step.later_events.push(events.clone());
             }
         }
         steps.stable_sort_by_key(|step| step.at);

@@ -21,9 +21,9 @@ const TOLERANCE: Span = Span::secs(10);
 /// The kinds of recorded event whose explanations are tested, each with the field that shows the direction of
 /// the change.
 const EXPLAINED_FACTS: [(&str, &str); 12] = [
-    ("node.ready", "ready"),
-    ("node.tainted", "taint"),
-    ("node.pressure", ""),
+    ("node.ready", "status"),
+    ("node.tainted", "taints"),
+    ("node.pressure", "holds"),
     ("pod.ready", "ready"),
     ("pod.restarted", ""),
     ("pod.failed", ""),
@@ -54,6 +54,7 @@ fn signature(observation: &Observation, fact: &Fact) -> Option<String> {
     let fields = describe_fact(fact, &observation.directory).into_iter().next()?;
     let (_, direction) = EXPLAINED_FACTS.iter().find(|(what, _)| *what == fields.what)?;
     let value = fields.fields.iter().find(|(name, _)| name == direction);
+    assert!(value.is_some() || direction.is_empty(), "{} has no field {direction}", fields.what);
     let value = value.map_or("", |(_, value)| value);
     let object = match &fields.object {
         Some((Kind::Event, _)) => return None,

@@ -1,5 +1,7 @@
 //! Schedules a run's actions: applying manifests, running steps, setting bookmarks and ending faults.
 
+use std::ops::RangeInclusive;
+
 use crate::etcd_properties;
 use crate::kernel::{ChunkedList, EventId, OrderedMap, SimTime, Span};
 use crate::missed_steps::{ExecutedStep, Preconditions};
@@ -20,8 +22,9 @@ pub(super) enum AgendaEntry {
     Action(usize),
     /// A timed bookmark, by index.
     Bookmark(usize),
-    /// A deferred action that ends or continues an earlier step.
-    Later(DeferredAction),
+    /// A deferred action that ends or continues an earlier step, and the number of that step. The plan's steps
+    /// are numbered first, and then the user's actions.
+    Later(DeferredAction, Option<usize>),
     /// Wakes a waiting `kubectl` step.
     Wake,
 }
@@ -43,6 +46,8 @@ pub(super) enum AgendaPriority {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExecutionLog {
     steps: ChunkedList<ExecutedStep>,
+    /// The events that a step created when it was retried or repeated, with the number of that step.
+    retries: ChunkedList<(usize, RangeInclusive<EventId>)>,
     /// The events that started the initial `kubectl apply` commands.
     pub(super) applies: Vec<EventId>,
     /// When each trial Job began, by the index of its step.
@@ -55,7 +60,7 @@ impl AgendaEntry {
             AgendaEntry::Apply(..) => AgendaPriority::Apply,
             AgendaEntry::Step(_) | AgendaEntry::Action(_) => AgendaPriority::Step,
             AgendaEntry::Bookmark(_) => AgendaPriority::Bookmark,
-            AgendaEntry::Later(_) | AgendaEntry::Wake => AgendaPriority::Later,
+            AgendaEntry::Later(..) | AgendaEntry::Wake => AgendaPriority::Later,
         }
     }
 }
@@ -98,6 +103,12 @@ impl Run {
         self.executed.steps.iter()
     }
 
+    pub(crate) fn executed_retries(
+        &self,
+    ) -> impl Iterator<Item = &(usize, RangeInclusive<EventId>)> {
+        self.executed.retries.iter()
+    }
+
     /// Whether a step of the plan ran at this time and found what it acts on.
     #[doc(hidden)]
     pub fn has_effective_step_at(&self, at: SimTime) -> bool {
@@ -112,7 +123,7 @@ impl Run {
     /// Whether the action was deferred and is still waiting to be retried.
     pub(crate) fn is_retrying(&self, action: &Action) -> bool {
         self.agenda.values().any(|entry| {
-            matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry)) if **retry == *action)
+            matches!(entry, AgendaEntry::Later(DeferredAction::Act(retry), _) if **retry == *action)
         })
     }
 
@@ -136,16 +147,40 @@ impl Run {
         follow_ups
     }
 
+    /// Executes a deferred action. The events of a retry are recorded as those of its step.
+    fn execute_follow_up(
+        &mut self,
+        follow_up: DeferredAction,
+        step: Option<usize>,
+    ) -> Vec<(Span, DeferredAction)> {
+        let is_retry = matches!(follow_up, DeferredAction::Act(_));
+        let first = EventId(self.sim.last_event().0 + 1);
+        let follow_ups = self.step_context(&[]).go_on(follow_up);
+        let events = first..=self.sim.last_event();
+        if let Some(step) = step
+            && is_retry
+            && !events.is_empty()
+        {
+            self.executed.retries.push((step, events));
+        }
+        follow_ups
+    }
+
     pub(super) fn execute_next(&mut self) {
         let Some(((at, _, _), due)) = self.agenda.pop_first() else { return };
+        let mut step = None;
         let follow_ups = match due {
             AgendaEntry::Apply(number, before) => {
                 self.run_initial_apply(at, (number, before));
                 Vec::new()
             }
             AgendaEntry::Step(number) if self.postpone_trial(number) => Vec::new(),
-            AgendaEntry::Step(number) => self.execute_step(number),
+            AgendaEntry::Step(number) => {
+                step = Some(number);
+                self.execute_step(number)
+            }
             AgendaEntry::Action(number) => {
+                step = Some(self.plan.steps.len() + number);
                 let entry = self.actions.get(number).expect("a scheduled action exists");
                 self.check_etcd_for(&entry.action);
                 self.begin_request((&entry.action, &entry.objects), Some(number));
@@ -156,10 +191,13 @@ impl Run {
                 Vec::new()
             }
             AgendaEntry::Wake => Vec::new(),
-            AgendaEntry::Later(follow_up) => self.step_context(&[]).go_on(follow_up),
+            AgendaEntry::Later(follow_up, number) => {
+                step = number;
+                self.execute_follow_up(follow_up, number)
+            }
         };
         for (span, follow_up) in follow_ups {
-            self.schedule(at + span, AgendaEntry::Later(follow_up));
+            self.schedule(at + span, AgendaEntry::Later(follow_up, step));
         }
         self.flush();
     }

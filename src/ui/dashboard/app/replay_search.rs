@@ -45,6 +45,8 @@ enum Stage {
 #[derive(Debug)]
 pub(super) struct ReplaySearch {
     subject: Subject,
+    /// Whether the search is for the failures of the verdict, and not for the card of `subject`.
+    is_for_verdict: bool,
     position: Position,
     /// The end of the period over which remedies are evaluated.
     until: SimTime,
@@ -70,7 +72,7 @@ fn record_history(run: &Run, subject: &Subject, lang: Lang) -> Option<HistorySea
     }
 }
 
-/// Chooses the problem that goes on or, for a healthy subject, the most serious one that has ended. A healthy
+/// Chooses the problem that goes on or, for a healthy subject, the latest one that has ended. A healthy
 /// pod has only the problem during which it was created.
 fn main_problem(run: &Run, subject: &Subject, past: Past) -> Option<EarlierProblem> {
     if !explain(run, subject, Lang::En).diagnosis.is_empty() {
@@ -79,20 +81,23 @@ fn main_problem(run: &Run, subject: &Subject, past: Past) -> Option<EarlierProbl
         return problems.find(|problem| problem.client.is_some() && problem.phases.len() > 1);
     }
     let mut problems = past.ongoing.into_iter().chain(past.problems);
-    let Subject::Object(Kind::Pod, key) = subject else { return problems.next() };
+    let Subject::Object(Kind::Pod, key) = subject else {
+        return problems.max_by_key(|problem| problem.until);
+    };
     let Time(created) = run.seen()?.model.get(Kind::Pod, key)?.meta().creation_timestamp?;
     problems.find(|problem| (problem.since..=problem.until).contains(&created))
 }
 
 impl ReplaySearch {
     fn investigate(&self, run: &Run) -> Stage {
-        // For the whole cluster, investigate only the failures in the verdict.
-        let subject = &self.subject;
-        let explanation = (*subject != Subject::Cluster).then(|| explain(run, subject, Lang::En));
-        let is_healthy = explanation.as_ref().is_some_and(|now| now.diagnosis.is_empty());
-        let past = Vec::from_iter(self.phases.as_ref().filter(|_| is_healthy));
-        Investigation::with_past(run, subject, &Vec::from_iter(&explanation), &past)
-            .map_or(Stage::Finished(None), |search| Stage::Searching(Box::new(search)))
+        let explanation = (!self.is_for_verdict).then(|| explain(run, &self.subject, Lang::En));
+        let search = match explanation {
+            Some(explanation) => {
+                Investigation::of_opening(run, &self.subject, &explanation, self.phases.as_ref())
+            }
+            None => Investigation::new(run, &self.subject, &[]),
+        };
+        search.map_or(Stage::Finished(None), |search| Stage::Searching(Box::new(search)))
     }
 
     fn start_search(&self, run: &Run) -> Stage {
@@ -173,14 +178,23 @@ impl OpenScenario {
     }
 
     /// Requests a search for `subject` at the cursor, replacing the current search unless it matches.
-    fn request_replays(&mut self, subject: Option<Subject>, until: SimTime, lang: Lang) {
+    fn request_replays(
+        &mut self,
+        subject: Option<Subject>,
+        is_for_verdict: bool,
+        until: SimTime,
+        lang: Lang,
+    ) {
         let is_same = |search: &ReplaySearch| {
-            Some(&search.subject) == subject.as_ref() && search.lang == lang
+            Some(&search.subject) == subject.as_ref()
+                && search.is_for_verdict == is_for_verdict
+                && search.lang == lang
         };
         if !self.current_search().is_some_and(is_same) {
             self.search =
                 subject.zip(self.replayable_position()).map(|(subject, position)| ReplaySearch {
                     subject,
+                    is_for_verdict,
                     position,
                     until,
                     lang,
@@ -190,9 +204,18 @@ impl OpenScenario {
         }
     }
 
-    /// The replay results for `subject`.
+    /// The replay results for the card of `subject`.
     pub(super) fn replayed(&self, subject: &Subject) -> Replayed<'_> {
-        let is_searched = self.search.as_ref().is_some_and(|search| search.subject == *subject);
+        let is_searched = self
+            .search
+            .as_ref()
+            .is_some_and(|search| search.subject == *subject && !search.is_for_verdict);
+        if is_searched { self.current_replays() } else { Replayed::default() }
+    }
+
+    /// The replay results for the failures of the verdict.
+    pub(super) fn replayed_verdict(&self) -> Replayed<'_> {
+        let is_searched = self.search.as_ref().is_some_and(|search| search.is_for_verdict);
         if is_searched { self.current_replays() } else { Replayed::default() }
     }
 
@@ -219,11 +242,12 @@ impl App {
     pub(super) fn request_replays_for(&mut self, panels: &[Panel]) {
         let Some(session) = self.ui.session.as_deref() else { return };
         let is_visible = |focus| panels.iter().any(|panel| panel.focus == focus);
+        let is_for_verdict =
+            session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict();
         let subject = if session.hides_future {
             // Hide the remedies, because their measured effects would reveal how the run ends.
             None
-        } else if session.focus != Focus::Why && is_visible(Focus::Main) && session.shows_verdict()
-        {
+        } else if is_for_verdict {
             // If a fork only lacks an expected outage, its change is the only cause.
             let run = session.timeline().run();
             let comparison = session.compare_with_base(self.ui.display.lang);
@@ -235,14 +259,17 @@ impl App {
             let cx = self.ui.view_context(session, Focus::Why);
             target.flatten().and_then(|target| target_subject(&cx, &target))
         };
-        self.request_replays(subject, session.timeline().end());
+        if let Some(session) = &mut self.ui.session {
+            let end = session.timeline().end();
+            session.request_replays(subject, is_for_verdict, end, self.ui.display.lang);
+        }
     }
 
     /// Requests the replays for `subject`, or cancels the search. Remedies are evaluated up to `until`.
     #[doc(hidden)]
     pub fn request_replays(&mut self, subject: Option<Subject>, until: SimTime) {
         if let Some(session) = &mut self.ui.session {
-            session.request_replays(subject, until, self.ui.display.lang);
+            session.request_replays(subject, false, until, self.ui.display.lang);
         }
     }
 

@@ -68,7 +68,7 @@ fn opening(
     Some(sentence(cx, Role::Good, &text))
 }
 
-fn last_change(cx: &ViewContext<'_>, explanation: &Explanation) -> Option<Text> {
+pub(super) fn last_change(cx: &ViewContext<'_>, explanation: &Explanation) -> Option<Text> {
     let latest = explanation.chain.first()?;
     let args = [("at", format_time(cx, latest.at)), ("event", latest.text.clone())];
     Some(sentence(cx, Role::Plain, &CauseViewText::LastChange.fill(cx.lang, &args)))
@@ -122,10 +122,12 @@ pub(super) fn card_blocks(
     replayed: Replayed<'_>,
 ) -> Vec<Block> {
     let (mut findings, mut remarks) = (&explanation.diagnosis[..], &explanation.remarks[..]);
-    // A client's earlier losses are its first remark. The phases tell the reasons better than the other remarks.
+    // A client's first remark sums up all its earlier losses. The causes and the phases belong to one outage, so
+    // the card opens with that outage once it is known. The phases tell the reasons better than the other remarks.
     if findings.is_empty() && matches!(subject, Subject::Client(_)) {
-        (findings, remarks) = remarks.split_at(remarks.len().min(1));
-        remarks = if replayed.phases.is_some() { &[] } else { remarks };
+        let (losses, others) = remarks.split_at(remarks.len().min(1));
+        (findings, remarks) =
+            if replayed.phases.is_some() { (findings, losses) } else { (losses, others) };
     }
     let mut first = finding_links(cx, findings, &Explanation::default());
     // A problem that has ended is not in the diagnosis, so it needs a sentence of its own.

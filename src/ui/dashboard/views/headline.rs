@@ -4,18 +4,18 @@
 //! provides the headlines of the shared pages: object, process, fact, message and causes.
 
 use crate::api::{Kind, Node, Object, ObjectKey, well_known_constants};
-use crate::dashboard::page_model::{Block, ChainLink, Page, Role, Target, Text};
+use crate::dashboard::page_model::{Block, Page, Role, Target, Text};
 use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, EventId, Span, StableSort as _};
-use crate::narration::explanation::Relation;
+use crate::narration::explanation::Subject;
 use crate::narration::verdict::describe_broken_property;
 use crate::narration::{fact_sentence, number_format, observed_values};
 use crate::runner::{ControlPlaneOutage, ExpectationOutcome, control_plane_outage};
 use crate::scenario::expect::Expectation;
+use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::etcd_properties::EtcdRunMessage;
-use crate::ui_texts::{Key as _, Lang};
 
 use super::View;
 use super::shared_helpers::{
@@ -101,50 +101,28 @@ pub(crate) fn headline_for_page(page: &Page) -> Headline {
     }
 }
 
-/// The links of a causal chain from the effect to its root cause. Excludes delays, and events that only
-/// happened earlier without being causes.
-fn main_path(links: &[ChainLink]) -> Vec<&ChainLink> {
-    let is_aside = |link: &ChainLink| {
-        let is_faint = link.text.0.first().is_some_and(|segment| segment.role == Role::Faint);
-        let is_earlier = [Lang::Tr, Lang::En]
-            .iter()
-            .any(|lang| link.text.letters().starts_with(Relation::After.word(*lang)));
-        is_faint && (link.at.is_empty() || is_earlier)
-    };
-    let mut path: Vec<&ChainLink> = Vec::new();
-    for link in links.iter().filter(|link| !is_aside(link)) {
-        match path.last() {
-            // Links without a time belong to a diagnosis. Follow only its first branch, which is the main
-            // cause.
-            Some(last) if link.at.is_empty() && link.depth <= last.depth => break,
-            Some(_) | None => path.push(link),
-        }
+/// Builds the headline of a page of causes: its first sentence or, if nothing is wrong with `subject`, the latest
+/// change.
+pub(crate) fn headline_for_causes(
+    cx: &ViewContext<'_>,
+    page: &Page,
+    subject: Option<&Subject>,
+) -> Headline {
+    if let Some(Block::Prose(texts)) = page.blocks.first() {
+        return new(texts.first().map(text_without_icon).unwrap_or_default(), "");
     }
-    path
-}
-
-/// Builds a headline that states the root cause and the effect of a causal chain.
-pub(crate) fn headline_for_causal_chain(cx: &ViewContext<'_>, page: &Page) -> Headline {
-    let lang = cx.lang;
-    match page.blocks.first() {
-        Some(Block::Chain(links)) => match main_path(links)[..] {
-            [effect, .., first] => new(
-                ViewHeadline::FirstCause.fill(lang, &[("what", text_without_icon(&first.text))]),
-                ViewHeadline::Effect.fill(lang, &[("what", text_without_icon(&effect.text))]),
-            ),
-            [only] if only.at.is_empty() => new(text_without_icon(&only.text), ""),
-            // The clock beside the headline shows the present, so an earlier event needs its own time.
-            [only] => new(
-                format!("({}) {}", only.at, text_without_icon(&only.text)),
-                if cx.hides_answers { "" } else { ViewHeadline::NoCause.text(lang) },
-            ),
-            [] => headline_for_page(page),
-        },
-        Some(Block::Prose(texts)) => {
-            new(texts.first().map(text_without_icon).unwrap_or_default(), "")
-        }
-        Some(_) | None => headline_for_page(page),
+    let Some(Block::Chain(links)) = page.blocks.first() else { return headline_for_page(page) };
+    let Some(first) = links.first() else { return headline_for_page(page) };
+    if !first.at.is_empty() {
+        // The clock beside the headline shows the present, so an earlier event needs its own time.
+        return new(format!("({}) {}", first.at, text_without_icon(&first.text)), "");
     }
+    let explanation = subject.map(|subject| cx.explain(subject));
+    let healthy = explanation.filter(|explanation| explanation.diagnosis.is_empty());
+    let is_well = first.text.0.first().is_some_and(|segment| segment.role == Role::Good);
+    let change =
+        healthy.filter(|_| is_well).and_then(|healthy| super::card::last_change(cx, &healthy));
+    new(text_without_icon(change.as_ref().unwrap_or(&first.text)), "")
 }
 
 pub(super) fn text_without_icon(text: &Text) -> String {

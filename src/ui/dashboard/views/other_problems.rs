@@ -14,22 +14,27 @@ struct KnownProblems<'f> {
 }
 
 impl<'f> KnownProblems<'f> {
-    /// Adds a finding, and returns whether it shares no statement and no root with those before it.
+    /// Adds a finding, and returns whether it has a reason of its own: one that those before it do not state, about
+    /// an object to which they do not lead.
     fn add(&mut self, cx: &ViewContext<'_>, finding: &'f Finding) -> bool {
         let parts = flatten([finding]);
         let texts: Vec<&str> = parts.iter().map(|(_, part)| part.text.as_str()).collect();
-        let leaves = parts.iter().filter(|(_, part)| part.reasons.is_empty());
-        let objects = leaves.filter_map(|(_, leaf)| leaf.object.clone());
-        let roots: Vec<_> = objects.map(|object| top_level_owner(cx.run, object)).collect();
-        let is_new = !texts.iter().any(|text| self.texts.contains(text))
-            && !roots.iter().any(|root| self.roots.contains(root));
+        let (mut is_new, mut roots) = (false, Vec::new());
+        for (_, leaf) in parts.iter().filter(|(_, part)| part.reasons.is_empty()) {
+            let root = leaf.object.clone().map(|object| top_level_owner(cx.run, object));
+            let is_known = self.texts.contains(&leaf.text.as_str())
+                || root.as_ref().is_some_and(|root| self.roots.contains(root));
+            is_new |= !is_known;
+            roots.extend(root);
+        }
+        let is_new = is_new && !self.texts.contains(&finding.text.as_str());
         self.texts.extend(texts);
         self.roots.extend(roots);
         is_new
     }
 }
 
-/// The problems among `findings` that are unrelated to `shown` and to each other. The reasons for which requests
+/// The problems among `findings` that have a reason which `shown` and the others lack. The reasons for which requests
 /// are being lost come first.
 pub(super) fn other_problems<'f>(
     cx: &ViewContext<'_>,

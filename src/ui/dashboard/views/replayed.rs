@@ -2,7 +2,6 @@
 
 use crate::ask::{InvestigationResult, Remedy};
 use crate::dashboard::page_model::{Block, ChainLink, Role, Target, Text};
-use crate::dashboard::picture::Headline;
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::explanation::EarlierProblem;
 use crate::narration::number_format::format_count;
@@ -65,17 +64,6 @@ fn cause_lines(result: &InvestigationResult, cx: &ViewContext<'_>) -> Vec<String
 }
 
 impl Replayed<'_> {
-    /// Replaces the diagnosis' first reason, which replays may have ruled out, with the confirmed cause.
-    pub(crate) fn correct_headline(self, headline: Headline, cx: &ViewContext<'_>) -> Headline {
-        let is_decided = |result: &&InvestigationResult| {
-            result.problems.iter().all(|problem| result.causes.status_of(problem) != "over-limit")
-        };
-        let causes = self.result.filter(is_decided).map(|result| cause_lines(result, cx));
-        let Some(cause) = causes.into_iter().flatten().next() else { return headline };
-        let more = if headline.more.is_empty() { headline.says } else { headline.more };
-        Headline { says: super::capitalize_sentence(&cause, cx.lang), more, step: headline.step }
-    }
-
     /// Draws the causes and the remedies, or says that they are being searched for.
     pub(crate) fn blocks(self, cx: &ViewContext<'_>) -> Vec<Block> {
         self.cause_block(cx).into_iter().chain(self.remedy_blocks(cx)).collect()

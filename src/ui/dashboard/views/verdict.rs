@@ -6,12 +6,13 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::StableSort as _;
 use crate::narration::explanation::{Explanation, explain_failure};
 use crate::narration::verdict::RunComparison;
-use crate::narration::{expectations, verdict};
+use crate::narration::{expectations, number_format, verdict};
 use crate::runner::{Assumption, RunReport, VerdictCause, VerdictStatus, unconditional_caveat};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureHeadline as Situation;
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 use crate::ui_texts::dashboard::views::verdict::{self as words, VerdictViewText};
+use crate::ui_texts::diagnosis::ExplanationText;
 
 use super::{Replayed, View};
 
@@ -100,8 +101,13 @@ fn build_verdict_page(cx: &ViewContext<'_>) -> Page {
 
 fn diagnosis_blocks(cx: &ViewContext<'_>, report: &RunReport) -> Option<Vec<Block>> {
     let failure = explain_failure(cx.run, report, cx.lang).filter(|_| !cx.hides_answers)?;
+    // The diagnosis describes the time of the first failure, and the cluster may have recovered since.
+    let at = number_format::compact_timestamp(cx.lang, failure.at);
+    let heading = ExplanationText::Diagnosis.fill(cx.lang, &[("at", at)]);
+    let mut blocks = vec![Block::Heading(Text::new(Role::Title, heading.trim_end_matches(':')))];
     let diagnosis = Explanation { chain: Vec::new(), ..failure };
-    Some(super::why::explanation_blocks(cx, &diagnosis, Replayed::default()))
+    blocks.extend(super::why::explanation_blocks(cx, &diagnosis, Replayed::default()));
+    Some(blocks)
 }
 
 /// The verdict of a fork: the change, its effect, the expectations that differ, and then all of them.

@@ -5,7 +5,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `problem` | a problem, and whether a replay has it too |
+//! | `problem` `same_problem` | a problem, and whether a replay has it too |
 //! | `chance` | differences between replays that may be noise |
 //! | `renamed_pods` | steps that miss their pod, because a replay names it differently |
 //! | `report` | the sentences of the result, and its effect on a causal chain |
@@ -14,6 +14,7 @@ mod chance;
 mod problem;
 mod renamed_pods;
 mod report;
+mod same_problem;
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, StableSort as _};
 use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};

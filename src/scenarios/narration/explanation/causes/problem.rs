@@ -14,7 +14,7 @@ use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
 use crate::kernel::{SimTime, Slot, Span};
 use crate::observe::{Fact, FactId, FactKind};
-use crate::runner::{ExpectationOutcome, HostFailure, Run, RunReport, VerdictCause, VerdictStatus};
+use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::verdict::failures_to_diagnose;
@@ -22,6 +22,7 @@ use crate::wire::Note;
 use crate::wire::observer_notes::RequestLossReason;
 
 use super::report::CauseText;
+use super::same_problem::{count_problems, has_condition, is_leaderless, is_same_failure};
 
 /// How long before and after its original time a problem is looked for in a replay, whose events shift
 /// slightly.
@@ -140,59 +141,6 @@ fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
     finding.path().find(|part| !part.field.is_empty())?.object.clone()
 }
 
-/// Whether a finding reports that no scheduler or no controller manager leads.
-const fn is_leaderless(finding: &Finding) -> bool {
-    matches!(finding.condition, Condition::NoScheduler | Condition::NoControllers)
-}
-
-/// Whether a replay has the problem of a [`Symptom::Diagnosis`].
-fn has_condition(
-    replay: &Run,
-    subject: &Subject,
-    condition: Option<Discriminant<Condition>>,
-) -> bool {
-    let is_same = |other: &Condition| match condition {
-        // A lost quorum also means that etcd has no leader, so it counts as the same problem. Otherwise a step that
-        // restores the quorum would be reported as the cause of the missing leader.
-        Some(condition) if condition == discriminant(&Condition::NoEtcdLeader) => {
-            matches!(other, Condition::NoEtcdLeader | Condition::NoQuorum { .. })
-        }
-        Some(condition) => discriminant(other) == condition,
-        None => *other > Condition::EtcdUnreachable,
-    };
-    let mut findings = explain(replay, subject, Lang::En).diagnosis.into_iter();
-    findings.any(|finding| {
-        let mut outages = finding.path().filter(|part| is_leaderless(part));
-        finding.level == FindingLevel::Problem
-            && (is_same(&finding.condition)
-                || condition.is_some() && outages.any(|outage| is_same(&outage.condition)))
-    })
-}
-
-/// The number of problems in a diagnosis that have this condition.
-fn count_problems(explanation: &Explanation, condition: Discriminant<Condition>) -> usize {
-    let problems =
-        explanation.diagnosis.iter().filter(|finding| finding.level == FindingLevel::Problem);
-    problems.filter(|finding| discriminant(&finding.condition) == condition).count()
-}
-
-/// Whether two verdict reasons describe the same failure. Their details may name different pods.
-fn is_same_failure(left: &VerdictCause, right: &VerdictCause) -> bool {
-    use HostFailure::{Client, Containers};
-    use VerdictCause::{Drain, Host, Object, Past, Property};
-    match (left, right) {
-        (Object(left_kind, left, _), Object(right_kind, right, _))
-        | (Past(left_kind, left, _), Past(right_kind, right, _)) => {
-            (left_kind, left) == (right_kind, right)
-        }
-        (Drain(left), Drain(right)) => left.node == right.node,
-        (Property(left), Property(right)) => left.property == right.property,
-        (Host(Containers { machine: left, .. }), Host(Containers { machine: right, .. }))
-        | (Host(Client { name: left, .. }), Host(Client { name: right, .. })) => left == right,
-        _ => discriminant(left) == discriminant(right),
-    }
-}
-
 impl Problem {
     /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
     /// fail.
@@ -262,10 +210,23 @@ impl Problem {
                 return Some(Problem { symptom, object: None, at });
             }
         }
+        Some(Problem::of_diagnosis(run, subject, finding, at))
+    }
+
+    /// The problem of a finding that a replay is searched for by its object and its condition.
+    fn of_diagnosis(run: &Run, subject: &Subject, finding: &Finding, at: SimTime) -> Problem {
+        let condition = discriminant(&finding.condition);
+        // Only the diagnosis of the whole cluster reports lost data.
+        let is_about_lost_data = *subject == Subject::Cluster
+            && matches!(finding.condition, Condition::OrdersLost | Condition::DataLost);
         let named = finding.object.clone().filter(|_| *subject == Subject::Cluster);
         let subject =
             named.map_or_else(|| subject.clone(), |(kind, key)| Subject::Object(kind, key));
         let object = object_of(run, &subject);
+        if is_about_lost_data {
+            let symptom = Symptom::Diagnosis(Subject::Cluster, Some(condition));
+            return Problem { symptom, object, at };
+        }
         let subject = object.clone().map_or(subject, |(kind, key)| Subject::Object(kind, key));
         // The condition of a workload changes with harmless steps, such as a restart, so it is not compared.
         let is_stable =
@@ -278,7 +239,7 @@ impl Problem {
         } else {
             outage.map(|outage| discriminant(&outage.condition))
         };
-        Some(Problem { symptom: Symptom::Diagnosis(subject, condition), object, at })
+        Problem { symptom: Symptom::Diagnosis(subject, condition), object, at }
     }
 
     /// All requests that a client, or any client, has lost so far.

@@ -58,6 +58,11 @@ pub struct Causes {
 /// Whether a fault or a command was started by this step.
 pub(super) fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
     step.events.as_ref().map_or(fact.at == step.at, |events| events.contains(&fact.event))
+        || is_started_late_by(fact, step)
+}
+
+fn is_started_late_by(fact: &Fact, step: &NumberedStep) -> bool {
+    step.later_events.iter().any(|events| events.contains(&fact.event))
 }
 
 impl Attribution {
@@ -124,7 +129,15 @@ impl Causes {
             let text = fact.and_then(|fact| Some(describe_cause(fact, run.seen()?, lang)?.1));
             let text =
                 text.unwrap_or_else(|| format!("{}({})", step.action.word(), step.action.whom()));
-            BlamedStep { number: step.number, at: step.at, fact, text }
+            // A step that had to wait for its target is dated by the time at which it struck.
+            let start = fact.and_then(|id| run.seen()?.facts.get(id));
+            let late = start.filter(|start| is_started_late_by(start, step));
+            BlamedStep {
+                number: step.number,
+                at: late.map_or(step.at, |start| start.at),
+                fact,
+                text,
+            }
         };
         steps.map(describe).collect()
     }

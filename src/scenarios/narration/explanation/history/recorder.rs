@@ -7,9 +7,10 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use crate::api::{Kind, ObjectKey, Str};
+use crate::cluster::ElectionGroup;
 use crate::explanation::explainer::Explainer;
 use crate::explanation::{Condition, Finding, Subject, SubjectName};
-use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
+use crate::kernel::{ActorState, OrderedMap, SimTime, Span, StableSort as _};
 use crate::observe::FactId;
 use crate::runner::Run;
 use crate::simulation_texts::Lang;
@@ -219,12 +220,23 @@ impl<'a> ProblemRecorder<'a> {
             other == subject
                 || matches!(subject, Subject::Object(kind, key) if is_prefix(kind, key, other))
         });
-        // The diagnosis of a control plane process also covers its other replicas.
+        // The diagnosis of a control plane process also covers its other replicas. Of their problems, only a missing
+        // leader concerns this process, if it is the one that leads now.
         if let Subject::Process(slot) = subject
-            && explainer.group_of(*slot).is_some()
+            && let Some(group) = explainer.group_of(*slot)
         {
-            let process = explainer.observation.directory.name(*slot);
-            episodes.retain(|one| one.reasons().any(|(reason, _)| reason.mentions(&process)));
+            let (process, sim) = (explainer.observation.directory.name(*slot), explainer.run.sim());
+            let leader = sim.world().leader(group, |slot| sim.state(slot) == ActorState::Running);
+            let leaderless = match group {
+                ElectionGroup::Etcd => Condition::NoEtcdLeader,
+                ElectionGroup::Scheduler => Condition::NoScheduler,
+                ElectionGroup::Controllers => Condition::NoControllers,
+            };
+            let concerns = |reason: &Reason| {
+                reason.mentions(&process)
+                    || leader == Some(*slot) && reason.finding.condition == leaderless
+            };
+            episodes.retain(|one| one.reasons().any(|(reason, _)| concerns(reason)));
         }
         episodes.extend(self.refused_commands);
         for (client, losses) in self.clients.iter() {

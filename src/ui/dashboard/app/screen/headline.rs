@@ -6,7 +6,6 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::page_model::{Block, Role, Text};
 use crate::dashboard::picture::{Headline, Picture};
 use crate::dashboard::screen_model::{Focus, Panel};
-use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::{VIEWS, headline, target_subject};
 use crate::ui_texts::dashboard::views::headlines::ViewHeadline;
 
@@ -98,15 +97,7 @@ impl App {
             (Focus::Why, _) => {
                 let target = self.causes_panel_target(session);
                 let subject = target.as_ref().and_then(|target| target_subject(&cx, target));
-                // The headline names the root of the causal chain, which a card does not draw.
-                let whole = ViewContext { raw: true, ..cx };
-                let chain = target.map(|target| self.causes_page(session, &whole, &target));
-                let replayed =
-                    subject.map(|subject| session.replayed(&subject)).unwrap_or_default();
-                replayed.correct_headline(
-                    headline::headline_for_causal_chain(&cx, chain.as_ref().unwrap_or(&page)),
-                    &cx,
-                )
+                headline::headline_for_causes(&cx, &page, subject.as_ref())
             }
             (_, Some(_)) => headline::headline_for_page(&page),
             (_, None) => VIEWS[session.view].build_headline(&cx, &page),

@@ -45,7 +45,7 @@ impl App {
     pub(super) fn verdict_page(&self, session: &OpenScenario, cx: &ViewContext<'_>) -> Page {
         let key = (session.focus == Focus::Main).then(|| self.words().key(Command::Fork));
         let (fork_key, settings) = (key.as_deref(), &session.changed_settings());
-        let replayed = Replayed { fork_key, settings, ..session.replayed(&Subject::Cluster) };
+        let replayed = Replayed { fork_key, settings, ..session.replayed_verdict() };
         let mut page = match session.compare_with_base(cx.lang) {
             Some((change, result)) => fork_verdict_page(cx, change, &result),
             None => VIEWS[session.view].page(cx),
