@@ -256,6 +256,8 @@ fn paused_frame_tells_who_won_why_and_who_refused() {
 fn commit_mark_is_drawn_after_each_members_commit_index() {
     let mut app = open("leader-election", English::options());
     keys(&mut app, "g 61339500us enter 5");
+    assert!(!screen_text(&mut app).contains('┃'), "a short screen shows only the election");
+    app.resize(80, 30);
     let text = screen_text(&mut app);
     let log = |name: &str| text.lines().find(|line| line.trim().starts_with(name)).expect(&text);
     assert!(log("etcd-1").contains("1 ┃(2)") && log("etcd-2").contains("1   2 ┃"), "{text}");

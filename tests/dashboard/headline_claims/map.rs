@@ -32,10 +32,10 @@ pub(super) const CLAIMS: &[Claim] = &[
             world.stopped_workers().into_iter().filter_map(|name| world.not_ready_since(&name));
         marked.count() as u64 == number(found, 1)
     }),
-    (r"(\d+) pods? there ha\w+ not been evicted", |world, found| {
+    (r"(\d+) pods? on \S+ ha\w+ not been evicted", |world, found| {
         pods_on_stopped_node(world, false) == number(found, 1)
     }),
-    (r"(\d+) pods? there \w+ Terminating", |world, found| {
+    (r"(\d+) pods? on \S+ \w+ Terminating", |world, found| {
         pods_on_stopped_node(world, true) == number(found, 1)
             && pods_on_stopped_node(world, false) == 0
     }),

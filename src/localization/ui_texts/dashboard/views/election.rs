@@ -165,7 +165,7 @@ crate::texts! {
         LeaseHeld { tr: "Kirayı {name} devraldı; oylama yapılmadı.", en: "{name} holds the Lease. Nobody voted." },
         LeaseTaken { tr: "{duration} bekledi; süre dolunca kiraya adını ilk o yazdı.", en: "It was the first to read and update it after its own {duration} had passed." },
         LeaseFirst { tr: "Kiraya adını ilk o yazdı.", en: "It was the first to write its name into the Lease." },
-        LeaseStale { tr: "Kiranın sahibi hâlâ {name} görünüyor, ama kira yenilenmiyor.", en: "The Lease still names {name}; nobody renews it." },
+        LeaseStale { tr: "Kira hâlâ {name} adına, ama yenilenmiyor.", en: "The Lease still names {name}; nobody renews it." },
         LeaseNames { tr: "Kiranın sahibi {name} görünüyor.", en: "The Lease names {name} as its holder." },
         LeaseFree { tr: "Kiranın sahibi yok.", en: "Nobody holds the Lease." },
         LeaseRule { tr: "Oylama yok: bir yedek süreyi kendisi tutar; süre dolunca ilk yazan kazanır.", en: "No vote: a standby counts on its own clock, and the first update wins." },

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `canvas` | drawing primitives |
 //! | `view_frame` | the frame of all views: headline, timeline and tabs |
+//! | `headline_fit` | shortens a headline to its two rows |
 //! | `time_axis` | the time axis with answered and lost requests |
 //! | `small_cluster_layout` `medium_cluster_layout` `large_cluster_layout` `small_screen_fallback` | layouts by the number of machines and the size of the screen |
 //! | `reported_node_status` | the node status that Kubernetes reports |
@@ -29,6 +30,7 @@ mod chart_plot;
 mod component_layout;
 mod container_layout;
 mod election_diagram;
+mod headline_fit;
 mod large_cluster_layout;
 mod large_font;
 mod layer_shapes;

@@ -8,7 +8,7 @@ use crate::dashboard::picture::{
 use crate::raft::Index;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
-use crate::ui_texts::dashboard::views::election::ElectionText;
+use crate::ui_texts::dashboard::views::election::{ElectionStep, ElectionText};
 
 use super::canvas::{PictureCanvas, Point};
 use super::election_diagram::{draw_diagram, mark_row};
@@ -22,6 +22,19 @@ const MAX_MEMBER_WIDTH: usize = 23;
 const MIN_DIAGRAM_ROWS: usize = 7;
 /// The legend of the logs is left out if it would leave the sequence diagram fewer rows than this.
 const MIN_ROWS_WITH_LEGEND: usize = 3;
+/// A screen with this many rows for the sequence diagram has blank lines between the parts.
+const TALL_DIAGRAM_ROWS: usize = 14;
+/// With fewer rows than this below the members, as at 80×24, an election leaves out what does not explain it.
+const SHORT_SCREEN_ROWS: usize = 15;
+/// The steps that cannot be understood without the logs.
+const LOG_STEPS: [ElectionStep; 6] = [
+    ElectionStep::RefusesShortLog,
+    ElectionStep::RefusesOldLog,
+    ElectionStep::Replicates,
+    ElectionStep::Unreplicated,
+    ElectionStep::SavingEntry,
+    ElectionStep::Erased,
+];
 /// The column where the text of the summary lines begins.
 const SUMMARY_COLUMN: usize = 14;
 
@@ -43,56 +56,133 @@ pub(super) fn draw_election(
         draw_member(canvas, (left, frame.top), width, member, election);
     }
     let top = frame.top + MEMBER_HEIGHT;
-    let room = frame.bottom.saturating_sub(top);
-    let mut logs = log_rows(election, false);
-    let erased_rows = usize::from(election.erasure().is_some());
-    let summary_rows =
-        |logs: usize| logs + 1 + erased_rows + usize::from(election.waiting.is_some());
-    if room < summary_rows(logs.len()) + MIN_DIAGRAM_ROWS.min(election.rows.len()) {
-        logs = log_rows(election, true);
-    }
-    // A tall screen has blank lines between the parts.
-    let is_tall = room >= summary_rows(logs.len()) + 14;
-    let has_legend = !logs.is_empty() && room > summary_rows(logs.len()) + MIN_ROWS_WITH_LEGEND;
-    let below = summary_rows(logs.len()) + usize::from(has_legend) + 2 * usize::from(is_tall);
-    let below = if room >= below + if election.is_recent { 3 } else { 0 } { below } else { 0 };
+    let summary = Summary::new(election, frame.bottom.saturating_sub(top));
+    let bottom = frame.bottom.saturating_sub(summary.height());
     let lanes: Vec<usize> = lefts.map(|left| left + width / 2).collect();
-    let omitted =
-        draw_diagram(canvas, PictureBounds { top, bottom: top + room - below }, &lanes, election);
-    if below == 0 {
-        return;
-    }
-    let y = frame.bottom - below + usize::from(is_tall);
-    let end = match &election.lease {
-        Some(lease) => {
-            draw_summary(canvas, y, ElectionText::Lease.text(canvas.lang), (lease, Tint::Text))
+    let omitted = draw_diagram(canvas, PictureBounds { top, bottom }, &lanes, election);
+    summary.draw(canvas, bottom, election, omitted);
+}
+
+/// The parts that are shown below the sequence diagram.
+#[derive(Default)]
+struct Summary<'e> {
+    lease: Option<&'e str>,
+    logs: Vec<(String, &'e ElectionMember)>,
+    has_erased_row: bool,
+    has_legend: bool,
+    waiting: Option<&'e (bool, String)>,
+    /// The blank rows above the summary, before its last line, and below it.
+    gaps: [usize; 3],
+}
+
+impl<'e> Summary<'e> {
+    /// Chooses what fits into `room` rows together with the diagram.
+    fn new(election: &'e ElectionPicture, room: usize) -> Summary<'e> {
+        let mut summary = Summary {
+            lease: election.lease.as_deref(),
+            logs: log_rows(election, false),
+            has_erased_row: election.erasure().is_some(),
+            waiting: election.waiting.as_ref(),
+            ..Summary::default()
+        };
+        if room < summary.height() + MIN_DIAGRAM_ROWS.min(election.rows.len()) {
+            summary.logs = log_rows(election, true);
         }
-        None if !election.shows_logs() => 0,
-        None => draw_logs(canvas, y, election, &logs),
-    };
-    let more = ElectionText::MoreSteps.fill(canvas.lang, &[("count", omitted.to_string())]);
-    if omitted > 0
-        && election.is_recent
-        && election.is_takeover
-        && end + display_width(&more) + 4 < canvas.width()
-    {
-        canvas.draw_right_aligned(canvas.width() - 2, y, &more, Tint::Quiet);
-    }
-    if has_legend {
-        draw_summary(
-            canvas,
-            y + logs.len() + erased_rows + 1,
-            "",
-            (ElectionText::Legend.text(canvas.lang), Tint::Quiet),
-        );
-    }
-    if let Some((is_waiting, text)) = &election.waiting {
-        let tint = if *is_waiting { Tint::Wait } else { Tint::Quiet };
-        if election.marks_waiting() {
-            mark_row(canvas, frame.bottom - 1);
+        let has_legend = !summary.logs.is_empty() && room > summary.height() + MIN_ROWS_WITH_LEGEND;
+        if room >= summary.height() + TALL_DIAGRAM_ROWS {
+            (summary.has_legend, summary.gaps) = (has_legend, [1, 1, 0]);
+        } else if room < SHORT_SCREEN_ROWS && election.is_recent && election.is_takeover {
+            summary.focus_on_election(election, room);
+        } else {
+            summary.has_legend = has_legend;
+            // On a short screen, a blank row above the logs helps more than being told that nothing waits.
+            if room < SHORT_SCREEN_ROWS && matches!(summary.waiting, Some((false, _))) {
+                (summary.waiting, summary.gaps) = (None, [1, 0, 0]);
+            }
         }
-        draw_summary(canvas, frame.bottom - 1, "Kubernetes", (text, tint));
+        let diagram_rows = if election.is_recent { MIN_ROWS_WITH_LEGEND } else { 0 };
+        if room < summary.height() + diagram_rows { Summary::default() } else { summary }
     }
+
+    /// On a short screen the messages of an election are the focal point. This leaves out what has no bearing on
+    /// them, and sets the rest apart.
+    fn focus_on_election(&mut self, election: &ElectionPicture, room: usize) {
+        // A lesson that introduces the logs shows no waiting requests, and needs the legend.
+        self.has_legend = !self.logs.is_empty() && self.waiting.is_none();
+        if !self.has_legend && !is_about_logs(election) {
+            self.logs.clear();
+        }
+        // Otherwise the legend and the blank row above the logs must not take a row from the diagram.
+        self.has_legend |= !self.logs.is_empty() && room >= self.height() + election.rows.len() + 2;
+        self.waiting = self.waiting.filter(|(is_waiting, _)| *is_waiting);
+        let has_text = self.height() > 0;
+        let is_spacious = room >= self.height() + MIN_DIAGRAM_ROWS;
+        self.gaps = [
+            usize::from(has_text && room > self.height() + MIN_ROWS_WITH_LEGEND),
+            0,
+            usize::from(is_spacious && self.logs.is_empty()),
+        ];
+    }
+
+    /// The rows of the Lease, or of the logs with their indexes.
+    fn table_rows(&self) -> usize {
+        if self.logs.is_empty() {
+            return usize::from(self.lease.is_some());
+        }
+        1 + self.logs.len() + usize::from(self.has_erased_row)
+    }
+
+    fn height(&self) -> usize {
+        let lines = usize::from(self.has_legend) + usize::from(self.waiting.is_some());
+        self.table_rows() + lines + self.gaps.iter().sum::<usize>()
+    }
+
+    /// Draws the summary from the row `top` on. `omitted` is the number of steps that the diagram left out.
+    fn draw(
+        &self,
+        canvas: &mut PictureCanvas<'_>,
+        top: usize,
+        election: &ElectionPicture,
+        omitted: usize,
+    ) {
+        let (first, mut end) = (top + self.gaps[0], 0);
+        if let Some(lease) = self.lease {
+            end = draw_summary(
+                canvas,
+                first,
+                ElectionText::Lease.text(canvas.lang),
+                (lease, Tint::Text),
+            );
+        } else if !self.logs.is_empty() {
+            end = draw_logs(canvas, first, election, &self.logs);
+        }
+
+        let mut y = first + self.table_rows();
+        if self.has_legend {
+            draw_summary(canvas, y, "", (ElectionText::Legend.text(canvas.lang), Tint::Quiet));
+        }
+        y += usize::from(self.has_legend) + self.gaps[1];
+        if let Some((is_waiting, text)) = self.waiting {
+            let tint = if *is_waiting { Tint::Wait } else { Tint::Quiet };
+            if election.marks_waiting() {
+                mark_row(canvas, y);
+            }
+            let waiting_end = draw_summary(canvas, y, "Kubernetes", (text, tint));
+            end = if y == first { waiting_end } else { end };
+        }
+
+        let more = ElectionText::MoreSteps.fill(canvas.lang, &[("count", omitted.to_string())]);
+        let has_room = self.height() > 0 && end + display_width(&more) + 4 < canvas.width();
+        if omitted > 0 && election.is_recent && election.is_takeover && has_room {
+            canvas.draw_right_aligned(canvas.width() - 2, first, &more, Tint::Quiet);
+        }
+    }
+}
+
+/// Whether the logs explain what happens in an election, or differ because a member is cut off.
+fn is_about_logs(election: &ElectionPicture) -> bool {
+    election.seats.iter().any(|member| member.is_cut)
+        || election.rows.iter().any(|row| LOG_STEPS.contains(&row.step))
 }
 
 /// Draws a summary line with its title. Returns the column after the text.

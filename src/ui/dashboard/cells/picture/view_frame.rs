@@ -12,6 +12,7 @@ use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
 use crate::ui_texts::{Key as _, Lang, wrap_words};
 
 use super::canvas::PictureCanvas;
+use super::headline_fit::{HeadlineRoom, truncate_at_clause};
 use super::time_axis::{self, draw_timeline};
 
 /// The parts of the frame shown below the panels.
@@ -74,15 +75,14 @@ fn draw_headline(canvas: &mut PictureCanvas<'_>, screen: &Screen, strip: &Timeli
     let available_width = canvas.width().saturating_sub(indent + 2);
     let stepped = canvas.motion.stepped && !head.step.is_empty();
     let detail = if stepped { &head.step } else { &head.more };
-    let needs_both_rows =
-        canvas.width() < NARROW_COLUMNS && display_width(&head.says) > available_width;
-    let (summary, detail) = match detail.is_empty() || needs_both_rows {
-        true => split_into_two_rows(&head.says, available_width),
-        false => (truncate_at_clause(&head.says, available_width), detail.as_str()),
+    let room = HeadlineRoom {
+        first: available_width,
+        second: canvas.width().saturating_sub(3),
+        is_narrow: canvas.width() < NARROW_COLUMNS,
     };
+    let [summary, text] = room.fit(&head.says, detail);
     let first = canvas.draw_text(indent, 0, &summary, Tint::Loud);
     // The second row has no clock, so a long sentence can start further left.
-    let text = truncate_at_clause(detail, canvas.width().saturating_sub(3));
     let start = canvas.width().saturating_sub(display_width(&text) + 1).clamp(2, indent);
     let second = canvas.draw_text(start, 1, &text, Tint::Text);
     draw_title(canvas, screen, [first, second]);
@@ -101,25 +101,6 @@ fn draw_title(canvas: &mut PictureCanvas<'_>, screen: &Screen, ends: [usize; 2])
     }
 }
 
-/// Wraps a long sentence onto the second row, preferably at a clause boundary.
-fn split_into_two_rows(text: &str, available_width: usize) -> (String, &str) {
-    if display_width(text) <= available_width {
-        return (text.to_owned(), "");
-    }
-    let spaces = || {
-        text.match_indices(' ')
-            .filter(|(offset, _)| display_width(&text[..*offset]) <= available_width)
-    };
-    let is_clause = |(offset, _): &(usize, &str)| {
-        text[..*offset].ends_with(['.', ':', ';'])
-            && display_width(&text[*offset..]) <= available_width
-    };
-    match spaces().rfind(is_clause).or_else(|| spaces().next_back()) {
-        Some((offset, _)) => (text[..offset].to_owned(), &text[offset + 1..]),
-        None => (truncate(text, available_width), ""),
-    }
-}
-
 /// Trims trailing zeros but keeps at least one decimal: `62,5 s`.
 fn format_clock(lang: Lang, at: SimTime) -> String {
     let text = crate::narration::number_format::format_timestamp(lang, at);
@@ -127,31 +108,6 @@ fn format_clock(lang: Lang, at: SimTime) -> String {
     let short = number.trim_end_matches('0');
     let short = if short.ends_with([',', '.']) { format!("{short}0") } else { short.to_owned() };
     format!("{short} s")
-}
-
-/// Shortens a sentence by dropping whole clauses where possible.
-fn truncate_at_clause(text: &str, available_width: usize) -> String {
-    if display_width(text) <= available_width {
-        return text.to_owned();
-    }
-    // The dots in a field path are not clause boundaries.
-    let ends = text.match_indices(['.', ':', ';']);
-    let ends = ends.filter(|(offset, _)| text[offset + 1..].starts_with(' '));
-    let is_balanced = |text: &str| text.matches('(').count() <= text.matches(')').count();
-    let mut fits = ends
-        .map(|(offset, _)| &text[..offset])
-        // Never cut inside parentheses: drop the whole parenthesized text.
-        .filter_map(
-            |start| if is_balanced(start) { Some(start) } else { Some(start.rsplit_once(" (")?.0) },
-        )
-        .filter(|text| display_width(text) < available_width);
-    // Do not cut the text after a label such as "Lost requests", which is meaningless without its value.
-    let is_label = |start: &&str| {
-        let last_sentence = start.rsplit_once(". ").map_or(*start, |(_, sentence)| sentence);
-        text[start.len()..].starts_with(':') && last_sentence.split(' ').count() < 3
-    };
-    let clause = fits.rfind(|start| !is_label(start));
-    clause.map_or_else(|| truncate(text, available_width), |text| format!("{text}."))
 }
 
 /// Draws the frame on a canvas that spans the screen, so that its parts never move.

@@ -65,9 +65,9 @@ fn describe_pod_impact(cx: &ViewContext<'_>, node: &NodeView) -> String {
     let (terminating, bound): (Vec<_>, Vec<_>) =
         pods.partition(|pod| pod.metadata.is_terminating());
     let (key, count) = match (bound.len(), terminating.len()) {
-        (0, 0) => return PictureHeadline::HeardEmpty.text(lang).to_owned(),
+        (0, 0) => return PictureHeadline::HeardEmpty.fill(lang, &[("node", node.name.as_str())]),
         _ if !node.pods.is_empty() && node.pods.iter().all(|pod| !pod.replaced) => {
-            return PictureHeadline::HeardStays.text(lang).to_owned();
+            return PictureHeadline::HeardStays.fill(lang, &[("node", node.name.as_str())]);
         }
         (0, count) => (PictureHeadline::HeardTerminating, count),
         (count, _) => (PictureHeadline::HeardMore, count),
@@ -79,7 +79,7 @@ fn describe_pod_impact(cx: &ViewContext<'_>, node: &NodeView) -> String {
     }
     let args = [("ready", ready.to_string()), ("wanted", wanted.to_string())];
     let totals = (wanted > 0).then(|| PictureHeadline::ReadyInCluster.fill(lang, &args));
-    let there = key.fill(lang, &[("count", count.to_string())]);
+    let there = key.fill(lang, &[("count", count.to_string()), ("node", node.name.to_string())]);
     [there].into_iter().chain(totals).collect::<Vec<_>>().join(" ")
 }
 
@@ -127,7 +127,7 @@ fn describe_down_nodes(cx: &ViewContext<'_>, cluster: &ClusterPicture) -> Option
         (_, _) => PictureHeadline::Heard,
     };
     let detail = if node.is_retired() && node.answers.lost == 0 && !cluster.is_crowded() {
-        PictureHeadline::HeardEmpty.text(lang).to_owned()
+        PictureHeadline::HeardEmpty.fill(lang, &[("node", node.name.as_str())])
     } else if detected > 0 {
         describe_pod_impact(cx, node)
     } else if !node.is_monitored {
