@@ -95,6 +95,22 @@ fn refused_node_command_suggests_a_step_for_its_target() {
 }
 
 #[test]
+fn read_only_node_command_suggests_a_kubectl_command_that_works() {
+    let dir = scenario_folder("read-only");
+    for (line, command) in [
+        ("ssh n2 systemctl status kubelet", "kubectl describe node n2"),
+        ("ssh n2 df -h", "kubectl describe node n2"),
+        ("ssh n2 journalctl -u kubelet", "kubectl events --for node/n2"),
+        ("journalctl -u kubelet", "kubectl events --for node/n1"),
+        ("ssh cp-2 systemctl is-active etcd", "kubectl get pods -n kube-system -o wide"),
+    ] {
+        let (_, _, stderr) = run(SHELL, line, &dir);
+        assert!(stderr.contains(&format!("  {command}")) && !stderr.contains(":do"), "{stderr}");
+        assert!(!output(SHELL, command, &dir).is_empty(), "{command}");
+    }
+}
+
+#[test]
 fn suggested_restore_brings_back_a_working_pod() {
     let dir = scenario_folder("restore");
     let before =

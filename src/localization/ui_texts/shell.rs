@@ -29,6 +29,18 @@ crate::texts! {
             tr: "Henüz yedek alınmadı. Önce yedek alın; sonra o yedekten dönebilirsiniz:\n  etcdctl snapshot save {file}\n  :do {step}",
             en: "No snapshot has been saved yet. Save one first, and then you can restore it:\n  etcdctl snapshot save {file}\n  :do {step}",
         },
+        UseKubectlForNode {
+            tr: "Aynı şeye kubectl ile bakabilirsiniz:\n  {command}",
+            en: "You can look at this with kubectl:\n  {command}",
+        },
+        WaitsForEtcd {
+            tr: "kubectl API sunucusunu bekliyor, o da etcd'yi: etcd'nin lideri yok. Lider seçilmezse istek zaman aşımına uğrar. Beklememek için: Ctrl-C",
+            en: "kubectl is waiting for the API server, which is waiting for etcd: etcd has no leader. Unless one is elected, the request times out. To stop waiting: Ctrl-C",
+        },
+        WaitsForApiServer {
+            tr: "kubectl API sunucusunun yanıtını bekliyor. Beklememek için: Ctrl-C",
+            en: "kubectl is waiting for the API server to answer. To stop waiting: Ctrl-C",
+        },
         UseStep {
             tr: "Makineler ve süreçleri bir adımla durdurulur ya da başlatılır. Örneğin:\n  :do {step}",
             en: "A step stops or starts a machine or one of its processes. For example:\n  :do {step}",

@@ -8,7 +8,7 @@ use prova_shell::{Pid, Stream};
 
 use crate::HostEffect;
 use crate::kernel::{SimTime, Span};
-use crate::runner::{KubectlProgress, KubectlSession, Timeline};
+use crate::runner::{KubectlProgress, KubectlSession, Run, Timeline};
 use crate::scenario::load::classify_manifest_name;
 use crate::scenario::text_encoding::decode;
 use crate::ui_texts::Key as _;
@@ -22,6 +22,8 @@ use super::{HostFiles, Recipient, Workstation, kubectl_text, refusals};
 /// The number of kubectl commands that one command line can start without delay. After that it starts only
 /// one per second, so that an endless loop advances virtual time.
 const BURST_COMMANDS: u32 = 200;
+/// How long kubectl may wait for etcd before the user is told why. An election takes less.
+const SILENCE_LIMIT: Span = Span::secs(3);
 
 #[derive(Debug)]
 pub(super) struct KubectlProcess {
@@ -33,6 +35,8 @@ pub(super) struct KubectlProcess {
     is_reading: bool,
     /// Whether the pod has not read input since the last Ctrl-C, so that the next Ctrl-C ends kubectl.
     is_interrupted: bool,
+    /// When kubectl started. `None` once it has printed something, or its silence has been explained.
+    silent_since: Option<SimTime>,
 }
 
 impl KubectlProcess {
@@ -93,6 +97,7 @@ impl Workstation {
             input: Vec::new(),
             is_reading: false,
             is_interrupted: false,
+            silent_since: Some(self.now),
         }));
         Turn::Active
     }
@@ -158,7 +163,7 @@ impl Workstation {
             [(Stream::Stdout, first), (Stream::Stderr, stderr.as_bytes()), (Stream::Stdout, last)];
         for (stream, bytes) in outputs.iter().filter(|(_, bytes)| !bytes.is_empty()) {
             self.table.external_output(pid, *stream, bytes);
-            is_active = true;
+            (is_active, process.silent_since) = (true, None);
         }
         process.is_reading = false;
         let files = match progress {
@@ -170,6 +175,7 @@ impl Workstation {
                 Poll::Pending
             }
             KubectlProgress::Waiting => {
+                self.explain_silence(process, timeline.run());
                 is_active |= self
                     .answer_kubectl(process)
                     .map(|reply| process.session.reply(reply))
@@ -179,6 +185,23 @@ impl Workstation {
         };
         is_active |= files.map(|files| process.session.provide_files(files)).is_ready();
         if is_active || process.input.len() != input_bytes { Turn::Active } else { Turn::Blocked }
+    }
+
+    /// Says what kubectl waits for while etcd has no leader, because the request times out only after a minute.
+    fn explain_silence(&mut self, process: &mut KubectlProcess, run: &Run) {
+        let leaderless_since = run.seen().and_then(|seen| seen.metrics.leaderless_since);
+        let (Some(started), Some(leaderless_since)) = (process.silent_since, leaderless_since)
+        else {
+            return;
+        };
+        if !self.is_interactive || run.now().since(started.max(leaderless_since)) < SILENCE_LIMIT {
+            return;
+        }
+        process.silent_since = None;
+        // In an incident, the student has to find the cause.
+        let text =
+            if self.is_incident { ShellText::WaitsForApiServer } else { ShellText::WaitsForEtcd };
+        self.note(text.text(self.lang));
     }
 
     fn answer_kubectl(&mut self, process: &mut KubectlProcess) -> Poll<IoReply> {

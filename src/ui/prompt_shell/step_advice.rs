@@ -1,4 +1,5 @@
-//! Suggests the `:do` line that replaces a refused command on a node, or a refused restore of etcd.
+//! Suggests the `:do` line or the kubectl command that replaces a refused command on a node, or a refused restore
+//! of etcd.
 
 use prova_shell::NotSimulated;
 
@@ -9,8 +10,14 @@ use crate::ui_texts::shell::ShellText;
 
 use super::{Workstation, parse_typed_step};
 
-pub(super) const NODE_COMMANDS: [&str; 6] =
-    ["ssh", "systemctl", "service", "reboot", "poweroff", "shutdown"];
+pub(super) const NODE_COMMANDS: [&str; 7] =
+    ["ssh", "systemctl", "service", "journalctl", "reboot", "poweroff", "shutdown"];
+
+/// The words of a command that stops or starts something.
+const CHANGING_WORDS: [&str; 15] = [
+    "start", "stop", "restart", "reload", "disable", "mask", "kill", "pkill", "killall", "reboot",
+    "poweroff", "shutdown", "halt", "mv", "rm",
+];
 
 /// A part of the name of each control plane process, and its target in a step.
 const CONTROL_PLANE_TARGETS: [(&str, &str); 4] = [
@@ -54,12 +61,38 @@ fn control_plane_target(command: &str) -> Option<&'static str> {
     found.map(|(_, target)| target)
 }
 
-/// The step for the node that the command names, or else for the first worker.
+/// Whether a command only looks at a node. A login without a command may be meant for anything.
+fn is_read_only(command: &str) -> bool {
+    let is_login = command.starts_with("ssh") && command.split_whitespace().count() <= 2;
+    !is_login && !CHANGING_WORDS.iter().any(|word| has_word(command, word))
+}
+
+/// The index of the node that the command names, or else of the first worker.
+fn node_index(command: &str, run: &Run) -> usize {
+    let world = run.sim().world();
+    let planes = world.directory().counts().control_planes as usize;
+    world.node_names().position(|name| has_word(command, name.as_str())).unwrap_or(planes)
+}
+
+/// The kubectl command that shows what a read-only command on a node would show.
+fn kubectl_equivalent(command: &str, run: &Run) -> Option<String> {
+    if control_plane_target(command).is_some() {
+        return Some("kubectl get pods -n kube-system -o wide".to_owned());
+    }
+    let node = run.sim().world().node_names().nth(node_index(command, run))?;
+    Some(if has_word(command, "journalctl") {
+        format!("kubectl events --for node/{node}")
+    } else {
+        format!("kubectl describe node {node}")
+    })
+}
+
+/// The step that does what a command on a node would do.
 fn node_step(command: &str, run: &Run) -> Option<String> {
     let has = |word: &str| has_word(command, word);
     let world = run.sim().world();
     let planes = world.directory().counts().control_planes as usize;
-    let index = world.node_names().position(|name| has(name.as_str())).unwrap_or(planes);
+    let index = node_index(command, run);
     let is_service = has("systemctl") || has("service");
     let target = if let Some(process) = control_plane_target(command) {
         format!("{process}({})", if index < planes { index + 1 } else { 1 })
@@ -110,6 +143,14 @@ impl Workstation {
             return;
         }
         let step = match advice {
+            StepAdvice::Node(command) if is_read_only(&command) => {
+                if let Some(command) = kubectl_equivalent(&command, run) {
+                    self.note(
+                        &ShellText::UseKubectlForNode.fill(self.lang, &[("command", command)]),
+                    );
+                }
+                return;
+            }
             StepAdvice::Node(command) => node_step(&command, run),
             StepAdvice::Manifest(command) => {
                 Some(format!("crash({}(1))", control_plane_target(&command).unwrap_or("scheduler")))
