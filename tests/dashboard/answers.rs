@@ -133,7 +133,7 @@ fn minutes_are_understood_in_the_box_and_in_the_file() {
         ["acik=evet", "kesinti=3120"]
     );
     let text = verdict(&mut app, id, r#"(acik: "evet", kesinti: 52)"#);
-    assert!(text.contains("saniye olarak anlaşıldı") && !text.contains("yanılgı"), "{text}");
+    assert!(text.contains("saniye olarak anlaşıldı") && !text.contains("Not: "), "{text}");
     assert!(
         verdict(&mut app, id, r#"(acik: "evet", kesinti: "52 dakika")"#).contains("hepsi tuttu")
     );

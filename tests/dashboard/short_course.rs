@@ -115,8 +115,7 @@ fn walk_route() -> (usize, [Pictures; 2]) {
             assert_eq!(card(&mut app).page, "", "{id}: the summary and its choice fit one page");
         }
         assert!(app.lessons().chapters[id].is_read, "{id}");
-        // Only the first choice needs a key. After it, the short course is preselected.
-        press(&mut app, if id.starts_with("03") { "1 enter" } else { "enter" });
+        press(&mut app, "enter");
     }
     assert!(app.screen().lesson.is_none(), "the route ends at the list of chapters");
     (count, pictures)
@@ -279,17 +278,19 @@ fn route_has_every_chapter_that_its_chapters_need() {
 fn learner_chooses_between_the_route_and_the_order_of_the_book() {
     let id = SHORT_COURSE[2];
     let last = lesson(id, Lang::Tr).steps.len() - 1;
-    for (choice, chapter) in [("", "Bölüm 4"), ("up", "Bölüm 5")] {
+    for (choice, chapter) in [("", "Bölüm 5"), ("down", "Bölüm 4")] {
         let mut app = open_at(id, last);
         let text = screen_text(&mut app);
         assert!(
-            text.contains("1) Kısa kurs: 5.") && text.contains("❯ 2) Kitabın sırası: 4."),
+            text.contains("❯ 1) Kısa kurs: 5.") && text.contains("2) Kitabın sırası: 4."),
             "{text}"
         );
         press(&mut app, &format!("{choice} enter"));
         assert_eq!(card(&mut app).chapter, chapter);
         press(&mut app, "backspace");
         assert_eq!(card(&mut app).chapter, "Bölüm 3");
+        press(&mut app, "enter");
+        assert_eq!(card(&mut app).chapter, chapter, "the choice is remembered");
     }
 }
 

@@ -330,7 +330,7 @@ mod tests {
             "2/3 tuttu",
             "150 s anında görülen:",
             "nesne: deployment/web",
-            "yanılgı",
+            "Not: ",
             "ipucu 1/4",
         ] {
             assert!(text.contains(expected), "{expected} in\n{text}");

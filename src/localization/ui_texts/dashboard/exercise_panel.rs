@@ -28,7 +28,7 @@ crate::texts! {
         SeenPlain { tr: "görülen: {seen}", en: "seen: {seen}" },
         About { tr: "nesne: {object}", en: "object: {object}" },
         InCase { tr: "“{case}” adlı ek koşuda", en: "in the further run “{case}”" },
-        MistakeNote { tr: "Sık düşülen bir yanılgı: {note}", en: "A common misconception: {note}" },
+        MistakeNote { tr: "Not: {note}", en: "Note: {note}" },
         SeedsRun { tr: "farklı tohumlarla deneniyor: {played}/{all} bitti, {passed} geçti …", en: "seeds: {played}/{all} run, {passed} passed …" },
         SeedsAll { tr: "{all} denemenin {passed:part} geçti ¦ passed=0: {all} denemenin hiçbiri geçmedi", en: "passed: {passed}/{all} seed(s)" },
         SeedsNone { tr: "dosya bu hâliyle {all} denemenin hiçbirinde geçmiyor", en: "as it stands, the file passes in none of {all} runs (seeds)" },

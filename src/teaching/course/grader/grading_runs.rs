@@ -85,6 +85,10 @@ impl Findings {
                 run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
             let mut line =
                 to_check_result(exercise.check_name(number), expectation, (outcome, &*run), lang);
+            // In an incident, the margin could reveal the cause.
+            if !line.held && exercise.incident.is_none() {
+                super::scaling_margin::add_scaling_margin(&mut line.seen, expectation, run, lang);
+            }
             if let Some(reason) = verdict::inconclusive_reason(index, run, &report, lang) {
                 (line.held, line.seen) = (false, reason);
             }

@@ -5,6 +5,7 @@
 //! | `grading` | grades the learner's file |
 //! | `grading_runs` `grading_cases` `grading_seeds` | grading runs, extra test cases and additional seeds |
 //! | `failure_details` | refused objects and percentages in a failed check |
+//! | `scaling_margin` | how close an autoscaler was to adding pods when requests were lost |
 //! | `regrading` | what must not cost a working repair its mark |
 //! | `exercise_attempt` | the verdict and runs of one attempt |
 //! | `answer_recheck` | whether a solved exercise's present files still pass |
@@ -28,4 +29,5 @@ pub mod grading_texts;
 pub mod learner_program;
 pub mod prediction_checks;
 pub(super) mod regrading;
+mod scaling_margin;
 mod verdict_wording;

@@ -45,6 +45,19 @@ pub(super) fn default_view(plan: &Plan) -> usize {
     find_view("metrics").filter(|_| is_autoscaling_scenario(plan)).or(raft).unwrap_or(0)
 }
 
+/// Whether an exercise has several etcd members, in a chapter that opens with the Raft picture.
+pub fn is_raft_exercise(chapter: &str, plan: &Plan) -> bool {
+    if plan.cluster.etcd <= 1 {
+        return false;
+    }
+    let Some(Ok(lesson)) = load_lesson(chapter, Lang::Tr) else { return false };
+    let first_view = lesson
+        .steps
+        .into_iter()
+        .find_map(|step| if let LessonStep::Watch(watch) = step { watch.marks.view } else { None });
+    first_view.is_some_and(|view| view.starts_with("raft"))
+}
+
 /// The index of the view with this name, and the page to open in it. By default, the scenario's own view.
 pub(crate) fn resolve_view(plan: &Plan, name: Option<&str>) -> (usize, Option<Target>) {
     let found = scene_views().into_iter().find(|(known, ..)| Some(known.as_str()) == name);

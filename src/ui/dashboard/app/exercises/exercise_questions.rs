@@ -31,7 +31,7 @@ impl Exercises {
         !attempt.verdict.open.is_empty()
     }
 
-    pub(super) fn has_questions(&self) -> bool {
+    pub(crate) fn has_questions(&self) -> bool {
         self.exercise_session.as_ref().is_some_and(|session| session.exercise.kind.answers())
     }
 

@@ -21,6 +21,10 @@ impl Exercises {
         }
         Ok(())
     }
+
+    pub(crate) fn has_saved(&self) -> bool {
+        self.exercise_session.as_ref().is_some_and(|session| session.has_saved)
+    }
 }
 
 /// In a lesson, Enter opens the next step rather than the next exercise. The link itself stays, because

@@ -83,6 +83,8 @@ pub(super) struct ExerciseSession {
     type_ahead: String,
     /// Whether the files of a repair exercise are still unmodified.
     pub(super) is_untried: bool,
+    /// Whether the learner has saved a file since the exercise was opened, or has left one that cannot be graded.
+    pub(super) has_saved: bool,
     /// Whether the learner has answered the questions, but has not yet watched the run that they predicted.
     pub(super) has_unplayed_run: bool,
     /// Whether the exercise is a step of a lesson, which then decides what comes before and after it.
@@ -125,6 +127,7 @@ impl Exercises {
             round: answer_round::AnswerRound::default(),
             type_ahead: String::new(),
             is_untried: false,
+            has_saved: false,
             has_unplayed_run: false,
             is_in_lesson: false,
             folder: RevisionStatus::Current,
@@ -183,6 +186,7 @@ impl Exercises {
                 let message = template
                     .fill(ui.display.lang, &[("why", summarize_error(&error, ui.display.lang))]);
                 exercise_session.status = GradingStatus::Wrong(error);
+                exercise_session.has_saved = true;
                 exercise_session.seeds = SeedResults::default();
                 ui.notify(Role::Bad, message);
                 ui.close_hint(true);

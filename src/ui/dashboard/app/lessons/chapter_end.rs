@@ -42,9 +42,18 @@ impl LessonNavigator {
         previous.is_some_and(is_begun) && !self.chapter_at_offset(-1).is_some_and(is_begun)
     }
 
-    /// The option that keeps the learner on the route by which they came.
+    /// The option that keeps the learner on the route by which they came. Where the routes first part, that is the
+    /// short course, unless the learner has begun the book's next chapter.
     pub(super) fn default_route_option(&self) -> usize {
-        if self.follows_short_course() { SHORT_COURSE_OPTION } else { BOOK_ORDER_OPTION }
+        let previous = self.open_chapter_id().and_then(|id| short_course_chapter(id, -1));
+        let is_begun = |id: &str| self.lessons.chapters.contains_key(id);
+        let is_undecided = previous == self.chapter_at_offset(-1)
+            && !self.chapter_at_offset(1).is_some_and(is_begun);
+        if self.follows_short_course() || is_undecided {
+            SHORT_COURSE_OPTION
+        } else {
+            BOOK_ORDER_OPTION
+        }
     }
 
     /// The chapter that Enter opens from the summary, or `None` for the list of chapters.

@@ -7,6 +7,7 @@ use crate::dashboard::app::HostEffect;
 use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
 use crate::dashboard::app::open_scenario_state::{Branch, LoadedScenario, OpenScenario};
+use crate::dashboard::app::scene_view::is_raft_exercise;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::exercise_panel::{GradingStatus, SeedResults, TaskItem, next_exercise};
 use crate::dashboard::page_model::Role;
@@ -40,6 +41,7 @@ impl Exercises {
         let saved = saved && !has_only_read;
         if saved {
             ui.notice = None;
+            exercise_session.has_saved = true;
         }
         // A save without changes does not count as an attempt.
         if saved && text != exercise_session.text && exercise_session.revision.counts(verdict) {
@@ -147,6 +149,10 @@ impl Exercises {
                     && exercise_session.exercise.chapter == FIRST_CHAPTER
                 {
                     session.show_scene_view(Some("map:machines"));
+                }
+                let plan = session.timeline().run().plan();
+                if is_first && is_raft_exercise(&exercise_session.exercise.chapter, plan) {
+                    session.show_scene_view(Some("raft"));
                 }
                 ui.session = Some(Box::new(session));
                 ui.open_count += 1;
