@@ -17,10 +17,11 @@ fn stored_at(chapter: &str, step: usize, anchor: &str) -> LessonProgress {
     LessonProgress::parse(&text).expect(&text)
 }
 
-#[test]
-fn every_position_opens_at_the_same_passage() {
+/// Checks that each anchor opens its passage, and returns how many of these passages have a new step number.
+pub(crate) fn check_positions(stored_anchors: &str) -> usize {
     let (mut lost, mut shifted) = (Vec::new(), 0);
-    for (id, anchors) in ANCHORS.split("\n\n").filter_map(|chapter| chapter.split_once('\n')) {
+    for (id, anchors) in stored_anchors.split("\n\n").filter_map(|chapter| chapter.split_once('\n'))
+    {
         let lesson = load_lesson(id, Lang::En).expect(id).expect(id);
         let mut last_with_key = OrderedMap::new();
         for (number, stored) in (1..).zip(anchors.lines()) {
@@ -49,6 +50,12 @@ fn every_position_opens_at_the_same_passage() {
         }
     }
     assert!(lost.is_empty(), "\n{}", lost.join("\n"));
+    shifted
+}
+
+#[test]
+fn every_position_opens_at_the_same_passage() {
+    let shifted = check_positions(ANCHORS);
     assert!(shifted > 40, "the figure steps renumber what follows them: {shifted}");
 }
 
