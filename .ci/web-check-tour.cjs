@@ -22,6 +22,11 @@ async function stopsWith(page, headline) {
   assert.match(await page.textContent("#headline") ?? "", headline);
 }
 
+/** Checks the result below a figure. @param {Tab} page @param {string} id @param {RegExp} lines */
+async function tells(page, id, lines) {
+  assert.match(await page.textContent(`#sekil-${id} .result`) ?? "", lines);
+}
+
 /** @param {Tab} page @param {string} label */
 const button = (page, label) => page.locator("#breaks button", { hasText: label });
 
@@ -33,6 +38,7 @@ async function playTour(visitor, base) {
   await advanceTo(page, "Öldür: n2");
   await page.click("#next");
   await stopsWith(page, /n2/);
+  await tells(page, "tour-node", /^52,0 s.*n2.*çöktü.*istek kayboldu.*hazır değil.*tahliye/);
   await button(page, "n2 makinesini aç").waitFor();
 
   await page.dispatchEvent("#reset", "click");
@@ -46,6 +52,7 @@ async function playTour(visitor, base) {
   await page.click("#next");
   await button(page, "Başlat: etcd-3").waitFor();
   await stopsWith(page, /etcd-2 lider/);
+  await tells(page, "tour-leader", /etcd-3 çöktü.*etcd-2.*lideri seçildi/);
   await button(page, "Lideri öldür").click();
   await stopsWith(page, /çoğunlu/);
   await button(page, "Başlat: etcd-3").click();
@@ -54,9 +61,17 @@ async function playTour(visitor, base) {
   await advanceTo(page, "Yükü artır");
   await page.click("#next");
   await stopsWith(page, /\b11\b/);
+  await tells(page, "tour-load", /yük artıyor.*frontend büyüyor/);
   await button(page, "Yükü düşür").click();
   await stopsWith(page, /azaltmadı/);
   console.log("  killed a node and two leaders, and changed the load");
+
+  await page.goto(`${base}14-ariza-gunu.html#sekil-turn-node`);
+  const answer = page.locator('.yanit[data-sahne="sahne-turn-node"]');
+  assert.equal(await answer.getAttribute("open"), null, "the answer waits for a button");
+  await page.click("#sekil-turn-node .watch");
+  await stopsWith(page, /n1/);
+  assert.equal(await answer.getAttribute("open"), "");
   await page.context().close();
 }
 

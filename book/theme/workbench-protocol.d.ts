@@ -189,6 +189,8 @@ declare namespace Workbench {
     views: { key: string; label: string; current: boolean }[];
     /** Explains why the picture changed in a way that the student did not ask for. */
     note: string | null;
+    /** In a figure that is a step, the run's story since the student's latest action, the action first. Empty while the clock runs. */
+    result: { time: string; text: string }[];
     /** A remedy's fork at the same time. `results` are the original's and the fork's. `picture` is null while the fork catches up. */
     fork: { change: string; results: [string, string]; picture: { svg: string; says: string; text: string } | null } | null;
   }

@@ -1,4 +1,4 @@
-//! Presses each button of each figure step at 80×24, and checks the cluster and the headline.
+//! Presses each button of each figure step at 80×24, and checks the cluster, the headline and the result.
 
 use prova::api::{Kind, ObjectKey};
 use prova::cluster::ActorRole;
@@ -12,6 +12,7 @@ use prova::kernel::{ActorState, SimTime, Span};
 use prova::lab::Run;
 use prova::texts::Lang;
 
+use crate::figure_results::check_result;
 use crate::stage::{English, keys, open, screen_text, wait_for_seek};
 
 const TOUR: &str = "01-orkestra-sefi";
@@ -124,7 +125,7 @@ fn ready_pods(app: &App, name: &str) -> u64 {
 fn check_press(app: &mut App, press: &Press, language: usize) {
     keys(app, press.before);
     let (button, text) = (press.button[language], screen_text(app));
-    assert!(text.contains(button) && card(app).page.is_empty(), "{button}:\n{text}");
+    assert!(text.contains(button), "{button}:\n{text}");
     keys(app, &button[..1]);
     assert!(app.is_playing(), "{button}");
     app.settle_figure_step();
@@ -133,10 +134,11 @@ fn check_press(app: &mut App, press: &Press, language: usize) {
     assert!(headline.contains(press.headline[language]), "{button}: {headline}");
     assert_eq!(down(app), press.down, "{text}");
     assert_eq!(["frontend", "database"].map(|name| ready_pods(app, name)), press.ready, "{text}");
+    check_result(app);
 }
 
 #[test]
-fn every_button_changes_the_cluster_and_the_headline_tells_how() {
+fn every_button_changes_the_cluster_and_the_headline_and_the_result_tell_how() {
     let mut expected = FIGURES.iter();
     for chapter in chapter_ids() {
         for (step, id) in figure_steps(&chapter) {
@@ -144,6 +146,7 @@ fn every_button_changes_the_cluster_and_the_headline_tells_how() {
             assert_eq!(id, *expected_id);
             for (language, lang) in [Lang::Tr, Lang::En].into_iter().enumerate() {
                 let mut app = open_step(&chapter, step, lang);
+                assert!(card(&mut app).page.is_empty(), "the question of {id} fits one page");
                 presses.iter().for_each(|press| check_press(&mut app, press, language));
             }
         }
@@ -198,6 +201,66 @@ fn digit_without_a_button_changes_nothing() {
         assert!(screen_text(&mut app).contains(&format!("no button {digit} now. r starts")));
         assert_eq!(run(&app).actions().len(), 1);
     }
+}
+
+#[test]
+fn notice_never_hides_the_buttons_and_ends_when_the_clock_stops() {
+    let mut app = open_tour(1);
+    keys(&mut app, "1 1");
+    let text = screen_text(&mut app);
+    assert!(text.contains("no button 1 now") && text.contains("2 Start etcd-3"), "{text}");
+    app.settle_figure_step();
+    let text = screen_text(&mut app);
+    assert!(!text.contains("no button") && text.contains("1 Kill the leader"), "{text}");
+}
+
+#[test]
+fn question_stays_one_key_away_from_the_result() {
+    let mut app = open_tour(1);
+    keys(&mut app, "1");
+    app.settle_figure_step();
+    let text = screen_text(&mut app);
+    assert!(!text.contains("who takes over?") && text.contains("Backspace question"), "{text}");
+    keys(&mut app, "backspace");
+    assert!(screen_text(&mut app).contains("who takes over?"));
+}
+
+#[test]
+fn written_answer_follows_the_result_once_the_student_has_acted() {
+    for (chapter, answer) in [
+        ("12-uzlasma-lider-secimi", "It does not rise."),
+        ("14-ariza-gunu", "When n1 dies."),
+        ("17-kampanya-gunu", "It cannot:"),
+    ] {
+        let mut app = open_step(chapter, figure_steps(chapter)[0].0, Lang::En);
+        assert!(card(&mut app).page.is_empty() && !screen_text(&mut app).contains(answer));
+        keys(&mut app, "1");
+        app.settle_figure_step();
+        while app.screen().bar[0].word == "continue" {
+            assert!(card(&mut app).heading.letters().starts_with(char::is_numeric), "{chapter}");
+            keys(&mut app, "enter");
+        }
+        assert_eq!(app.screen().bar[0].word, "show the answer");
+        keys(&mut app, "enter");
+        assert!(screen_text(&mut app).contains(answer), "{chapter}");
+    }
+}
+
+/// No expectation can name a term, so this test proves that part of chapter 12's answer.
+#[test]
+fn lone_member_keeps_its_term_and_the_next_leader_gets_the_next_one() {
+    let chapter = "12-uzlasma-lider-secimi";
+    let mut app = open_step(chapter, figure_steps(chapter)[0].0, Lang::En);
+    let terms = ["1", "1", "space", "3"].map(|key| {
+        keys(&mut app, key);
+        if key == "space" {
+            (0..100).for_each(|_| _ = app.tick(Span::millis(200)));
+        } else {
+            app.settle_figure_step();
+        }
+        run(&app).sim().world().etcd().map(|member| member.node().term()).max()
+    });
+    assert_eq!(terms, [2, 2, 2, 3].map(Some));
 }
 
 #[test]

@@ -165,8 +165,9 @@ impl Edition {
             source.split("\n## ").skip(1).filter(|section| !section.contains("{{#duzeltme "))
         {
             let lines: Vec<&str> = section.lines().collect();
-            let mut rest =
-                lines[1..].iter().filter(|line| !line.is_empty() && !line.starts_with("{{"));
+            // The answer of a "Your turn" step appears only after a button, and this walk presses none.
+            let shown = lines[1..].iter().take_while(|line| !line.starts_with("{{#yanit turn-"));
+            let mut rest = shown.filter(|line| !line.is_empty() && !line.starts_with("{{"));
             let blocks = lines.windows(2).filter(|pair| pair[0].starts_with("{{#kubectl "));
             let all = [lines[0]]
                 .into_iter()

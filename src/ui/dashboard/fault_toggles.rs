@@ -1,7 +1,8 @@
 //! The buttons of a live figure, as scenario steps. The terminal's lessons and the book's figures share them.
 
 pub use crate::course::figure_steps::Switch;
-use crate::kernel::Span;
+use crate::kernel::{SimTime, Span};
+use crate::narration::story::{StoryEntry, aftermath};
 use crate::runner::Run;
 use crate::ui_texts::figures::FigureControlLabel;
 use crate::ui_texts::{Key as _, Lang};
@@ -34,6 +35,21 @@ impl FaultToggle {
 pub fn applied_steps(run: &Run) -> Vec<String> {
     let past = run.actions().iter().filter(|(at, _)| *at <= run.now());
     past.map(|(_, action)| action.words.clone()).collect()
+}
+
+/// The story of the user's latest button or command, from the action to the run's current time. Empty if there is
+/// none.
+pub fn button_result(run: &Run, lang: Lang) -> Vec<StoryEntry> {
+    let times = run.actions().iter().map(|(at, _)| at).filter(|at| *at <= run.now());
+    let (mut since, mut previous) = (None, SimTime::ZERO);
+    for at in times {
+        // A button may have several steps.
+        if since.is_none() || at.since(previous) > STEP_GAP {
+            since = Some(at);
+        }
+        previous = at;
+    }
+    since.map(|since| aftermath(run, since, lang)).unwrap_or_default()
 }
 
 /// Crashes a target, or recovers it.

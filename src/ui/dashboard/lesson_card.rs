@@ -25,6 +25,8 @@ pub struct LessonCard {
     pub page: String,
     /// The visible rows of the text.
     pub rows: Vec<LessonRow>,
+    /// Whether the rows end with the buttons of a figure, which no notice may cover.
+    pub(super) has_buttons: bool,
 }
 
 /// Where a step's text is shown.

@@ -1,5 +1,5 @@
 // Ties a chapter's figures to the workbench's player. The lanes and captions of a stage follow its clock.
-import { all, button, fill, find, make, reveal, say } from "../dom.js";
+import { all, button, fill, find, make, redraw, reveal, say } from "../dom.js";
 import { on, state } from "../engine.js";
 import { drawLanes } from "./lanes.js";
 import { isVisible, phone } from "../panel/panel.js";
@@ -26,7 +26,15 @@ for (const figure of all(".sekil[data-script]")) {
     start.classList.remove("due");
     pressFirstButton(figure);
   }, "watch due");
-  figure.append(make("p", "actions", start));
+  const result = make("ul", { className: "result", ariaLive: "polite" });
+  figure.append(result, make("p", "actions", start));
+  on("picture", (picture) => {
+    if (!picture || state.player?.scene !== idOf(figure)) return;
+    // The last result stays while the clock runs again, so that the text below it does not jump.
+    if (!picture.result.length && state.player.changed) return;
+    redraw(result, picture.result, () => picture.result.map(({ time, text }) => make("li", {}, make("b", {}, time), make("span", {}, text))));
+    if (picture.result.length) all(".yanit").find((answer) => answer.dataset.sahne === figure.id.replace("sekil-", "sahne-"))?.setAttribute("open", "");
+  });
   on("player", (player) => {
     if (player?.scene !== idOf(figure)) return;
     if (player.changed) start.classList.remove("due");

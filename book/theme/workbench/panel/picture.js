@@ -9,7 +9,7 @@ import { bench, phone } from "./panel.js";
 const frame = find("#picture");
 /** The share of the workbench's height that a whole drawing may take beside something else. */
 const STRIP_SHARE = 0.35;
-/** The sheet of a phone covers the caption that says what to try. */
+/** The sheet of a phone covers the caption that says what to try, and the result below it. */
 const instruction = make("div", { id: "instruction", hidden: true });
 frame.after(instruction);
 let fitted = "";
@@ -88,7 +88,8 @@ function draw() {
   say(find("#says"), picture.says);
   say(find("#more"), picture.more);
   say(find("#note"), picture.note ?? "");
-  say(instruction, document.querySelector(".sekil.shown figcaption")?.textContent ?? "");
+  const result = picture.result.map(({ time, text }) => `${time}: ${text}`).join("\n");
+  say(instruction, result || (document.querySelector(".sekil.shown figcaption")?.textContent ?? ""));
   const breaks = picture.breaks.filter((own) => own.shown && !fork);
   order = [...new Set([...order, ...breaks.map((own) => own.key)])];
   breaks.sort((one, other) => fixedPlace(one.key).localeCompare(fixedPlace(other.key), "en", { numeric: true }) || order.indexOf(one.key) - order.indexOf(other.key));

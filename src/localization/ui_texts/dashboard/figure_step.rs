@@ -5,6 +5,9 @@ crate::texts! {
     pub enum FigureStepText {
         PressDigit { tr: "Bir rakama basın", en: "Press a digit" },
         BarAgain { tr: "baştan başla", en: "start over" },
+        BarQuestion { tr: "soru", en: "question" },
+        BarAnswer { tr: "yanıtı göster", en: "show the answer" },
+        Answer { tr: "Yanıt", en: "The answer" },
         NoButton {
             tr: "Şu an {digit} numaralı bir düğme yok. {key_begin_again} adımı baştan başlatır.",
             en: "There is no button {digit} now. {key_begin_again} starts the step again.",

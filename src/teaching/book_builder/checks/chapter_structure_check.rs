@@ -92,7 +92,11 @@ pub(crate) fn check_directives(
                     })
                 })
             }
-            "sekil" => step_figure_id(&directive).and_then(|id| figure_step_problem(id, book)),
+            "sekil" => {
+                // A step asks a question too, so it may have an answer.
+                predictions.extend(step_figure_id(&directive));
+                step_figure_id(&directive).and_then(|id| figure_step_problem(id, book))
+            }
             "yanit" if !predictions.contains(&directive.args) => {
                 Some(ListingText::NoPrediction.fill(lang, &[("id", directive.args)]))
             }

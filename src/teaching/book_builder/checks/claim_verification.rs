@@ -23,11 +23,11 @@ pub enum ClaimResult {
     Unreadable(String),
 }
 
-/// Sources in which one scenario has extra expectations appended.
-struct PatchedSources<'s> {
-    file: &'s str,
-    text: String,
-    fallback: &'s dyn Sources,
+/// Sources in which one scenario has another text.
+pub(super) struct PatchedSources<'s> {
+    pub(super) file: &'s str,
+    pub(super) text: String,
+    pub(super) fallback: &'s dyn Sources,
 }
 
 impl Sources for PatchedSources<'_> {

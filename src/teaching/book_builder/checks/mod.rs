@@ -3,6 +3,7 @@
 //! | File | Contents |
 //! |---|---|
 //! | `claim_verification` | verifies a claim against a run of its scenario |
+//! | `figure_claims` | verifies a claim about what follows the buttons of a figure |
 //! | `hardcoded_number_check` | hard-coded quantities |
 //! | `manifest_check` | whether the API server accepts each manifest |
 //! | `chapter_structure_check` | the required structure of a chapter |
@@ -11,6 +12,7 @@
 
 pub mod chapter_structure_check;
 pub mod claim_verification;
+pub(super) mod figure_claims;
 pub mod hardcoded_number_check;
 pub(super) mod manifest_check;
 pub(super) mod own_chapter_check;

@@ -18,8 +18,10 @@ use crate::ui_texts::own_course::OwnCourseText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::chapter_structure_check::check_directives;
-use super::claim_verification::{ClaimResult, verify_claims};
+use super::claim_verification::ClaimResult;
+use super::figure_claims::{split_presses, verify_claims_about};
 use crate::BookError;
+use crate::loading::chapter_ron_schema::{ChapterSpec, parse_chapter_specs};
 use crate::loading::directive_parser::{Directive, parse_all_directives};
 use crate::loading::listings::Listings;
 use crate::loading::source_loader::{BookSources, page_name, scenario_file};
@@ -97,6 +99,19 @@ pub fn check_own_chapter(file: &str, lang: Lang) -> ChapterFindings {
     check.errors.sort_unstable_by_key(|error| (error.file.clone(), error.line, error.what.clone()));
     check.errors.dedup();
     ChapterFindings { errors: check.errors, warnings: check.warnings }
+}
+
+/// The built-in stage files, which define the figures that a teacher's chapter can show.
+fn built_in_stages() -> Vec<(String, ChapterSpec)> {
+    let mut stages = Vec::new();
+    for file in prova_book::STAGES.files() {
+        let name = file.path().to_string_lossy();
+        if name.ends_with(".ron") {
+            let parsed = parse_chapter_specs(&name, file.contents_utf8().unwrap_or_default());
+            stages.extend(parsed.value.into_iter().flatten().map(|spec| (name.to_string(), spec)));
+        }
+    }
+    stages
 }
 
 impl ChapterCheck<'_> {
@@ -213,14 +228,16 @@ impl ChapterCheck<'_> {
         let mut by_scenario = BTreeMap::<&str, Vec<(usize, &str)>>::new();
         for claim in parse_all_directives(text).filter(|directive| directive.word == "iddia") {
             if let Some((name, expectation)) = claim.args.split_once(':')
-                && self.load_scenario(name.trim(), claim.line).is_some()
+                && (split_presses(name).is_some()
+                    || self.load_scenario(name.trim(), claim.line).is_some())
             {
                 by_scenario.entry(name.trim()).or_default().push((claim.line, expectation.trim()));
             }
         }
         for (name, claims) in by_scenario {
             let (lines, claims): (Vec<usize>, Vec<&str>) = claims.into_iter().unzip();
-            let results = verify_claims(&scenario_file(name), &claims, &EmbeddedSources, self.lang);
+            let stages = if split_presses(name).is_some() { built_in_stages() } else { Vec::new() };
+            let results = verify_claims_about(name, &claims, &stages, &EmbeddedSources, self.lang);
             for (line, result) in lines.into_iter().zip(results) {
                 let (text, reason) = match result {
                     ClaimResult::Holds => continue,

@@ -20,7 +20,8 @@ use super::listings::Listings;
 use super::page_selection::RunCounter;
 use crate::BookError;
 use crate::checks::chapter_structure_check::{check_directives, find_structure_problems};
-use crate::checks::claim_verification::{ClaimResult, verify_claims};
+use crate::checks::claim_verification::ClaimResult;
+use crate::checks::figure_claims::verify_claims_about;
 use crate::checks::hardcoded_number_check::{REASONS, find_hardcoded_numbers};
 use crate::checks::topic_coverage::{check_topic_runs, check_topic_section, find_uncovered_topics};
 use crate::scenario_runs::run_cache::ChapterResults;
@@ -95,7 +96,8 @@ const CORRECTIONS_FILE: &str = "book/corrections.ron";
 struct BookClaim<'s> {
     file: &'s str,
     line: usize,
-    scenario: String,
+    /// A scenario, or a figure with its presses.
+    run: &'s str,
     expectation: &'s str,
 }
 
@@ -305,22 +307,25 @@ impl BookSources {
             }
             let claim = (directive.word == "iddia").then(|| directive.args.split_once(':'));
             if let Some((name, expectation)) = claim.flatten() {
-                let scenario = scenario_file(name.trim());
-                claims.push(BookClaim { file, line, scenario, expectation: expectation.trim() });
+                claims.push(BookClaim {
+                    file,
+                    line,
+                    run: name.trim(),
+                    expectation: expectation.trim(),
+                });
             }
         }
     }
 
     /// Verifies the claims, with one run per scenario.
     fn verify_claims(&self, claims: &[BookClaim<'_>], report: &mut BookCheckReport) {
-        let scenarios: BTreeSet<&str> =
-            claims.iter().map(|claim| claim.scenario.as_str()).collect();
+        let runs: BTreeSet<&str> = claims.iter().map(|claim| claim.run).collect();
         let disk = ProjectDirectory(&self.root);
-        let verified = self.runs.parallel_map(scenarios.into_iter().collect(), |scenario: &str| {
+        let verified = self.runs.parallel_map(runs.into_iter().collect(), |run: &str| {
             let group: Vec<&BookClaim<'_>> =
-                claims.iter().filter(|claim| claim.scenario == scenario).collect();
+                claims.iter().filter(|claim| claim.run == run).collect();
             let expectations: Vec<&str> = group.iter().map(|claim| claim.expectation).collect();
-            let results = verify_claims(scenario, &expectations, &disk, self.lang);
+            let results = verify_claims_about(run, &expectations, &self.stages, &disk, self.lang);
             group.into_iter().zip(results).collect::<Vec<_>>()
         });
         for (claim, result) in verified.into_iter().flatten() {

@@ -216,7 +216,7 @@ fn render_bookmark_badge(args: &[String], book: &BookSources) -> String {
 }
 
 fn render_claim(directive: &Directive<'_>, body: &str, lang: Lang) -> String {
-    let scenario = directive.args.split_once(':').map_or("", |(name, _)| name.trim());
+    let scenario = directive.args.split([':', ' ']).next().unwrap_or_default();
     format!(
         "<span title=\"{}\">{body} <b role=\"img\" aria-label=\"{}\">✔</b></span>",
         BookPageText::VerifiedIn.fill(lang, &[("scenario", escape(scenario))]),

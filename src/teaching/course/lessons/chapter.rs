@@ -110,6 +110,8 @@ pub enum PassageKind {
     Commands(ScenarioBookmark),
     /// The caption of the live figure with this id, which is a step of the lesson.
     Figure(String),
+    /// The written answer to the question in the caption of the figure before it.
+    FigureAnswer,
 }
 
 /// Returns a prediction option without its checkbox, and whether it is marked correct.

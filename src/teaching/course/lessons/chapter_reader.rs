@@ -27,6 +27,8 @@ pub(super) struct ChapterReader<'t> {
     /// The Markdown that has been read since the last block directive and is not yet part of a passage.
     markdown: String,
     is_answer: bool,
+    /// The id of the latest figure that is a step.
+    step_figure: Option<&'t str>,
     /// The first passage of the current section. `None` before the first section.
     section: Option<usize>,
     /// Whether the current section corrects the course notes, so that only the site shows it.
@@ -56,6 +58,7 @@ impl<'t> ChapterReader<'t> {
                     self.markdown.push_str(&figure.unwrap_or_default());
                     self.read_parts(body);
                 }
+                "yanit" if self.step_figure == Some(directive.args) => self.add_figure_answer(body),
                 "yanit" => {
                     self.add_markdown(false);
                     self.is_answer = true;
@@ -73,7 +76,18 @@ impl<'t> ChapterReader<'t> {
         }
     }
 
+    /// The notes beside a run have no figures, so they leave the answer out with its question.
+    fn add_figure_answer(&mut self, body: &'t str) {
+        self.add_markdown(false);
+        if self.figures.is_some() {
+            self.begin(PassageKind::FigureAnswer);
+            self.read_parts(body);
+            self.add_markdown(false);
+        }
+    }
+
     fn add_block_directive(&mut self, directive: &Directive<'t>) {
+        self.step_figure = step_figure_id(directive).or(self.step_figure);
         let body = directive.body.unwrap_or_default();
         let name = directive.args.split_whitespace().next().unwrap_or_default().to_owned();
         match directive.word {
@@ -171,7 +185,7 @@ impl<'t> ChapterReader<'t> {
                     rest.iter().take(max.min(COMMENTS_MAX)).take_while(is_comment).count()
                 }
                 PassageKind::Prediction(_) | PassageKind::Stage(..) => 0,
-                PassageKind::Figure(_) => rest.len(),
+                PassageKind::Figure(_) | PassageKind::FigureAnswer => rest.len(),
             };
             self.add_blocks(&rest[..count]);
             self.close();

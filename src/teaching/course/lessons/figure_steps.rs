@@ -65,6 +65,8 @@ pub struct FigureStep {
     pub buttons: Vec<String>,
     pub switches: Vec<Switch>,
     pub caption: Vec<TextBlock>,
+    /// The written answer to the caption's question. May be empty.
+    pub answer: Vec<TextBlock>,
 }
 
 /// The fields of a figure that decide whether the terminal can show it.
@@ -105,7 +107,7 @@ pub fn step_figure_id<'t>(directive: &Directive<'t>) -> Option<&'t str> {
     (directive.word == "sekil" && words.any(|mark| mark == "step")).then_some(id)
 }
 
-/// Loads a figure without its caption, which is part of the chapter's text.
+/// Loads a figure without its caption and its answer, which are part of the chapter's text.
 ///
 /// Errors: no stage file has the figure, or it cannot be a step.
 pub(super) fn load_figure_step(id: &str, lang: Lang) -> Result<FigureStep, String> {
@@ -137,6 +139,7 @@ pub(super) fn load_figure_step(id: &str, lang: Lang) -> Result<FigureStep, Strin
         buttons: controls.buttons,
         switches: controls.switches,
         caption: Vec::new(),
+        answer: Vec::new(),
     })
 }
 

@@ -263,6 +263,10 @@ impl LessonBuilder<'_> {
                 })
             }
             (PassageKind::Figure(id), ..) => self.figure_step(id, blocks),
+            (PassageKind::FigureAnswer, ..) => {
+                self.set_figure_answer(blocks);
+                None
+            }
             (PassageKind::Commands(moment), ..) => Some(self.kubectl_step(moment, passage, blocks)),
             (PassageKind::Text, Some(ScenarioBookmark { scenario, bookmark }), _) => {
                 let mut marks = passage.marks.clone();
@@ -335,6 +339,14 @@ impl LessonBuilder<'_> {
     fn figure_step(&self, id: &str, caption: &[TextBlock]) -> Option<LessonStep> {
         let figure = self.figures.iter().find(|figure| figure.id == id)?;
         Some(LessonStep::Figure(FigureStep { caption: caption.to_vec(), ..figure.clone() }))
+    }
+
+    /// The answer belongs to the step of the latest figure, so that it appears only after the student has acted.
+    fn set_figure_answer(&mut self, answer: &[TextBlock]) {
+        let is_figure = |step: &&mut LessonStep| matches!(step, LessonStep::Figure(_));
+        if let Some(LessonStep::Figure(figure)) = self.lesson.steps.iter_mut().rfind(is_figure) {
+            figure.answer = answer.to_vec();
+        }
     }
 
     /// The paragraphs around the commands are shown in the prompt, beside their output.

@@ -33,13 +33,48 @@ fn card_height_and_diagram_fit(rows: u16) -> (u16, bool) {
     }
 }
 
+fn text_width(columns: u16) -> usize {
+    usize::from(columns.min(TEXT_COLUMNS).saturating_sub(MARGIN))
+}
+
+/// The number of rows that a paragraph takes on a screen with this many columns.
+pub(crate) fn row_count(paragraph: &Paragraph, columns: u16) -> usize {
+    paragraph_rows(paragraph, text_width(columns)).len()
+}
+
+/// Splits paragraphs into the pages of the card below a figure, each of which ends with `buttons`. The result
+/// always has at least one page.
+pub(crate) fn paginate_above_buttons(
+    paragraphs: &[Paragraph],
+    buttons: &Paragraph,
+    (columns, rows): (u16, u16),
+) -> Vec<Vec<LessonRow>> {
+    let width = text_width(columns);
+    let button_rows = paragraph_rows(buttons, width);
+    let height = usize::from(card_height_and_diagram_fit(rows).0 - 1);
+    let height = height.saturating_sub(button_rows.len()).max(1);
+    let (mut pages, mut page) = (Vec::new(), Vec::new());
+    for part in paragraphs.iter().flat_map(|paragraph| split_at_sentences(paragraph, width, height))
+    {
+        for rows in paragraph_rows(&part, width).chunks(height) {
+            if page.len() + rows.len() > height {
+                pages.push(std::mem::take(&mut page));
+            }
+            page.extend_from_slice(rows);
+        }
+    }
+    pages.push(page);
+    pages.iter_mut().for_each(|page| page.extend_from_slice(&button_rows));
+    pages
+}
+
 /// Splits paragraphs into pages. The result always has at least one page.
 pub(crate) fn paginate(
     paragraphs: &[Paragraph],
     placement: CardPlacement,
     (columns, rows): (u16, u16),
 ) -> Vec<Vec<LessonRow>> {
-    let available_width = usize::from(columns.min(TEXT_COLUMNS).saturating_sub(MARGIN));
+    let available_width = text_width(columns);
     let height = match placement {
         CardPlacement::Page | CardPlacement::Nowhere => rows.saturating_sub(HEAD_ROWS + 1),
         CardPlacement::Below => card_height_and_diagram_fit(rows).0 - 1,
@@ -157,7 +192,7 @@ impl ScreenRenderer<'_> {
         self.buffer.set_style(card_area, self.theme.ground());
         self.draw_lesson_card(card, card_area);
         if covers {
-            self.draw_notice(card_area);
+            self.draw_notice(if card.has_buttons { above } else { card_area });
         }
     }
 

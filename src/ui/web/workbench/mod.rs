@@ -107,8 +107,8 @@ struct Activity {
     is_too_large: bool,
     /// The shell's files after the last response.
     files: Texts,
-    /// The run number, step and time for which the figure was last rendered.
-    drawn: Option<(usize, u64, u64)>,
+    /// The run number, step and time for which the figure was last rendered, and whether it was playing.
+    drawn: Option<(usize, u64, u64, bool)>,
     reserved_height: i32,
     toggles: Vec<FaultToggle>,
     selected: Option<String>,

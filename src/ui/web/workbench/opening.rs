@@ -1,8 +1,8 @@
 //! Opens scenes, exercises and links.
 
-use prova_course::lesson_steps::{LessonStep, load_lesson};
 use prova_course::practice;
 use prova_course::scene_marks::SceneMarks;
+use prova_dashboard::app::scene_view::is_raft_exercise;
 use prova_dashboard::page_model::Role;
 use prova_figures::{FigureSpec, WholeChart};
 use prova_kernel::SimTime;
@@ -214,17 +214,13 @@ impl Workbench {
         }
     }
 
-    /// Whether the open exercise has several etcd members, in a chapter that opens with the Raft figure.
     fn is_raft_exercise(&self) -> bool {
-        let first_view = || {
-            self.host.app.timeline().filter(|(_, line)| line.run().plan().cluster.etcd > 1)?;
-            let chapter = &self.host.grader.exercise.as_ref()?.chapter;
-            load_lesson(chapter, self.host.lang())?.ok()?.steps.into_iter().find_map(|step| {
-                if let LessonStep::Watch(watch) = step { watch.marks.view } else { None }
-            })
+        let (Source::Exercise, Some(exercise), Some((_, timeline))) =
+            (&self.open.source, &self.host.grader.exercise, self.host.app.timeline())
+        else {
+            return false;
         };
-        matches!(self.open.source, Source::Exercise)
-            && first_view().is_some_and(|view| view.starts_with("raft"))
+        is_raft_exercise(&exercise.chapter, timeline.run().plan())
     }
 
     fn greet(&mut self) {

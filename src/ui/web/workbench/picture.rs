@@ -1,6 +1,7 @@
 //! The figure of the open run, its buttons, and the other figures that suit the run.
 
 use prova_api::Kind;
+use prova_dashboard::fault_toggles::button_result;
 use prova_dashboard::picture::LayerKind;
 use prova_dashboard::view_context::ViewContext;
 use prova_dashboard::views::raft_parts::RaftPart;
@@ -10,6 +11,7 @@ use prova_ui_texts::Key as _;
 use prova_ui_texts::dashboard::views::cluster_picture::PictureHeadline;
 use serde_json::{Value, json};
 
+use super::request::Script;
 use super::{Source, Workbench};
 use crate::texts::WebMessage;
 
@@ -121,9 +123,21 @@ impl Workbench {
             "views": self.views(&cx).into_iter().map(view).collect::<Value>(),
             "note": note.or_else(|| app.scripted_fault_notice()),
             "fork": fork,
+            "result": self.result_view(&cx),
         });
         (self.open.reserved_height, self.open.toggles) = (frame.reserved_height, frame.toggles);
         Some(picture)
+    }
+
+    /// What has happened since the student's latest action in a figure that is a step. Empty while the clock runs.
+    fn result_view(&self, cx: &ViewContext<'_>) -> Vec<Value> {
+        let is_step = matches!(&self.open.source, Source::Scene(scene)
+            if scene.script == Script::Cut && !scene.buttons.is_empty());
+        if !is_step || self.open.is_playing {
+            return Vec::new();
+        }
+        let entries = button_result(cx.run, cx.lang).into_iter();
+        entries.map(|entry| json!({ "time": entry.time, "text": entry.text })).collect()
     }
 
     /// Reports in the headline that the incident is repaired. The cluster may have other problems, which the

@@ -26,9 +26,9 @@ impl Workbench {
             ("progress", self.progress_view()),
         ];
         let app = &self.host.app;
-        let state = app
-            .visible_state()
-            .map(|cx| (app.run_number(), cx.run.steps(), cx.run.now().as_nanos()));
+        let state = app.visible_state().map(|cx| {
+            (app.run_number(), cx.run.steps(), cx.run.now().as_nanos(), self.open.is_playing)
+        });
         if state.is_none() || state != self.open.drawn && !app.is_chasing() {
             self.open.drawn = state;
             if self.shows_picture || state.is_none() {

@@ -36,8 +36,6 @@ pub(super) struct AnswerForm {
     pub(super) submitted: Option<String>,
     /// Whether the learner has pressed a key other than Enter in the open exercise.
     pub(super) is_working: bool,
-    /// The attempt count when the exercise was opened.
-    pub(super) attempts: u64,
 }
 
 /// The type of input that the learner uses to answer a lesson step.
@@ -242,25 +240,20 @@ impl LessonNavigator {
     fn begin_exercise(&mut self, cx: &mut LessonContext<'_>, id: &str) {
         let error = cx.exercises.open_in_lesson(cx.ui, cx.kubectl, id).err();
         if let Some(guide) = &mut self.guide {
-            let attempts =
-                cx.exercises.progress().exercises.get(id).map_or(0, |record| record.attempts);
-            guide.form = AnswerForm { cursor: Some(0), attempts, ..AnswerForm::default() };
+            guide.form = AnswerForm { cursor: Some(0), ..AnswerForm::default() };
             guide.error = error;
         }
     }
 
-    /// Whether the learner has only pressed Enter in the open exercise and made no attempt.
+    /// Whether the learner has only pressed Enter in the open exercise and saved nothing.
     pub(super) fn is_learner_stuck(&self, ui: &UiState, exercises: &Exercises) -> bool {
         let accepts_enter = ui.overlay.as_ref().is_none_or(|overlay| {
             matches!(overlay.kind, PromptKind::Answer(_)) && !overlay.has_answer()
         });
-        let id = exercises.open_exercise();
-        let record = id.and_then(|id| exercises.progress().exercises.get(id));
-        // Saving in the editor counts as activity, although the dashboard receives no key press.
-        let attempts = record.map_or(0, |record| record.attempts);
-        let is_idle =
-            |form: &AnswerForm| form.is_warned && !form.is_working && form.attempts == attempts;
+        let is_idle = |form: &AnswerForm| form.is_warned && !form.is_working;
+        // Saving in the editor counts as work, although the dashboard receives no key press.
         accepts_enter
+            && !exercises.has_saved()
             && exercises.seed_check_status(ui).is_none()
             && self.guide.as_ref().is_some_and(|guide| is_idle(&guide.form))
     }

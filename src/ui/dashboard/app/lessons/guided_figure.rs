@@ -1,5 +1,7 @@
 //! A live figure as a lesson step. Each digit key presses one of its buttons, and playback then shows the effect.
 
+use std::sync::Arc;
+
 use crate::course::figure_steps::FigureStep;
 use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::App;
@@ -7,13 +9,10 @@ use crate::dashboard::app::input::selection::PaneNavigation;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
-use crate::dashboard::cells::lesson_pages::paginate;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::fault_toggles::{self, AFTERMATH_SECS, FaultToggle, STEP_GAP};
 use crate::dashboard::key_press::{Key, KeyPress};
-use crate::dashboard::lesson_card::{CardPlacement, Paragraph};
-use crate::dashboard::lesson_prose::blocks_to_paragraphs;
-use crate::dashboard::page_model::{Role, Text};
+use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::LayerKind;
 use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::dashboard::views::figure_models;
@@ -23,6 +22,7 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::figure_step::FigureStepText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
+use super::figure_card::{CardPart, FigureCard};
 use super::guided_path::GuidedPath;
 use super::{LessonContext, LessonNavigator};
 
@@ -31,7 +31,7 @@ const RUN_EXTENSION: Span = Span::mins(30);
 
 /// The buttons in the order of their digits: those of the figure, and then the repairs. A button of the figure
 /// that has no target now is `None`, so that its digit never does something else.
-fn buttons(ui: &UiState, figure: &FigureStep) -> Vec<Option<FaultToggle>> {
+pub(super) fn buttons(ui: &UiState, figure: &FigureStep) -> Vec<Option<FaultToggle>> {
     let Some(session) = &ui.session else { return Vec::new() };
     let cx = ui.view_context(session, Focus::Main);
     let applied_steps = fault_toggles::applied_steps(cx.run);
@@ -149,7 +149,7 @@ impl LessonNavigator {
             && session.now() < session.last_figure_time()
         {
             session.play_aftermath(figure);
-            // The notice would cover the buttons, and the headline tells what happened.
+            // The headline tells what happened.
             ui.notice = None;
         }
     }
@@ -185,13 +185,25 @@ impl LessonNavigator {
         false
     }
 
-    /// Once playback has paused, moves its stop time to the end of the figure, so that the student can resume it.
-    pub(super) fn update_figure_step(&self, ui: &mut UiState) {
-        if let (Some(_), Some(session)) = (self.step_figure(), &mut ui.session)
-            && !session.playing
-        {
+    /// Once playback has paused, opens the result, and moves the stop time to the end of the figure so that the
+    /// student can resume it. Returns whether the card has changed.
+    pub(super) fn update_figure_step(&mut self, ui: &mut UiState) -> bool {
+        let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
+        let lesson = Arc::clone(&guide.lesson);
+        let Some(LessonStep::Figure(figure)) = lesson.steps.get(guide.step) else { return false };
+        if !session.playing {
             session.stop_at = Some(session.last_figure_time());
         }
+        let had_result = !guide.figure_result.is_empty();
+        if !guide.figure_result.update(session, ui.display.lang) {
+            return false;
+        }
+        if !had_result && !guide.figure_result.is_empty() {
+            // A warning about a digit that came too early is outdated now.
+            ui.notice = None;
+        }
+        guide.page = FigureCard::new(ui, guide, figure).opening_page();
+        true
     }
 }
 
@@ -209,40 +221,20 @@ impl App {
     }
 }
 
-/// The section's heading and a hint. They are drawn in the card's top border, to leave its few rows to the caption.
-pub(super) fn figure_heading(ui: &UiState, guide: &GuidedPath) -> Text {
-    let hint = if ui.is_playing() {
-        GuidedPathText::Watching.text(ui.display.lang)
-    } else {
-        FigureStepText::PressDigit.text(ui.display.lang)
+pub(super) fn figure_key_hints(
+    ui: &UiState,
+    guide: &GuidedPath,
+    figure: &FigureStep,
+) -> Vec<KeyHint> {
+    let card = FigureCard::new(ui, guide, figure);
+    let page = card.clamp(guide.page);
+    let leads_to = |other: usize, part: CardPart| {
+        card.part(other) == Some(part) && card.part(page) == Some(CardPart::Result)
     };
-    match guide.lesson.headings.get(&guide.step) {
-        Some(heading) => Text::new(Role::Title, format!("{heading} · {hint}")),
-        None => Text::new(Role::Title, hint),
-    }
-}
-
-/// The caption and the buttons. If they need several pages, the buttons come first.
-pub(super) fn figure_paragraphs(ui: &UiState, figure: &FigureStep) -> Vec<Paragraph> {
-    let mut row = Text::default();
-    for (index, button) in buttons(ui, figure).into_iter().enumerate() {
-        let Some(button) = button else { continue };
-        if !row.0.is_empty() {
-            row = row.and(Role::Faint, " · ");
-        }
-        row = row.and(Role::Key, format!("{} ", index + 1)).and(Role::Strong, button.label);
-    }
-    let mut paragraphs = blocks_to_paragraphs(&figure.caption, ui.display.size.0);
-    paragraphs.push(Paragraph::new(row));
-    paragraphs.iter_mut().for_each(|paragraph| paragraph.is_joined = true);
-    if paginate(&paragraphs, CardPlacement::Below, ui.display.size).len() > 1 {
-        paragraphs.rotate_right(1);
-    }
-    paragraphs
-}
-
-pub(super) fn figure_key_hints(ui: &UiState, figure: &FigureStep) -> Vec<KeyHint> {
     let mut enter = ui.fixed_key_hint("Enter", GuidedPathText::BarContinue);
+    if leads_to(page + 1, CardPart::Answer) {
+        FigureStepText::BarAnswer.text(ui.display.lang).clone_into(&mut enter.word);
+    }
     let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
     let mut hints = Vec::new();
     if awaits_first_press(ui) {
@@ -257,7 +249,14 @@ pub(super) fn figure_key_hints(ui: &UiState, figure: &FigureStep) -> Vec<KeyHint
         hints.extend(skip);
     }
     hints.insert(0, enter);
-    hints.push(ui.fixed_key_hint("Backspace", GuidedPathText::BarBack));
+    let mut back = ui.fixed_key_hint("Backspace", GuidedPathText::BarBack);
+    if leads_to(page.saturating_sub(1), CardPart::Question) {
+        // The question may ask for more than one button, so the way back to it must fit a narrow bar.
+        FigureStepText::BarQuestion.text(ui.display.lang).clone_into(&mut back.word);
+        hints.insert(1, back);
+    } else {
+        hints.push(back);
+    }
     if ui.session.as_ref().is_some_and(|session| session.focus != Focus::Main) {
         hints.splice(1..1, ui.key_hint(Command::Out, None));
     } else {

@@ -11,6 +11,7 @@ use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::command_labels;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
@@ -121,7 +122,7 @@ impl LessonNavigator {
         } else if ui.overlay.is_some() || kubectl.has_keyboard_focus(ui) {
             return None;
         } else if let LessonStep::Figure(figure) = guide.current_step() {
-            return Some(figure_key_hints(ui, figure));
+            return Some(figure_key_hints(ui, guide, figure));
         }
         let (input, has_run) = (self.current_answer_input(ui, exercises), ui.session.is_some());
         let is_answered =
@@ -206,6 +207,13 @@ impl LessonNavigator {
             let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
             let index = hints.len().min(1);
             hints.splice(index..index, skip);
+        }
+        // Enter no longer opens the editor, so the bar must name the key that does.
+        if enter == Some(GuidedPathText::BarStuck)
+            && !exercises.has_questions()
+            && !exercises.is_in_incident()
+        {
+            hints.splice(1..1, ui.key_hint(Command::Edit, Some(command_labels::EDIT_BAR)));
         }
         hints
     }

@@ -17,8 +17,8 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 
 use super::LessonNavigator;
+use super::figure_card::{FigureCard, figure_heading};
 use super::guided_answers::{AnswerForm, AnswerInputKind};
-use super::guided_figure::{figure_heading, figure_paragraphs};
 use super::guided_path::GuidedPath;
 use super::home_page::{chapter_number, find_outline};
 
@@ -48,6 +48,8 @@ impl LessonNavigator {
         };
         let paragraphs = if placement == CardPlacement::Nowhere {
             Vec::new()
+        } else if let LessonStep::Figure(figure) = guide.current_step() {
+            return FigureCard::new(ui, guide, figure).pages;
         } else {
             self.build_step_paragraphs(ui, exercises, guide, placement)
         };
@@ -99,6 +101,7 @@ impl LessonNavigator {
                 String::new()
             },
             rows: step_pages.get_mut(page).map(std::mem::take).unwrap_or_default(),
+            has_buttons: self.figure_step_index().is_some(),
         })
     }
 
@@ -131,8 +134,8 @@ impl LessonNavigator {
     }
 
     fn card_heading(&self, ui: &UiState, guide: &GuidedPath) -> Text {
-        if self.figure_step_index().is_some() {
-            return figure_heading(ui, guide);
+        if let LessonStep::Figure(figure) = guide.current_step() {
+            return figure_heading(ui, guide, figure);
         }
         let (lang, LessonStep::Watch(watch)) = (ui.display.lang, guide.current_step()) else {
             let outline = find_outline(&guide.lesson.front_matter.id).filter(|_| guide.step == 0);
@@ -180,15 +183,14 @@ impl LessonNavigator {
         if is_read && is_untranslated(&guide.lesson.front_matter.id, ui.display.lang) {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
-        let has_heading = !guide.phase.is_watching() && self.figure_step_index().is_none();
-        let heading = guide.lesson.headings.get(&guide.step).filter(|_| has_heading);
+        let heading = guide.lesson.headings.get(&guide.step).filter(|_| !guide.phase.is_watching());
         let heading = heading.map(|text| ProseBlock::Heading(2, text.clone()));
         paragraphs.extend(blocks_to_paragraphs(heading.as_slice(), ui.display.size.0));
         paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
             LessonStep::Predict(prediction) => build_prediction_paragraphs(ui, guide, prediction),
             LessonStep::Watch(watch) => self.build_watch_paragraphs(ui, guide, watch, placement),
-            LessonStep::Figure(figure) => figure_paragraphs(ui, figure),
+            LessonStep::Figure(_) => Vec::new(),
             LessonStep::Kubectl(_) if ui.session.is_none() => Vec::new(),
             LessonStep::Kubectl(_) => {
                 vec![message_paragraph(ui, Role::Plain, GuidedPathText::PromptClosed)]

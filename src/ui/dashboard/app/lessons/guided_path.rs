@@ -14,6 +14,7 @@ use crate::ui_texts::dashboard::guided_path::GuidedPathText;
 use crate::ui_texts::{Key as _, Lang};
 
 use super::change_playback::ChangePlayback;
+use super::figure_card::FigureResult;
 use super::guided_answers::AnswerForm;
 use super::guided_kubectl::KubectlStepState;
 use super::guided_run::WatchPhase;
@@ -30,6 +31,7 @@ pub(super) struct GuidedPath {
     pub(super) form: AnswerForm,
     pub(super) phase: WatchPhase,
     pub(super) kubectl_step: KubectlStepState,
+    pub(super) figure_result: FigureResult,
     /// Why the step's run or exercise cannot be opened.
     pub(super) error: Option<String>,
     /// The most recently watched run, kept for reuse by the next step with the same scenario.
@@ -150,6 +152,7 @@ impl LessonNavigator {
                     form: AnswerForm::default(),
                     phase: WatchPhase::Idle,
                     kubectl_step: KubectlStepState::default(),
+                    figure_result: FigureResult::default(),
                     error: None,
                     cached_session: None,
                 }));
@@ -216,6 +219,7 @@ impl LessonNavigator {
         guide.page = if direction == EntryDirection::Back { usize::MAX } else { 0 };
         (guide.form, guide.kubectl_step) = (AnswerForm::default(), KubectlStepState::default());
         (guide.phase, guide.error) = (WatchPhase::Idle, None);
+        guide.figure_result = FigureResult::default();
         self.change_playback = Some(ChangePlayback::default());
         self.lessons.last.clone_from(&lesson.front_matter.id);
         let record = self.lessons.of(&lesson.front_matter.id);
@@ -376,9 +380,9 @@ impl LessonNavigator {
             }
             return false;
         }
-        self.update_figure_step(cx.ui);
-        let has_changed =
-            self.advance_watch_phase(cx.ui) | self.update_kubectl_step(cx.ui, cx.kubectl);
+        let has_changed = self.update_figure_step(cx.ui)
+            | self.advance_watch_phase(cx.ui)
+            | self.update_kubectl_step(cx.ui, cx.kubectl);
         let is_idle = self.guide.as_ref().is_some_and(|guide| guide.phase == WatchPhase::Idle);
         is_idle && self.play_change(cx.ui, cx.kubectl) || has_changed
     }

@@ -2,6 +2,7 @@
 
 mod change_playback;
 mod chapter_end;
+mod figure_card;
 mod guided_answers;
 mod guided_figure;
 mod guided_keys;

@@ -3,6 +3,7 @@
 
 mod changes;
 mod course;
+mod figure_steps;
 mod generated;
 mod lesson_clock;
 mod scenes;

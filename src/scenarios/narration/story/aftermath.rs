@@ -1,0 +1,72 @@
+//! The part of a run's story that follows an action of the user.
+
+use crate::LineSeverity;
+use crate::kernel::SimTime;
+use crate::observe::FactKind;
+use crate::runner::Run;
+use crate::simulation_texts::story::StoryText;
+use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::Note;
+
+use super::load_changes::{load_lines, performed_load_changes};
+use super::story_line::StoryLine;
+use super::{Story, StoryEntry};
+
+crate::simulation_texts::texts! {
+    /// What the story says about the losses of a run that has not ended.
+    enum AftermathText {
+        StillLost { tr: "kayıplar sürüyor", en: "losses go on" },
+        NoneLost { tr: "hiçbir istek kaybolmadı", en: "no request was lost" },
+    }
+}
+
+/// The lines of the story from the user's action at `since` up to the run's current time. The action comes first.
+/// A period that began earlier and lasts beyond the action, such as an outage, is told in full.
+pub fn aftermath(run: &Run, since: SimTime, lang: Lang) -> Vec<StoryEntry> {
+    let Some(observation) = run.seen() else { return Vec::new() };
+    let mut story = Story::new(lang, run.plan());
+    let mut load_changes = performed_load_changes(run);
+    load_changes.retain(|(at, _)| *at <= run.now());
+    story.load = load_lines(run.plan(), &load_changes, run.now(), lang);
+    story.load.reverse();
+
+    let mut has_losses = false;
+    for (id, fact) in observation.facts.iter() {
+        if fact.at >= since {
+            // This keeps the action from being merged into the line of an earlier one.
+            story.timeline.last_step = story.timeline.last_step.max(since);
+            has_losses |= matches!(&fact.what, FactKind::Noted(Note::Request(_)));
+        }
+        story.add_fact(id, fact, observation);
+    }
+
+    let mut lines = story.take_finished(run, true);
+    // An outcome at the very time of the action, such as the election at which the clock stopped, preceded it.
+    lines.retain(|line| line.to > since || line.to == since && line.outcome.is_none());
+    lines.retain(|line| line.tone != LineSeverity::Mark);
+    if let Some(action) = lines.iter().position(|line| line.is_step && line.from >= since) {
+        lines[..=action].rotate_right(1);
+    }
+    // The first reaction of Kubernetes goes ahead of warnings that overlap it, so that a short card has room for it.
+    let is_warning = |line: &StoryLine| line.tone == LineSeverity::Warning;
+    let is_reaction = |line: &StoryLine| {
+        !line.is_step && !is_warning(line) && line.message != StoryText::RequestsLost.pair()
+    };
+    if let Some(reaction) = lines.iter().position(is_reaction)
+        && let Some(warning) = lines[..reaction].iter().skip(1).position(is_warning)
+        && lines[reaction].from <= lines[warning + 1].to
+    {
+        lines[warning + 1..=reaction].rotate_right(1);
+    }
+    for clause in lines.iter_mut().flat_map(|line| &mut line.clauses) {
+        if *clause == StoryText::StillLost.text(lang) {
+            AftermathText::StillLost.text(lang).clone_into(clause);
+        }
+    }
+    if !has_losses && !lines.is_empty() && !run.plan().traffic.is_empty() {
+        let mut line = StoryLine::new(since, LineSeverity::Good, AftermathText::NoneLost, &[]);
+        line.to = run.now();
+        lines.push(line);
+    }
+    lines.into_iter().map(|line| story.entry(run, line)).collect()
+}

@@ -1,0 +1,140 @@
+//! Holds the times and counts in the result of a figure step against the facts of its run.
+
+use prova::api::{Kind, ObjectKey};
+use prova::dashboard::app::App;
+use prova::kernel::SimTime;
+use prova::observe::{FactFields, describe_fact};
+
+use crate::stage::{keys, screen_text};
+
+/// A line of the result. Its times are in milliseconds.
+#[derive(Debug)]
+struct Line {
+    from: u64,
+    to: u64,
+    /// How far rounding may have moved its times.
+    margin: u64,
+    text: String,
+}
+
+impl Line {
+    fn parse(line: &str) -> Line {
+        let (times, text) = line.trim().split_once(" s ").expect(line);
+        let (from, to, margin) = match times.split_once('–') {
+            Some((from, to)) => (number(from) * 1_000, number(to) * 1_000, 500),
+            None => (number(times) * 100, number(times) * 100, 50),
+        };
+        Line { from, to, margin, text: text.trim().to_owned() }
+    }
+
+    fn starts_at(&self, at: SimTime) -> bool {
+        self.from.abs_diff(millis(at)) <= self.margin
+    }
+
+    /// A period of less than a second is printed as one time.
+    fn covers(&self, at: SimTime) -> bool {
+        let end = if self.from == self.to { self.to + 1_000 } else { self.to };
+        (self.from - self.margin..=end + self.margin).contains(&millis(at))
+    }
+
+    fn is_loss(&self) -> bool {
+        self.text.contains("istek kayboldu") || self.text.contains(" to service ")
+    }
+}
+
+fn number(text: &str) -> u64 {
+    text.replace([',', '.'], "").parse().expect(text)
+}
+
+fn millis(at: SimTime) -> u64 {
+    at.as_nanos() / 1_000_000
+}
+
+fn name(fields: &FactFields) -> &str {
+    fields.object.as_ref().map_or("", |(_, key)| key.name.as_str())
+}
+
+/// Reads every page of the result, and returns its lines and how many of them the first page shows.
+fn read_result(app: &mut App) -> (Vec<Line>, usize) {
+    let action = app.screen().lesson.expect("a card").heading.letters();
+    let (mut lines, mut on_first_page) = (vec![Line::parse(&action)], None);
+    loop {
+        let card = app.screen().lesson.expect("a card");
+        if card.heading.letters() != action {
+            break;
+        }
+        let mut paragraphs = card.paragraphs();
+        let buttons = paragraphs.pop().expect("buttons");
+        assert!(!buttons.contains(" s ") && screen_text(app).contains(&buttons), "{buttons}");
+        lines.extend(paragraphs.iter().map(|line| Line::parse(line)));
+        on_first_page.get_or_insert(lines.len());
+        let (page, count) =
+            card.page.rsplit(' ').next().and_then(|own| own.split_once('/')).expect("pages");
+        if page == count {
+            break;
+        }
+        keys(app, "enter");
+    }
+    (lines, on_first_page.unwrap_or(0))
+}
+
+/// Checks the action, the reactions of Kubernetes and the losses that the card tells after a button.
+pub(crate) fn check_result(app: &mut App) {
+    let (lines, on_first_page) = read_result(app);
+    let run = app.current_branch().expect("a run").timeline.run();
+    let observation = run.seen().expect("an observation");
+    let (pressed, _) = run.actions().iter().last().expect("an action");
+    assert!(lines[0].starts_at(pressed), "{lines:#?}");
+    assert!(lines.iter().all(|line| line.to <= millis(run.now()) + line.margin), "{lines:#?}");
+
+    let mut losses = Vec::new();
+    for (_, fact) in observation.facts.iter() {
+        for fields in describe_fact(fact, &observation.directory) {
+            let is_told = |lines: &[Line], word: &str| {
+                lines.iter().any(|line| line.starts_at(fact.at) && line.text.contains(word))
+            };
+            if fields.what == "request.lost" {
+                losses.push((fact.at, name(&fields).to_owned()));
+            } else if fact.at > pressed && fields.what == "node.ready" {
+                assert!(is_told(&lines, name(&fields)), "{fields:?} {lines:#?}");
+            } else if fact.at > pressed && fields.field("role") == Some("leader") {
+                let member = fields.field("member").expect("a member");
+                assert!(is_told(&lines[..on_first_page], member), "{fields:?} {lines:#?}");
+            }
+        }
+    }
+    check_losses(&lines, &losses, pressed);
+
+    let frontend = run.sim().world().find(Kind::Deployment, &ObjectKey::new("default", "frontend"));
+    let replicas = frontend.expect("a frontend").to_json()["spec"]["replicas"].to_string();
+    let is_scaling = |line: &&Line| {
+        ["frontend grows", "frontend shrinks", "frontend büyüyor", "frontend küçülüyor"]
+            .iter()
+            .any(|words| line.text.contains(words))
+    };
+    if let Some(scaling) = lines.iter().rfind(is_scaling) {
+        assert!(scaling.text.contains(&format!("→ {replicas} pod")), "{scaling:?}");
+    }
+}
+
+/// Each line counts the requests that its Service lost in its period, and no loss since the action is left out.
+fn check_losses(lines: &[Line], losses: &[(SimTime, String)], pressed: SimTime) {
+    let counts = |line: &Line, (at, service): &(SimTime, String)| {
+        line.is_loss()
+            && line.covers(*at)
+            && line.text.split(' ').take(6).any(|word| word == service)
+    };
+    for line in lines.iter().filter(|line| line.is_loss()) {
+        let told = line.text.split(' ').find(|word| word.starts_with(char::is_numeric));
+        let lost = losses.iter().filter(|loss| counts(line, loss)).count();
+        assert_eq!(told.map(number), u64::try_from(lost).ok(), "{line:?}");
+    }
+    let later: Vec<_> = losses.iter().filter(|(at, _)| *at >= pressed).collect();
+    for loss in &later {
+        assert!(lines.iter().any(|line| counts(line, loss)), "{loss:?} {lines:#?}");
+    }
+    let says_none = |line: &Line| {
+        ["no request was lost", "hiçbir istek kaybolmadı"].contains(&line.text.as_str())
+    };
+    assert_eq!(lines.iter().any(says_none), later.is_empty(), "{lines:#?}");
+}
