@@ -121,8 +121,7 @@ impl Explainer<'_> {
         let workload = self.top_controller(&(Kind::Pod, pod.metadata.key()));
         let mut scalers = self.all::<HorizontalPodAutoscaler>(&pod.metadata.namespace);
         let scaler = scalers.find(|scaler| scale_target(scaler) == workload)?;
-        let finding =
-            self.unreachable_target(scaler, decision_history(self.run, scaler).last()?)?;
+        let finding = self.unreachable_target(scaler, &decision_history(self.run, scaler))?;
         finding.root().is_some().then(|| finding.at_level(FindingLevel::Problem))
     }
 
