@@ -1,7 +1,5 @@
 //! Tests how missed seeds decide a mark, and that they give a remark.
 
-#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::path::{Path, PathBuf};
 
 use prova::course::exercise_attempt::{FIRST_SEED, MORE_SEEDS, class_seeds};

@@ -8,10 +8,10 @@ use crate::cli::output::console::CliScreen;
 use crate::cli::output::{folded_diagnostics, progress};
 use crate::cli::run_setup::show_errors;
 use crate::cli::{catalog_option, windows_support};
-use crate::scenario::Overrides;
 use crate::scenario::diagnostic::{Diagnostic, Severity};
 use crate::scenario::load::LoadedDump;
 use crate::scenario::source::{SourceFiles, Sources as _};
+use crate::scenario::{LoadOutcome, Overrides};
 use crate::ui_texts::ask::{AskCommandText, DumpText};
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::diagnostics::cluster_dump::{NOT_A_DUMP, VALUES_DROPPED};
@@ -62,10 +62,7 @@ pub(super) fn load_inputs(
     screen.is_json = args.format == AskFormat::Json;
     let loading = progress::ProgressIndicator::start(CliMessage::Loading, screen);
     sources.progress = loading.line.clone();
-    let [dumps, manifests] =
-        [&names, &inputs.manifests].map(|all| all.iter().map(String::as_str).collect::<Vec<_>>());
-    let overrides = Overrides { settings: args.options.settings.clone(), ..Overrides::default() };
-    let loaded = LoadedDump::read(&dumps, &manifests, &overrides, &sources);
+    let loaded = read_dump(&names, &inputs.manifests, args, &sources);
     drop(loading);
     let Some(dump) = loaded.value else {
         show_errors(&loaded.diagnostics, &loaded.files, args.format == AskFormat::Json, screen);
@@ -106,6 +103,19 @@ pub(super) fn load_inputs(
         remarks: format_remarks(loaded.diagnostics, &loaded.files, lang),
         sources,
     })
+}
+
+/// The settings may give the manifests a namespace, which decides the values that the dump keeps.
+fn read_dump(
+    names: &[String],
+    manifests: &[String],
+    args: &AskArgs,
+    sources: &InputSources,
+) -> LoadOutcome<LoadedDump> {
+    let [dumps, manifests] =
+        [names, manifests].map(|all| all.iter().map(String::as_str).collect::<Vec<_>>());
+    let overrides = Overrides { settings: args.options.settings.clone(), ..Overrides::default() };
+    LoadedDump::read(&dumps, &manifests, &overrides, sources)
 }
 
 /// The commands that turn manifests into a dump.
