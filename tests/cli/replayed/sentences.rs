@@ -108,7 +108,7 @@ fn formula_counts_a_pending_pod_as_idle_and_omits_a_rejected_one() {
             r#"until: "4m", cluster: (images: {{"shop/web": (request_cpu: "100ms")}}),
             traffic: [(name: "users", service: "web", rate: constant({rate}), start: "30s")]"#
         );
-        let text = findings(&Scenario::new("measured", objects.concat(), &fields), &["hpa/web"]);
+        let text = findings(&Scenario::new("counted", objects.concat(), &fields), &["hpa/web"]);
         check(&text, &parts);
     }
 }
