@@ -23,10 +23,18 @@ const MAX_CPUS: u64 = 10_000;
 
 /// The value of the first option that has one of these names.
 fn option<'a>(arguments: &'a [Argument], names: &[&str]) -> Option<&'a str> {
-    let index = arguments.iter().position(|arg| {
-        arg.as_deref().is_some_and(|arg| names.contains(&arg.split('=').next().unwrap_or(arg)))
-    })?;
-    option_value(&arguments[index..], arguments[index].as_deref()?.split('=').next()?)
+    arguments.iter().enumerate().find_map(|(index, argument)| {
+        let argument = argument.as_deref()?;
+        let name = names.iter().find(|name| match argument.strip_prefix(**name) {
+            // A short option may have its number attached, as in `-c2`.
+            Some(rest) if name.len() == 2 && rest.starts_with(|ch: char| ch.is_ascii_digit()) => {
+                true
+            }
+            Some(rest) => rest.is_empty() || rest.starts_with('='),
+            None => false,
+        })?;
+        option_value(&arguments[index..], name)
+    })
 }
 
 fn number(arguments: &[Argument], names: &[&str]) -> Option<u64> {
@@ -41,7 +49,13 @@ pub(super) fn model(name: &str, arguments: &[Argument]) -> CommandModel {
         cpu_milli: cpu_milli(arguments, is_stress_ng),
     };
     let timeout = option(arguments, &["--timeout", "-t"]).and_then(parse_sleep_duration).flatten();
-    CommandModel::GeneratesLoad { load, timeout: timeout.filter(|span| !span.is_zero()) }
+    let timeout = timeout.filter(|span| !span.is_zero());
+    // With an option such as `--cpu-ops`, it ends after an amount of work whose duration is not known.
+    let mut names = arguments.iter().flatten().filter_map(|argument| argument.split('=').next());
+    if timeout.is_none() && names.any(|name| name.starts_with("--") && name.ends_with("-ops")) {
+        return CommandModel::Unknown;
+    }
+    CommandModel::GeneratesLoad { load, timeout }
 }
 
 fn memory_bytes(arguments: &[Argument], is_stress_ng: bool) -> Option<u64> {
@@ -102,6 +116,11 @@ mod tests {
 
         let (load, timeout) = parse("stress-ng", "--cpu 0 --timeout 0");
         assert_eq!((load.cpu_milli, timeout), (Some(MAX_CPUS * 1000), None));
+
+        let (load, timeout) = parse("stress-ng", "-c2 -t30");
+        assert_eq!((load.cpu_milli, timeout), (Some(2000), Some(Span::secs(30))));
+        let finite = ["--cpu", "1", "--cpu-ops", "100"].map(|word| Some(word.to_owned()));
+        assert_eq!(model("stress-ng", &finite), CommandModel::Unknown);
     }
 
     #[test]

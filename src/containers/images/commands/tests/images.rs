@@ -166,6 +166,7 @@ fn reading_an_endless_device_to_its_end_keeps_one_core_busy() {
         "cat /dev/zero | sha256sum",
         "dd if=/dev/urandom | bzip2 -9 > /dev/null",
         "dd if=/dev/zero | gzip | cksum",
+        "cat /dev/urandom | gzip --best | gzip -d > /dev/null",
     ] {
         let behavior = run_script(script, "Never");
         assert_eq!(

@@ -86,7 +86,16 @@ impl Runtime {
 
     /// Looks up the CPU time of a request to a container's server, which is too slow to do for each request.
     pub(crate) fn cache_request_cpu(&mut self, now: SimTime, id: ContainerId) {
-        let cpu = self.server_process(now, id).and_then(|server| server.request_cpu());
+        let Some(server) = self.server_process(now, id) else { return };
+        let mut cpu = server.request_cpu();
+        // A scenario's `request_cpu` takes precedence, also if it equals the default.
+        if cpu.is_some()
+            && self
+                .overrides(server.pod, server.container)
+                .any(|model| model.cpu_per_request.is_some())
+        {
+            cpu = None;
+        }
         if let Some(process) = self.containers.get_mut(&id) {
             process.catalog_request_cpu = cpu;
         }
