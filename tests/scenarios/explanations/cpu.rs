@@ -1,7 +1,5 @@
 //! Tests of what a verdict and its diagnosis say about requests and probes that wait for CPU.
 
-use prova::api::ObjectKey;
-use prova::kernel::SimTime;
 use prova::lab::Run;
 use prova::narration::explanation::explain_failure;
 use prova::scenario::source::Sources as _;
@@ -45,9 +43,10 @@ impl Load {
     fn run(self, seed: u64) -> Run {
         let web = deployment(&format!("image: '{}', {}", self.image, self.container), "");
         let Load { request_cpu, traffic, expect, .. } = self;
+        let modeled = if self.image.starts_with("k8s.gcr.io") { self.image } else { "shop/web" };
         let fields = format!(
             r#"seed: {seed}, until: "3m", expect: [{expect}],
-            cluster: (nodes: [(name: "n", count: 1, cpu: "1")], images: {{"shop/web": (request_cpu: "{request_cpu}")}}),
+            cluster: (nodes: [(name: "n", count: 1, cpu: "1")], images: {{"{modeled}": (request_cpu: "{request_cpu}")}}),
             traffic: [(name: "users", service: "web", start: "40s", {traffic})]"#
         );
         let documents: Vec<&str> =
@@ -128,14 +127,18 @@ fn slow_requests_at_less_than_half_of_the_limit_pass_with_every_seed() {
 }
 
 #[test]
-fn traffic_costs_the_cpu_time_that_the_catalogue_states() {
-    let image = "registry.k8s.io/hpa-example";
-    let run = Load { image, traffic: "rate: constant(4), even: true", ..LIGHT }.run(1);
-    let runtime = run.sim().world().runtime("n1").expect("a machine");
-    let is_web = |key: ObjectKey| key.name.starts_with("web-");
-    let mut usage = runtime.recent_cpu_usage(SimTime::from_secs(180));
-    let (_, milli) = usage.find(|(pod, _)| is_web(pod.metadata.key())).expect("the pod");
+fn traffic_costs_the_cpu_time_in_the_catalogue_unless_the_scenario_states_one() {
+    let usage = |image: &'static str| {
+        let traffic = "rate: constant(4), even: true";
+        let run = Load { image, traffic, request_cpu: "5ms", ..LIGHT }.run(1);
+        let runtime = run.sim().world().runtime("n1").expect("a machine");
+        let mut usage = runtime.recent_cpu_usage(run.now());
+        usage.find(|(pod, _)| pod.metadata.name.starts_with("web-")).expect("the pod").1
+    };
+    let milli = usage("registry.k8s.io/hpa-example");
     assert!((350..=450).contains(&milli), "{milli}m");
+    let milli = usage("k8s.gcr.io/hpa-example");
+    assert!((15..=25).contains(&milli), "{milli}m");
 }
 
 /// The 99th percentile in milliseconds, for the first six cells of a row of the manual's table.
@@ -177,4 +180,22 @@ fn latencies_in_the_manual_are_those_of_a_run_and_near_those_of_linux() {
         simulated.push(p99);
     }
     assert_eq!(documented, simulated);
+}
+
+#[test]
+fn wait_behind_the_pods_own_requests_is_not_blamed_on_its_cpu_request() {
+    let container = "resources: {requests: {cpu: 100m}}";
+    let text = Load { container, traffic: "rate: constant(20)", expect: P99, ..LIGHT }.diagnosis();
+    assert!(text.contains("earlier requests had all the CPU of n1"), "{text}");
+    assert!(!text.contains("requests.cpu"), "{text}");
+}
+
+#[test]
+fn overload_names_the_autoscaler_whose_target_the_limit_keeps_out_of_reach() {
+    let neighbor = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: \
+        {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, maxReplicas: 4, metrics: \
+        [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 120}}}]}}";
+    let container = "resources: {limits: {cpu: 200m}}";
+    let text = Load { container, neighbor, traffic: "rate: constant(20)", ..LIGHT }.diagnosis();
+    assert!(text.contains("cannot scale up on CPU"), "{text}");
 }

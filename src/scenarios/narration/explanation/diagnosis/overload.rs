@@ -19,11 +19,12 @@ crate::simulation_texts::texts! {
         WithRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (resources.requests.cpu: {request})", en: "{pod} is overloaded: requests queue for {span} (resources.requests.cpu: {request})" },
         WithoutRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (işlemci talebi yok)", en: "{pod} is overloaded: requests queue for {span} (it has no CPU request)" },
         NodeFull { tr: "{node} düğümünün işlemcisi ({cpu}m) dolu; en çok {consumer} kullanıyor", en: "the CPU of {node} ({cpu}m) is fully used; {consumer} uses the most" },
-        SlowRequests { tr: "süresi {bound} üzerine çıkan {slow} istekten {count} tanesi, {object} içinde işlemci beklediği için gecikti (en çok {span})", en: "{count} of the {slow} request(s) that took longer than {bound} did so by waiting for CPU in {object} (up to {span})" },
+        SlowRequests { tr: "süresi {bound} üzerine çıkan {slow} yanıttan {count} tanesi, {object} içinde işlemci beklediği için gecikti (en çok {span})", en: "{count} of the {slow} answer(s) that took longer than {bound} did so by waiting for CPU in {object} (up to {span})" },
         ProbeQueued { tr: "yoklama, {span} boyunca işlemci bekleyen isteklerin arkasında zaman aşımına uğradı", en: "the probe timed out behind requests that had waited {span} for CPU" },
         Throttled { tr: "{container} konteyneri işlemci sınırında kısıldı (resources.limits.cpu: {limit})", en: "container {container} was throttled at its CPU limit (resources.limits.cpu: {limit})" },
-        NodeWasFull { tr: "{node} düğümünün işlemcisi ({cpu}m) doluydu (resources.requests.cpu: {request})", en: "the CPU of {node} ({cpu}m) was fully used (resources.requests.cpu: {request})" },
-        NodeWasFullWithoutRequest { tr: "{node} düğümünün işlemcisi ({cpu}m) doluydu ve {container} konteynerinin işlemci talebi yok", en: "the CPU of {node} ({cpu}m) was fully used, and container {container} has no CPU request" },
+        OwnQueue { tr: "{node} düğümünün bütün işlemcisi ({cpu}m) o anlarda konteynerin önceki isteklerine ayrılmıştı", en: "at those times the container's earlier requests had all the CPU of {node} ({cpu}m)" },
+        NodeWasFull { tr: "{node} düğümünün işlemcisi ({cpu}m) o anlarda doluydu (resources.requests.cpu: {request})", en: "the CPU of {node} ({cpu}m) was fully used at those times (resources.requests.cpu: {request})" },
+        NodeWasFullWithoutRequest { tr: "{node} düğümünün işlemcisi ({cpu}m) o anlarda doluydu ve {container} konteynerinin işlemci talebi yok", en: "the CPU of {node} ({cpu}m) was fully used at those times, and container {container} has no CPU request" },
     }
 }
 
@@ -70,6 +71,7 @@ impl Explainer<'_> {
         self.problem(PodDiagnosis::Overloaded, &[args, &[("limit", &limit)]].concat())
             .field(LIMIT_FIELD)
             .because(default.map(|default| default.field(LIMIT_FIELD)))
+            .because(self.blocked_autoscaler(pod))
     }
 
     fn pod_on_full_node(
@@ -112,10 +114,12 @@ impl Explainer<'_> {
                     &[("container", &wait.container), ("limit", &cpu_quantity(*milli))];
                 self.problem(OverloadText::Throttled, args).field(LIMIT_FIELD)
             }
-            CpuBottleneck::Node { name, milli } => {
+            CpuBottleneck::Node { name, milli, is_shared } => {
                 let args: Args<'_> =
                     &[("node", name), ("cpu", milli), ("container", &wait.container)];
                 let finding = match &wait.request {
+                    // A larger CPU request would not have helped.
+                    _ if !is_shared => self.problem(OverloadText::OwnQueue, args),
                     Some(request) => self.problem(
                         OverloadText::NodeWasFull,
                         &[args, &[("request", request)]].concat(),
