@@ -188,6 +188,9 @@ mod tests {
             "Names match [a-z]([-a-z0-9]*[a-z0-9])?",
             "{{#alistirma 01-a}} {{/x}}\nlogs <pod-name>\n<!-- ders (id: 1) -->",
             "---\ntags: [a_b, \"**c**\"]\n---\nSee [[Node|the node]] and if [[ -f x ]]",
+            "tar czf backup-`date +%F`.tgz /data\nzip logs-`hostname`.zip a",
+            "for f in **/a; do rm **x**; done",
+            "RUN echo `hostname` a&amp;b\ncommand: echo the host is `hostname` now",
             "> [!NOTE]\n> one\n> two",
         ] {
             assert_eq!(shown(text), text);
@@ -205,6 +208,11 @@ mod tests {
                 "[image: b.png] [image: c, image/png] [image: d e.png]",
             ),
             ("<img alt=\"a\" src=\"x/b\" />\nc", "[image: a, b]\nc"),
+            ("find the **leader** of `Pod`s", "find the leader of Pods"),
+            ("a non-`root` user may `get`/`list`", "a non-root user may get/list"),
+            ("RUN adds a **layer**", "RUN adds a layer"),
+            ("```kubectl get pods -A\nls a```\n## b", "kubectl get pods -A\nls a\nb"),
+            ("1. ```sh\n   ls\n   ```", "1.\n   ls"),
             ("[a](b.md) <https://c.example>", "a (b.md) https://c.example"),
             ("| a   | **b** |\n|---|:-:|\n| c | d |", "| a | b |\n| c | d |"),
             ("````md\n```\n**a**\n\n\n```\n````\n**b**", "```\n**a**\n\n\n```\nb"),

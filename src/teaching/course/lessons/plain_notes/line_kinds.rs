@@ -12,6 +12,11 @@ const UNDERLINED_BYTES_MAX: usize = 80;
 /// The first words of lines that are taken for commands.
 const COMMANDS: &str = "$ alias apt apt-get cat crictl curl docker echo etcdctl export grep helm journalctl \
     k kubeadm kubectl ls minikube ssh sudo systemctl wget";
+/// Programs and Dockerfile instructions that can also begin a sentence, so they need an argument such as a path.
+const AMBIGUOUS_COMMANDS: &str = "awk base64 cd chmod chown cp dig dnf find git ip iptables jq ln mkdir mount mv \
+    openssl podman printf rm rsync scp sed tail tar touch xargs yum ADD CMD COPY ENTRYPOINT ENV RUN WORKDIR";
+/// A line with fewer words is not taken for a sentence.
+const SENTENCE_WORDS_MIN: usize = 4;
 
 /// What a line of notes is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,6 +79,7 @@ pub(super) fn split_lines(file: usize, text: &str, lines: &mut Vec<NoteLine>) {
         let is_front_matter = offset < front_matter_end;
         offset += source.len() + 1;
 
+        let previous_block = block;
         let kind =
             if is_front_matter { Some(LineKind::Literal) } else { block.read(content, indent) };
         let Some(kind) = kind else { continue };
@@ -102,13 +108,14 @@ pub(super) fn split_lines(file: usize, text: &str, lines: &mut Vec<NoteLine>) {
                 continue;
             }
         }
-        lines.push(NoteLine { kind, indent, file, span: start..start + content.len() });
+        let shown = block.shown_range(previous_block, content);
+        lines.push(NoteLine { kind, indent, file, span: start + shown.start..start + shown.end });
     }
     correct_headings(text, &mut lines[first..]);
 }
 
 impl<'t> OpenBlock<'t> {
-    /// Returns the kind of the next line, or `None` for a code fence.
+    /// Returns the kind of the next line, or `None` for a code fence with nothing to show beside it.
     fn read(&mut self, content: &'t str, indent: usize) -> Option<LineKind> {
         match *self {
             OpenBlock::Fence { fence, indent: fence_indent } => {
@@ -116,6 +123,9 @@ impl<'t> OpenBlock<'t> {
                 let is_closed = closing.starts_with(fence)
                     && closing.bytes().all(|byte| byte == fence.as_bytes()[0]);
                 if !is_closed {
+                    if ends_with_fence(content, fence) {
+                        *self = OpenBlock::None;
+                    }
                     return Some(LineKind::Code { fence_indent });
                 }
                 *self = OpenBlock::None;
@@ -134,7 +144,10 @@ impl<'t> OpenBlock<'t> {
         let text = without_marker(content);
         if let Some(fence) = opening_fence(text) {
             *self = OpenBlock::Fence { fence, indent: indent + content.len() - text.len() };
-            return None;
+            if has_several_words(&text[fence.len()..]) {
+                return Some(LineKind::Code { fence_indent: indent });
+            }
+            return content.starts_with(|ch: char| ch.is_ascii_digit()).then_some(LineKind::Item);
         }
         // Obsidian writes its comments between `%%`.
         for (opening, ending) in [("<!--", "-->"), ("%%", "%%")] {
@@ -150,6 +163,35 @@ impl<'t> OpenBlock<'t> {
         }
         Some(kind_outside_blocks(content, indent))
     }
+
+    /// The bytes of the line just read, without a fence at either end. `previous` is the block before that line.
+    fn shown_range(self, previous: OpenBlock<'_>, content: &str) -> Range<usize> {
+        if matches!(previous, OpenBlock::Fence { .. }) {
+            let is_open = matches!(self, OpenBlock::Fence { .. });
+            let code = if is_open { content } else { content.trim_end_matches('`').trim_end() };
+            return 0..code.len();
+        }
+        let OpenBlock::Fence { fence, .. } = self else { return 0..content.len() };
+        let Some((marker, info)) = content.split_once(fence) else { return 0..content.len() };
+        if !has_several_words(info) {
+            return 0..marker.trim_end().len();
+        }
+        let start = if marker.is_empty() { content.len() - info.trim_start().len() } else { 0 };
+        start..content.len()
+    }
+}
+
+/// An info string of one word names a language. A longer one is often the first line of the code.
+fn has_several_words(info: &str) -> bool {
+    info.split_whitespace().nth(1).is_some()
+}
+
+/// Whether a line of code also closes its block. Tildes do not count, because compilers underline with them.
+fn ends_with_fence(content: &str, fence: &str) -> bool {
+    let code = content.trim_end_matches('`');
+    content[code.len()..].starts_with(fence)
+        && code.contains(char::is_alphanumeric)
+        && !code.contains(fence)
 }
 
 fn kind_outside_blocks(content: &str, indent: usize) -> LineKind {
@@ -182,6 +224,7 @@ fn correct_headings(text: &str, lines: &mut [NoteLine]) {
         };
         if line.kind == LineKind::Heading(1)
             && after.is_some_and(|after| is_code(after) || is_comment(after))
+            && !is_followed_by_prose(text, lines, index)
         {
             lines[index].kind = LineKind::Literal;
             continue;
@@ -200,6 +243,38 @@ fn correct_headings(text: &str, lines: &mut [NoteLine]) {
             lines[index].kind = LineKind::Heading(level + 1);
         }
     }
+}
+
+/// Whether a sentence follows a heading before the next blank line, or anywhere below the heading of a file's
+/// first line. The search ends at the next heading or comment.
+fn is_followed_by_prose(text: &str, lines: &[NoteLine], heading: usize) -> bool {
+    for line in &lines[heading + 1..] {
+        let content = &text[line.span.clone()];
+        let is_comment = line.kind == LineKind::Literal && content.starts_with('#');
+        let ends_paragraph = line.kind == LineKind::Blank && heading > 0;
+        if is_comment || ends_paragraph || matches!(line.kind, LineKind::Heading(_)) {
+            return false;
+        }
+        if matches!(line.kind, LineKind::Text | LineKind::Item) && is_sentence(content) {
+            return true;
+        }
+    }
+    false
+}
+
+fn is_sentence(content: &str) -> bool {
+    let text = without_marker(content);
+    let words = text.split_whitespace().filter(|word| word.contains(char::is_lowercase));
+    words.count() >= SENTENCE_WORDS_MIN
+        && (text.starts_with(char::is_uppercase) || ends_sentence(text))
+        && !text.starts_with('#')
+        && yaml_value(text).is_none()
+        && !looks_like_code(content)
+}
+
+/// Whether a line ends with a period that is not a path, as it is in `cp a .` and `cd ..`.
+fn ends_sentence(text: &str) -> bool {
+    text.strip_suffix('.').is_some_and(|rest| !rest.ends_with([' ', '.', '/']))
 }
 
 fn front_matter_length(text: &str) -> usize {
@@ -283,10 +358,49 @@ pub(super) fn looks_like_code(content: &str) -> bool {
     }
     let text = without_marker(content);
     if let Some(value) = yaml_value(text) {
-        return value.starts_with(['[', '{', '"', '\'']) || value.split(' ').nth(2).is_none();
+        return value.starts_with(['[', '{', '"', '\''])
+            || value.split(' ').nth(2).is_none()
+            || text.starts_with("command:") && is_command(value);
     }
     let has_columns = text.split("   ").filter(|cell| !cell.is_empty()).nth(2).is_some();
-    has_columns || text.split_once(' ').is_some_and(|(word, _)| contains_word(COMMANDS, word))
+    has_columns || is_command(text.strip_prefix("RUN ").unwrap_or(text))
+}
+
+fn is_command(text: &str) -> bool {
+    let Some((program, arguments)) = text.split_once(' ') else { return false };
+    if contains_word(COMMANDS, program) {
+        return true;
+    }
+    if ends_sentence(text) {
+        return false;
+    }
+    match program {
+        "for" | "while" | "until" => {
+            text.ends_with("; do") || text.contains("; do ") && text.contains("; done")
+        }
+        "if" => text.ends_with("; then") || text.contains("; then ") && text.ends_with("; fi"),
+        _ if contains_word(AMBIGUOUS_COMMANDS, program) => {
+            arguments.split(' ').take(3).any(is_shell_argument) || has_substitution(text)
+        }
+        _ => text.starts_with(|ch: char| ch.is_ascii_lowercase()) && has_substitution(text),
+    }
+}
+
+/// Whether a word is an option, a path, a variable or the start of a JSON array.
+fn is_shell_argument(word: &str) -> bool {
+    let is_option = word.starts_with('-')
+        && word.trim_start_matches('-').starts_with(|ch: char| ch.is_ascii_alphabetic());
+    let starts = ["/", "./", "../", "~/", "$", "[\""];
+    is_option || word.len() > 1 && starts.iter().any(|start| word.starts_with(*start))
+}
+
+/// Whether the first backticks hold a command whose output becomes part of a file name or a value. Prose also
+/// attaches backticks to a word, but around a single term.
+fn has_substitution(text: &str) -> bool {
+    let Some((before, rest)) = text.split_once('`') else { return false };
+    let Some((command, _)) = rest.split_once('`') else { return false };
+    before.ends_with(['-', '_', '/', '=', '.'])
+        && (command.contains(' ') || contains_word("date hostname pwd whoami", command))
 }
 
 #[cfg(test)]
@@ -297,11 +411,15 @@ mod tests {
     #[test]
     fn lines_are_told_apart() {
         let code = Code { fence_indent: 0 };
-        let cases: [(&str, &[LineKind]); 10] = [
+        let cases: [(&str, &[LineKind]); 14] = [
             ("#tag\n# A\n###B\n    # c", &[Text, Heading(1), Heading(3), Text]),
             ("A\n===\n\nB\n---", &[Heading(1), Rule, Blank, Heading(2), Rule]),
             ("kind: Pod\n---", &[Text, Rule]),
             ("a\n# Service\nkind: Service", &[Text, Literal, Text]),
+            ("a\n# A\nrole: b\nIt watches the nodes.", &[Text, Heading(1), Text, Text]),
+            ("# A\nssh into it\n\nIt runs the pods.", &[Heading(1), Text, Blank, Text]),
+            ("a\n# b\nls c\n\nIt lists the files.", &[Text, Literal, Text, Blank, Text]),
+            ("```sh\n/// ```\nls a```\n## b", &[code, code, Heading(2)]),
             ("- a\n1.b\n2) c\n1.5 d\n-e", &[Item, Item, Item, Text, Text]),
             ("~~~\n# a\n```\n~~~\n# b", &[code, code, Heading(1)]),
             ("- ```sh\n  # a\n  ```\n```b```", &[Code { fence_indent: 2 }, Text]),

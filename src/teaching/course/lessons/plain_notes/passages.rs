@@ -59,9 +59,15 @@ impl PlainNotes {
             headings.retain(|(outer, _)| level.is_none_or(|level| *outer < level));
             let Some(title) = self.title_at(index) else { continue };
             let parent = headings.last().map_or("", |(_, text)| *text);
+            // Level 0 is the name of a file, which says too little about each of its lines.
+            let is_below_heading =
+                level.is_none() && headings.last().is_some_and(|(outer, _)| *outer > 0);
             headings.extend(level.map(|level| (level, title.text)));
 
             for (subject, fit) in title.subjects(&matcher, parent) {
+                if is_below_heading && names_task(parent) {
+                    break;
+                }
                 let rank = (fit, title.form);
                 if ranks.get(&subject).is_some_and(|best| *best <= rank) {
                     continue;
@@ -382,6 +388,8 @@ mod tests {
             "service:\n  name: web\n  note: the front of our shop",
             "- kubelet\n- etcd\nThese run on different machines.",
             "- [ ] Kubelet: read the chapter again",
+            "# Questions\n- Scheduler: which of these is the default one?",
+            "## CPU Scheduler\nIt picks the next thread.",
             "Schedule: every day at five",
             "## Troubleshooting: kubelet\nRead the journal first, always.",
             "## Autoscaling: the cluster's nodes\nIt adds more machines.",

@@ -40,7 +40,7 @@ const SUBJECTS: &[(Subject, &str, &str)] = &[
     (Subject::LogReplication, "log replication, log replikasyonu", ""),
     (Subject::Raft, "raft, consensus, raft consensus, konsensüs", "paxos"),
     (Subject::Etcd, "etcd", "external"),
-    (Subject::Scheduler, "scheduler", "cron custom job multiple task"),
+    (Subject::Scheduler, "scheduler", "cpu cron custom job multiple task"),
     (Subject::Deployment, "deployment", ""),
     (Subject::ReplicaSet, "replica set, replication controller", "mongo"),
     (Subject::Autoscaling, "autoscaling, auto scaling, HPA, horizontal pod autoscaler, horizontal pod autoscaling, otomatik ölçeklendirme", "cluster dikey dugum group kume node vertical vpa"),
