@@ -13,11 +13,24 @@ use super::{Workstation, parse_typed_step};
 pub(super) const NODE_COMMANDS: [&str; 7] =
     ["ssh", "systemctl", "service", "journalctl", "reboot", "poweroff", "shutdown"];
 
-/// The words of a command that stops or starts something.
-const CHANGING_WORDS: [&str; 15] = [
-    "start", "stop", "restart", "reload", "disable", "mask", "kill", "pkill", "killall", "reboot",
-    "poweroff", "shutdown", "halt", "mv", "rm",
+/// The programs that only read.
+const READING_PROGRAMS: &str = "cat date df dmesg du free grep head hostname id journalctl less ls lsblk lscpu \
+    lsof netstat nproc pgrep ping ps pwd ss stat tail top uname uptime vmstat which whoami";
+/// The programs that can also change something, and the arguments with which they only read.
+const READING_ARGUMENTS: [(&str, &str); 5] = [
+    (
+        "systemctl",
+        "status is-active is-enabled is-failed show cat list-units list-unit-files --failed",
+    ),
+    ("service", "status --status-all"),
+    ("crictl", "ps pods images logs inspect inspectp info stats version"),
+    ("iptables", "-L -S -nL -nvL --list"),
+    ("ip", "show list get"),
 ];
+/// The options of `ssh` and `sudo` that a value follows.
+const OPTIONS_WITH_VALUE: &str = "-F -J -l -o -p -u";
+/// The words that make a pipeline write or run what it has read.
+const WRITING_WORDS: &str = "> >> bash sh tee xargs";
 
 /// A part of the name of each control plane process, and its target in a step.
 const CONTROL_PLANE_TARGETS: [(&str, &str); 4] = [
@@ -61,10 +74,45 @@ fn control_plane_target(command: &str) -> Option<&'static str> {
     found.map(|(_, target)| target)
 }
 
-/// Whether a command only looks at a node. A login without a command may be meant for anything.
+/// Whether every part of a command is known to only look at a node.
 fn is_read_only(command: &str) -> bool {
-    let is_login = command.starts_with("ssh") && command.split_whitespace().count() <= 2;
-    !is_login && !CHANGING_WORDS.iter().any(|word| has_word(command, word))
+    let command = command.replace(['"', '\''], "").replace("&&", ";").replace("||", ";");
+    command.split_terminator(';').all(is_read_only_pipeline)
+}
+
+fn is_read_only_pipeline(pipeline: &str) -> bool {
+    let is_listed = |list: &str, word: &str| list.split_whitespace().any(|listed| listed == word);
+    let (first, filters) = pipeline.split_once('|').unwrap_or((pipeline, ""));
+    let words: Vec<&str> = first.split_whitespace().collect();
+    let [program, arguments @ ..] = without_ssh_and_sudo(&words) else { return false };
+    let is_reading_argument = |argument: &&str| {
+        READING_ARGUMENTS.iter().any(|(name, list)| name == program && is_listed(list, argument))
+    };
+    let is_reading =
+        is_listed(READING_PROGRAMS, program) || arguments.iter().any(is_reading_argument);
+    let writes = arguments.iter().any(|argument| matches!(*argument, ">" | ">>"))
+        || filters.split([' ', '|']).any(|word| is_listed(WRITING_WORDS, word));
+    is_reading && !writes
+}
+
+/// The words of the program that `ssh` or `sudo` runs. A login has none.
+fn without_ssh_and_sudo<'w>(mut words: &'w [&'w str]) -> &'w [&'w str] {
+    let mut expects_host = false;
+    while let [word, rest @ ..] = words {
+        // For `ssh`, `-i` names a key, but for `sudo` it takes no value.
+        let has_value = OPTIONS_WITH_VALUE.split(' ').any(|option| option == *word)
+            || expects_host && *word == "-i";
+        if *word == "ssh" {
+            expects_host = true;
+        } else if *word != "sudo" && !word.starts_with('-') {
+            if !expects_host {
+                break;
+            }
+            expects_host = false;
+        }
+        words = if has_value { rest.get(1..).unwrap_or_default() } else { rest };
+    }
+    words
 }
 
 /// The index of the node that the command names, or else of the first worker.
@@ -168,6 +216,29 @@ impl Workstation {
             && parse_typed_step(&step, run, self.lang).is_ok()
         {
             self.note(&ShellText::UseStep.fill(self.lang, &[("step", step)]));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_read_only;
+
+    #[test]
+    fn only_known_reading_commands_are_read_only() {
+        for (command, expected) in [
+            ("journalctl -u kubelet --grep restart", true),
+            ("ssh n2 journalctl -k | grep kill", true),
+            ("ssh -i key root@n2 sudo systemctl status kubelet", true),
+            ("ssh n2 df -h; uptime", true),
+            ("ssh root@n2", false),
+            ("ssh n2 sudo kubeadm reset", false),
+            ("ssh n2 sudo iptables -A INPUT -j DROP", false),
+            ("ssh n2 sudo systemctl enable --now kubelet", false),
+            ("ssh n2 systemctl stop kubelet && systemctl status kubelet", false),
+            ("ssh n2 pgrep kubelet | xargs kill", false),
+        ] {
+            assert_eq!(is_read_only(command), expected, "{command}");
         }
     }
 }
