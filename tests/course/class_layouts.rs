@@ -120,6 +120,7 @@ fn names_of_the_workspace_hide_no_class_and_split_no_student() {
         ("01-b-gece-nobeti/ada.zip 01-b-gece-nobeti/ben.zip 01-b-gece-nobeti/can", "ada ben can"),
         ("x/A_1_assignsubmission_file.zip x/ben", "A_1_assignsubmission_file ben"),
         ("ada/alistirmalar.zip ada/alistirmalar_son.zip", "ada"),
+        ("Alıştırmalar/ada.zip Alıştırmalar/ben.zip", "ada ben"),
         (
             "A_1_assignsubmission_file/a.zip A_1_assignsubmission_onlinetext/b",
             "A_1_assignsubmission_file",
@@ -154,6 +155,57 @@ fn an_ambiguous_layout_gives_the_command_for_the_other_reading() {
         }
         assert_eq!(run_prova("grade class --students-in ben", &[], &dir).0, 2);
     }
+}
+
+fn three_uploads() -> Vec<File> {
+    ["ada.zip", "ben.zip", "can.zip"].map(|name| upload(name, true)).concat()
+}
+
+#[test]
+fn a_class_beside_its_own_zip_has_one_row_for_each_student() {
+    let files = inside("Odev", &three_uploads());
+    for zipped in [files.clone(), three_uploads()] {
+        let dir = test_dir("layouts-own-zip");
+        write_all(&files, &dir.join("class"));
+        std::fs::write(dir.join("class/Odev.zip"), zip_of(zipped)).unwrap();
+        assert_eq!(grade("grade class", &dir).0, ["ada passed", "ben passed", "can passed"]);
+    }
+}
+
+#[test]
+fn a_class_beside_another_upload_gets_a_command_that_keeps_the_options() {
+    for sibling in [upload("late.zip", true), vec![entry("notes/a.txt", "")]] {
+        let dir = test_dir("layouts-sibling");
+        write_all(&[inside("Odev", &three_uploads()), sibling].concat(), &dir.join("class"));
+        let printed = grade("grade class --class erik --run-programs", &dir).1;
+        let command = "run: prova grade class --class WORD --run-programs --students-in Odev";
+        assert!(printed.contains(command) && !printed.contains("erik"), "{printed}");
+        for folder in ["Odev", "class/Odev", "./class/Odev/"] {
+            let rows = grade(&format!("grade class --students-in {folder}"), &dir).0;
+            assert_eq!(rows[..3], ["ada passed", "ben passed", "can passed"], "{folder}");
+        }
+    }
+}
+
+#[test]
+fn copies_of_an_exercise_in_a_workspace_are_one_student() {
+    let dir = test_dir("layouts-copies");
+    for suffix in ["", " - Copy", " - Copy (2)"] {
+        write_all(&upload(&format!("{EXERCISE}{suffix}"), true), &dir.join("ada/alistirmalar"));
+    }
+    assert_eq!(grade("grade ada", &dir).0, ["ada passed"]);
+}
+
+#[test]
+fn an_unpacked_answer_has_the_time_of_its_zip_unless_it_was_changed() {
+    let dir = test_dir("layouts-unpacked");
+    let (right, wrong) = (answer(true), answer(false));
+    for (name, last, unpacked) in [("ada", &right, &wrong), ("ben", &wrong, &right)] {
+        let files = [("odev.zip", dated_zip(&wrong, 0)), ("odev_son.zip", dated_zip(last, 30))];
+        write_all(&files.map(|(file, bytes)| (format!("class/{name}/{file}"), bytes)), &dir);
+        write_file(&dir, &format!("class/{name}/odev/{}", answer_path()), unpacked);
+    }
+    assert_eq!(grade("grade class", &dir).0, ["ada passed", "ben passed"]);
 }
 
 /// A zip file whose answer was saved at this minute after ten o'clock.

@@ -214,14 +214,22 @@ fn read_students_in(
     let Some(folder) = shared_options::string_value(matches, "students-in") else {
         return Ok(None);
     };
-    let names = folder.split(['/', '\\']).filter(|name| !["", "."].contains(name));
-    let path = names.collect::<Vec<_>>().join("/");
-    if !path.is_empty() && submissions.below(&path).iter().all(|entry| entry.path == path) {
-        let args = [("input", submissions.shown("")), ("folder", folder)];
-        let text = GradeCommandText::NoSuchFolder.fill(screen.lang, &args);
-        return Err(report_error(&text, CliExit::Usage, screen));
+    let names = path_components(&folder);
+    // A shell completes the path from the current directory, so it may begin with the input.
+    let without_input = names.strip_prefix(path_components(&submissions.name).as_slice());
+    for candidate in [Some(names.as_slice()), without_input].into_iter().flatten() {
+        let path = candidate.join("/");
+        if path.is_empty() || submissions.below(&path).iter().any(|entry| entry.path != path) {
+            return Ok(Some(path));
+        }
     }
-    Ok(Some(path))
+    let args = [("input", submissions.shown("")), ("folder", folder.clone())];
+    let text = GradeCommandText::NoSuchFolder.fill(screen.lang, &args);
+    Err(report_error(&text, CliExit::Usage, screen))
+}
+
+fn path_components(path: &str) -> Vec<&str> {
+    path.split(['/', '\\']).filter(|name| !["", "."].contains(name)).collect()
 }
 
 /// Names the chosen exercises if nobody has handed in any of them, because a prefix is then probably wrong.
@@ -238,13 +246,19 @@ fn report_unused_choice(ids: &[&str], class: &Class<'_>, screen: &mut CliScreen)
     screen.error(&GradeCommandText::NoneHandedIn.fill(screen.lang, &args));
 }
 
-/// The command that grades the same exercises with the students of the folder `path`. It leaves out the secret
-/// word of the class.
+/// The command that grades the same exercises with the students of the folder `path`. It has a placeholder for
+/// the secret word of the class.
 fn command_for_folder(path: &str, matches: &ArgMatches, screen: &CliScreen) -> String {
     let mut words = vec!["prova".to_owned(), VERB.name.to_owned()];
     words.extend(shared_options::string_value(matches, "folder"));
     words.extend(shared_options::string_values(matches, "exercises"));
     words.extend(screen.course.iter().flat_map(|course| ["--course".to_owned(), course.clone()]));
+    if matches.contains_id("class") {
+        words.extend(["--class", "WORD"].map(str::to_owned));
+    }
+    if matches.get_flag("run-programs") {
+        words.push("--run-programs".to_owned());
+    }
     words.extend(["--students-in", if path.is_empty() { "." } else { path }].map(str::to_owned));
     Vec::from_iter(words.iter().map(|word| shell_quote(word))).join(" ")
 }
@@ -264,7 +278,8 @@ fn report_layout(
     };
     if let Some(path) = class.folder.ambiguous_student {
         report_reading(GradeCommandText::TakenAsStudent, path, path);
-    } else if !class.folder.path.is_empty() && !matches.contains_id("students-in") {
+    }
+    if !class.folder.path.is_empty() && !matches.contains_id("students-in") {
         report_reading(
             GradeCommandText::TakenAsClass,
             class.folder.path,

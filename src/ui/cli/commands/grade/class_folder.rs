@@ -28,7 +28,7 @@ pub(super) struct ClassFolder<'s> {
 }
 
 impl<'s> ClassFolder<'s> {
-    /// Descends for as long as a folder has only one subfolder or archive.
+    /// Descends for as long as a folder has only one subfolder or archive, or one subfolder and its zip file.
     pub(super) fn find(submissions: &'s Submissions, folders: &ExerciseFolders<'s>) -> Self {
         let mut found = ClassFolder::default();
         let mut current = "";
@@ -43,11 +43,22 @@ impl<'s> ClassFolder<'s> {
             } else if !current.is_empty() && level.may_be_class() {
                 found.ambiguous_student = Some(current);
             }
-            let [only] = Vec::from_iter(level.children)[..] else { break };
+            let Some(only) = level.only_child() else {
+                // Descending would split a student with several attempts whose classmates handed in nothing.
+                found.ambiguous_student = found.ambiguous_student.or(level.inner_class(depth));
+                break;
+            };
             current = only;
         }
         found
     }
+}
+
+/// The opened zip file `X.zip` beside the folder `X`.
+pub(super) fn zip_beside<'s>(submissions: &'s Submissions, folder: &str) -> Option<&'s str> {
+    let zip = format!("{folder}.zip");
+    let inner = submissions.below(&zip).iter().find(|entry| entry.path != zip)?;
+    inner.path.get(..zip.len())
 }
 
 /// The folders and archives directly in one folder.
@@ -60,6 +71,8 @@ struct Level<'s, 'f> {
     with_answers: OrderedSet<&'s str>,
     /// The children that hold an exercise's folder, or could not be opened.
     hand_ins: OrderedSet<&'s str>,
+    /// The children that hold an `alistirmalar` of their own, with an exercise in it.
+    with_workspace: OrderedSet<&'s str>,
     /// The children that hold each exercise.
     by_exercise: OrderedMap<&'static str, OrderedSet<&'s str>>,
     has_moodle_name: bool,
@@ -80,10 +93,13 @@ impl<'s, 'f> Level<'s, 'f> {
             children: OrderedSet::new(),
             with_answers: OrderedSet::new(),
             hand_ins: OrderedSet::new(),
+            with_workspace: OrderedSet::new(),
             by_exercise: OrderedMap::new(),
             has_moodle_name: false,
         };
-        for entry in &submissions.entries {
+        let entries =
+            if path.is_empty() { submissions.entries.as_slice() } else { submissions.below(path) };
+        for entry in entries {
             let file = entry.path.as_str();
             let child = leading(file, depth);
             if is_hidden(file) || parent(child) != path {
@@ -103,12 +119,47 @@ impl<'s, 'f> Level<'s, 'f> {
             if let Some(id) = exercise {
                 level.hand_ins.insert(child);
                 level.by_exercise.entry(*id).or_default().insert(child);
+                let workspace = parent(parent(file));
+                if workspace.len() > child.len() && is_workspace_name(file_name(workspace)) {
+                    level.with_workspace.insert(child);
+                }
             }
             if exercise.is_some() || is_answer(file) || entry.problem().is_some() {
                 level.with_answers.insert(child);
             }
         }
         level
+    }
+
+    /// The single child, where a folder and the zip file of the same name count as the folder.
+    fn only_child(&self) -> Option<&'s str> {
+        let children: Vec<&'s str> = self.children.iter().copied().collect();
+        match children[..] {
+            [only] => Some(only),
+            [folder, zip] | [zip, folder] if zip_beside(self.submissions, folder) == Some(zip) => {
+                Some(folder)
+            }
+            _ => None,
+        }
+    }
+
+    /// The largest child that could itself be a class. `depth` is as in [`Level::read`].
+    fn inner_class(&self, depth: usize) -> Option<&'s str> {
+        // In a larger class, two hand-ins in one folder are a student's two attempts.
+        let min_hand_ins = self.hand_ins.len().min(HAND_INS_OF_A_CLASS);
+        let mut candidates = Vec::new();
+        for child in self.hand_ins.iter().copied() {
+            let inner = Level::read(self.submissions, self.folders, child, depth + 1);
+            let count = inner.hand_ins.len();
+            if count >= min_hand_ins
+                && !inner.has_moodle_name
+                && inner.may_be_class()
+                && inner.is_class()
+            {
+                candidates.push((count, child));
+            }
+        }
+        candidates.into_iter().max().map(|(_, child)| child)
     }
 
     /// Whether Moodle has named every hand-in, so that their names tell the students apart.
@@ -122,7 +173,16 @@ impl<'s, 'f> Level<'s, 'f> {
         if self.children.iter().any(|child| self.is_workspace(child) && is_link(child)) {
             return false;
         }
+        if self.is_workspace_with_copies() {
+            return false;
+        }
         if self.most_hand_ins_of_an_exercise() >= HAND_INS_OF_A_CLASS {
+            return true;
+        }
+        // A teacher may call the folder of the class `Alıştırmalar`, but only Prova's spelling is a student's.
+        if file_name(self.path) != WORKSPACE_DIR
+            && self.count_named_students(&self.with_workspace) >= 2
+        {
             return true;
         }
         let ancestors = Vec::from_iter(
@@ -143,13 +203,23 @@ impl<'s, 'f> Level<'s, 'f> {
         }
 
         // An upload such as `alistirmalar.zip` does not say whose it is, so the other children decide.
-        if self.count_named_students() >= 2 {
+        if self.count_named_students(&self.hand_ins) >= 2 {
             return true;
         }
         let has_workspace = self.children.iter().any(|child| self.is_workspace(child));
         !has_workspace
             && self.may_be_class()
-            && (self.count_named_students() == 1 || self.is_named_after_zip())
+            && (self.count_named_students(&self.hand_ins) == 1 || self.is_named_after_zip())
+    }
+
+    /// Whether this is a workspace that holds only exercises and their copies, such as `ID` and `ID - Copy`.
+    fn is_workspace_with_copies(&self) -> bool {
+        is_workspace_name(file_name(self.path))
+            && self.hand_ins.iter().all(|child| self.is_exercise_by_name(child))
+            && self
+                .hand_ins
+                .iter()
+                .any(|child| self.is_workspace(child) && self.folders.contains_key(child))
     }
 
     /// Whether two children could be different students. Folders of different exercises are one student's.
@@ -169,9 +239,9 @@ impl<'s, 'f> Level<'s, 'f> {
             .len()
     }
 
-    /// The number of students whose hand-ins have names of their own.
-    fn count_named_students(&self) -> usize {
-        let mut named = self.hand_ins.clone();
+    /// The number of students among these children who have names of their own.
+    fn count_named_students(&self, children: &OrderedSet<&'s str>) -> usize {
+        let mut named = children.clone();
         named.retain(|child| !self.is_named_after_work(child));
         self.count_students(&named)
     }

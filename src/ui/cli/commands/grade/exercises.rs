@@ -12,11 +12,12 @@ use crate::ui_texts::Key as _;
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::grade_command::GradeCommandText;
 
+use super::class_folder::zip_beside;
 use super::exercise_folders::{answer_files, create_workspace, has_work, is_source, is_work};
 use super::grading_process::SubprocessGrader;
 use super::saved_time::SavedTime;
 use super::students::{Student, is_answer};
-use super::submissions::{Entry, Submissions, file_name, has_extension, join, parent};
+use super::submissions::{Entry, Submissions, file_name, has_extension, join, leading, parent};
 use crate::cli::output::io_error_messages::describe_io_error;
 
 /// The most files that the remark on a student without an exercise names.
@@ -160,12 +161,28 @@ impl StudentGrader<'_> {
 
     /// When the student last saved a changed file of the answer in this folder.
     fn saved_time(&self, folder: &str, exercise: &Exercise) -> SavedTime {
+        // Unpacking may reset the times, so the zip file's own entry is the one to trust.
+        let folder = self.zipped_original(folder, exercise).unwrap_or(folder);
         let mut names = answer_files(exercise);
         names.retain(|name| {
             self.submissions.read(folder, name).is_some_and(|text| is_work(&text, exercise))
         });
         let entries = names.iter().filter_map(|name| self.submissions.find(folder, name));
         entries.map(|entry| entry.saved).max().unwrap_or_default()
+    }
+
+    /// For a copy in the folder `X`, the copy in `X.zip` that has the same answer.
+    fn zipped_original(&self, folder: &str, exercise: &Exercise) -> Option<&str> {
+        let (submissions, names) = (self.submissions, answer_files(exercise));
+        let ancestors = (1..=folder.split('/').count()).map(|depth| leading(folder, depth));
+        let zips: Vec<&str> = ancestors.filter_map(|path| zip_beside(submissions, path)).collect();
+        let copies = self.student.folders.get(exercise.id.as_str())?;
+        copies.iter().copied().find(|copy| {
+            zips.iter().any(|zip| Path::new(copy).starts_with(zip))
+                && names
+                    .iter()
+                    .all(|name| submissions.read(copy, name) == submissions.read(folder, name))
+        })
     }
 
     /// Moves the first copy whose answer is not older than that of another to the front.

@@ -6,7 +6,7 @@ use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::practice::Request;
 use crate::kernel::{OrderedMap, OrderedSet};
 
-use super::class_folder::ClassFolder;
+use super::class_folder::{ClassFolder, zip_beside};
 use super::exercise_folders::{ExerciseFolders, find_exercise_folders};
 use super::student_names::moodle_folder;
 use super::submissions::{
@@ -191,6 +191,7 @@ impl<'s> Layout<'s> {
         if !class_folder.is_empty() {
             groups.extend(class_folder.match_indices('/').map(|(end, _)| &class_folder[..end]));
             groups.insert(class_folder);
+            groups.extend(zipped_groups(submissions, class_folder));
         }
         Layout { is_one_student, groups }
     }
@@ -204,6 +205,21 @@ impl<'s> Layout<'s> {
         let ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
         ends.map(|end| &path[..end]).find(|folder| !self.groups.contains(folder))
     }
+}
+
+/// The zip files from which the class's folder was unpacked, and the folders in them that lead to the students.
+fn zipped_groups<'s>(submissions: &'s Submissions, class_folder: &str) -> Vec<&'s str> {
+    let names: Vec<&str> = class_folder.split('/').collect();
+    let mut groups = Vec::new();
+    for depth in 1..=names.len() {
+        let Some(zip) = zip_beside(submissions, leading(class_folder, depth)) else { continue };
+        for entry in submissions.below(zip) {
+            let inner_names = entry.path.split('/').skip(depth);
+            let wrappers = inner_names.take_while(|name| names[depth - 1..].contains(name)).count();
+            groups.extend((depth..=depth + wrappers).map(|count| leading(&entry.path, count)));
+        }
+    }
+    groups
 }
 
 /// Whether a path is a folder whose name does not come from an archive. The folder `ali.tar` is taken for a
