@@ -88,6 +88,13 @@ fn missed_latency_bound_names_the_full_node_and_not_a_limit_that_was_never_reach
 }
 
 #[test]
+fn missed_latency_bound_names_the_neighbor_that_still_fills_the_node() {
+    let container = "resources: {requests: {cpu: 100m}}";
+    let text = Load { container, neighbor: NEIGHBOR, expect: P99, ..LIGHT }.diagnosis();
+    assert!(text.contains("pod/hog uses the most"), "{text}");
+}
+
+#[test]
 fn latency_bound_that_is_missed_without_any_wait_is_not_blamed_on_cpu() {
     let container = "resources: {limits: {cpu: 500m}}";
     let text = Load { container, request_cpu: "120ms", expect: P99, ..LIGHT }.diagnosis();

@@ -1,6 +1,6 @@
 //! Diagnoses requests and probes that wait for CPU, because of a CPU limit or because a node is full.
 
-use crate::api::{Kind, ObjectKey, Pod, Quantity};
+use crate::api::{Kind, ObjectKey, Pod, Quantity, Str};
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
 use crate::runner::{CpuDelay, OVERLOAD_LATENCY, SlowRequests};
@@ -23,7 +23,7 @@ crate::simulation_texts::texts! {
         ProbeQueued { tr: "yoklama, {span} boyunca işlemci bekleyen isteklerin arkasında zaman aşımına uğradı", en: "the probe timed out behind requests that had waited {span} for CPU" },
         Throttled { tr: "{container} konteyneri işlemci sınırında kısıldı (resources.limits.cpu: {limit})", en: "container {container} was throttled at its CPU limit (resources.limits.cpu: {limit})" },
         OwnQueue { tr: "{node} düğümünün bütün işlemcisi ({cpu}m) o anlarda konteynerin önceki isteklerine ayrılmıştı", en: "at those times the container's earlier requests had all the CPU of {node} ({cpu}m)" },
-        NodeWasFull { tr: "{node} düğümünün işlemcisi ({cpu}m) o anlarda doluydu (resources.requests.cpu: {request})", en: "the CPU of {node} ({cpu}m) was fully used at those times (resources.requests.cpu: {request})" },
+        NodeWasFull { tr: "{node} düğümünün işlemcisi ({cpu}m) o anlarda doluydu; {container} konteynerinin payını işlemci talebi belirler (resources.requests.cpu: {request})", en: "the CPU of {node} ({cpu}m) was fully used at those times, and container {container} gets a share by its CPU request (resources.requests.cpu: {request})" },
         NodeWasFullWithoutRequest { tr: "{node} düğümünün işlemcisi ({cpu}m) o anlarda doluydu ve {container} konteynerinin işlemci talebi yok", en: "the CPU of {node} ({cpu}m) was fully used at those times, and container {container} has no CPU request" },
     }
 }
@@ -87,13 +87,14 @@ impl Explainer<'_> {
             }
             None => self.problem(OverloadText::WithoutRequest, args),
         };
-        let node = &pod.spec.node_name;
-        let reason = self.largest_consumer(node).map(|consumer| {
-            let args: Args<'_> = &[("node", node), ("cpu", &node_milli), ("consumer", &consumer)];
-            self.problem(OverloadText::NodeFull, args)
-                .about(Kind::Node, &ObjectKey::new("", node.clone()))
-        });
-        finding.because(reason)
+        finding.because(self.full_node(&pod.spec.node_name, node_milli))
+    }
+
+    fn full_node(&self, node: &Str, milli: u64) -> Option<Finding> {
+        let consumer = self.largest_consumer(node)?;
+        let args: Args<'_> = &[("node", node), ("cpu", &milli), ("consumer", &consumer)];
+        let finding = self.problem(OverloadText::NodeFull, args);
+        Some(finding.about(Kind::Node, &ObjectKey::new("", node.clone())))
     }
 
     /// The name of the workload whose pods together use the most CPU on the node.
@@ -126,7 +127,13 @@ impl Explainer<'_> {
                     ),
                     None => self.problem(OverloadText::NodeWasFullWithoutRequest, args),
                 };
-                finding.about(Kind::Node, &ObjectKey::new("", name.clone()))
+                let usage = self.run.sim().world().runtime(name).into_iter();
+                let usage = usage.flat_map(|runtime| runtime.recent_cpu_usage(self.now));
+                let used_milli: u64 = usage.map(|(_, milli)| milli).sum();
+                // The present shows who took the CPU only if the node is still full.
+                let is_still_full = *is_shared && used_milli >= milli - milli / 10;
+                let consumer = is_still_full.then(|| self.full_node(name, *milli)).flatten();
+                finding.because(consumer).about(Kind::Node, &ObjectKey::new("", name.clone()))
             }
         }
     }

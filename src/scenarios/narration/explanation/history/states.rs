@@ -17,7 +17,7 @@ use super::reason::Reason;
 const MIN_LENGTH: Span = Span::secs(1);
 /// How long after its end a problem is still looked for.
 const RELAPSE_TIME: Span = Span::secs(5);
-/// The longest wait of a pod for a node that counts as normal, and the time in which a cluster starts.
+/// The longest overload or wait for a node that counts as normal, and the time in which a cluster starts.
 const ROUTINE_WAIT: Span = Span::secs(10);
 
 /// The object that has a problem. A process is identified by its sentence, because it has no object.
@@ -186,16 +186,21 @@ fn extend(episode: &mut Episode, until: SimTime) {
     phase.until = until;
 }
 
-/// Whether a problem is part of the cluster's start, a short wait for a node, or a transient state.
+/// Whether a problem is part of the cluster's start, a short wait for a node, a short overload, or a transient state.
 fn is_routine(episode: &Episode) -> bool {
     let problems = || episode.reasons().filter(|(reason, _)| reason.root.is_some());
     let length = Span::nanos(problems().map(|(_, weight)| weight).sum());
     let is_unscheduled =
         |finding: &Finding| finding.path().any(|part| part.condition == Condition::PodUnscheduled);
+    // A queue is only sampled, and one that is near the threshold crosses it with every request. The requests
+    // that it loses are listed by themselves.
+    let is_overload =
+        |finding: &Finding| finding.path().any(|part| part.condition == Condition::PodOverloaded);
     let has_fault = problems().any(|(reason, _)| !reason.faults.is_empty());
     let is_normal = length < MIN_LENGTH
         || episode.since() + length <= SimTime::ZERO + ROUTINE_WAIT
-        || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_unscheduled(&reason.finding));
+        || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_unscheduled(&reason.finding))
+        || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_overload(&reason.finding));
     is_normal && !has_fault && !episode.is_ongoing
 }
 
