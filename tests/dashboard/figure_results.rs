@@ -69,7 +69,7 @@ fn read_result(app: &mut App) -> (Vec<Line>, usize) {
         lines.extend(paragraphs.iter().map(|line| Line::parse(line)));
         on_first_page.get_or_insert(lines.len());
         let (page, count) =
-            card.page.rsplit(' ').next().and_then(|own| own.split_once('/')).expect("pages");
+            card.page.rsplit(' ').next().and_then(|pages| pages.split_once('/')).expect("pages");
         if page == count {
             break;
         }
@@ -125,9 +125,9 @@ fn check_losses(lines: &[Line], losses: &[(SimTime, String)], pressed: SimTime) 
             && line.text.split(' ').take(6).any(|word| word == service)
     };
     for line in lines.iter().filter(|line| line.is_loss()) {
-        let told = line.text.split(' ').find(|word| word.starts_with(char::is_numeric));
+        let count = line.text.split(' ').find(|word| word.starts_with(char::is_numeric));
         let lost = losses.iter().filter(|loss| counts(line, loss)).count();
-        assert_eq!(told.map(number), u64::try_from(lost).ok(), "{line:?}");
+        assert_eq!(count.map(number), u64::try_from(lost).ok(), "{line:?}");
     }
     let later: Vec<_> = losses.iter().filter(|(at, _)| *at >= pressed).collect();
     for loss in &later {

@@ -20,9 +20,9 @@ fn cut_headline(app: &mut App) -> Option<String> {
     let rows = text.lines().skip_while(|row| !row.contains("❚❚") && !row.starts_with("  ▶"));
     let rows = rows.take(2).collect::<Vec<_>>().join("\n");
     // A list of names may end in an ellipsis of its own.
-    let own = headline.says.matches('…').count() + headline.more.matches('…').count();
+    let in_text = headline.says.matches('…').count() + headline.more.matches('…').count();
     let first_word = headline.says.split(' ').next().unwrap_or_default();
-    (rows.matches('…').count() > own
+    (rows.matches('…').count() > in_text
         || !rows.contains(first_word.trim_end_matches([':', ';', ','])))
     .then_some(rows)
 }

@@ -43,7 +43,8 @@ fn spec(max: u32, percent: u32) -> String {
 /// The formula and outcome of every decision in the first `secs` seconds, one per line.
 fn calculations(scenario: &str, secs: u64) -> String {
     let run = run_until(scenario, &[], secs);
-    let scaler = run.seen().unwrap().model.of::<HorizontalPodAutoscaler>().next().unwrap();
+    let model = &run.seen().expect("an observed run").model;
+    let scaler = model.of::<HorizontalPodAutoscaler>().next().expect("an autoscaler");
     let history = decision_history(&run, scaler);
     let lines = history.iter().map(|decision| decision.build_formula(Lang::En).to_sentence());
     lines.collect::<Vec<_>>().join("\n")

@@ -131,8 +131,8 @@ impl Workbench {
 
     /// What has happened since the student's latest action in a figure that is a step. Empty while the clock runs.
     fn result_view(&self, cx: &ViewContext<'_>) -> Vec<Value> {
-        let is_step = matches!(&self.open.source, Source::Scene(scene)
-            if scene.script == Script::Cut && !scene.buttons.is_empty());
+        let is_step = matches!(&self.open.source, Source::Scene(spec)
+            if spec.script == Script::Cut && !spec.buttons.is_empty());
         if !is_step || self.open.is_playing {
             return Vec::new();
         }
