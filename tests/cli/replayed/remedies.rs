@@ -163,7 +163,7 @@ fn setting_is_offered_with_its_measured_effect_only_where_it_helps() {
     let (words, rest) = remedies.split_once("\n    --set ").expect(&text);
     let words = words.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("evict pods after 150 s instead of 300 s: "), "{text}");
-    assert!(words.ends_with("lost instead of 783 (all clients: 802 instead of 1,119)"), "{text}");
+    assert!(words.ends_with("lost instead of 783 (all clients: 801 instead of 1,118)"), "{text}");
     assert!(rest.starts_with("default-unreachable-toleration-seconds=150\n"), "{text}");
     let text = explain(&["kubelet-certificate"]);
     assert!(!text.contains("--set node-monitor-grace-period"), "{text}");

@@ -88,7 +88,7 @@ pub(super) const CLAIMS: &[Claim] = &[
         let waiting = world.pods(|pod| pod.spec.node_name.is_empty());
         waiting.iter().any(|pod| Some(RequestTotals::of(pod).memory) > most_free)
     }),
-    (r"Nothing replaces the pods there", |world, _| {
+    (r"Nothing replaces the pods on \S+", |world, _| {
         let stopped = world.stopped_workers();
         let pods = world.pods(|pod| stopped.iter().any(|name| pod.spec.node_name == name.as_str()));
         pods.iter().all(|pod| pod.metadata.controller().is_none())
