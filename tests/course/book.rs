@@ -100,6 +100,8 @@ fn chapter_14_errors(change: impl FnOnce(&mut BookSources), sentence: &str) -> V
     sources.chapters.retain(|chapter| chapter.number() == "14");
     let text = &mut sources.chapters[0].text;
     *text = text.replace("{{#iddia ", "{{#satir ").replace("{{/iddia}}", "") + sentence;
+    // A number that a claim justifies needs another justification once the claim is gone.
+    *text = text.replace("{{#elle iddia}}", "{{#elle ornek}}");
     change(&mut sources);
     let faults = sources.check().faults.into_iter().map(|fault| fault.to_string());
     faults.filter(|fault| !fault.contains("satır") && !fault.contains("bölümde")).collect()
