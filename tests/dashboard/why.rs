@@ -142,13 +142,18 @@ fn pod_that_waits_for_a_scheduler_is_blamed_on_its_crash() {
 fn finished_rollout_is_not_blamed_for_the_loss_of_a_later_scale_down() {
     let line = "kubectl set resources deployment backend --requests=memory=6Gi --limits=memory=6Gi";
     // Whether a request meets a pod that is being deleted is chance, so the rollout is tried at several times.
-    let mut runs = (180..200).map(|at| {
+    let mut runs = (185..205).map(|at| {
         let mut intervened = play("scale-up", &[(at, line)], at + 1);
         keys(&mut intervened.app, "end");
         intervened
     });
-    let with_loss = runs.find(|intervened| Problem::of_losses(intervened.run(), None).is_some());
-    let intervened = with_loss.expect("a run that loses a request");
+    let with_late_loss = runs.find(|intervened| {
+        let clients = intervened.run().seen().expect("an observed run").metrics.clients.values();
+        let first_loss = clients.filter_map(|client| Some(client.lost_between?.0)).min();
+        // The load begins to fall at 900 s. An earlier loss may well be due to the rollout.
+        first_loss.is_some_and(|at| at.as_secs() > 900)
+    });
+    let intervened = with_late_loss.expect("a run that loses a request only in a scale-down");
     let run = intervened.run();
     let problem = Problem::of_losses(run, None).expect("a lost request");
     assert_eq!(find_causes(run, vec![problem.clone()]).steps_of(&problem, run, Lang::En), []);
