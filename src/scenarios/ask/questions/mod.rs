@@ -48,7 +48,7 @@ impl QuestionSpec {
         self.arguments.iter().filter(|arg| !arg.starts_with('[')).count()
     }
 
-    /// Whether the arguments are files of manifests, of which there may be any number.
+    /// Whether the question takes any number of manifest files as its arguments.
     pub fn takes_files(&self) -> bool {
         self.arguments == ["DOSYA"]
     }

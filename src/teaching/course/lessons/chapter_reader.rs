@@ -76,7 +76,7 @@ impl<'t> ChapterReader<'t> {
         }
     }
 
-    /// The notes beside a run have no figures, so they leave the answer out with its question.
+    /// Adds the answer to a figure's question. The notes beside a run have no figures, so they omit it.
     fn add_figure_answer(&mut self, body: &'t str) {
         self.add_markdown(false);
         if self.figures.is_some() {

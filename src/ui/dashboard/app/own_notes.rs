@@ -29,7 +29,7 @@ pub(super) struct OwnNotes {
     layout: NotesLayout,
     /// The line that the user had scrolled to before playing or seeking. It stays until a passage is marked.
     resting: Option<LineSelection>,
-    /// The last page, and what it shows.
+    /// The most recently rendered page, with the view for which it was rendered.
     cached: Option<(NotesView, Arc<Page>)>,
     /// Whether a screen has been built since the notes were opened.
     pub(super) is_seen: bool,

@@ -14,9 +14,8 @@ const MAX_QUEUE_LEN: usize = 10_000;
 
 /// A backlog is an overload only after this time.
 const MIN_OVERLOAD_DURATION: Span = Span::secs(3);
-/// Random arrivals form short queues at any load, and a few slow requests are enough to fill three seconds. At
-/// half of a container's capacity, a backlog that has held this many requests exists for about a thousandth of
-/// the time.
+/// Random arrivals form short queues at any load, and a few slow requests are enough to fill three seconds. So a
+/// backlog is an overload only if this many requests have joined it since it was last empty.
 const MIN_OVERLOAD_REQUESTS: u32 = 20;
 /// After this time, a backlog is an overload however few requests it has held.
 const LONG_OVERLOAD_DURATION: Span = Span::secs(60);

@@ -18,7 +18,7 @@ const MIN_PLOT_ROWS: usize = 2;
 const MAX_ROWS_PER_WEIGHT: usize = 4;
 /// The minimum height at which the chart includes blank separator rows and bookmark names.
 const TALL_LAYOUT_ROWS: usize = 27;
-/// The outcome of a formula may take one row for each this many rows of the chart, and at least one.
+/// The autoscaler's decision below the formula gets one row per five rows of the chart, and at least one.
 const ROWS_PER_OUTCOME_ROW: usize = 5;
 /// The columns beside the outcome of a formula.
 const OUTCOME_MARGIN: usize = 5;

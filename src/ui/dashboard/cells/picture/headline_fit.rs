@@ -95,7 +95,7 @@ fn whole_part(text: &str, offset: usize) -> Option<&str> {
     Some(start.rsplit_once(" (")?.0)
 }
 
-/// The forms of a text without its last parentheses, and then without the clauses after its conjunctions.
+/// Shorter versions of a headline: first its parentheses are dropped, and then its trailing clauses.
 fn shorter_forms(text: &str) -> Vec<String> {
     let (mut forms, mut bare) = (Vec::new(), text.to_owned());
     while let Some(open) = bare.rfind(" (")
