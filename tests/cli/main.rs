@@ -17,6 +17,7 @@ mod ask;
 mod catalog;
 mod control_plane;
 mod conventions;
+mod copied_scenarios;
 mod dashboard_command;
 mod differential;
 mod etcd_storm;

@@ -1,6 +1,8 @@
 //! `prova new`: creates a scenario from a commented template, a built-in scenario with its
 //! manifests, the last session, or a cluster dump.
 
+mod translation;
+
 use std::io::ErrorKind;
 use std::path::Path;
 
@@ -174,6 +176,7 @@ fn scenario_from_session(
 }
 
 /// Returns the text of a built-in scenario and the files that it reads, keyed by relative path.
+/// Their notes and comments are in the language of `screen`.
 ///
 /// Errors: the exit code, after printing the error.
 fn read_builtin_scenario(
@@ -194,7 +197,7 @@ fn read_builtin_scenario(
         let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
         let text =
             embedded_assets::text(&file.name).filter(|_| atomic_write::is_contained_path(name))?;
-        Some((name.to_owned(), text.to_owned()))
+        Some((name.to_owned(), translation::translate_file(name, text, screen.lang)))
     });
     let mut siblings: OrderedMap<String, String> = siblings.collect();
     let scenario = path.strip_prefix(folder).unwrap_or(&path).trim_start_matches('/');
