@@ -1,5 +1,5 @@
-//! English translations of the built-in scenarios (`scenarios/en/texts.ron`) and of their bookmark
-//! names (`scenarios/en/bookmarks.ron`).
+//! English translations of the built-in scenarios (`scenarios/en/texts.ron`), of their bookmark
+//! names (`scenarios/en/bookmarks.ron`) and of their comments (`scenarios/en/comments.ron`).
 
 use std::sync::OnceLock;
 
@@ -39,6 +39,13 @@ fn english_bookmarks() -> &'static OrderedMap<String, String> {
 pub fn bookmark_name(lang: Lang, name: &str) -> String {
     let english = (lang == Lang::En).then(|| english_bookmarks().get(name));
     english.flatten().map_or(name, String::as_str).to_owned()
+}
+
+/// The English translation of one line of a comment in a built-in scenario or manifest.
+#[doc(hidden)]
+pub fn english_comment(line: &str) -> Option<&'static str> {
+    static COMMENTS: OnceLock<OrderedMap<String, String>> = OnceLock::new();
+    COMMENTS.get_or_init(|| load_table("scenarios/en/comments.ron")).get(line).map(String::as_str)
 }
 
 impl ScenarioTranslations {

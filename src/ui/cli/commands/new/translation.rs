@@ -2,12 +2,8 @@
 //!
 //! Names are not translated: random streams depend on them, and commands refer to them.
 
-use crate::course::scenario_translations::ScenarioTranslations;
-use crate::course::{embedded_assets, ron_loader};
-use crate::kernel::OrderedMap;
+use crate::course::scenario_translations::{ScenarioTranslations, english_comment};
 use crate::ui_texts::Lang;
-
-const COMMENTS_FILE: &str = "scenarios/en/comments.ron";
 
 /// The fields of a scenario that hold text for the reader.
 const TEXT_FIELDS: [&str; 3] = ["title:", "notes:", "note:"];
@@ -25,14 +21,10 @@ pub(super) fn translate_file(name: &str, source: &str, lang: Lang) -> String {
 }
 
 fn translate_comments(source: &str, marker: &str) -> String {
-    let translations: OrderedMap<String, String> = embedded_assets::text(COMMENTS_FILE)
-        .and_then(|text| ron_loader::from_str(COMMENTS_FILE, text, "texts").value)
-        .unwrap_or_default();
-
     let mut output = String::new();
     for line in source.split_inclusive('\n') {
         let comment = line.split_once(marker).map_or("", |(_, comment)| comment.trim());
-        match translations.get(comment) {
+        match english_comment(comment) {
             Some(english) => output.push_str(&line.replace(comment, english)),
             None => output.push_str(line),
         }
