@@ -97,7 +97,7 @@ fn list_shows_titles_in_the_selected_language() {
     assert_eq!(names[..3], ["node-failure", "leader-election", "scale-up"]);
     let storage = text.split("\n\n").find(|group| group.starts_with("16. ")).unwrap();
     assert_contains_all(storage, &["persistent-volume", "zonal-volume"]);
-    assert_contains_all(&text, &["  A node dies\n"]);
+    assert_contains_all(&text, &["  Node failure\n"]);
     for entry in translated {
         let title = entry["title"].as_str().unwrap();
         assert!(!title.is_empty() && !title.contains(['ı', 'ş', 'ğ', 'ü']), "{entry}");
