@@ -8,10 +8,12 @@ use std::path::{Path, PathBuf};
 use crate::{dir_with_file, process_exit_code, prova, stderr_text, stdout_text};
 
 mod links;
+mod performance;
 mod reference;
 mod samples;
 mod terms;
 mod tutorial;
+mod walks;
 
 const READMES: [&str; 2] = ["README.md", "README.tr.md"];
 const README_BYTES_MAX: usize = 8_000;
