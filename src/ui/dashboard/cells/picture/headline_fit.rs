@@ -77,20 +77,42 @@ fn leading_clauses(text: &str) -> Vec<String> {
         else {
             continue;
         };
-        // A label such as "Lost requests" is meaningless without its value.
-        let last_sentence = start.rsplit_once(". ").map_or(start, |(_, sentence)| sentence);
-        if !text[start.len()..].starts_with(':') || last_sentence.split(' ').count() >= 3 {
+        if !is_ordinal_dot(text, offset) && !is_label_colon(text, start.len()) {
             clauses.push(format!("{start}."));
         }
     }
     clauses
 }
 
-/// The text before `offset`, without a parenthesis that is still open there.
+/// Whether `offset` is the colon of a label, which is meaningless without its value. A label has fewer than three
+/// words, as in "Lost requests", or its value is only a number.
+fn is_label_colon(text: &str, offset: usize) -> bool {
+    let Some(rest) = text[offset..].strip_prefix(": ") else { return false };
+    let clause = text[..offset].rsplit(' ').take_while(|word| !word.ends_with(['.', ';']));
+    let value = rest.split(' ').next().unwrap_or_default();
+    clause.count() < 3 || value.starts_with(char::is_numeric) && value.ends_with(['.', ';'])
+}
+
+/// Whether `offset` is the dot of a Turkish ordinal, as in "2. dönem". A name such as `n2` or `etcd-1` after the
+/// dot begins a new sentence.
+fn is_ordinal_dot(text: &str, offset: usize) -> bool {
+    let Some(rest) = text[offset..].strip_prefix(". ") else { return false };
+    let previous = text[..offset].rsplit(' ').next().unwrap_or_default();
+    let next = rest.split(' ').next().unwrap_or_default();
+    previous.parse::<u64>().is_ok()
+        && next.starts_with(char::is_lowercase)
+        && !next.contains(char::is_numeric)
+}
+
+/// The text before `offset`, without a parenthesis that is still open there. `None` if the clause goes on after
+/// that parenthesis.
 fn whole_part(text: &str, offset: usize) -> Option<&str> {
     let start = &text[..offset];
     if start.matches('(').count() <= start.matches(')').count() {
         return Some(start);
+    }
+    if text[offset..].split_once(')').is_some_and(|(_, rest)| rest.starts_with(' ')) {
+        return None;
     }
     Some(start.rsplit_once(" (")?.0)
 }
@@ -160,6 +182,18 @@ mod tests {
                 "Pod yerleşemiyor, çünkü düğümlerde yer kalmadı.",
                 ["Lider yok.", "Pod yerleşemiyor."],
             ),
+            (
+                "etcd-1, 2. dönemde iki adaya oy verdi.",
+                "Kira boş.",
+                ["etcd-1, 2. dönemde iki", "adaya oy verdi."],
+            ),
+            (
+                "Lider yok.",
+                "Komut (command: serve) başlatılamadı.",
+                ["Lider yok.", "Komut başlatılamadı."],
+            ),
+            ("n1 öldü.", "Pod eksik; şu an hazır olan: 5.", ["n1 öldü.", "Pod eksik."]),
+            ("Lider var.", "O kazandı; oy verenler: etcd-1, etcd-2.", ["Lider var.", "O kazandı."]),
             (
                 "Yok.",
                 "Yeni podlar hiçbir düğüme yerleşemiyor.",
