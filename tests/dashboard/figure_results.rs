@@ -55,21 +55,24 @@ fn name(fields: &FactFields) -> &str {
 }
 
 /// Reads every page of the result, and returns its lines and how many of them the first page shows.
+/// The pages must count from 1, and each but the last must name the key that turns it.
 fn read_result(app: &mut App) -> (Vec<Line>, usize) {
     let action = app.screen().lesson.expect("a card").heading.letters();
     let (mut lines, mut on_first_page) = (vec![Line::parse(&action)], None);
-    loop {
+    for expected_page in 1_u64.. {
         let card = app.screen().lesson.expect("a card");
-        if card.heading.letters() != action {
-            break;
-        }
+        assert_eq!(card.heading.letters(), action);
         let mut paragraphs = card.paragraphs();
         let buttons = paragraphs.pop().expect("buttons");
         assert!(!buttons.contains(" s ") && screen_text(app).contains(&buttons), "{buttons}");
         lines.extend(paragraphs.iter().map(|line| Line::parse(line)));
         on_first_page.get_or_insert(lines.len());
-        let (page, count) =
-            card.page.rsplit(' ').next().and_then(|pages| pages.split_once('/')).expect("pages");
+        let pages = card.page.rsplit(' ').next().and_then(|pages| pages.split_once('/'));
+        let (page, count) = pages.unwrap_or(("1", "1"));
+        assert_eq!(number(page), expected_page, "{action}");
+        let text = screen_text(app);
+        let names_key = text.contains("Enter next page") || text.contains("Enter sonraki sayfa");
+        assert_eq!(names_key, page != count, "{text}");
         if page == count {
             break;
         }

@@ -236,7 +236,7 @@ fn written_answer_follows_the_result_once_the_student_has_acted() {
         assert!(card(&mut app).page.is_empty() && !screen_text(&mut app).contains(answer));
         keys(&mut app, "1");
         app.settle_figure_step();
-        while app.screen().bar[0].word == "continue" {
+        while app.screen().bar[0].word == "next page" {
             assert!(card(&mut app).heading.letters().starts_with(char::is_numeric), "{chapter}");
             keys(&mut app, "enter");
         }

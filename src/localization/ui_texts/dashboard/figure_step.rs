@@ -7,6 +7,7 @@ crate::texts! {
         BarAgain { tr: "baştan başla", en: "start over" },
         BarQuestion { tr: "soru", en: "question" },
         BarAnswer { tr: "yanıtı göster", en: "show the answer" },
+        BarNextPage { tr: "sonraki sayfa", en: "next page" },
         Answer { tr: "Yanıt", en: "The answer" },
         NoButton {
             tr: "Şu an {digit} numaralı bir düğme yok. {key_begin_again} adımı baştan başlatır.",

@@ -3,6 +3,7 @@
 
 use crate::course::chapter::ProseBlock;
 use crate::course::figure_steps::FigureStep;
+use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::lesson_pages::{paginate_above_buttons, row_count};
@@ -112,9 +113,26 @@ impl FigureCard {
         self.parts.get(page).copied()
     }
 
+    /// The index of `page` within its part, and that part's number of pages.
+    pub(super) fn position_in_part(&self, page: usize) -> (usize, usize) {
+        let current = self.part(page);
+        let first = self.parts.iter().position(|part| Some(*part) == current).unwrap_or(0);
+        let count = self.parts.iter().filter(|part| Some(**part) == current).count();
+        (page - first, count)
+    }
+
     /// The page that opens when the clock starts or stops: the first of the result, if there is one.
     pub(super) fn opening_page(&self) -> usize {
         self.parts.iter().position(|part| *part == CardPart::Result).unwrap_or(0)
+    }
+}
+
+impl GuidedPath {
+    /// The index and the total by which one of the step's `count` pages is numbered. A figure numbers its question,
+    /// result and answer separately, so that a result opens on page 1.
+    pub(super) fn page_position(&self, ui: &UiState, page: usize, count: usize) -> (usize, usize) {
+        let LessonStep::Figure(figure) = self.current_step() else { return (page, count) };
+        FigureCard::new(ui, self, figure).position_in_part(page)
     }
 }
 

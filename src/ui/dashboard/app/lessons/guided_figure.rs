@@ -234,6 +234,8 @@ pub(super) fn figure_key_hints(
     let mut enter = ui.fixed_key_hint("Enter", GuidedPathText::BarContinue);
     if leads_to(page + 1, CardPart::Answer) {
         FigureStepText::BarAnswer.text(ui.display.lang).clone_into(&mut enter.word);
+    } else if card.part(page + 1) == card.part(page) {
+        FigureStepText::BarNextPage.text(ui.display.lang).clone_into(&mut enter.word);
     }
     let skip = ui.key_hint(Command::Skip, Some(GuidedPathText::BarSkip.pair()));
     let mut hints = Vec::new();

@@ -85,7 +85,8 @@ impl LessonNavigator {
                 .then_some(GuidedPathText::PartWatch),
         );
         let parts = PARTS.iter().filter(|part| step_parts.contains(part));
-        let numbers = [("page", (page + 1).to_string()), ("pages", count.to_string())];
+        let (index, count) = guide.page_position(ui, page, count);
+        let numbers = [("page", (index + 1).to_string()), ("pages", count.to_string())];
         Some(LessonCard {
             chapter: GuidedPathText::Chapter
                 .fill(lang, &[("number", chapter_number(&guide.lesson.front_matter.id))]),
