@@ -221,9 +221,15 @@ fn verdict_view(panel: &TaskPanel<'_>, attempt: &ExerciseAttempt) -> Value {
         })
     };
     let lines = seeds.broken.as_ref().map_or(&verdict.lines, |(_, lines)| lines);
+    let note = match &verdict.note {
+        Some((_, note)) if panel.record.attempts > 0 => {
+            Some(ExercisePanelText::MistakeNote.fill(lang, &[("note", note.as_str())]))
+        }
+        _ => None,
+    };
     json!({
         "status": status, "summary": summary, "error": null,
-        "note": verdict.note.as_ref().filter(|_| panel.record.attempts > 0).map(|(_, note)| note),
+        "note": note,
         "checks": lines.iter().map(check).collect::<Value>(),
         "seeds": has_seeds.then(|| json!({ "done": seeds.played, "all": SeedResults::all() })),
     })

@@ -45,6 +45,17 @@ fn a_manifest_passes_only_after_the_last_seed_and_only_while_it_is_right() {
 }
 
 #[test]
+fn a_correction_has_the_neutral_label_of_the_terminal() {
+    let mut bench = Bench::open(exercise("01-a"));
+    let start = items(&bench.state["files"]).iter().find(|file| file["label"] == "bilet.yaml");
+    let start = start.expect("the starter file").clone();
+    let text = expect_string(&start["text"]).replace("replicas: 1", "replicas: 3");
+    bench.send(json!({"do": "save", "files": {expect_string(&start["name"]): text}}));
+    let note = expect_string(&bench.verdict()["note"]);
+    assert!(note.starts_with("Note: ") && note.contains("app: bilet"), "{note}");
+}
+
+#[test]
 fn a_solved_exercise_on_elections_shows_raft() {
     let mut bench = Bench::open(exercise("12-a"));
     assert_has(&bench.state["exercise"]["questions"][0]["options"], "etcd-1");
