@@ -17,6 +17,7 @@
 //! | `duration_distributions` | integer, table-driven distributions |
 //! | `network_links` | sites, latency, loss, partitions |
 //! | `digest` | the digest of a run |
+//! | `intervention` | the kinds of external change that the digest distinguishes |
 //! | `calendar` | days and dates |
 //! | `fnv` | the FNV-1a hash |
 //! | `livelock` | livelock detection |
@@ -47,6 +48,8 @@ pub mod fnv;
 #[doc(hidden)]
 pub mod go_duration;
 mod handler_context;
+#[doc(hidden)]
+pub mod intervention;
 mod livelock;
 mod network_links;
 mod ordered_map;

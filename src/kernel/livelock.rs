@@ -104,7 +104,7 @@ mod tests {
         let mut sim = Sim::new(SpinningWorld, 2, Links::default(), 1);
         sim.boot();
         sim.run_until(SimTime::from_secs(10), &mut NoopObserver);
-        let livelock = sim.standstill().expect("time stands still at 3 s");
+        let livelock = sim.livelock().expect("time stands still at 3 s");
         assert_eq!((livelock.at, livelock.slot), (SimTime::from_secs(3), Slot(1)));
         assert!(!sim.step(&mut NoopObserver) && sim.now() == SimTime::from_secs(3));
     }

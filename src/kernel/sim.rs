@@ -7,6 +7,7 @@ use super::actor::{ActorId, Slot};
 use super::digest::Digest;
 use super::event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
 use super::handler_context::{ActorStatus, Cx, EngineState, NoteDetailLevel};
+use super::intervention::{CRASH, PAUSE, POWER_OFF, POWER_ON, RESTART, RESUME};
 use super::livelock::{DELIVERIES_MAX, Livelock};
 use super::network_links::{LinkFaultId, Links};
 use super::queue::Queue;
@@ -208,6 +209,12 @@ impl<W: World> Sim<W> {
 
     /// The livelock that ended the run, if any.
     pub fn standstill(&self) -> Option<Livelock> {
+        self.livelock()
+    }
+
+    /// The name that Prova's own code uses for [`Sim::standstill`].
+    #[doc(hidden)]
+    pub fn livelock(&self) -> Option<Livelock> {
         self.core.livelock
     }
 
@@ -240,7 +247,7 @@ impl<W: World> Sim<W> {
 
     /// Kills an actor: its volatile state is gone, its pending messages are dropped.
     pub fn crash(&mut self, slot: Slot) {
-        let event = self.intervene(slot, 1);
+        let event = self.intervene(slot, CRASH);
         if self.kill_actor(slot) {
             self.core.emit_kernel_note(event, KernelNote::Crashed(slot));
         }
@@ -252,7 +259,9 @@ impl<W: World> Sim<W> {
         if status.state == ActorState::Crashed {
             return false;
         }
+
         status.state = ActorState::Crashed;
+        // Queued messages and timers name the old incarnation, so `deliver` drops them even after a restart.
         status.incarnation += 1;
         self.core.held.remove(&slot);
         self.world.crash(slot);
@@ -261,7 +270,7 @@ impl<W: World> Sim<W> {
 
     /// Restarts a crashed actor as a new incarnation.
     pub fn restart(&mut self, slot: Slot) {
-        let event = self.intervene(slot, 2);
+        let event = self.intervene(slot, RESTART);
         if self.core.state(slot) != ActorState::Crashed {
             return;
         }
@@ -272,7 +281,7 @@ impl<W: World> Sim<W> {
 
     /// Pauses an actor. Incoming events are buffered.
     pub fn pause(&mut self, slot: Slot) {
-        let event = self.intervene(slot, 3);
+        let event = self.intervene(slot, PAUSE);
         let status = self.core.status_mut(slot);
         if status.state == ActorState::Running {
             status.state = ActorState::Paused;
@@ -282,7 +291,7 @@ impl<W: World> Sim<W> {
 
     /// Resumes a paused actor and delivers its buffered events in order.
     pub fn resume(&mut self, slot: Slot) {
-        let event = self.intervene(slot, 4);
+        let event = self.intervene(slot, RESUME);
         if self.core.state(slot) != ActorState::Paused {
             return;
         }
@@ -296,11 +305,19 @@ impl<W: World> Sim<W> {
     }
 
     /// Assigns an event ID to an external intervention, so that its effects can refer to it as their cause.
+    ///
+    /// `kind` is a number below 256 that distinguishes this kind of intervention from others in the digest.
     pub fn intervene(&mut self, slot: Slot, kind: u64) -> EventId {
-        self.core.last_id += 1;
+        // No message is delivered, so the digest would otherwise miss the intervention and its time.
         self.core.digest.fold(self.core.now.as_nanos());
-        self.core.digest.fold(u64::from(slot.0) << 8 | kind);
+        self.digest_intervention(slot, kind);
+
+        self.core.last_id += 1;
         EventId(self.core.last_id)
+    }
+
+    fn digest_intervention(&mut self, slot: Slot, kind: u64) {
+        self.core.digest.fold(u64::from(slot.0) << 8 | kind);
     }
 
     /// Records an external note, such as a planned fault or a bookmark.
@@ -353,7 +370,7 @@ impl<W: World> Sim<W> {
     /// Powers actors on or off as requested by the handler of `event`.
     fn apply_power_changes(&mut self, event: EventId) {
         for (slot, power_on) in std::mem::take(&mut self.core.power_changes) {
-            self.core.digest.fold(u64::from(slot.0) << 8 | if power_on { 5 } else { 6 });
+            self.digest_intervention(slot, if power_on { POWER_ON } else { POWER_OFF });
             if !power_on {
                 self.kill_actor(slot);
             } else if self.core.state(slot) == ActorState::Crashed {

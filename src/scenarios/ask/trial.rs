@@ -164,7 +164,7 @@ impl AskTrial {
             let idle = now.since(watch.last_change.min(now));
             let is_stuck = idle >= STALL_TIMEOUT && now > watch.latest_deadline + QUIET_PERIOD;
             let is_settled = idle >= quiet && (watch.busy.is_empty() || is_stuck);
-            if is_settled || now >= end || self.run.sim().standstill().is_some() {
+            if is_settled || now >= end || self.run.sim().livelock().is_some() {
                 return false;
             }
         }

@@ -16,7 +16,7 @@ mod proxy;
 use prova_api::{Kind, ObjectKey, Pod};
 use prova_apimachinery::message::{JSON, Request, Response};
 use prova_cluster::{ActorRole, Cluster};
-use prova_kernel::{EventId, Sim, SimTime, Slot, Span};
+use prova_kernel::{EventId, Sim, SimTime, Slot, Span, intervention};
 use prova_shell::network::{NetworkReply, NetworkRequest};
 use prova_wire::network_messages::{Exchange, LOOPBACK, NetworkMessage, Requester, tcp_endpoint};
 use prova_wire::node_machine_messages::TargetEndpoint;
@@ -170,8 +170,10 @@ impl OutsideRequest {
     /// Sends the request into the simulation. Simplified: pods and NetworkPolicies see the workstation's
     /// address as the source of requests through the API server's proxy.
     pub(crate) fn submit(self, sim: &mut Sim<Cluster>, cause: EventId) -> PendingReply {
-        let (id, client) =
-            (sim.intervene(Slot::OUTSIDE, 31).0, sim.world().directory().slot(ActorRole::Kubectl));
+        let (id, client) = (
+            sim.intervene(Slot::OUTSIDE, intervention::EXTERNAL_REQUEST).0,
+            sim.world().directory().slot(ActorRole::Kubectl),
+        );
         let source =
             if self.pod.is_some() && !self.is_proxied { LOOPBACK } else { WORKSTATION_ADDRESS };
         let mut exchange =

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use prova_api::{Kind, Object, Str};
 use prova_apimachinery::message::{Request, Response};
 use prova_cluster::{ActorRole, Cluster};
-use prova_kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span};
+use prova_kernel::{ActorState, Digest, EventId, Sim, SimTime, Slot, Span, intervention};
 use prova_wire::api::{ApiCall, ApiOk, ApiRequest, Status, StatusReason};
 use prova_wire::apiserver_messages::ApiServerIn;
 use prova_wire::credentials::Login;
@@ -120,7 +120,7 @@ impl InFlight {
         let alive: Vec<Slot> = servers.filter(|slot| is_alive(sim, *slot)).collect();
         let reachable = alive.iter().copied().find(|slot| !sim.links().severs(client, *slot));
         // Use the external event's ID as the request ID, because it is unique within the run.
-        let id = sim.intervene(Slot::OUTSIDE, 31).0;
+        let id = sim.intervene(Slot::OUTSIDE, intervention::EXTERNAL_REQUEST).0;
         self.deadline = sim.now() + TIMEOUT;
         self.sent = reachable.or(alive.first().copied()).map(|server| (server, id));
         let Some(server) = reachable else { return };

@@ -143,7 +143,7 @@ fn wait_for(
     is_reached: &dyn Fn(&Replicas) -> bool,
 ) -> Option<Replicas> {
     let deadline = run.now() + timeout;
-    while run.now() <= deadline && run.sim().standstill().is_none() {
+    while run.now() <= deadline && run.sim().livelock().is_none() {
         let replicas = count_replicas(run, workload);
         if is_reached(&replicas) {
             return Some(replicas);
