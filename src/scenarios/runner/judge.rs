@@ -162,6 +162,11 @@ impl ExpectationEvaluator {
 
     /// Re-evaluates the expectations affected by changes since the last call.
     pub fn look(&mut self, now: SimTime, observation: &Observation) {
+        self.evaluate(now, observation);
+    }
+
+    /// The name that this package uses for [`ExpectationEvaluator::look`].
+    pub(crate) fn evaluate(&mut self, now: SimTime, observation: &Observation) {
         let mut stale = Vec::new();
         if let Some(entries) = observation.journal().since(self.position) {
             for entry in entries {
@@ -222,7 +227,7 @@ impl ExpectationEvaluator {
     /// The outcome of every expectation if the run ended at `end`.
     pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
         let mut judge = self.clone();
-        judge.look(end, observation);
+        judge.evaluate(end, observation);
         judge.process_due_window_edges(end + Span::nanos(1), observation);
         judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
     }

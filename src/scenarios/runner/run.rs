@@ -16,6 +16,7 @@ mod scheduled_actions;
 pub(super) mod shared_prefix;
 mod skip_inspection;
 mod steering;
+mod stepping;
 mod trial_jobs;
 mod unlimited_cpu;
 
@@ -24,7 +25,8 @@ use std::sync::{Arc, OnceLock};
 use crate::api::Object;
 use crate::cluster::{ActorRole, BuildError, Cluster, build};
 use crate::kernel::{
-    Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot, Span,
+    Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot,
+    Span, intervention,
 };
 use crate::observe::{InvariantViolation, Observation};
 use crate::scenario::context::{ActiveFaults, StepContext};
@@ -252,7 +254,7 @@ impl Run {
 
     /// Whether the run has reached the end of the plan or is livelocked.
     pub fn is_over(&self) -> bool {
-        self.sim.now() >= self.plan.until || self.sim.standstill().is_some()
+        self.sim.now() >= self.plan.until || self.sim.livelock().is_some()
     }
 
     /// Executes the next scheduled action or event. Returns `false` at the end of the plan.
@@ -304,7 +306,7 @@ impl Run {
             .map(|observation| observation.invariants.violations().to_vec());
         let mut violations = violations.unwrap_or_default();
         violations.extend(etcd_properties::unexplained_violations(self));
-        violations.extend(self.sim.standstill().map(|found| self.livelock_violation(found)));
+        violations.extend(self.sim.livelock().map(|found| self.livelock_violation(found)));
         RunReport {
             verdict: Arc::new(Verdict::evaluate(self, &outcomes, &violations)),
             digest: self.sim.digest(),
@@ -359,54 +361,6 @@ impl Run {
             self.schedule(at, AgendaEntry::Action(number));
         }
         self.actions = actions.clone();
-    }
-
-    /// Advances the clock through an idle period.
-    pub(super) fn wait_until(&mut self, at: SimTime) {
-        if at != self.sim.now() {
-            self.final_report.take();
-        }
-        self.advance_windows(self.sim.next_at().map_or(at, |next| next.min(at)));
-        self.sim.advance_to(at);
-    }
-
-    /// Executes one step due at or before `until`. Returns `false` if there is none.
-    pub(super) fn step_until(&mut self, until: SimTime) -> bool {
-        let moved = self.step_once(until);
-        if moved {
-            if self.has_kubectl_processes() {
-                self.advance_kubectl_processes();
-            }
-            if !self.requests.is_idle() {
-                self.advance_requests();
-            }
-            self.steps += 1;
-            crate::parallel_map::count_step();
-            self.final_report.take();
-        }
-        moved
-    }
-
-    fn step_once(&mut self, until: SimTime) -> bool {
-        let next_event = self.sim.next_at();
-        let next_due = self.agenda.first_key_value().map(|((at, _, _), _)| *at);
-        let due_first = next_due.is_some_and(|due| next_event.is_none_or(|event| due <= event));
-        if due_first {
-            let Some(at) = next_due.filter(|at| *at <= until) else { return false };
-            self.wait_until(at);
-            self.execute_next();
-            return true;
-        }
-        let Some(at) = next_event.filter(|at| *at <= until) else { return false };
-        self.advance_windows(at);
-        match &mut self.observation {
-            Some(observation) => {
-                let moved = observation.watch_step(&mut self.sim);
-                self.evaluate_changes();
-                moved
-            }
-            None => self.sim.step(&mut NoopObserver),
-        }
     }
 
     fn step_context<'r>(&'r mut self, objects: &'r [Object]) -> StepContext<'r> {
@@ -467,7 +421,7 @@ impl Run {
         let Some(observation) = &self.observation else { return };
         let now = self.sim.now();
         if self.evaluator.is_due(now, observation) {
-            self.evaluator.look(now, observation);
+            self.evaluator.evaluate(now, observation);
         }
         if let Some(guarantees) = &mut self.guarantees {
             guarantees.on_event(&self.sim, observation);
@@ -486,7 +440,7 @@ impl Run {
     /// Records a no-op intervention, to test that it changes the digest.
     pub fn disturb(&mut self) {
         self.final_report.take();
-        self.sim.intervene(Slot::OUTSIDE, 99);
+        self.sim.intervene(Slot::OUTSIDE, intervention::NO_OP);
     }
 }
 

@@ -140,7 +140,7 @@ proptest! {
         let plan = loaded.value.unwrap_or_else(|| panic!("{}", found.join("\n")));
         let mut run = Run::new(Arc::new(plan), RunOptions::default()).expect("a checked plan is built");
         let report = run.finish();
-        prop_assert!(run.sim().standstill().is_none(), "{:?}", run.sim().standstill());
+        prop_assert!(run.sim().livelock().is_none(), "{:?}", run.sim().livelock());
         prop_assert_eq!(report.violations, vec![]);
     }
 }

@@ -10,7 +10,7 @@ use prova_apimachinery::message::Request;
 use prova_rest_api::{CompletedWrite, InFlight, RestContext};
 
 use crate::api::{Kind, Object, Str};
-use crate::kernel::{EventId, Slot};
+use crate::kernel::{EventId, Slot, intervention};
 use crate::observe::RecordedCommand;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
@@ -20,9 +20,6 @@ use super::kubectl_step::KubectlStep;
 
 /// The maximum number of responses retained for waiting clients.
 const MAX_RESPONSES: usize = 1_024;
-
-/// The intervention code recorded when a request or command starts or finishes.
-const INTERVENTION: u64 = 30;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct InFlightSteps {
@@ -147,7 +144,7 @@ impl Run {
     }
 
     fn record_command(&mut self, command: &Str, outcome: Option<Result<Str, Str>>) -> EventId {
-        let event = self.sim.intervene(Slot::OUTSIDE, INTERVENTION);
+        let event = self.sim.intervene(Slot::OUTSIDE, intervention::REQUEST_STEP);
         self.sim.note(event, Note::Kubectl { command: command.clone(), outcome });
         event
     }

@@ -57,7 +57,7 @@ impl PendingBookmarks {
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) -> bool {
         let before = self.evaluator.evaluation_count();
         if !self.unreached.is_empty() && self.evaluator.is_due(now, observation) {
-            self.evaluator.look(now, observation);
+            self.evaluator.evaluate(now, observation);
         }
         self.evaluator.evaluation_count() != before
     }
