@@ -1,7 +1,9 @@
 //! Deferred actions: the end of a fault, or another step.
 
 use crate::faults::recover;
-use crate::kernel::{DurationDistribution, EventId, LinkFaultId, SimTime, Slot, Span};
+use crate::kernel::{
+    DurationDistribution, EventId, LinkFaultId, SimTime, Slot, Span, intervention,
+};
 use crate::scalar_types::Duration;
 use crate::steps::{Action, FaultDescription};
 use crate::wire::node_machine_messages::RuntimeFault;
@@ -59,22 +61,22 @@ impl FaultEnding {
             FaultEnding::Start(slots) | FaultEnding::Resume(slots) if slots.is_empty() => {}
             FaultEnding::Member(ending) => ending.execute(description, cx),
             FaultEnding::Start(slots) => {
-                cx.tell(description, cx.describe_slots(&slots), &slots);
+                cx.report_fault(description, cx.describe_slots(&slots), &slots);
                 slots.into_iter().for_each(|slot| cx.start(slot));
             }
             FaultEnding::Resume(slots) => {
-                cx.tell(description, cx.describe_slots(&slots), &slots);
+                cx.report_fault(description, cx.describe_slots(&slots), &slots);
                 slots.into_iter().for_each(|slot| cx.resume(slot));
             }
             FaultEnding::Heal(id) => {
                 // An earlier `heal` step may already have cleared the fault.
                 let Some(cut) = cx.active.cuts.remove(&id) else { return };
-                cx.tell(description, cut.name.unwrap_or(cut.between), &[]);
-                cx.sim.intervene(Slot::OUTSIDE, 20);
+                cx.report_fault(description, cut.name.unwrap_or(cut.between), &[]);
+                cx.sim.intervene(Slot::OUTSIDE, intervention::HEAL_LINK);
                 cx.sim.heal(id);
             }
             FaultEnding::Disk(member, fsync) => {
-                cx.tell(description, format!("etcd({})", member + 1), &[]);
+                cx.report_fault(description, format!("etcd({})", member + 1), &[]);
                 cx.set_fsync(member, fsync);
             }
             FaultEnding::More(event, slot, fault) => {
@@ -86,15 +88,15 @@ impl FaultEnding {
                     return cx.deferred.push((SHUTDOWN_POLL_INTERVAL, retry));
                 }
                 let PendingShutdown { node, slots, duration, .. } = shutdown;
-                cx.tell(description, format!("node(\"{node}\")"), &slots);
+                cx.report_fault(description, format!("node(\"{node}\")"), &slots);
                 slots.iter().for_each(|slot| cx.crash(*slot));
-                cx.ends(duration, &recover::RECOVERED, FaultEnding::Start(slots));
+                cx.schedule_end(duration, &recover::RECOVERED, FaultEnding::Start(slots));
             }
             FaultEnding::Runtime(slot, fault) => {
                 let event = if let RuntimeFault::Behave { pod, .. } = &fault {
                     cx.tell_of_pods(description, format!("pod/{}", pod.name), vec![pod.clone()])
                 } else {
-                    cx.tell(description, cx.describe_slots(&[slot]), &[slot])
+                    cx.report_fault(description, cx.describe_slots(&[slot]), &[slot])
                 };
                 cx.send_runtime_fault(description, (event, slot), fault);
             }

@@ -27,11 +27,15 @@ impl StepContext<'_> {
         }
         match self.agreed_leader(&members) {
             Some((leader, _)) if has_crashed => {
-                self.tell(&TRIAL_OVER, self.describe_slots(&[leader]), &[]);
+                self.report_fault(&TRIAL_OVER, self.describe_slots(&[leader]), &[]);
                 return members.into_iter().for_each(|slot| self.pause(slot));
             }
             Some((leader, term)) if !is_busy => {
-                self.tell(&ElectionTrial::TOLD[0], self.describe_slots(&[leader]), &[leader]);
+                self.report_fault(
+                    &ElectionTrial::TOLD[0],
+                    self.describe_slots(&[leader]),
+                    &[leader],
+                );
                 let (uneven_logs, crash_after) =
                     (trial.uneven_logs, trial.crash_after.map(|delay| delay.0));
                 self.apply_member_fault(

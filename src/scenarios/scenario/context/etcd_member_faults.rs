@@ -3,7 +3,7 @@
 use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
 use crate::faults::{heal, recover};
-use crate::kernel::{ActorState, Slot};
+use crate::kernel::{ActorState, Slot, intervention};
 use crate::scalar_types::Duration;
 use crate::steps::FaultDescription;
 use crate::steps::election_trial::ElectionTrial;
@@ -46,10 +46,10 @@ impl StepContext<'_> {
         duration: Option<Duration>,
         fault: fn(bool) -> MemberFault,
     ) {
-        for slot in self.strike(description, target) {
+        for slot in self.report_fault_on(description, target) {
             self.apply_member_fault(slot, fault(true));
             let ending = MemberFaultEnding::Disk(slot, fault(false));
-            self.ends(duration, &heal::FAULT_ENDED, FaultEnding::Member(ending));
+            self.schedule_end(duration, &heal::FAULT_ENDED, FaultEnding::Member(ending));
         }
     }
 
@@ -66,7 +66,7 @@ impl StepContext<'_> {
 
     fn change_member(&mut self, slot: Slot, change: impl FnOnce(&mut Member)) {
         let Some(number) = self.member_number(slot) else { return };
-        self.sim.intervene(slot, 22);
+        self.sim.intervene(slot, intervention::CHANGE_MEMBER);
         if let Some(member) = self.sim.world_mut().etcd_member_mut(number) {
             change(member);
         }
@@ -89,10 +89,10 @@ impl StepContext<'_> {
         let all = || self.of_role(|role| matches!(role, ActorRole::Etcd(_)));
         let slots = target.map_or_else(all, |target| self.processes(target));
         if let Some(target) = target.filter(|_| slots.is_empty()) {
-            return self.strike(description, target);
+            return self.report_fault_on(description, target);
         }
         let target = if target.is_some() { self.describe_slots(&slots) } else { "etcd".to_owned() };
-        self.tell(description, format!("{target} ({detail})"), &slots);
+        self.report_fault(description, format!("{target} ({detail})"), &slots);
         slots
     }
 
@@ -117,7 +117,7 @@ impl StepContext<'_> {
             });
             self.apply_member_fault(slot, fault);
         }
-        self.ends(
+        self.schedule_end(
             duration,
             &heal::FAULT_ENDED,
             FaultEnding::Member(MemberFaultEnding::Heal(number)),
@@ -165,7 +165,7 @@ impl StepContext<'_> {
 
     fn start_if_down(&mut self, slot: Slot) {
         if self.sim.state(slot) == ActorState::Crashed {
-            self.tell(&recover::RECOVERED, self.describe_slots(&[slot]), &[slot]);
+            self.report_fault(&recover::RECOVERED, self.describe_slots(&[slot]), &[slot]);
             self.start(slot);
         }
     }
@@ -180,13 +180,13 @@ impl MemberFaultEnding {
                 let names: Vec<String> =
                     slots.iter().map(|slot| cx.describe_slots(&[*slot])).collect();
                 if !slots.is_empty() {
-                    cx.tell(description, names.join(", "), &slots);
+                    cx.report_fault(description, names.join(", "), &slots);
                 }
             }
             MemberFaultEnding::Disk(slot, undo) => {
                 cx.apply_member_fault(slot, undo);
                 if cx.sim.state(slot) != ActorState::Crashed {
-                    cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
+                    cx.report_fault(description, cx.describe_slots(&[slot]), &[slot]);
                 }
                 cx.start_if_down(slot);
             }
@@ -197,7 +197,7 @@ impl MemberFaultEnding {
             MemberFaultEnding::OldDisk(slot)
                 if cx.member(slot).is_some_and(Member::has_saved_disk_copy) =>
             {
-                cx.tell(description, cx.describe_slots(&[slot]), &[slot]);
+                cx.report_fault(description, cx.describe_slots(&[slot]), &[slot]);
                 cx.crash(slot);
                 cx.change_member(slot, Member::restore_disk_copy);
                 cx.start_if_down(slot);

@@ -83,7 +83,7 @@ impl StepContext<'_> {
         members.retain(|slot| up(slot) || self.has_machine(*slot));
         let counts = (members.len(), all.len());
         let touched: Vec<Slot> = servers.iter().chain(&members).copied().collect();
-        let event = self.tell(description, name.to_owned(), &touched);
+        let event = self.report_fault(description, name.to_owned(), &touched);
         servers.iter().chain(&all).for_each(|slot| self.crash(*slot));
         let restored = self.sim.world_mut().restore_snapshot(&backup, bump);
         self.sim.note(event, Note::Restored(Arc::new(restored)));
@@ -104,7 +104,7 @@ impl StepContext<'_> {
         self.sim.world_mut().set_encryption(encryption)?;
         let mut servers = self.of_role(|role| matches!(role, ActorRole::ApiServer(_)));
         servers.retain(|slot| self.sim.state(*slot) != ActorState::Crashed);
-        self.tell(description, target, &servers);
+        self.report_fault(description, target, &servers);
         servers.iter().for_each(|slot| self.crash(*slot));
         servers.into_iter().for_each(|slot| self.start(slot));
         Ok(())

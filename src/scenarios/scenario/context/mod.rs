@@ -11,24 +11,25 @@ mod etcd_load;
 mod etcd_member_faults;
 mod etcd_operations;
 mod execute_step;
+mod fault_reports;
 mod joining_nodes;
 mod overlapping_faults;
+mod released_names;
 mod resolve_targets;
 
 use std::sync::Arc;
 
-use crate::api::{Kind, Object, ObjectKey, Pod, Str};
+use crate::api::{Kind, Object, ObjectKey, Pod};
 use crate::cluster::{ActorRole, Backup, Cluster};
-use crate::faults::{crash, lose_disk};
+use crate::faults::lose_disk;
 use crate::kernel::{
     ActorState, DurationDistribution, EventId, LinkFaultId, LinkSpec, OrderedMap, Sim, SimTime,
-    SiteId, Slot, Span,
+    SiteId, Slot, Span, intervention,
 };
 use crate::scalar_types::{Duration, ObjectRef};
 use crate::steps::etcdctl::STAYS_REMOVED;
 use crate::steps::{Action, FaultDescription};
 use crate::target::FaultTarget;
-use crate::wire::Note;
 use crate::wire::apiserver_messages::{ApiServerIn, ExternalChange};
 use crate::wire::authorization_webhook_messages::AuthorizerIn;
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
@@ -129,93 +130,8 @@ impl<'r> StepContext<'r> {
     }
 
     /// The objects of the current `apply` step.
-    pub fn brought(&self) -> Vec<Object> {
+    pub(crate) fn objects_to_apply(&self) -> Vec<Object> {
         self.objects.to_vec()
-    }
-
-    /// If every target is dynamic (such as a leader) and none currently exists, reports the missing targets
-    /// and returns `true`.
-    pub(crate) fn report_if_unresolved<'t>(
-        &mut self,
-        targets: impl IntoIterator<Item = &'t FaultTarget>,
-    ) -> bool {
-        let mut missing = None;
-        for target in targets {
-            if !target.is_late() || !self.processes(target).is_empty() {
-                return false;
-            }
-            missing = Some(target.to_string());
-        }
-        missing.map(|text| self.tell(&crash::NO_TARGET, text, &[])).is_some()
-    }
-
-    /// Reports a fault on a target and returns the affected processes.
-    pub fn strike(&mut self, description: &FaultDescription, target: &FaultTarget) -> Vec<Slot> {
-        let slots = self.processes(target);
-        let mut text = target.to_string();
-        if target.is_late() && slots.is_empty() {
-            self.tell(&crash::NO_TARGET, text, &[]);
-            return slots;
-        }
-        if target.is_late() {
-            text = format!("{text} = {}", self.describe_slots(&slots));
-        }
-        self.tell(description, text, &slots);
-        slots
-    }
-
-    /// Reports a fault, with its target's description and the affected processes.
-    pub fn tell(
-        &mut self,
-        description: &FaultDescription,
-        target: String,
-        slots: &[Slot],
-    ) -> EventId {
-        let machines = resolve_targets::machine_names(self.sim, slots);
-        let description = self.describe_joining_node(description, slots).unwrap_or(description);
-        self.record_fault(description, target, slots, machines, Vec::new())
-    }
-
-    /// Reports a fault that affects pods.
-    pub fn tell_of_pods(
-        &mut self,
-        description: &FaultDescription,
-        target: String,
-        pods: Vec<ObjectKey>,
-    ) -> EventId {
-        let description = if pods.is_empty() { &crash::NO_TARGET } else { description };
-        self.record_fault(description, target, &[], Vec::new(), pods)
-    }
-
-    fn record_fault(
-        &mut self,
-        description: &FaultDescription,
-        target: String,
-        actors: &[Slot],
-        machines: Vec<Str>,
-        pods: Vec<ObjectKey>,
-    ) -> EventId {
-        let event = self.sim.intervene(Slot::OUTSIDE, 10);
-        let note = Note::Fault {
-            name: description.name,
-            effect: description.effect,
-            target: target.into(),
-            actors: actors.into(),
-            machines: machines.into(),
-            pods: pods.into(),
-        };
-        self.sim.note(event, note);
-        event
-    }
-
-    fn describe_slots(&self, slots: &[Slot]) -> String {
-        let directory = self.sim.world().directory();
-        let machines = resolve_targets::machine_names(self.sim, slots);
-        match (slots, machines.as_slice()) {
-            ([only], _) => directory.name(*only).to_string(),
-            (_, [machine]) => machine.to_string(),
-            (_, several) => several.iter().map(Str::as_str).collect::<Vec<_>>().join(", "),
-        }
     }
 
     /// Crashes a process, discarding its in-memory state.
@@ -236,7 +152,7 @@ impl<'r> StepContext<'r> {
                 let name = self.describe_slots(&[slot]);
                 let is_removed = self.member(slot).is_some_and(|member| member.is_removed());
                 let reason = if is_removed { &STAYS_REMOVED } else { &lose_disk::NO_DATA };
-                self.tell(reason, name, &[slot]);
+                self.report_fault(reason, name, &[slot]);
                 return;
             }
         }
@@ -307,7 +223,7 @@ impl<'r> StepContext<'r> {
         fsync: DurationDistribution,
     ) -> Option<DurationDistribution> {
         let slot = self.sim.world().directory().slot(ActorRole::Etcd(member));
-        self.sim.intervene(slot, 21);
+        self.sim.intervene(slot, intervention::SET_FSYNC);
         let etcd = self.sim.world_mut().etcd_member_mut(member as usize)?;
         let before = etcd.config().fsync;
         etcd.disk_mut().set_fsync(fsync);
@@ -322,7 +238,7 @@ impl<'r> StepContext<'r> {
         change: impl FnOnce(&mut Cluster) -> Option<Slot>,
     ) {
         let Some(slot) = change(self.sim.world_mut()) else { return };
-        let event = self.tell(description, node.to_owned(), &[slot]);
+        let event = self.report_fault(description, node.to_owned(), &[slot]);
         self.sim.inject_because(event, slot, KubeletIn::Manifests);
     }
 
@@ -332,7 +248,12 @@ impl<'r> StepContext<'r> {
     }
 
     /// Injects a fault into a machine's runtime, attributed to the event `cause`.
-    pub fn misbehave(&mut self, cause: EventId, runtime: Slot, fault: RuntimeFault) {
+    pub(crate) fn inject_runtime_fault(
+        &mut self,
+        cause: EventId,
+        runtime: Slot,
+        fault: RuntimeFault,
+    ) {
         self.sim.inject_because(cause, runtime, RuntimeIn::Fault(Box::new(fault)));
     }
 
@@ -350,8 +271,8 @@ impl<'r> StepContext<'r> {
         for pod in pods {
             let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
             let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
-            self.misbehave(event, slot, fault(apply));
-            self.ends(
+            self.inject_runtime_fault(event, slot, fault(apply));
+            self.schedule_end(
                 duration,
                 &super::faults::heal::FAULT_ENDED,
                 FaultEnding::Runtime(slot, fault(revert)),
@@ -468,15 +389,15 @@ impl<'r> StepContext<'r> {
     }
 
     /// Schedules the end of a fault. Without a duration, it lasts until a step ends it.
-    pub fn ends(
+    pub(crate) fn schedule_end(
         &mut self,
         duration: Option<Duration>,
         description: &'static FaultDescription,
         ending: FaultEnding,
     ) {
-        self.deferred.extend(
-            duration.map(|duration| (duration.0, DeferredAction::End(description, ending))),
-        );
+        if let Some(duration) = duration {
+            self.deferred.push((duration.0, DeferredAction::End(description, ending)));
+        }
     }
 
     /// Schedules another step after a delay.

@@ -24,7 +24,7 @@ impl StepContext<'_> {
                 DeferredAction::End(description, FaultEnding::More(event, slot, fault)),
             ));
         } else {
-            self.misbehave(event, slot, fault);
+            self.inject_runtime_fault(event, slot, fault);
         }
     }
 }

@@ -66,7 +66,7 @@ impl StepAction for ContainerCrash {
             let (code, oom) = (self.exit_code(), self.oom);
             let pod = pod.metadata.key();
             let fault = RuntimeFault::CrashContainer { pod, container, code, oom };
-            cx.misbehave(event, slot, fault);
+            cx.inject_runtime_fault(event, slot, fault);
         }
         if self.times > 1 {
             // Wait until the kubelet has noticed, so that the next crash hits the restarted container.

@@ -43,7 +43,7 @@ impl StepAction for CorruptDisk {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
             cx.crash(slot);
             cx.apply_member_fault(slot, MemberFault::CorruptDisk);
             if !cx.world().is_shut_out(slot) {

@@ -45,17 +45,23 @@ impl StepAction for Crash {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let slots = cx.strike(&CRASHED, &self.target.value);
-        if !matches!(self.target.value, FaultTarget::Runtime(_)) {
-            slots.iter().for_each(|slot| cx.crash(*slot));
-            return cx.ends(self.lasting, &recover::RECOVERED, FaultEnding::Start(slots));
-        }
-        // Only containerd stops. The runtime actor also models the containers and packet rules, which keep
-        // working.
-        for slot in slots {
-            cx.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: false });
-            let back = FaultEnding::Runtime(slot, RuntimeFault::Daemon { up: true });
-            cx.ends(self.lasting, &heal::FAULT_ENDED, back);
+        let processes = cx.report_fault_on(&CRASHED, &self.target.value);
+
+        if let FaultTarget::Runtime(_) = self.target.value {
+            // Only containerd stops. The runtime actor also models the containers and packet rules, which
+            // keep working.
+            for runtime in processes {
+                cx.inject_runtime_fault(EventId::NONE, runtime, RuntimeFault::Daemon { up: false });
+                let restart = FaultEnding::Runtime(runtime, RuntimeFault::Daemon { up: true });
+                cx.schedule_end(self.lasting, &heal::FAULT_ENDED, restart);
+            }
+        } else {
+            // No Node object changes here. The control plane learns of a dead node only because its
+            // Lease is no longer renewed.
+            for process in &processes {
+                cx.crash(*process);
+            }
+            cx.schedule_end(self.lasting, &recover::RECOVERED, FaultEnding::Start(processes));
         }
     }
 

@@ -39,7 +39,7 @@ impl StepAction for Heal {
         let name = self.name.as_ref().map(|name| name.value.as_str());
         // Describe the fault, because its name is not translated and does not identify what is healed.
         let target = name.map_or("*".to_owned(), |name| cx.describe_named_fault(name));
-        cx.tell(&HEALED, target, &[]);
+        cx.report_fault(&HEALED, target, &[]);
         cx.heal(name);
     }
 

@@ -65,11 +65,15 @@ impl StepAction for ImagePullFailure {
                 world.node_names().filter_map(|name| world.runtime_of(name)).collect()
             }
         };
-        cx.tell(&Self::TOLD[0], self.image.value.clone(), &[]);
+        cx.report_fault(&Self::TOLD[0], self.image.value.clone(), &[]);
         for slot in slots {
             let fault = |fails| RuntimeFault::PullFails { image: image.clone(), fails };
-            cx.misbehave(EventId::NONE, slot, fault(true));
-            cx.ends(self.lasting, &heal::FAULT_ENDED, FaultEnding::Runtime(slot, fault(false)));
+            cx.inject_runtime_fault(EventId::NONE, slot, fault(true));
+            cx.schedule_end(
+                self.lasting,
+                &heal::FAULT_ENDED,
+                FaultEnding::Runtime(slot, fault(false)),
+            );
         }
     }
 }

@@ -53,10 +53,10 @@ impl StepAction for LoseDisk {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let slots = if let Some(target) = &self.target {
-            cx.strike(&Self::TOLD[0], &target.value)
+            cx.report_fault_on(&Self::TOLD[0], &target.value)
         } else {
             let slots = cx.of_role(|role| matches!(role, ActorRole::Etcd(_)));
-            cx.tell(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
+            cx.report_fault(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
             slots
         };
         slots.into_iter().for_each(|slot| cx.lose_disk(slot));

@@ -61,9 +61,9 @@ impl StepAction for OldDisk {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
             cx.copy_disk(slot);
-            cx.ends(
+            cx.schedule_end(
                 Some(self.after),
                 &Self::TOLD[1],
                 FaultEnding::Member(MemberFaultEnding::OldDisk(slot)),

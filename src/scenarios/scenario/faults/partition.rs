@@ -91,10 +91,10 @@ impl StepAction for Partition {
         let slots: Vec<_> = all.flat_map(|target| cx.processes(&target.value)).collect();
         let arrow = if self.one_way { "-/->" } else { "-/-" };
         let between = format!("{} {arrow} {}", join_targets(&self.a), join_targets(&self.b));
-        cx.tell(&Self::TOLD[0], between.clone(), &slots);
+        cx.report_fault(&Self::TOLD[0], between.clone(), &slots);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.cut((&a, &b), !self.one_way, (name, between));
-        cx.ends(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));
+        cx.schedule_end(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -48,9 +48,9 @@ impl StepAction for Pause {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let slots = cx.strike(&Self::TOLD[0], &self.target.value);
+        let slots = cx.report_fault_on(&Self::TOLD[0], &self.target.value);
         slots.iter().for_each(|slot| cx.pause(*slot));
-        cx.ends(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
+        cx.schedule_end(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -51,15 +51,15 @@ impl StepAction for Recover {
         let is_up = !is_runtime && !slots.is_empty() && !slots.iter().any(is_stopped);
         // The runtime actor stands for the whole machine, so it has crashed only if the machine is off.
         if is_runtime && slots.iter().any(|slot| cx.state(*slot) == ActorState::Crashed) {
-            cx.tell(&MACHINE_OFF, self.target.value.to_string(), &[]);
+            cx.report_fault(&MACHINE_OFF, self.target.value.to_string(), &[]);
         } else if is_up {
-            cx.tell(&NOT_STOPPED, self.target.value.to_string(), &[]);
+            cx.report_fault(&NOT_STOPPED, self.target.value.to_string(), &[]);
         } else {
-            cx.strike(&RECOVERED, &self.target.value);
+            cx.report_fault_on(&RECOVERED, &self.target.value);
         }
         for slot in slots {
             if is_runtime {
-                cx.misbehave(EventId::NONE, slot, RuntimeFault::Daemon { up: true });
+                cx.inject_runtime_fault(EventId::NONE, slot, RuntimeFault::Daemon { up: true });
             } else {
                 cx.prepare_member_for_start(slot);
                 cx.start(slot);

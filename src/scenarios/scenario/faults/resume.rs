@@ -34,7 +34,7 @@ impl StepAction for Resume {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.strike(&RESUMED, &self.target.value) {
+        for slot in cx.report_fault_on(&RESUMED, &self.target.value) {
             cx.resume(slot);
         }
     }

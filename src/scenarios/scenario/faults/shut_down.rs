@@ -54,7 +54,7 @@ impl StepAction for ShutDown {
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let target = FaultTarget::Node(self.node.clone());
         let slots = cx.processes(&target);
-        let event = cx.tell(&Self::TOLD[0], target.to_string(), &slots);
+        let event = cx.report_fault(&Self::TOLD[0], target.to_string(), &slots);
         cx.shut_down(&Self::TOLD[1], (&self.node.value, slots), self.lasting, event);
     }
 

@@ -61,11 +61,11 @@ impl StepAction for SlowDisk {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
             let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else { continue };
             let before = cx.set_fsync(member, DurationDistribution::Constant(self.fsync.0));
             if let Some(before) = before {
-                cx.ends(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
+                cx.schedule_end(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
             }
         }
     }

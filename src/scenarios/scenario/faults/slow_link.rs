@@ -92,10 +92,10 @@ impl StepAction for SlowLink {
             reorder_ppm: self.reorder.0,
         };
         let between = format!("{} ~ {} (+{})", self.a, self.b, self.latency);
-        cx.tell(&Self::TOLD[0], between.clone(), &[]);
+        cx.report_fault(&Self::TOLD[0], between.clone(), &[]);
         let name = self.name.as_ref().map(|name| name.value.as_str());
         let cut = cx.slow((&a, &b), extra, (name, between));
-        cx.ends(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));
+        cx.schedule_end(self.lasting, &heal::HEALED, FaultEnding::Heal(cut));
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -72,9 +72,9 @@ impl StepAction for StopMember {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        for slot in cx.strike(&Self::TOLD[0], &self.target.value) {
+        for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
             cx.stop_member(slot);
-            cx.ends(
+            cx.schedule_end(
                 self.lasting,
                 &recover::RECOVERED,
                 FaultEnding::Member(MemberFaultEnding::Start(slot)),

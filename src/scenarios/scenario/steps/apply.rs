@@ -24,6 +24,6 @@ impl StepAction for ApplyManifest {
     fn check(&self, _: &mut ScenarioChecker<'_>) {}
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        cx.types(KubectlCommand::Apply(cx.brought()));
+        cx.types(KubectlCommand::Apply(cx.objects_to_apply()));
     }
 }

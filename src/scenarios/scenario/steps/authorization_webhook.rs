@@ -44,8 +44,8 @@ impl StepAction for AuthorizationWebhook {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         match self.latency {
-            Some(latency) => cx.tell(&Self::TOLD[0], latency.to_string(), &[]),
-            None => cx.tell(&Self::TOLD[1], "connection refused".to_owned(), &[]),
+            Some(latency) => cx.report_fault(&Self::TOLD[0], latency.to_string(), &[]),
+            None => cx.report_fault(&Self::TOLD[1], "connection refused".to_owned(), &[]),
         };
         cx.set_authorizer(self.latency.map(|latency| latency.0));
     }

@@ -96,7 +96,7 @@ impl StepAction for EncryptionConfig {
             EncryptionConfiguration::new(vec![EncryptionRule { resources, providers }]);
         if let Err(missing) = cx.encrypt(&Self::TOLD[0], target, &encryption) {
             let missing: Vec<&str> = missing.iter().map(|prefix| provider_name(prefix)).collect();
-            cx.tell(&Self::TOLD[1], missing.join(", "), &[]);
+            cx.report_fault(&Self::TOLD[1], missing.join(", "), &[]);
         }
     }
 }

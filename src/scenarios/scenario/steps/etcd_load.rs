@@ -138,7 +138,7 @@ impl StepAction for EtcdLoad {
             mix: self.mix.as_ref().map_or(DEFAULT_MIX, |mix| mix.value).weights(),
         };
         if !load.members.is_empty() {
-            let event = cx.tell(&Self::TOLD[0], self.whom(), &[]);
+            let event = cx.report_fault(&Self::TOLD[0], self.whom(), &[]);
             cx.start_etcd_load(event, load);
         }
     }

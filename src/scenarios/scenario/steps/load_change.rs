@@ -42,7 +42,7 @@ impl StepAction for LoadChange {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let event = cx.tell(&Self::TOLD[0], self.traffic.value.clone(), &[]);
+        let event = cx.report_fault(&Self::TOLD[0], self.traffic.value.clone(), &[]);
         cx.set_rate(event, &self.traffic.value, self.rate.value.curve(false));
     }
 }

@@ -46,7 +46,7 @@ impl StepAction for PutManifest {
     }
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        let (node, objects) = (&self.node.value, cx.brought());
+        let (node, objects) = (&self.node.value, cx.objects_to_apply());
         cx.change_manifests(&Self::TOLD[0], node, |cluster| {
             let pods = objects.iter().filter_map(Pod::of);
             pods.filter_map(|pod| cluster.put_manifest(node, pod)).last()

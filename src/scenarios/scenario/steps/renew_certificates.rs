@@ -29,7 +29,7 @@ impl StepAction for RenewCertificates {
     fn check(&self, _check: &mut ScenarioChecker<'_>) {}
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
-        cx.tell(&Self::TOLD[0], "all".to_owned(), &[]);
+        cx.report_fault(&Self::TOLD[0], "all".to_owned(), &[]);
         cx.tell_api_servers(ExternalChange::CertificatesRenewed);
     }
 }

@@ -38,7 +38,7 @@ impl StepAction for SetMetric {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let SetMetric { name, value } = self;
-        let event = cx.tell(&Self::TOLD[0], format!("{} = {value}", name.value), &[]);
+        let event = cx.report_fault(&Self::TOLD[0], format!("{} = {value}", name.value), &[]);
         cx.set_metric(event, &name.value, i64::from(*value) * 1000);
     }
 }

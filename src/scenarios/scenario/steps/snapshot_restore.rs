@@ -82,17 +82,17 @@ impl StepAction for SnapshotRestore {
         let bump = Revision::from(self.bump_revision);
         match cx.lacks_keys_of(name) {
             None => {
-                cx.tell(&Self::TOLD[1], name.clone(), &[]);
+                cx.report_fault(&Self::TOLD[1], name.clone(), &[]);
             }
             Some(missing) if !missing.is_empty() => {
                 let missing: Vec<&str> =
                     missing.iter().map(|prefix| provider_name(prefix)).collect();
-                cx.tell(&Self::TOLD[2], format!("{name} ({})", missing.join(", ")), &[]);
+                cx.report_fault(&Self::TOLD[2], format!("{name} ({})", missing.join(", ")), &[]);
             }
             Some(_) => {
                 let (started, total) = cx.restore_snapshot(&Self::TOLD[0], name, bump);
                 if started * 2 <= total {
-                    cx.tell(&Self::TOLD[3], format!("{started}/{total}"), &[]);
+                    cx.report_fault(&Self::TOLD[3], format!("{started}/{total}"), &[]);
                 }
             }
         }

@@ -51,7 +51,7 @@ impl StepAction for SnapshotSave {
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let saved = cx.save_snapshot(&self.name.value);
         let description = &Self::TOLD[usize::from(!saved)];
-        cx.tell(description, self.name.value.clone(), &[]);
+        cx.report_fault(description, self.name.value.clone(), &[]);
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -76,7 +76,7 @@ impl StepAction for WriteFile {
                 path: self.path.as_str().into(),
                 text: self.text.0.as_str().into(),
             };
-            cx.misbehave(event, slot, write);
+            cx.inject_runtime_fault(event, slot, write);
         }
     }
 
