@@ -175,6 +175,12 @@ impl PodTarget<'_> {
         }
     }
 
+    fn assume_samples(&self, metrics: &mut PodMetricMap, pods: &[&Pod], usage: i64, now: Time) {
+        for pod in pods {
+            metrics.insert(pod.metadata.name.clone(), self.assumed_sample(pod, usage, now));
+        }
+    }
+
     /// The sample that a pod would have if its usage, in the unit of the target, were `usage`.
     fn assumed_sample(&self, pod: &Pod, usage: i64, now: Time) -> PodMetric {
         let value = match *self {
@@ -381,6 +387,27 @@ fn calculate_utilization(
     Ok((percent, used / pods))
 }
 
+/// The usage that pods without a usable sample count with, in the unit of the target. `None` leaves them out.
+struct AssumedUsage {
+    unready: Option<i64>,
+    missing: Option<i64>,
+}
+
+impl AssumedUsage {
+    fn for_ratio(measured_ratio: f64, target: &PodTarget<'_>) -> AssumedUsage {
+        if measured_ratio > 1.0 {
+            // Pods that are still starting will soon take load. They count as idle, because if they
+            // counted as busy as the others, the same load would add replicas again in every sync.
+            AssumedUsage { unready: Some(0), missing: Some(0) }
+        } else if measured_ratio < 1.0 {
+            // A pod without a sample may be busy, so it must not count in favor of a scale-down.
+            AssumedUsage { unready: None, missing: Some(target.full_usage()) }
+        } else {
+            AssumedUsage { unready: None, missing: None }
+        }
+    }
+}
+
 /// Computes the replica count with conservative values for unready pods and missing samples.
 fn conservative_replicas(
     cx: &CalculatorContext<'_>,
@@ -389,31 +416,22 @@ fn conservative_replicas(
     target: &PodTarget<'_>,
 ) -> Result<MetricCalculation, CalculatorError> {
     let measured = target.usage(&metrics)?;
-    let (assumed_unready, assumed_missing) = if measured.ratio > 1.0 {
-        // Pods that are still starting will soon take load. They count as idle, or the same load would add
-        // replicas again in every sync.
-        (Some(0), Some(0))
-    } else if measured.ratio < 1.0 {
-        // A pod without a sample may be busy, so it must not count in favor of a scale-down.
-        (None, Some(target.full_usage()))
-    } else {
-        (None, None)
-    };
-    for (pods, assumed) in [(&groups.unready, assumed_unready), (&groups.missing, assumed_missing)]
-    {
-        let Some(usage) = assumed else { continue };
-        for pod in pods {
-            metrics.insert(pod.metadata.name.clone(), target.assumed_sample(pod, usage, cx.now));
-        }
+    let assumed = AssumedUsage::for_ratio(measured.ratio, target);
+    if let Some(usage) = assumed.unready {
+        target.assume_samples(&mut metrics, &groups.unready, usage, cx.now);
+    }
+    if let Some(usage) = assumed.missing {
+        target.assume_samples(&mut metrics, &groups.missing, usage, cx.now);
     }
 
-    let counts_unready = assumed_unready.is_some() && !groups.unready.is_empty();
+    let counts_unready = assumed.unready.is_some() && !groups.unready.is_empty();
     let is_adjusted = counts_unready || !groups.missing.is_empty();
-    let (usage, pods) = if is_adjusted {
-        (target.usage(&metrics)?, i32::try_from(metrics.len()).unwrap_or(i32::MAX))
-    } else {
-        (measured, groups.ready)
-    };
+    let mut usage = measured;
+    let mut pods = groups.ready;
+    if is_adjusted {
+        usage = target.usage(&metrics)?;
+        pods = i32::try_from(metrics.len()).unwrap_or(i32::MAX);
+    }
     let result = ceil_to_i32(usage.ratio * f64::from(pods));
 
     let mut hold = cx.tolerances.hold(usage.ratio);
@@ -423,7 +441,7 @@ fn conservative_replicas(
     Ok(MetricCalculation {
         value: measured.value,
         measured_pods: groups.ready,
-        excluded: groups.report(assumed_unready, assumed_missing),
+        excluded: groups.report(assumed.unready, assumed.missing),
         formula: ReplicaFormula { pods: Some(pods), value: usage.value, result },
         hold,
         proposal: if hold.is_some() { cx.current } else { result },
