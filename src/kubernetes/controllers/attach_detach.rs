@@ -363,7 +363,7 @@ impl Controller for AttachDetachController {
         if actions.calls.is_empty() {
             return ReconcilePlan { reason: None, calls: Vec::new(), events: actions.events, next };
         }
-        ReconcilePlan::then(actions.calls, ()).saying(actions.events)
+        ReconcilePlan::then(actions.calls, ()).with_events(actions.events)
     }
 
     /// The writes trigger another sync, which recomputes any remaining delay.

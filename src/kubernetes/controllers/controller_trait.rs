@@ -414,9 +414,15 @@ impl<P> ReconcilePlan<P> {
     }
 
     /// Sets the Events to record.
-    pub fn saying(mut self, events: Vec<PendingEvent>) -> Self {
+    pub(crate) fn with_events(mut self, events: Vec<PendingEvent>) -> Self {
         self.events = events;
         self
+    }
+
+    /// The former name of `with_events`.
+    #[doc(hidden)]
+    pub fn saying(self, events: Vec<PendingEvent>) -> Self {
+        self.with_events(events)
     }
 
     /// Sets the reason for this step, if there is one.

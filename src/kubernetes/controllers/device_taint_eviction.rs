@@ -173,7 +173,7 @@ impl Controller for DeviceTaintEvictionController {
             marked.push((key, pod.metadata.uid));
         }
         match (marked.is_empty(), users.is_empty()) {
-            (false, _) => ReconcilePlan::then(calls, marked).saying(events),
+            (false, _) => ReconcilePlan::then(calls, marked).with_events(events),
             (true, false) => ReconcilePlan::done_until(UNBOUND_POD_RECHECK_DELAY),
             (true, true) => ReconcilePlan::done(),
         }

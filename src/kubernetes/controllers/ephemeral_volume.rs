@@ -88,7 +88,7 @@ impl Controller for EphemeralVolumeController {
                     let error = pod.foreign_claim(&existing.metadata.name);
                     let message = format!("ephemeral volume {}: {error}", volume.name);
                     events.warn("FailedBinding", message);
-                    return ReconcilePlan::retry().saying(events.take());
+                    return ReconcilePlan::retry().with_events(events.take());
                 }
             }
         }

@@ -311,7 +311,7 @@ impl GarbageCollector {
             let lost = dangling.iter().chain(&waiting);
             let calls =
                 lost.filter_map(|owner| remove_owner_reference(latest, owner.uid)).collect();
-            return ReconcilePlan::last(calls).saying(events);
+            return ReconcilePlan::last(calls).with_events(events);
         }
         let propagation = if !waiting.is_empty() && view.caches.count_dependents(uid) > 0 {
             let waits =
@@ -320,7 +320,7 @@ impl GarbageCollector {
                 // The objects may form an ownership cycle, which would deadlock the deletion.
                 let calls = unblock_owner_deletion(latest);
                 return ReconcilePlan::then(calls, GcPhase::Unblocking(latest.clone()))
-                    .saying(events);
+                    .with_events(events);
             }
             DeletionPropagation::Foreground
         } else if has_finalizer(latest.meta(), &FINALIZER_ORPHAN) {
@@ -330,7 +330,7 @@ impl GarbageCollector {
         } else {
             DeletionPropagation::Background
         };
-        ReconcilePlan::last(vec![build_delete_call(latest, propagation)]).saying(events)
+        ReconcilePlan::last(vec![build_delete_call(latest, propagation)]).with_events(events)
     }
 
     fn cache_absent_owner(&mut self, owner: OwnerIdentity) {

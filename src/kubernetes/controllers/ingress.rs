@@ -94,7 +94,7 @@ impl Controller for IngressController {
         let call = status_update_call(&ingress, json!({"loadBalancer": {"ingress": addresses}}));
         let mut events = EventBuilder::about(Kind::Ingress, &ingress.metadata);
         events.say("Sync", "Scheduled for sync");
-        ReconcilePlan::last(vec![call]).saying(events.take())
+        ReconcilePlan::last(vec![call]).with_events(events.take())
     }
 }
 

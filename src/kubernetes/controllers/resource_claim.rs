@@ -91,7 +91,7 @@ impl ResourceClaimController {
                         pod_claim.name
                     );
                     events.warn("FailedResourceClaimCreation", message);
-                    return ReconcilePlan::retry().saying(events.take());
+                    return ReconcilePlan::retry().with_events(events.take());
                 }
             }
         }

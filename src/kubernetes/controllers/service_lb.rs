@@ -113,7 +113,7 @@ impl Controller for ServiceLbController {
             let mut updated = Service::clone(service);
             updated.metadata.set_finalizer(&FINALIZER, true);
             let calls = vec![build_update_call(updated, ObjectPart::Main)];
-            return ReconcilePlan::then(calls, Some(delay)).saying(events.take());
+            return ReconcilePlan::then(calls, Some(delay)).with_events(events.take());
         };
         let elapsed = view.now.0.since(requested_at.0);
         if elapsed < delay {
@@ -123,7 +123,7 @@ impl Controller for ServiceLbController {
         provisioned.set_ingress(Some(&view.caches.next_free_balancer_address()));
         events.say("EnsuredLoadBalancer", "Ensured load balancer");
         ReconcilePlan::then(vec![build_update_call(provisioned, ObjectPart::Status)], None)
-            .saying(events.take())
+            .with_events(events.take())
     }
 
     fn resume(
@@ -172,7 +172,7 @@ fn delete_load_balancer(service: &Arc<Service>) -> ReconcilePlan<Option<Span>> {
     events.say("DeletedLoadBalancer", "Deleted load balancer");
     let patch = Box::new(Patch::RemoveFinalizers(vec![FINALIZER]));
     let call = ApiCall::Patch { kind: Kind::Service, key: service.metadata.key(), patch };
-    ReconcilePlan::last(vec![call]).saying(events.take())
+    ReconcilePlan::last(vec![call]).with_events(events.take())
 }
 
 #[cfg(test)]

@@ -220,17 +220,17 @@ impl Controller for TaintEvictionController {
             events.push(EvictionEvent::Cancelled.about(key));
         }
         match self.evictions.get(key).copied() {
-            None | Some(TaintEvictionState::Deleted) => ReconcilePlan::done().saying(events),
+            None | Some(TaintEvictionState::Deleted) => ReconcilePlan::done().with_events(events),
             Some(TaintEvictionState::Scheduled(timer)) if timer.due > view.now => {
-                ReconcilePlan::done_until(timer.due.0.since(view.now.0)).saying(events)
+                ReconcilePlan::done_until(timer.due.0.since(view.now.0)).with_events(events)
             }
             Some(TaintEvictionState::Scheduled(_) | TaintEvictionState::Due) => {
                 events.push(EvictionEvent::Marked.about(key));
                 self.evictions.insert(key.clone(), TaintEvictionState::Deleting);
-                add_disruption_target(view.now, key).saying(events)
+                add_disruption_target(view.now, key).with_events(events)
             }
             Some(TaintEvictionState::Deleting) => {
-                add_disruption_target(view.now, key).saying(events)
+                add_disruption_target(view.now, key).with_events(events)
             }
         }
     }

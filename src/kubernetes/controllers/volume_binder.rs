@@ -304,7 +304,7 @@ fn sync_bound_claim(
         };
         let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
         ReconcilePlan::then(vec![status_patch(claim.into())], VolumeBinderPhase::End)
-            .saying(events.take())
+            .with_events(events.take())
     };
     match volume {
         None if name.is_empty() => lost(
@@ -384,12 +384,12 @@ fn mark_claim_pending(
 ) -> ReconcilePlan<VolumeBinderPhase> {
     if claim.status.phase == PENDING || claim.status.phase.is_empty() {
         return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
-            .saying(events.take());
+            .with_events(events.take());
     }
     let status = PersistentVolumeClaimStatus { phase: PENDING, ..Default::default() };
     let claim = PersistentVolumeClaim { status, ..PersistentVolumeClaim::clone(claim) };
     ReconcilePlan::then(vec![status_patch(claim.into())], VolumeBinderPhase::End)
-        .saying(events.take())
+        .with_events(events.take())
 }
 
 /// Source: `emitEventForUnboundDelayBindingClaim`.
@@ -426,14 +426,14 @@ fn request_provisioning(
         let message = format!("storageclass.storage.k8s.io \"{}\" not found", claim.class());
         events.warn("ProvisioningFailed", message);
         return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
-            .saying(events.take());
+            .with_events(events.take());
     };
     let provisioner = class.driver();
     if !class.provisions() || class.is_gone() {
         let message = format!("no volume plugin matched name: {provisioner}");
         events.warn("ProvisioningFailed", message);
         return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period)
-            .saying(events.take());
+            .with_events(events.take());
     }
     if claim.metadata.annotations.get(&PROVISIONER) == Some(&provisioner) {
         return ReconcilePlan::done_until(view.config.pvclaimbinder_sync_period);
@@ -448,7 +448,7 @@ fn request_provisioning(
     );
     let patch = Box::new(Patch::Annotations(vec![(PROVISIONER, Some(provisioner))]));
     let call = ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
-    ReconcilePlan::then(vec![call], VolumeBinderPhase::End).saying(events.take())
+    ReconcilePlan::then(vec![call], VolumeBinderPhase::End).with_events(events.take())
 }
 
 #[cfg(test)]

@@ -155,7 +155,7 @@ impl VolumeProvisioner {
             let driver = &class.provisioner;
             let message = format!("{driver} does not support block volume provisioning");
             events.warn("ProvisioningFailed", message);
-            return ReconcilePlan::done().saying(events.take());
+            return ReconcilePlan::done().with_events(events.take());
         }
         let (remaining, first) = self.start_or_poll_operation(meta.uid, view.now);
         if first {
@@ -165,7 +165,7 @@ impl VolumeProvisioner {
             events.say("Provisioning", message);
         }
         if !remaining.is_zero() {
-            return ReconcilePlan::done_until(remaining).saying(events.take());
+            return ReconcilePlan::done_until(remaining).with_events(events.take());
         }
         self.started_at.remove(&meta.uid);
         let node = node.flatten().map(AsRef::as_ref);
@@ -184,7 +184,7 @@ impl VolumeProvisioner {
             vec![ApiCall::Create { object: volume.into() }],
             None,
         )
-        .saying(events.take())
+        .with_events(events.take())
     }
 
     /// If the driver has no capacity for the selected node, clears the selection so that the pod is
@@ -204,10 +204,10 @@ impl VolumeProvisioner {
             let patch = Box::new(Patch::Annotations(vec![(SELECTED_NODE, None)]));
             let call =
                 ApiCall::Patch { kind: Kind::PersistentVolumeClaim, key: claim.key(), patch };
-            return ReconcilePlan::last(vec![call]).saying(events.take());
+            return ReconcilePlan::last(vec![call]).with_events(events.take());
         }
         ReconcilePlan::done_until(self.next_backoff(claim.metadata.uid, class.is_on_machines()))
-            .saying(events.take())
+            .with_events(events.take())
     }
 
     /// Expands a volume whose claim requests more than its capacity.
@@ -238,14 +238,14 @@ impl VolumeProvisioner {
             events.say("Resizing", format!("External resizer is resizing volume {}", key.name));
         }
         if !remaining.is_zero() {
-            return ReconcilePlan::done_until(remaining).saying(events.take());
+            return ReconcilePlan::done_until(remaining).with_events(events.take());
         }
         self.started_at.remove(&claim.metadata.uid);
         events.say("VolumeResizeSuccessful", "Resize volume succeeded");
         let mut volume = PersistentVolume::clone(volume);
         volume.spec.capacity.insert(arcstr::literal!("storage"), requested);
         let call = ApiCall::Update { object: volume.into(), part: ObjectPart::Main };
-        plan_calls_after_capacity_update(None, vec![call], None).saying(events.take())
+        plan_calls_after_capacity_update(None, vec![call], None).with_events(events.take())
     }
 
     fn delete_volume(

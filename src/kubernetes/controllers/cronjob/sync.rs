@@ -114,7 +114,7 @@ impl CronJobSync {
     fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: CronJobPhase) -> CronJobPlan {
         self.phase = phase;
         let events = self.events.take();
-        ReconcilePlan::then(calls, self).saying(events)
+        ReconcilePlan::then(calls, self).with_events(events)
     }
 
     fn delete_job_call(&self, name: &Str) -> ApiCall {
@@ -188,12 +188,12 @@ impl CronJobSync {
                     self.cron.status.active.retain(|active| active.uid != job.uid);
                     self.events.say("MissingJob", format!("Active job went missing: {}", job.name));
                 }
-                Err(_) => return ReconcilePlan::retry().saying(self.events.said),
+                Err(_) => return ReconcilePlan::retry().with_events(self.events.said),
                 Ok(_) => {}
             }
         }
         if reread.is_some() && fresh.is_none() {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         }
         self.sync_active_jobs(view)
     }
@@ -340,7 +340,7 @@ impl CronJobSync {
         results: &[CallResult],
     ) -> CronJobPlan {
         let Some(job) = results.first().and_then(response_object).cloned() else {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         };
         let owned =
             job.meta().controller().is_some_and(|owner| owner.uid == self.cron.metadata.uid);
@@ -374,7 +374,7 @@ impl CronJobSync {
 
     fn finish_sync(self: Box<Self>, failed: bool) -> CronJobPlan {
         if failed {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         }
         ReconcilePlan {
             reason: None,

@@ -99,7 +99,7 @@ impl DaemonSetSync {
         if set.spec.selector.is_empty() {
             let text = "This daemon set is selecting all pods. A non-empty selector is required.";
             sync.events.warn("SelectingAll", text.to_owned());
-            return ReconcilePlan::done().saying(sync.events.said);
+            return ReconcilePlan::done().with_events(sync.events.said);
         }
         if meta.is_terminating() {
             return ReconcilePlan::done();
@@ -120,7 +120,7 @@ impl DaemonSetSync {
     ) -> DaemonSetPlan {
         self.phase = phase;
         let events = self.events.take();
-        ReconcilePlan::then(calls, self).saying(events)
+        ReconcilePlan::then(calls, self).with_events(events)
     }
 
     pub(super) fn resume_sync(
@@ -419,7 +419,7 @@ impl DaemonSetSync {
             return self.finish_sync(view);
         }
         if is_retry {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         }
         let call = ApiCall::Get { kind: Kind::DaemonSet, key: self.set.key() };
         self.send_calls(vec![call], DaemonSetPhase::Reread)
@@ -432,7 +432,7 @@ impl DaemonSetSync {
         results: &[CallResult],
     ) -> DaemonSetPlan {
         let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         };
         // The counts belong to the generation that was synced, not to a newer one.
         let mut set = DaemonSet::clone(fresh);
@@ -451,7 +451,7 @@ impl DaemonSetSync {
             let waits = pods.filter_map(|pod| time_until_available(pod, min_ready, view.now));
             requeue_after = waits.filter(|span| *span > Span::ZERO).chain(requeue_after).min();
         }
-        ReconcilePlan::finish(self.failed, requeue_after).saying(self.events.said)
+        ReconcilePlan::finish(self.failed, requeue_after).with_events(self.events.said)
     }
 }
 

@@ -149,7 +149,7 @@ impl DeploymentSync {
             message.clone(),
         ));
         if !has_progress_deadline(&self.deployment) {
-            return ReconcilePlan::retry().saying(self.events);
+            return ReconcilePlan::retry().with_events(self.events);
         }
         let reason_and_message = (reason::FAILED_CREATE, message);
         self.set_progressing_condition(view, ConditionStatus::False, reason_and_message);

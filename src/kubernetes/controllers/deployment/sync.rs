@@ -148,7 +148,7 @@ impl DeploymentSync {
             if !calls.is_empty() {
                 self.current_step = step;
                 let (events, reason) = (std::mem::take(&mut self.events), self.reason.take());
-                return ReconcilePlan::then(calls, self).saying(events).because(reason);
+                return ReconcilePlan::then(calls, self).with_events(events).because(reason);
             }
         }
         let after =
@@ -156,7 +156,7 @@ impl DeploymentSync {
         after
             .flatten()
             .map_or_else(ReconcilePlan::done, ReconcilePlan::done_until)
-            .saying(self.events)
+            .with_events(self.events)
             .because(self.reason)
     }
 
@@ -219,7 +219,7 @@ impl DeploymentSync {
                 let failed = results.iter().any(is_failure);
                 return if failed { ReconcilePlan::retry() } else { self.run_steps(view) };
             }
-            DeploymentStep::Fail => return ReconcilePlan::retry().saying(self.events),
+            DeploymentStep::Fail => return ReconcilePlan::retry().with_events(self.events),
             DeploymentStep::Resize(resize) => {
                 if results.iter().all(Result::is_ok) {
                     self.record_scaled_event(&resize);
@@ -238,7 +238,7 @@ impl DeploymentSync {
         for result in &results {
             match response_object(result) {
                 Some(object) => self.store_written_object(object),
-                None => return ReconcilePlan::retry().saying(self.events),
+                None => return ReconcilePlan::retry().with_events(self.events),
             }
         }
         self.run_steps(view)

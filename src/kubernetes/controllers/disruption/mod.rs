@@ -145,7 +145,7 @@ fn warn_of_multiple_budgets(view: &ControllerView<'_>, key: &ObjectKey) -> Recon
     );
     let mut events = EventBuilder::about(Kind::Pod, &pod.metadata);
     events.warn("MultiplePodDisruptionBudgets", message);
-    ReconcilePlan::done().saying(events.take())
+    ReconcilePlan::done().with_events(events.take())
 }
 
 /// Formats a selector as Go does.

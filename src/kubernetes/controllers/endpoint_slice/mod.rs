@@ -191,7 +191,7 @@ impl Controller for EndpointSliceController {
         if needs_retry || service.metadata.is_terminating() || service.shares_out_by_zone() {
             tracked.doubt();
         }
-        plan_slice_writes(service, changes, needs_retry).saying(events)
+        plan_slice_writes(service, changes, needs_retry).with_events(events)
     }
 
     fn resume(
@@ -227,7 +227,7 @@ impl Controller for EndpointSliceController {
         let error = &status.message;
         let message = format!("Error updating Endpoint Slices for Service {key}: {error}");
         let event = PendingEvent::warning(progress.service, FAILED_TO_UPDATE, message);
-        ReconcilePlan::retry().saying(vec![event])
+        ReconcilePlan::retry().with_events(vec![event])
     }
 }
 

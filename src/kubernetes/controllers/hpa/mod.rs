@@ -425,7 +425,7 @@ fn apply_decision(
     let kind = view.caches.served(target.kind).unwrap_or(target.kind);
     let call = ApiCall::Patch { kind, key: target_key, patch };
     let events = std::mem::take(&mut decision.events);
-    ReconcilePlan::then(vec![call], HpaPhase::Scale(Box::new(decision))).saying(events)
+    ReconcilePlan::then(vec![call], HpaPhase::Scale(Box::new(decision))).with_events(events)
 }
 
 /// Writes the status if it changed, and requeues after one sync period.
@@ -439,12 +439,12 @@ fn update_status(
     decision.scaler.status.desired_replicas = decision.desired;
     if decision.scaler.status == scaler.status {
         let period: Span = view.config.hpa.sync_period;
-        return ReconcilePlan::done_until(period).saying(events);
+        return ReconcilePlan::done_until(period).with_events(events);
     }
     // The resource version prevents a stale sync from overwriting newer state.
     let object = Arc::new(decision.scaler).into_object();
     let call = ApiCall::Update { object, part: ObjectPart::Status };
-    ReconcilePlan::then(vec![call], HpaPhase::Report).saying(events)
+    ReconcilePlan::then(vec![call], HpaPhase::Report).with_events(events)
 }
 
 #[cfg(test)]

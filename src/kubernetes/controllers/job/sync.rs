@@ -113,7 +113,7 @@ impl JobSync {
     fn send_calls(mut self: Box<Self>, calls: Vec<ApiCall>, phase: JobPhase) -> JobReconcilePlan {
         self.phase = phase;
         let events = self.events.take();
-        ReconcilePlan::then(calls, self).saying(events)
+        ReconcilePlan::then(calls, self).with_events(events)
     }
 
     pub(super) fn resume_sync(
@@ -376,7 +376,8 @@ impl JobSync {
 
     fn finish_sync(self: Box<Self>) -> JobReconcilePlan {
         let after = self.plan.as_ref().and_then(|plan| plan.after);
-        ReconcilePlan::finish(self.failed || self.finalizer_failed, after).saying(self.events.said)
+        ReconcilePlan::finish(self.failed || self.finalizer_failed, after)
+            .with_events(self.events.said)
     }
 
     fn record_event(&mut self, (is_warning, reason, message): JobEvent) {

@@ -46,49 +46,69 @@ struct ReadyTimestamps {
 }
 
 impl NodeHealthData {
-    /// Updates the health data from `node` and its Lease.
+    /// Updates the health data from the kubelet's two kinds of heartbeat: the node's status and its Lease.
+    pub(crate) fn observe(
+        previous: Option<NodeHealthData>,
+        node: &Node,
+        lease: Option<&Lease>,
+        now: Time,
+    ) -> NodeHealthData {
+        let ready = node.status.conditions.get(&READY).map(|condition| ReadyTimestamps {
+            heartbeat: condition.last_heartbeat_time,
+            transition: condition.last_transition_time,
+        });
+        let mut health = match previous {
+            Some(previous) => previous.with_status(ready, now),
+            // The controller cannot know how old the first status that it sees is, so the node gets a full
+            // grace period.
+            None if ready.is_some() => Self::starting_at(now, ready),
+            // The kubelet has never posted a status, so it has been silent since the Node was created.
+            None => Self::starting_at(node.metadata.creation_timestamp.unwrap_or_default(), None),
+        };
+
+        // The kubelet's clock may be wrong. Its timestamp only shows that the Lease was renewed, and
+        // the grace period starts now.
+        if let Some(lease) = lease
+            && lease.spec.renew_time > health.lease_renewed
+        {
+            health.lease_renewed = lease.spec.renew_time;
+            health.probe = now;
+        }
+        health
+    }
+
+    /// The former name of `observe`.
+    #[doc(hidden)]
     pub fn look(
         previous: Option<NodeHealthData>,
         node: &Node,
         lease: Option<&Lease>,
         now: Time,
     ) -> NodeHealthData {
-        let current = node.status.conditions.get(&READY).map(|condition| ReadyTimestamps {
-            heartbeat: condition.last_heartbeat_time,
-            transition: condition.last_transition_time,
-        });
-        let created = node.metadata.creation_timestamp.unwrap_or_default();
-        let fresh = |at| NodeHealthData {
-            ready: current,
-            probe: at,
-            ready_transition: at,
-            lease_renewed: None,
-        };
-        let mut health = match previous {
-            None if current.is_none() => fresh(created),
-            None => fresh(now),
-            Some(previous) => match (previous.ready, current) {
-                (None, None) => previous,
-                (None, Some(_)) | (Some(_), None) => fresh(now),
-                (Some(old), Some(new)) if old.heartbeat != new.heartbeat => NodeHealthData {
-                    ready: current,
-                    probe: now,
-                    ready_transition: if old.transition == new.transition {
-                        previous.ready_transition
-                    } else {
-                        now
-                    },
-                    lease_renewed: previous.lease_renewed,
-                },
-                (Some(_), Some(_)) => previous,
-            },
-        };
-        let renewed = lease.and_then(|lease| lease.spec.renew_time);
-        if renewed.is_some() && renewed > health.lease_renewed {
-            health.lease_renewed = renewed;
-            health.probe = now;
+        Self::observe(previous, node, lease, now)
+    }
+
+    fn starting_at(at: Time, ready: Option<ReadyTimestamps>) -> NodeHealthData {
+        NodeHealthData { ready, probe: at, ready_transition: at, lease_renewed: None }
+    }
+
+    fn with_status(mut self, ready: Option<ReadyTimestamps>, now: Time) -> NodeHealthData {
+        // If the Ready condition was added or removed, there are no timestamps to compare.
+        if self.ready.is_some() != ready.is_some() {
+            return Self::starting_at(now, ready);
         }
-        health
+
+        // This controller changes the condition too, but only the kubelet changes its heartbeat time.
+        if let (Some(old), Some(new)) = (self.ready, ready)
+            && old.heartbeat != new.heartbeat
+        {
+            self.ready = ready;
+            self.probe = now;
+            if old.transition != new.transition {
+                self.ready_transition = now;
+            }
+        }
+        self
     }
 
     /// Whether the grace period has passed since the last heartbeat.
@@ -182,7 +202,7 @@ mod tests {
     fn heartbeat_timeout_uses_the_controller_clock() {
         // The kubelet's clock is far behind; only changes to its timestamps matter.
         let config = Config::default();
-        let first = NodeHealthData::look(
+        let first = NodeHealthData::observe(
             None,
             &node_with_heartbeat(0),
             Some(&lease_renewed_at(3)),
@@ -190,7 +210,7 @@ mod tests {
         );
         assert!(!first.is_silent(&config, time_at_secs(1049)));
         assert!(first.is_silent(&config, time_at_secs(1050)));
-        let second = NodeHealthData::look(
+        let second = NodeHealthData::observe(
             Some(first),
             &node_with_heartbeat(0),
             Some(&lease_renewed_at(13)),
@@ -203,9 +223,9 @@ mod tests {
     #[test]
     fn status_update_counts_as_a_heartbeat() {
         let config = Config::default();
-        let first = NodeHealthData::look(None, &node_with_heartbeat(0), None, time_at_secs(0));
+        let first = NodeHealthData::observe(None, &node_with_heartbeat(0), None, time_at_secs(0));
         let second =
-            NodeHealthData::look(Some(first), &node_with_heartbeat(40), None, time_at_secs(40));
+            NodeHealthData::observe(Some(first), &node_with_heartbeat(40), None, time_at_secs(40));
         assert!(!second.is_silent(&config, time_at_secs(89)));
         assert_eq!(second.ready_transition, time_at_secs(0), "the status is the same as before");
     }

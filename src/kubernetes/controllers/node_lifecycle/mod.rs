@@ -2,6 +2,7 @@
 //!
 //! | File | Contents |
 //! |---|---|
+//! | `health_check` | the periodic check of all nodes |
 //! | `heartbeat_monitor` | detecting missed heartbeats and computing the resulting conditions |
 //! | `zone_eviction_rates` | per-zone eviction rates |
 //! | `condition_taints` | taints derived from conditions |
@@ -25,6 +26,7 @@
 
 pub mod condition_taints;
 mod config;
+mod health_check;
 mod health_check_writes;
 pub mod heartbeat_monitor;
 pub mod zone_eviction_rates;
@@ -32,8 +34,8 @@ pub mod zone_eviction_rates;
 use std::sync::Arc;
 
 use crate::api::conditions::ConditionStatus;
-use crate::api::well_known_constants::{NS_KUBE_NODE_LEASE, READY};
-use crate::api::{Kind, Lease, Node, ObjectKey, Pod, Resource, Str, Uid};
+use crate::api::well_known_constants::READY;
+use crate::api::{Kind, Node, ObjectKey, Pod, Resource, Str, Uid};
 use crate::kernel::{OrderedMap, Span};
 use crate::wire::api::{ApiCall, VerbAndSubresource};
 
@@ -43,9 +45,9 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 use condition_taints::NoExecuteAction;
 pub use config::Config;
-use health_check_writes::{mark_pods_not_ready, pod_not_ready_event};
+use health_check_writes::{ReadyChange, mark_pods_not_ready, pod_not_ready_event};
 use heartbeat_monitor::NodeHealthData;
-use zone_eviction_rates::{DisruptionChange, NodeZone, ReadyCounts, ZoneTracker};
+use zone_eviction_rates::{DisruptionChange, NodeZone, ZoneTracker};
 
 #[doc(hidden)]
 pub use crate::aliases::node_lifecycle::*;
@@ -161,7 +163,7 @@ impl Controller for NodeLifecycleController {
             .keys()
             .for_each(|name| queue.add(NodeLifecycleKey::Health(name.clone())));
         let counts = self.monitor_node_health(view, queue);
-        match self.zones.judge(&counts, &view.config.node_lifecycle, view.now.0) {
+        match self.zones.update_states(&counts, &view.config.node_lifecycle, view.now.0) {
             DisruptionChange::None => {}
             DisruptionChange::AllDown => self.stop_evictions(view, queue),
             DisruptionChange::Recovered => {
@@ -211,13 +213,8 @@ impl Controller for NodeLifecycleController {
                 if answers.iter().any(is_failure) {
                     return ReconcilePlan::retry();
                 }
-                self.update_taints_and_pods(
-                    view,
-                    name,
-                    before,
-                    ConditionStatus::Unknown,
-                    Vec::new(),
-                )
+                let ready = ReadyChange { before, after: ConditionStatus::Unknown };
+                self.update_taints_and_pods(view, name, ready, Vec::new())
             }
             (NodeLifecyclePhase::Mark { pods, first }, key) => {
                 let answers = &answers[first.min(answers.len())..];
@@ -231,7 +228,7 @@ impl Controller for NodeLifecycleController {
                 let retries =
                     matches!(key, NodeLifecycleKey::Pod(_)) && answers.iter().any(is_failure);
                 ReconcilePlan::finish(retries, None)
-                    .saying(marked.map(|(pod, _)| pod_not_ready_event(pod)).collect())
+                    .with_events(marked.map(|(pod, _)| pod_not_ready_event(pod)).collect())
             }
             (NodeLifecyclePhase::Taint(name), NodeLifecycleKey::Turn(zone)) => {
                 let Some(waiting) = self.zones.queue(zone) else { return ReconcilePlan::done() };
@@ -298,75 +295,6 @@ impl NodeLifecycleController {
         }
     }
 
-    /// Checks every node, enqueues those that need an update, and returns the counts per zone.
-    fn monitor_node_health(
-        &mut self,
-        view: &ControllerView<'_>,
-        queue: &mut QueueHandle<'_, NodeLifecycleKey>,
-    ) -> OrderedMap<NodeZone, ReadyCounts> {
-        let config = &view.config.node_lifecycle;
-        let mut counts: OrderedMap<NodeZone, ReadyCounts> = OrderedMap::new();
-        let namespace = NS_KUBE_NODE_LEASE;
-        let nodes: Vec<&Arc<Node>> = view.caches.all::<Node>().iter().collect();
-        self.monitor_new_nodes(view, &nodes);
-        let (tracks_nodes, zones) = (self.zones.tracks_nodes(), &mut self.zones);
-        // Nodes, their states and their Leases are all sorted by name, so they can be iterated together
-        // without lookups.
-        let mut states = self.nodes.iter_mut();
-        let mut leases = view.caches.in_namespace::<Lease>(&namespace).peekable();
-        for node in nodes {
-            let name = &node.metadata.name;
-            while leases.next_if(|lease| lease.metadata.name < *name).is_some() {}
-            let lease = leases.next_if(|lease| lease.metadata.name == *name);
-            let Some((_, state)) = states.find(|(other, _)| *other == name) else { break };
-            state.health =
-                NodeHealthData::look(Some(state.health), node, lease.map(Arc::as_ref), view.now);
-            let reported = node.status.conditions.status(&READY);
-            let timed_out = state.health.is_silent(config, view.now);
-            let ready = if timed_out { Some(ConditionStatus::Unknown) } else { reported };
-            if !state.registered {
-                zones.ensure(&state.zone, config);
-            }
-            let mut needs_sync = !state.registered || state.retry_pod_updates || state.clear_taints;
-            needs_sync |= timed_out && reported != Some(ConditionStatus::Unknown);
-            if node.metadata.labels.get(&zone_eviction_rates::LABEL_EXCLUDE_DISRUPTION).is_none() {
-                match counts.get_mut(&state.zone) {
-                    Some(count) => count.add(ready),
-                    None => counts.entry(state.zone.clone()).or_default().add(ready),
-                }
-            }
-            let is_settled = !tracks_nodes
-                && ready == Some(ConditionStatus::True)
-                && node.spec.taints.is_empty();
-            // Do not queue a node for tainting before its conditions are written.
-            if !is_settled
-                && let (Some(ready), Some(waiting)) = (ready, zones.queue(&state.zone))
-                && reported == Some(ready)
-            {
-                needs_sync |= update_taint_queue(view, node, ready, waiting);
-            }
-            if needs_sync {
-                queue.add(NodeLifecycleKey::Health(name.clone()));
-            }
-        }
-        counts
-    }
-
-    fn monitor_new_nodes(&mut self, view: &ControllerView<'_>, nodes: &[&Arc<Node>]) {
-        if self.nodes.keys().eq(nodes.iter().map(|node| &node.metadata.name)) {
-            return;
-        }
-        for node in nodes {
-            self.nodes.entry(node.metadata.name.clone()).or_insert_with(|| MonitoredNode {
-                health: NodeHealthData::look(None, node, None, view.now),
-                zone: NodeZone::of(node),
-                registered: false,
-                clear_taints: false,
-                retry_pod_updates: false,
-            });
-        }
-    }
-
     /// When all zones are down, clears the taint queues and removes the NoExecute taints.
     fn stop_evictions(
         &mut self,
@@ -384,30 +312,6 @@ impl NodeLifecycleController {
                 queue.add(NodeLifecycleKey::Health(name.clone()));
             }
         }
-    }
-}
-
-/// Adds the node to the taint queue or removes it. Returns whether its taints must change immediately.
-fn update_taint_queue(
-    view: &ControllerView<'_>,
-    node: &Node,
-    ready: ConditionStatus,
-    waiting: &mut zone_eviction_rates::TaintQueue,
-) -> bool {
-    let name = &node.metadata.name;
-    match condition_taints::no_execute_action(node, ready, view.now) {
-        NoExecuteAction::Now(change) => {
-            if ready == ConditionStatus::True {
-                waiting.remove(name);
-            }
-            !change.is_empty()
-        }
-        NoExecuteAction::Wait => {
-            waiting.lacks_taint(name);
-            waiting.add(name);
-            false
-        }
-        NoExecuteAction::Done => false,
     }
 }
 

@@ -6,8 +6,10 @@ use super::super::work_queue_runner::Runner;
 use super::*;
 use crate::api::conditions::Condition;
 use crate::api::pod::Toleration;
-use crate::api::well_known_constants::{LABEL_ZONE, TAINT_NOT_READY, TAINT_UNREACHABLE};
-use crate::api::{ObjectMeta, TaintEffect, Time};
+use crate::api::well_known_constants::{
+    LABEL_ZONE, NS_KUBE_NODE_LEASE, TAINT_NOT_READY, TAINT_UNREACHABLE,
+};
+use crate::api::{Lease, ObjectMeta, TaintEffect, Time};
 
 fn new_harness() -> Harness {
     Harness::new(&[

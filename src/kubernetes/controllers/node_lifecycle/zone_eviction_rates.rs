@@ -130,8 +130,19 @@ impl ZoneTracker {
         self.states.iter().map(|(zone, state)| (zone, *state))
     }
 
-    /// Recomputes the zone states and eviction rates.
+    /// The former name of `update_states`.
+    #[doc(hidden)]
     pub fn judge(
+        &mut self,
+        counts: &OrderedMap<NodeZone, ReadyCounts>,
+        config: &Config,
+        now: SimTime,
+    ) -> DisruptionChange {
+        self.update_states(counts, config, now)
+    }
+
+    /// Recomputes the zone states and eviction rates.
+    pub(crate) fn update_states(
         &mut self,
         counts: &OrderedMap<NodeZone, ReadyCounts>,
         config: &Config,
@@ -345,10 +356,18 @@ mod tests {
     #[test]
     fn partial_disruption_stops_evictions_in_small_zones_and_slows_large_ones() {
         let (mut zones, config) = tracker_with_two_zones();
-        zones.judge(&ready_counts_by_zone(&[("a", 1, 4), ("b", 10, 41)]), &config, time_at_secs(0));
+        zones.update_states(
+            &ready_counts_by_zone(&[("a", 1, 4), ("b", 10, 41)]),
+            &config,
+            time_at_secs(0),
+        );
         assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.0);
         assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.01);
-        zones.judge(&ready_counts_by_zone(&[("a", 0, 5), ("b", 51, 0)]), &config, time_at_secs(5));
+        zones.update_states(
+            &ready_counts_by_zone(&[("a", 0, 5), ("b", 51, 0)]),
+            &config,
+            time_at_secs(5),
+        );
         assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.1, "one zone alone may be down");
         assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.1);
     }
@@ -358,18 +377,21 @@ mod tests {
         let (mut zones, config) = tracker_with_two_zones();
         let down = ready_counts_by_zone(&[("a", 0, 5), ("b", 0, 5)]);
         assert_eq!(
-            zones.judge(
+            zones.update_states(
                 &ready_counts_by_zone(&[("a", 5, 0), ("b", 5, 0)]),
                 &config,
                 time_at_secs(0)
             ),
             DisruptionChange::None
         );
-        assert_eq!(zones.judge(&down, &config, time_at_secs(5)), DisruptionChange::AllDown);
+        assert_eq!(zones.update_states(&down, &config, time_at_secs(5)), DisruptionChange::AllDown);
         assert_eq!(zone_eviction_rate(&mut zones, "a"), 0.0);
-        assert_eq!(zones.judge(&down, &config, time_at_secs(10)), DisruptionChange::None);
+        assert_eq!(zones.update_states(&down, &config, time_at_secs(10)), DisruptionChange::None);
         let up = ready_counts_by_zone(&[("a", 1, 4), ("b", 0, 5)]);
-        assert_eq!(zones.judge(&up, &config, time_at_secs(15)), DisruptionChange::Recovered);
+        assert_eq!(
+            zones.update_states(&up, &config, time_at_secs(15)),
+            DisruptionChange::Recovered
+        );
         assert_eq!(zone_eviction_rate(&mut zones, "b"), 0.1);
     }
 

@@ -81,11 +81,11 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
             self.expectations.creations_observed(key, missing + batch.remaining);
         }
         if missing > 0 || batch.remaining == 0 {
-            return Self::update_status(view, sync, false).saying(events.said);
+            return Self::update_status(view, sync, false).with_events(events.said);
         }
         let size = (batch.size * 2).min(batch.remaining);
         Self::create_batch(sync, SlowStartBatch { size, remaining: batch.remaining - size })
-            .saying(events.said)
+            .with_events(events.said)
     }
 
     fn delete_pods(
@@ -125,7 +125,7 @@ impl<O: ReplicaSetLike> ReplicaSetController<O> {
         let mut events = EventBuilder::about(O::KIND, &sync.rs.metadata);
         let expectations = (&mut self.expectations, key);
         sync.record_failure(&record_pod_deletions(&mut events, expectations, &pods, &answers));
-        Self::update_status(view, sync, false).saying(events.said)
+        Self::update_status(view, sync, false).with_events(events.said)
     }
 }
 

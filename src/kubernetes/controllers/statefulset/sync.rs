@@ -144,7 +144,7 @@ impl StatefulSetSync {
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
         self.phase = phase;
         let events = self.events.take();
-        ReconcilePlan::then(calls, self).saying(events)
+        ReconcilePlan::then(calls, self).with_events(events)
     }
 
     pub(super) fn resume_sync(
@@ -378,7 +378,7 @@ impl StatefulSetSync {
         let waits = |pod: &Arc<Pod>| time_until_available(pod, min_ready, view.now);
         let pods = if min_ready > 0 { self.pods.as_slice() } else { &[] };
         let after = pods.iter().filter_map(waits).filter(|span| *span > Span::ZERO).min();
-        ReconcilePlan::finish(self.failed, after).saying(self.events.said)
+        ReconcilePlan::finish(self.failed, after).with_events(self.events.said)
     }
 }
 

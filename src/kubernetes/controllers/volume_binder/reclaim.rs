@@ -80,5 +80,5 @@ fn mark_volume_failed(
     events.warn(reason, message.clone());
     let status = PersistentVolumeStatus { phase: FAILED, message };
     let failed = PersistentVolume { status, ..volume.clone() };
-    ReconcilePlan::last(vec![status_patch(failed.into())]).saying(events.take())
+    ReconcilePlan::last(vec![status_patch(failed.into())]).with_events(events.take())
 }

@@ -48,7 +48,7 @@ impl StatefulSetSync {
         results: &[CallResult],
     ) -> ReconcilePlan<Box<StatefulSetSync>> {
         let Some(fresh) = refetched_object(results, self.set.as_ref()) else {
-            return ReconcilePlan::retry().saying(self.events.said);
+            return ReconcilePlan::retry().with_events(self.events.said);
         };
         self.set = fresh.clone();
         self.update_status(view, true)
