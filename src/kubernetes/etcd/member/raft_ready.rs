@@ -4,12 +4,13 @@
 //! completes. A vote therefore costs one fsync.
 //! Source: etcd-io/etcd:server/etcdserver/raft.go `start`; dissertation 10.2.1.
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use super::{FSYNC, Member, MemberExitReason, send_watch_responses, timer_msg};
 use crate::kernel::Slot;
 use crate::raft::{
-    Index, MessageBody, NodeId, NodeStateChange, ProgressState, Ready, Role, Snapshot,
+    Index, MessageBody, NodeId, NodeStateChange, ProgressState, Ready, Role, Snapshot, Write,
 };
 use crate::wire::Cx;
 use crate::wire::etcd::{Command, EtcdTimer, PeerMessage, RaftSnapshotPayload};
@@ -34,33 +35,22 @@ impl Member {
         ready: &mut Ready<Arc<Command>, RaftSnapshotPayload>,
     ) {
         self.report_raft_facts(cx, &ready.facts);
+
+        // A leader replicates entries while it writes them, because it counts itself toward the
+        // majority only after its own fsync.
         if self.is_leader() {
             self.send_peer_messages(cx, &mut ready.messages);
         }
-        let after = &mut ready.messages;
-        after.append(&mut ready.messages_after_write);
-        match ready.write.take() {
-            Some(write) if !self.disk.can_append(&write) => {
-                self.exit = Some(MemberExitReason::Panic("missing log entry"));
+
+        ready.messages.append(&mut ready.messages_after_write);
+        if let Some(write) = ready.write.take() {
+            if self.write_then_send(cx, write, &mut ready.messages).is_break() {
                 return;
             }
-            Some(write) if write.must_sync => {
-                if !self.check_disk_space_or_exit() {
-                    return;
-                }
-                self.inject_early_ack_bug(cx, after);
-                let after = if after.is_empty() { Vec::new() } else { std::mem::take(after) };
-                let stream = (!cx.is_latency_suspended()).then(|| cx.chance(FSYNC));
-                let span = self.disk.begin_fsync(write, after, stream);
-                cx.after(span, timer_msg(EtcdTimer::Synced));
-            }
-            Some(write) => {
-                self.disk.save(&write);
-                self.node.persisted(write.number);
-                self.send_peer_messages(cx, after);
-            }
-            None => self.send_peer_messages(cx, after),
+        } else {
+            self.send_peer_messages(cx, &mut ready.messages);
         }
+
         for read in ready.reads.drain(..) {
             self.on_read_index(read);
         }
@@ -69,6 +59,42 @@ impl Member {
         }
         self.handle_leader_change(cx);
         self.serve_ready_reads(cx);
+    }
+
+    /// Writes to the disk, and sends `messages` once that is safe. Returns `Break` if the member has exited.
+    fn write_then_send(
+        &mut self,
+        cx: &mut Cx<'_>,
+        write: Write<Arc<Command>, RaftSnapshotPayload>,
+        messages: &mut Vec<PeerMessage>,
+    ) -> ControlFlow<()> {
+        // The new entries would leave a gap in the log on disk.
+        if !self.disk.can_append(&write) {
+            self.exit = Some(MemberExitReason::Panic("missing log entry"));
+            return ControlFlow::Break(());
+        }
+
+        // A new commit index alone needs no fsync, because the leader repeats it after a crash.
+        if !write.must_sync {
+            self.disk.save(&write);
+            self.node.persisted(write.number);
+            self.send_peer_messages(cx, messages);
+            return ControlFlow::Continue(());
+        }
+
+        if !self.check_disk_space_or_exit() {
+            return ControlFlow::Break(());
+        }
+        self.inject_early_ack_bug(cx, messages);
+
+        // An empty buffer stays with the caller, which reuses its allocation.
+        let deferred = if messages.is_empty() { Vec::new() } else { std::mem::take(messages) };
+        let rng = if cx.is_latency_suspended() { None } else { Some(cx.chance(FSYNC)) };
+        // A member that forgot its vote in a crash could vote twice in one term. So votes, like
+        // acknowledgements of entries, are sent only by `on_fsync_done`.
+        let latency = self.disk.begin_fsync(write, deferred, rng);
+        cx.after(latency, timer_msg(EtcdTimer::Synced));
+        ControlFlow::Continue(())
     }
 
     /// Installs any received snapshot and sends the messages that waited for the fsync.

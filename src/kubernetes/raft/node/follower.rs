@@ -110,54 +110,99 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         self.send(from, MessageBody::AppendAccepted { index: self.log.committed_index() });
     }
 
-    /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (the candidate's log
-    /// must be up to date). A granted response carries the request's term, since a pre-vote is for a future
-    /// term.
+    /// Answers a request for a vote or pre-vote. `request` describes a granted and answered request, and the
+    /// result says what was really decided.
+    ///
+    /// Source: etcd-io/raft:raft.go `Step`.
     pub(super) fn handle_vote_request(
         &mut self,
         request: VoteDecision,
-        last: Position,
+        candidate_last: Position,
     ) -> VoteDecision {
-        let VoteDecision { candidate: from, kind, term, is_transfer, .. } = request;
-        let refuse =
-            |refusal, is_answered| VoteDecision { refusal: Some(refusal), is_answered, ..request };
-        let rejection = MessageBody::VoteResponse { kind, granted: false };
-        if !is_transfer && self.is_bound_by_read_lease() {
-            return refuse(VoteRefusal::ReadLease, false);
-        } else if term < self.term {
-            if kind == VoteKind::PreVote {
-                self.send(from, rejection);
-            }
-            return refuse(VoteRefusal::StaleTerm(self.term), kind == VoteKind::PreVote);
-        } else if term > self.term {
-            if let Some(leader) = self.leader().filter(|_| !is_transfer && self.is_in_lease()) {
-                return refuse(VoteRefusal::HasLeader(leader), false);
-            }
-            // A pre-vote never changes the recipient's term.
-            if kind == VoteKind::Vote {
-                self.become_follower(term, None);
-            }
+        let VoteDecision { candidate, kind, term, .. } = request;
+        if let Some(refusal) = self.lease_refusal(&request) {
+            return ignore_vote_request(request, refusal);
         }
-        let commitment = match self.vote {
-            _ if term > self.term => None,
-            Some(candidate) => (candidate != from).then_some(VoteRefusal::AlreadyVoted(candidate)),
-            None => self.leader().map(VoteRefusal::HasLeader),
-        };
-        let up_to_date = self.log.is_up_to_date(last) || self.has_bug(InjectedRaftBug::NoLogCheck);
-        let behind = VoteRefusal::LogBehind { candidate: last, voter: self.log.last_position() };
-        if let Some(refusal) = (!up_to_date).then_some(behind).or(commitment) {
+
+        if term < self.term {
+            let refusal = VoteRefusal::StaleTerm(self.term);
+            return match kind {
+                // A pre-candidate does not raise its term, so it must learn the current one from a response.
+                VoteKind::PreVote => self.reject_vote_request(request, refusal),
+                VoteKind::Vote => ignore_vote_request(request, refusal),
+            };
+        }
+        // A pre-vote never changes the recipient's term.
+        if term > self.term && kind == VoteKind::Vote {
+            self.become_follower(term, None);
+        }
+
+        if let Some(refusal) = self.vote_refusal(&request, candidate_last) {
             self.apply_timer_reset_bug();
-            self.send(from, rejection);
-            return refuse(refusal, true);
+            return self.reject_vote_request(request, refusal);
         }
-        self.send_with_term(term, from, MessageBody::VoteResponse { kind, granted: true });
+
+        // The response carries the request's term, because a pre-vote is for a future term.
+        self.send_with_term(term, candidate, MessageBody::VoteResponse { kind, granted: true });
         if kind == VoteKind::Vote {
             self.restart_election_timer();
-            if self.vote.replace(from).is_none() {
-                self.record_fact(NodeStateChange::Voted { candidate: from, term });
+            let earlier_vote = self.vote.replace(candidate);
+            if earlier_vote.is_none() {
+                self.record_fact(NodeStateChange::Voted { candidate, term });
             }
         }
         request
+    }
+
+    /// Why this member ignores a request in favor of a leader that it has heard from recently.
+    fn lease_refusal(&self, request: &VoteDecision) -> Option<VoteRefusal> {
+        // In a transfer, the leader itself has asked for the election.
+        if request.is_transfer {
+            return None;
+        }
+        // The leader serves reads without asking a majority, so a second leader would make them stale.
+        if self.is_bound_by_read_lease() {
+            return Some(VoteRefusal::ReadLease);
+        }
+        // One member that cannot reach the leader must not depose it while the others can.
+        if request.term > self.term && self.is_in_lease() {
+            return self.leader().map(VoteRefusal::HasLeader);
+        }
+        None
+    }
+
+    /// Why this member refuses a request whose term is not stale, or `None` if it grants the request.
+    ///
+    /// Source: Raft paper 5.2 (one vote per term, first come first served) and 5.4.1 (the candidate's log
+    /// must be up to date).
+    fn vote_refusal(
+        &self,
+        request: &VoteDecision,
+        candidate_last: Position,
+    ) -> Option<VoteRefusal> {
+        // A committed entry is on a majority, so this keeps a candidate that lacks one from winning.
+        if !self.log.is_up_to_date(candidate_last) && !self.has_bug(InjectedRaftBug::NoLogCheck) {
+            let voter_last = self.log.last_position();
+            return Some(VoteRefusal::LogBehind { candidate: candidate_last, voter: voter_last });
+        }
+        // Only a pre-vote can still have a later term, and this term's vote does not bind that one.
+        if request.term > self.term {
+            return None;
+        }
+
+        match self.vote {
+            // A repeated request gets the same answer, because the first response may have been lost.
+            Some(voted_for) if voted_for == request.candidate => None,
+            // With one vote per member, a term cannot have two majorities.
+            Some(voted_for) => Some(VoteRefusal::AlreadyVoted(voted_for)),
+            None => self.leader().map(VoteRefusal::HasLeader),
+        }
+    }
+
+    fn reject_vote_request(&mut self, request: VoteDecision, refusal: VoteRefusal) -> VoteDecision {
+        let rejection = MessageBody::VoteResponse { kind: request.kind, granted: false };
+        self.send(request.candidate, rejection);
+        VoteDecision { refusal: Some(refusal), is_answered: true, ..request }
     }
 
     /// Forgets the current leader, so that votes can be granted before the timeout.
@@ -174,4 +219,8 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
             self.record_role_change(role, before, term);
         }
     }
+}
+
+fn ignore_vote_request(request: VoteDecision, refusal: VoteRefusal) -> VoteDecision {
+    VoteDecision { refusal: Some(refusal), is_answered: false, ..request }
 }
