@@ -41,6 +41,7 @@ use super::client_names::client_name;
 use explainer::Explainer;
 
 pub use causes::{BlamedStep, CauseSearch, Causes, Problem, find_causes, top_level_owner};
+pub(crate) use chain::member_name;
 pub use chain::{Link, Relation};
 pub use condition::Condition;
 pub(crate) use diagnosis::is_transfer_term;

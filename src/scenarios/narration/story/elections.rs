@@ -1,18 +1,20 @@
 //! Reports etcd's elections: a lost quorum, the rounds without a winner, and the winner with its votes.
 
 use crate::LineSeverity;
-use crate::explanation::{Condition, is_transfer_term, lost_quorum};
+use crate::explanation::{Condition, is_transfer_term, lost_quorum, member_name};
 use crate::kernel::{OrderedSet, SimTime, Span};
 use crate::number_format::rounded_duration;
+use crate::observe::{Fact, FactId, FactKind};
 use crate::runner::Run;
 use crate::simulation_texts::narration::NarrationMessage;
 use crate::simulation_texts::story::StoryText;
 use crate::simulation_texts::waits::ChainText;
 use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::observer_notes::{Note, RaftNote, RaftRole};
 
+use super::Story;
 use super::story_line::{StoryLine, list_names};
 use super::timeline::Timeline;
-use super::{Story, StoryFact};
 
 /// Election rounds without a winner are reported after this long, even if the election is still going on.
 const MAX_SILENCE: Span = Span::mins(5);
@@ -27,20 +29,27 @@ struct Candidacy {
     member: String,
     term: u64,
     /// The ID of the recorded event in which the member was elected leader.
-    victory: Option<crate::observe::FactId>,
+    victory: Option<FactId>,
 }
 
 impl Elections {
-    pub(super) fn on_role(&mut self, fact: StoryFact<'_>) {
-        let (member, term) =
-            (fact.field("member").to_owned(), fact.field("term").parse().unwrap_or(0));
-        let victory = (fact.field("role") == "leader").then_some(fact.id);
-        if victory.is_some() {
-            self.0.retain(|earlier| earlier.term != term);
-        }
-        if victory.is_some() || fact.field("role") == "candidate" {
-            self.0.push(Candidacy { at: fact.at, member, term, victory });
-        }
+    pub(super) fn on_role(&mut self, id: FactId, fact: &Fact) {
+        let FactKind::Noted(Note::Raft(RaftNote::Role { member, term, role, .. })) = fact.what
+        else {
+            return;
+        };
+
+        let victory = match role {
+            RaftRole::Leader => {
+                // The candidacies that remain are reported as rounds without a winner.
+                self.0.retain(|candidacy| candidacy.term != term);
+                Some(id)
+            }
+            RaftRole::Candidate => None,
+            // A pre-vote begins no term, so it is not a round.
+            RaftRole::PreCandidate | RaftRole::Follower => return,
+        };
+        self.0.push(Candidacy { at: fact.at, member: member_name(member), term, victory });
     }
 
     pub(super) fn since(&self) -> Option<SimTime> {

@@ -3,7 +3,8 @@
 use crate::LineSeverity;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::fact_sentence::{format_fact, object_name, workload_of};
-use crate::observe::FactFields;
+use crate::kernel::SimTime;
+use crate::observe::{FactFields, Observation};
 
 use crate::simulation_texts::story::{ComponentMessage, StoryText};
 use crate::simulation_texts::{Key as _, Lang};
@@ -27,75 +28,157 @@ const NOTABLE_EVENTS: [(Kind, &str); 8] = [
     (Kind::CronJob, "JobAlreadyActive"),
 ];
 
-impl Story {
-    pub(super) fn on_event(&mut self, fact: StoryFact<'_>) {
-        let Some((kind, key)) = &fact.fields.object else { return };
-        let (reason, message) = (fact.field("reason"), fact.field("message"));
-        let stored = || {
-            Some(NarratedPod::new(
-                Pod::of(fact.observation.model.get(*kind, key)?)?,
-                fact.observation,
-            ))
-        };
-        let pod = self.pods.get(key).filter(|_| *kind == Kind::Pod).cloned().or_else(stored);
-        let is_warning =
-            fact.field("type") == "Warning" || message.ends_with("probe, will be restarted");
-        // Also check the message, because the Event for a canceled eviction has the same reason.
-        let is_eviction = reason == "TaintManagerEviction" && message.starts_with("Marking");
-        let is_told = is_eviction
-            || NOTABLE_EVENTS.contains(&(*kind, reason))
-            || is_warning && !REDUNDANT_REASONS.contains(&reason);
-        let is_routine =
-            pod.as_ref().map_or(reason == "Unhealthy", |pod| is_routine(pod, reason, message));
-        let is_about_trial = reason == "UnexpectedJob"
-            && self.tried_cron_jobs.contains(key)
-            && message.ends_with(&format!(" {}-manual", key.name));
-        if !is_told || is_routine || is_about_trial {
-            return;
+/// A Kubernetes Event, and the object that it is about.
+struct ObservedEvent<'f> {
+    kind: Kind,
+    key: &'f ObjectKey,
+    /// What is known about the object, if it is a pod.
+    pod: Option<NarratedPod>,
+    reason: &'f str,
+    message: &'f str,
+    is_warning: bool,
+}
+
+impl ObservedEvent<'_> {
+    fn is_eviction(&self) -> bool {
+        // The Event for a canceled eviction has the same reason.
+        self.reason == "TaintManagerEviction" && self.message.starts_with("Marking")
+    }
+
+    fn is_notable(&self) -> bool {
+        if self.is_eviction() || NOTABLE_EVENTS.contains(&(self.kind, self.reason)) {
+            return true;
         }
-        let subject =
-            match (&pod, cron_job_of(key, fact.observation).filter(|_| *kind == Kind::Job)) {
-                (Some(pod), _) => pod.owner.clone(),
-                (None, Some(cron_job)) => object_name(Kind::CronJob, &cron_job),
-                (None, None) if *kind == Kind::ReplicaSet => {
-                    workload_of(*kind, key, None, fact.observation)
-                }
-                (None, None) => object_name(*kind, key),
-            };
-        if is_eviction {
-            return self.on_eviction(fact, subject);
+        self.is_warning && !REDUNDANT_REASONS.contains(&self.reason)
+    }
+
+    /// Whether the Event is an expected consequence of what was already reported about its pod.
+    fn is_routine(&self) -> bool {
+        let is_failed_probe = self.reason == "Unhealthy";
+        // The Event of a probe can arrive after its pod was deleted.
+        let Some(pod) = &self.pod else { return is_failed_probe };
+
+        let is_known_unready =
+            pod.was_ready && !pod.is_ready && self.message.starts_with("Readiness");
+        // A failed image pull causes three Events. Only the first contains the error.
+        let repeats_pull_error = self.message.ends_with("Error: ErrImagePull")
+            || self.message.ends_with("Error: ImagePullBackOff");
+        pod.is_system
+            || repeats_pull_error
+            || (is_failed_probe && (pod.is_ending || is_known_unready))
+    }
+
+    /// The name under which the Event is reported. Users know their workloads, not the objects that
+    /// controllers create for them.
+    fn subject(&self, observation: &Observation) -> String {
+        if let Some(pod) = &self.pod {
+            return pod.owner.clone();
         }
-        let tone = if is_warning { LineSeverity::Warning } else { LineSeverity::Neutral };
-        let text = translate_message(message, self.lang);
-        let text = match reason {
-            "Failed" if message.starts_with("Failed to pull") => {
+        if self.kind == Kind::Job
+            && let Some(cron_job) = cron_job_of(self.key, observation)
+        {
+            return object_name(Kind::CronJob, &cron_job);
+        }
+        if self.kind == Kind::ReplicaSet {
+            return workload_of(self.kind, self.key, None, observation);
+        }
+        object_name(self.kind, self.key)
+    }
+
+    fn text(&self, lang: Lang) -> String {
+        let text = translate_message(self.message, lang);
+        match self.reason {
+            // This is the status that `kubectl get pods` shows, and so the term that users search for.
+            "Failed" if self.message.starts_with("Failed to pull") => {
                 format!("ImagePullBackOff: {text}")
             }
             "Failed" | "Unhealthy" => text,
-            _ => format!("{reason}: {text}"),
-        };
-        let folding = if is_warning { Folding::Lasting } else { Folding::Similar };
-        let mut line = StoryLine::sentence(fact.at, (tone, format!("{subject}: {text}")))
-            .about(&subject, folding);
-        // Leave names, numbers and addresses out of the pattern, so that Events that differ only in those are
-        // merged as repeats.
-        let message = shorten_message(message);
-        let words = message
-            .split(' ')
-            .filter(|word| !word.contains(|ch: char| ch == '-' || ch.is_ascii_digit()));
-        line.pattern = words.fold(reason.to_owned(), |pattern, word| pattern + word);
-        if let Some(pod) = &pod {
-            line = line.with_member(fact.name(), &pod.node);
+            reason => format!("{reason}: {text}"),
         }
-        line.withdrawal = match &pod {
-            Some(pod) if reason == "Unhealthy" && !pod.was_ready => Withdrawal::IfReady,
-            Some(_) if reason == "FailedMount" => self.start_up_withdrawal(),
+    }
+
+    /// The reason and the message without names, numbers and addresses, so that Events that differ only in
+    /// those are merged as repeats.
+    fn pattern(&self) -> String {
+        let mut pattern = self.reason.to_owned();
+        for word in shorten_message(self.message).split(' ') {
+            if !word.contains(|ch: char| ch == '-' || ch.is_ascii_digit()) {
+                pattern.push_str(word);
+            }
+        }
+        pattern
+    }
+}
+
+impl Story {
+    pub(super) fn on_event(&mut self, fact: StoryFact<'_>) {
+        let Some(event) = self.read_event(&fact) else { return };
+        if !event.is_notable() || event.is_routine() || self.is_about_trial_job(&event) {
+            return;
+        }
+
+        let subject = event.subject(fact.observation);
+        if event.is_eviction() {
+            self.on_eviction(fact, subject);
+        } else {
+            let line = self.event_line(fact.at, &event, &subject);
+            self.timeline.add(fact.as_outcome(line));
+        }
+    }
+
+    fn read_event<'f>(&self, fact: &'f StoryFact<'_>) -> Option<ObservedEvent<'f>> {
+        let (kind, key) = fact.fields.object.as_ref()?;
+        let message = fact.field("message");
+        Some(ObservedEvent {
+            kind: *kind,
+            key,
+            pod: if *kind == Kind::Pod { self.involved_pod(key, fact.observation) } else { None },
+            reason: fact.field("reason"),
+            message,
+            // The kubelet records a restart after a failed probe as a Normal Event.
+            is_warning: fact.field("type") == "Warning"
+                || message.ends_with("probe, will be restarted"),
+        })
+    }
+
+    fn involved_pod(&self, key: &ObjectKey, observation: &Observation) -> Option<NarratedPod> {
+        if let Some(pod) = self.pods.get(key) {
+            return Some(pod.clone());
+        }
+        // The story tracks a pod only from its first change, which a pod of a dump may never have.
+        let stored = Pod::of(observation.model.get(Kind::Pod, key)?)?;
+        Some(NarratedPod::new(stored, observation))
+    }
+
+    /// Whether the CronJob controller warns about a Job that Prova itself started to try the CronJob.
+    fn is_about_trial_job(&self, event: &ObservedEvent<'_>) -> bool {
+        event.reason == "UnexpectedJob"
+            && self.tried_cron_jobs.contains(event.key)
+            && event.message.ends_with(&format!(" {}-manual", event.key.name))
+    }
+
+    fn event_line(&self, at: SimTime, event: &ObservedEvent<'_>, subject: &str) -> StoryLine {
+        let text = format!("{subject}: {}", event.text(self.lang));
+        let mut line = if event.is_warning {
+            StoryLine::sentence(at, (LineSeverity::Warning, text)).about(subject, Folding::Lasting)
+        } else {
+            StoryLine::sentence(at, (LineSeverity::Neutral, text)).about(subject, Folding::Similar)
+        };
+        line.pattern = event.pattern();
+        if let Some(pod) = &event.pod {
+            line = line.with_member(&event.key.name, &pod.node);
+        }
+
+        line.withdrawal = match &event.pod {
+            // A probe may fail while the pod starts. That matters only if the pod does not become ready.
+            Some(pod) if event.reason == "Unhealthy" && !pod.was_ready => Withdrawal::IfReady,
+            Some(_) if event.reason == "FailedMount" => self.start_up_withdrawal(),
             // Drop this warning if a scaling decision follows soon, because an autoscaler has no metrics
             // until its first pods have been measured.
-            None if reason == "FailedGetResourceMetric" => Withdrawal::IfReady,
+            None if event.reason == "FailedGetResourceMetric" => Withdrawal::IfReady,
             Some(_) | None => Withdrawal::Never,
         };
-        self.timeline.add(fact.as_outcome(line));
+        line
     }
 
     /// Reports that a CronJob has created a Job. This uses the creation of the Job object, because the
@@ -130,16 +213,6 @@ impl Story {
             self.timeline.add(fact.as_outcome(line.with_member(&workload, "")));
         }
     }
-}
-
-/// Whether an Event about a pod is an expected consequence of what was already reported about the pod.
-fn is_routine(pod: &NarratedPod, reason: &str, message: &str) -> bool {
-    let is_known_unready = pod.was_ready && !pod.is_ready && message.starts_with("Readiness");
-    pod.is_system
-        || reason == "Unhealthy" && (pod.is_ending || is_known_unready)
-        // A failed image pull causes three Events. Report only the first, which contains the error.
-        || message.ends_with("Error: ErrImagePull")
-        || message.ends_with("Error: ImagePullBackOff")
 }
 
 /// Returns the severity and the sentence for a recorded simulation event. Any message from a Kubernetes

@@ -185,6 +185,10 @@ impl Story {
         if fact.at.since(self.last_tick) >= TICK {
             self.tick(fact.at, false);
         }
+
+        if fact.at > BOOT_END {
+            self.elections.on_role(id, fact);
+        }
         let mut pod = None;
         if let FactKind::Changed(change) = &fact.what {
             pod = self.track_pod(fact.at, change, observation);
@@ -193,6 +197,7 @@ impl Story {
                 self.on_autoscaler_change(id, fact.at, change, scaler, observation);
             }
         }
+
         let mut aspects = describe_fact(fact, &observation.directory);
         // Report a restart before the readiness change that is in the same status update.
         aspects.stable_sort_by_key(|fields| fields.what != "pod.restarted");
@@ -214,7 +219,6 @@ impl Story {
             what if what.starts_with("node.") => self.on_node_fact(fact),
             "access.denied" => self.add_own_line(fact, fact.field("user")),
             "pod.held" | "access.warned" | "etcd.restored" => self.add_own_line(fact, fact.name()),
-            "raft.role" if fact.at > BOOT_END => self.elections.on_role(fact),
             "lease.leader" if fact.at > BOOT_END => self.add_own_line(fact, ""),
             "endpoints.ready" => self.on_endpoints(fact),
 

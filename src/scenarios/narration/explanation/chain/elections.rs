@@ -28,7 +28,7 @@ crate::simulation_texts::texts! {
     }
 }
 
-fn member_name(id: u64) -> String {
+pub(crate) fn member_name(id: u64) -> String {
     format!("etcd-{}", member_number(id))
 }
 

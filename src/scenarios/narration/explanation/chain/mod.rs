@@ -19,6 +19,8 @@ mod pods;
 mod scheduling;
 mod start;
 
+pub(crate) use elections::member_name;
+
 use crate::LineSeverity;
 use crate::fact_sentence::format_fact;
 use crate::kernel::{SimTime, Span};
