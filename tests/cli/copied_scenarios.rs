@@ -21,13 +21,11 @@ fn copy_scenario(test: &str, name: &str, lang: &str) -> PathBuf {
 }
 
 /// The names of the listed scenarios, and of those in subfolders.
-///
-/// `scale` is left out: its manifests are outside its folder, so they are not copied.
 fn scenario_names() -> Vec<String> {
     let mut names: Vec<String> =
         embedded_assets::scenarios().into_iter().map(|(name, _)| name).collect();
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
-    for subfolder in ["bugs", "raft", "sessions"] {
+    for subfolder in ["bugs", "raft", "scale", "sessions"] {
         for entry in std::fs::read_dir(root.join(subfolder)).unwrap() {
             let file = entry.unwrap().file_name().into_string().unwrap();
             if let Some(name) = file.strip_suffix(".ron") {

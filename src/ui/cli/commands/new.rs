@@ -193,13 +193,19 @@ fn read_builtin_scenario(
     };
     let loaded = load(&[path.as_str()], &Overrides::default(), &embedded_assets::EmbeddedSources);
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
-    let siblings = loaded.files.iter().filter_map(|file| {
-        let name = file.name.strip_prefix(folder)?.trim_start_matches('/');
-        let text =
-            embedded_assets::text(&file.name).filter(|_| atomic_write::is_contained_path(name))?;
-        Some((name.to_owned(), translation::translate_file(name, text, screen.lang)))
-    });
-    let mut siblings: OrderedMap<String, String> = siblings.collect();
+    let mut siblings = OrderedMap::new();
+    for file in loaded.files.iter() {
+        // A scenario in a subfolder may use the shared manifests above it. Its copy gets them beside it.
+        let name = file.name.strip_prefix(folder).or(file.name.strip_prefix("scenarios"));
+        if let Some(name) = name.map(|name| name.trim_start_matches('/'))
+            && atomic_write::is_contained_path(name)
+            && let Some(text) = embedded_assets::text(&file.name)
+        {
+            let text = text.replace("\"../manifests/", "\"manifests/");
+            siblings.insert(name.to_owned(), translation::translate_file(name, &text, screen.lang));
+        }
+    }
+
     let scenario = path.strip_prefix(folder).unwrap_or(&path).trim_start_matches('/');
     Ok((siblings.remove(scenario).unwrap_or_default(), siblings))
 }
