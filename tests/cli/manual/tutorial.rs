@@ -14,7 +14,7 @@ fn is_same_line(documented: &str, actual: &str) -> bool {
 
 /// Runs the command of a `console` block. A line `…` in the block matches any lines, and `> FILE` saves the output.
 /// Returns the block with the actual lines.
-fn assert_transcript(block: &str, exit_code: i32, directory: &Path) -> String {
+pub(super) fn assert_transcript(block: &str, exit_code: i32, directory: &Path) -> String {
     let (command, expected) = block.split_once('\n').unwrap();
     let mut rewritten = format!("{command}\n");
     let (command, file) = command.split_once(" > ").unwrap_or((command, ""));
