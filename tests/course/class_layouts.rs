@@ -188,6 +188,22 @@ fn a_class_beside_another_upload_gets_a_command_that_keeps_the_options() {
 }
 
 #[test]
+fn a_class_with_an_extra_level_beside_another_upload_gets_the_command_too() {
+    let files = inside("Odev", &three_uploads());
+    let unpacked = inside("Odev", &files);
+    let zipped = vec![("Odev.zip".to_owned(), zip_of(files))];
+    for (class, folder) in [(unpacked, "Odev/Odev"), (zipped, "Odev.zip/Odev")] {
+        let dir = test_dir("layouts-extra-level");
+        write_all(&[class, upload("late.zip", true)].concat(), &dir.join("class"));
+        let command = format!("grade class --students-in {folder}");
+        let printed = grade("grade class", &dir).1;
+        assert!(printed.contains(&format!("run: prova {command}")), "{printed}");
+        let rows = grade(&command, &dir).0;
+        assert_eq!(rows, ["ada passed", "ben passed", "can passed", "late passed"]);
+    }
+}
+
+#[test]
 fn copies_of_an_exercise_in_a_workspace_are_one_student() {
     let dir = test_dir("layouts-copies");
     for suffix in ["", " - Copy", " - Copy (2)"] {

@@ -143,23 +143,28 @@ impl<'s, 'f> Level<'s, 'f> {
         }
     }
 
-    /// The largest child that could itself be a class. `depth` is as in [`Level::read`].
+    /// The largest child that could itself be a class, or the folder inside it that holds that class. `depth` is
+    /// as in [`Level::read`].
     fn inner_class(&self, depth: usize) -> Option<&'s str> {
         // In a larger class, two hand-ins in one folder are a student's two attempts.
         let min_hand_ins = self.hand_ins.len().min(HAND_INS_OF_A_CLASS);
         let mut candidates = Vec::new();
         for child in self.hand_ins.iter().copied() {
-            let inner = Level::read(self.submissions, self.folders, child, depth + 1);
+            let mut inner = Level::read(self.submissions, self.folders, child, depth + 1);
+            for inner_depth in depth + 2..=MAX_DEPTH {
+                let Some(only) = inner.only_child() else { break };
+                inner = Level::read(self.submissions, self.folders, only, inner_depth);
+            }
             let count = inner.hand_ins.len();
             if count >= min_hand_ins
                 && !inner.has_moodle_name
                 && inner.may_be_class()
                 && inner.is_class()
             {
-                candidates.push((count, child));
+                candidates.push((count, inner.path));
             }
         }
-        candidates.into_iter().max().map(|(_, child)| child)
+        candidates.into_iter().max().map(|(_, path)| path)
     }
 
     /// Whether Moodle has named every hand-in, so that their names tell the students apart.
