@@ -29,7 +29,13 @@ pub fn seems_closed<'o>(
     // A source whose values a dump omits stays unresolved, because it could name any port.
     let find_visible =
         |kind: Kind, name: &Str| find(kind, name).filter(|source| !is_content_omitted(source));
-    let container = &container.with_values(&find_visible);
+    // Only `envFrom` is resolved. A `valueFrom` often holds another host's address, whose port would excuse a
+    // wrong target port.
+    let mut resolved =
+        Container { env: Vec::new(), ..container.clone() }.with_values(&find_visible);
+    resolved.env.extend(container.env.iter().cloned());
+    let container = &resolved;
+
     workload.pod_spec().is_none_or(|spec| {
         let is_closed =
             |texts: &[String]| is_port_closed(catalog, workload, spec, container, port, texts);
@@ -273,6 +279,25 @@ mod tests {
         assert!(!closed("rabbitmq:3.13-management", 25672));
         assert!(closed("rabbitmq:3.13-management", 8080));
         assert!(closed("shop/queue:1", 25672));
+    }
+
+    #[test]
+    fn address_in_a_referenced_key_does_not_excuse_a_target_port() {
+        let read = |kind, json| Object::from_json(kind, json).expect("an object");
+        let map = json!({"metadata": {"name": "m"}, "data": {"api": "http://api:8080"}});
+        let map = read(Kind::ConfigMap, map);
+        let container = json!({"name": "c", "image": "shop/web:1", "ports": [{"containerPort": 3000}],
+            "env": [{"name": "API", "valueFrom": {"configMapKeyRef": {"name": "m", "key": "api"}}}]});
+        let pod = read(
+            Kind::Pod,
+            json!({"metadata": {"name": "p"}, "spec": {"containers": [container]}}),
+        );
+
+        let container = &pod.pod_spec().expect("a pod").containers[0];
+        let is_closed =
+            |port| seems_closed(Catalog::built_in(), (&pod, container), port, &|_, _| Some(&map));
+        assert!(is_closed(8080));
+        assert!(!is_closed(3000));
     }
 
     #[test]
