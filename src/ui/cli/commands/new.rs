@@ -195,11 +195,13 @@ fn read_builtin_scenario(
     let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
     let mut siblings = OrderedMap::new();
     for file in loaded.files.iter() {
+        // The copies that `many` expands have names such as `app.yaml {n}=1`.
+        let source = file.name.split(" {").next().unwrap_or_default();
         // A scenario in a subfolder may use the shared manifests above it. Its copy gets them beside it.
-        let name = file.name.strip_prefix(folder).or(file.name.strip_prefix("scenarios"));
+        let name = source.strip_prefix(folder).or(source.strip_prefix("scenarios"));
         if let Some(name) = name.map(|name| name.trim_start_matches('/'))
             && atomic_write::is_contained_path(name)
-            && let Some(text) = embedded_assets::text(&file.name)
+            && let Some(text) = embedded_assets::text(source)
         {
             let text = text.replace("\"../manifests/", "\"manifests/");
             siblings.insert(name.to_owned(), translation::translate_file(name, &text, screen.lang));
