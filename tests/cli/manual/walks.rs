@@ -1,11 +1,11 @@
 //! Holds the walks against the source that they quote and the output that they show.
 //!
-//! Excerpts are never rewritten automatically, so that their author rereads the text around them.
+//! Neither is rewritten automatically, so that the author rereads the text and the times around it.
 
 use regex_lite::Regex;
 
 use super::tutorial::assert_transcript;
-use super::{code_blocks, read_page, repository_root};
+use super::{code_blocks, read_page};
 use crate::folder;
 
 const WALKS: [&str; 3] = [
@@ -88,18 +88,13 @@ fn an_excerpt_with_a_changed_missing_or_foreign_line_is_rejected() {
 }
 
 #[test]
-fn walk_transcripts_match_actual_cli_output() {
+fn every_output_is_that_of_the_run() {
     for walk in WALKS {
         let page = read_page(walk);
         let blocks = code_blocks(&page, "console");
         assert!(!blocks.is_empty(), "{walk} shows no output");
-
-        let mut rewritten = page.clone();
         for block in blocks {
-            rewritten = rewritten.replace(block, &assert_transcript(block, 0, &folder("walks")));
-        }
-        if rewritten != page {
-            std::fs::write(repository_root().join(walk), rewritten).unwrap();
+            assert_transcript(block, 0, &folder("walks"));
         }
     }
 }
