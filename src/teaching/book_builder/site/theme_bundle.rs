@@ -50,7 +50,7 @@ fn append_module(
     for line in source.lines().map(str::trim).filter(|line| is_code(line)) {
         if let Some((names, module)) = parse_import(line) {
             let key = append_module(&file.with_file_name(module), seen, script)?;
-            body.extend(["const", &compact_line(names), "=$[\"", &key, "\"];\n"]);
+            body.extend(["const", &compact_line(names), "=", &table_entry(&key), ";\n"]);
         } else if let Some(item) = line.strip_prefix("export ") {
             exports.extend(item.trim_start_matches("async ").split([' ', '(']).nth(1));
             body.extend([&compact_line(item), "\n"]);
@@ -59,9 +59,17 @@ fn append_module(
         }
     }
     let (body, exports) = (join_statements(&body), exports.join(","));
-    script.extend(["$[\"", &name, "\"]??=(()=>{\n", &body]);
+    script.extend([&table_entry(&name), "??=(()=>{\n", &body]);
     script.extend(["return{", &exports, "};})();\n"]);
     Ok(name)
+}
+
+/// The expression for a module in the module table. Every import repeats it, so it is as short as the name allows.
+fn table_entry(file_name: &str) -> String {
+    match file_name.strip_suffix(".js") {
+        Some(stem) if stem.chars().all(|ch| ch.is_ascii_lowercase()) => format!("$.{stem}"),
+        Some(_) | None => format!("$[\"{file_name}\"]"),
+    }
 }
 
 /// Removes a script's comment lines, its indentation and the spaces around its operators.
@@ -70,12 +78,16 @@ pub(super) fn compact_script(source: &str) -> String {
     join_statements(&lines.map(|line| compact_line(line) + "\n").collect::<String>())
 }
 
-/// Removes the line break after each semicolon, unless it may end a comment.
+/// Removes the line break after each semicolon, comma and opening brace, unless it may end a comment.
 fn join_statements(script: &str) -> String {
     let mut out = String::with_capacity(script.len());
     for line in script.lines() {
+        // `select_language` would read two adjacent braces as the start of a translation.
+        if out.ends_with('{') && line.starts_with('{') {
+            out.push('\n');
+        }
         out.push_str(line);
-        if !line.ends_with(';') || line.contains("//") {
+        if !line.ends_with([';', ',', '{']) || line.contains("//") {
             out.push('\n');
         }
     }
@@ -136,11 +148,27 @@ fn parse_import(line: &str) -> Option<(&str, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::{compact_line, compact_script};
+    use super::{compact_line, compact_script, table_entry};
 
     #[test]
     fn a_trailing_comment_keeps_its_line_break() {
         assert_eq!(compact_script("a();\nb(); // c;\nd();\n"), "a();b();// c;\nd();");
+    }
+
+    #[test]
+    fn a_line_break_that_may_end_a_statement_stays() {
+        assert_eq!(compact_script("a = {\nb,\nc,\n}\nd();\n"), "a={b,c,}\nd();");
+    }
+
+    #[test]
+    fn nested_blocks_do_not_become_a_translation_marker() {
+        assert_eq!(compact_script("{\n{\na();\n}\n}\n"), "{\n{a();}\n}\n");
+    }
+
+    #[test]
+    fn a_module_name_is_quoted_unless_it_is_an_identifier() {
+        assert_eq!(table_entry("dom.js"), "$.dom");
+        assert_eq!(table_entry("raft-view.js"), r#"$["raft-view.js"]"#);
     }
 
     #[test]
