@@ -87,7 +87,14 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
             (section, last) = (current_section(&card).to_owned(), String::new());
         }
         last += &text;
-        let line = if current_section(&card) == "kubectl" { "esc x" } else { "enter" };
+        let line = if current_section(&card) == "kubectl" {
+            "esc x"
+        } else if text.contains("Kitabın sırası: 4.") {
+            // The short course is the default here. After this one choice, Enter must keep the book's order.
+            "down enter"
+        } else {
+            "enter"
+        };
         prova::dashboard::key_press::parse_key_sequence(line)
             .into_iter()
             .for_each(|press| app.press(press));
