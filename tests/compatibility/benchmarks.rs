@@ -65,3 +65,9 @@ mod dashboard_0_6_0;
 #[rustfmt::skip]
 #[path = "0.6.0/benches/growth.rs"]
 mod growth_0_6_0;
+#[rustfmt::skip]
+#[path = "0.11.0/benches/dashboard.rs"]
+mod dashboard_0_11_0;
+#[rustfmt::skip]
+#[path = "0.11.0/benches/growth.rs"]
+mod growth_0_11_0;

@@ -45,6 +45,7 @@ mod practice;
 #[path = "../common/program.rs"]
 mod program;
 mod progress_0_10_0;
+mod progress_0_11_0;
 mod progress_0_9_0;
 mod random_input;
 mod remedies;

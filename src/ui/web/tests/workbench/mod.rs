@@ -10,6 +10,7 @@ mod scenes;
 mod script_end;
 mod shell;
 mod stored_0_10_0;
+mod stored_0_11_0;
 mod stored_0_3_0;
 mod stored_0_4_0;
 mod stored_0_5_0;

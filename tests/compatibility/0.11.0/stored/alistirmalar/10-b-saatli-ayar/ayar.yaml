@@ -1,0 +1,8 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ayar
+data:
+  ADRES: odeme.example.com
+  RENK: mavi
+immutable: true
