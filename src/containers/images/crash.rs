@@ -43,6 +43,7 @@ crash_kinds! {
     OldDataDirectory "volumeMounts" { tr: "18. sürümden beri veriler {value} altında tutuluyor, birim ise eski yol olan {subject} yoluna bağlanmış (volumeMounts)", en: "since version 18 the data belongs in {value}, but a volume is mounted at the old path {subject} (volumeMounts)" }
     Uninitialized "command" { tr: "command, {subject} dizinini hazırlayan giriş betiğini (entrypoint) atlıyor; onun yerine args kullanın", en: "command bypasses the image's entrypoint, which would initialize {subject}; use args instead" }
     DirectoryOnFile "volumeMounts" { tr: "{subject} imajda bir dosya, {value} birimi ise bir dizin; birimden tek bir dosya bağlamak için adını subPath ile verin", en: "{subject} is a file in the image, but the volume {value} is a directory; to mount one file of the volume, name it in subPath" }
+    ReadOnlyEtc "volumeMounts" { tr: "{value} birimi /etc dizinine salt okunur bağlandığı için {subject} dosyası oluşturulamıyor; birimi /etc/app gibi bir alt dizine bağlayın ya da subPath ile tek bir dosyasını bağlayın", en: "{subject} cannot be created, because the volume {value} is mounted read-only on /etc; mount it on a subdirectory such as /etc/app, or mount one file with subPath" }
     NoExecutable "command" { tr: "{subject} ne imajda ne de birimlerde var", en: "neither the image nor a volume has the executable {subject}" }
     NotExecutable "command" { tr: "birimdeki {subject} dosyasının çalıştırma izni yok (defaultMode)", en: "the mounted file {subject} has no execute permission (defaultMode)" }
     MissingFile "volumeMounts" { tr: "{value}, {subject} adlı dosyayı ya da modülü bulamıyor; ne imajda ne de birimlerde var", en: "{value} cannot find {subject}, which is neither in the image nor in a volume" }
@@ -52,6 +53,7 @@ crash_kinds! {
     MissingSetting "env" { tr: "program şunu istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "the program requires {subject}, which env and args do not set" }
     MissingCompanion "env" { tr: "{value} verildiğinde program şunu da istiyor, ama env ya da args içinde verilmemiş: {subject}", en: "with {value}, the program also requires {subject}, which env and args do not set" }
     RejectedArgument "args" { tr: "programın bu sürümü şu argümanı kabul etmiyor: {subject}", en: "this version of the program rejects the argument {subject}" }
+    RejectedSize "args" { tr: "program {subject} {value} boyutunu kabul etmiyor; 150M gibi, tam sayı ve tek harfli birimle yazın", en: "the program rejects the size {subject} {value}; write a whole number and a unit of one letter, such as 150M" }
     RejectedSetting "volumeMounts" { tr: "programın bu sürümü {value} dosyasındaki şu ayarı kabul etmiyor: {subject}", en: "this version of the program rejects the setting {subject} in {value}" }
     Daemonizes "volumeMounts" { tr: "{subject} dosyasındaki daemonize yes ayarı sunucuyu arka plana atıyor; konteynerin ilk süreci de bu yüzden bitiyor", en: "daemonize yes in {subject} sends the server to the background, so the container's first process ends" }
     TrailingNewline "env" { tr: "{subject} değeri satır sonu karakteriyle bitiyor (env); değeri base64 ile kodlarken echo -n kullanın", en: "the value of {subject} ends in a newline (env); use echo -n when you encode it with base64" }
@@ -67,6 +69,11 @@ crash_kinds! {
 }
 
 impl CrashKind {
+    /// Whether the container runtime refuses a volume mount, so that no program starts.
+    pub const fn is_refused_mount(self) -> bool {
+        matches!(self, Self::DirectoryOnFile | Self::ReadOnlyEtc)
+    }
+
     /// Creates a reason of this kind for `subject`, such as a path or a variable.
     pub fn about(self, subject: impl Display) -> CrashReason {
         CrashReason { kind: self, subject: subject.to_string(), value: String::new() }

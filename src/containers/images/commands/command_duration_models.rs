@@ -4,6 +4,7 @@
 //! Simplified: unlisted programs have unknown behavior. Listed programs are assumed to succeed unless their
 //! arguments show otherwise.
 
+use crate::crash::Crash;
 use crate::kernel::Span;
 pub(super) use crate::reference::contains_word;
 
@@ -26,6 +27,8 @@ pub(super) enum CommandModel {
         load: StressLoad,
         timeout: Option<Span>,
     },
+    /// Rejects its arguments.
+    Fails(Crash),
     /// The behavior depends on the image.
     Unknown,
     /// Exits with this code if the file is missing. Otherwise the behavior is unknown.

@@ -1,7 +1,6 @@
 //! Predicts the behavior of a container whose command runs without a shell, and applies the catalogue's
 //! startup failure rules to any program.
 
-use crate::api::pod_volumes::VolumeMount;
 use crate::crash::{Crash, CrashKind};
 use crate::kernel::Span;
 
@@ -60,12 +59,7 @@ pub(super) fn direct_behavior(
     lookup: ServiceLookup<'_>,
 ) -> Option<CommandBehavior> {
     let (catalog, container) = (fs.catalog, fs.container);
-    if let Some(VolumeMount { name, mount_path, .. }) = fs.directory_on_file() {
-        // Source: opencontainers/runc:libcontainer/rootfs_linux.go `prepareRootfs`.
-        let error =
-            format!("error mounting \"{name}\" to rootfs at \"{mount_path}\": not a directory");
-        let reason = CrashKind::DirectoryOnFile.about(mount_path).with_value(name);
-        let crash = reason.exits(NOT_STARTED, Span::ZERO).printing(&error);
+    if let Some(crash) = fs.refused_mount() {
         return Some(CommandBehavior { starts: false, ..crash.into_behavior(fs) });
     }
     if let Some(failure) = catalog_failure(fs, environment, false) {

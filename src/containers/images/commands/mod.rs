@@ -11,7 +11,7 @@
 //! | `dry_run` | a bounded run of the shell without a cluster |
 //! | `environment` `service_env_vars` | a program's environment; Service environment variables |
 //! | `command_duration_models` | models of well-known commands |
-//! | `stress_resource_usage` `endless_reads` | resource usage of load generators, and of commands that read an endless device |
+//! | `stress_resource_usage` `stress_sizes` `endless_reads` | resource usage of load generators, and of commands that read an endless device |
 //! | `contacted_hosts` | commands that wait for a Service |
 //! | `image_defaults` `exits_without_command` | the default commands of images |
 //! | `data_directories` | where databases keep their data, and which versions read it |
@@ -45,6 +45,7 @@ mod script_programs;
 mod server_settings;
 mod service_env_vars;
 mod stress_resource_usage;
+mod stress_sizes;
 #[cfg(test)]
 mod tests;
 

@@ -120,6 +120,7 @@ impl Process<'_> {
             (_, Some(Daemonizes::Yes)) => Lifetime::Daemonizes,
             (_, Some(Daemonizes::Maybe)) => Lifetime::MayDaemonize,
             (CommandModel::Done { duration, code }, None) => Lifetime::Exits(duration, code),
+            (CommandModel::Fails(crash), None) => Lifetime::Fails(crash),
             (CommandModel::RunsForever, None) => Lifetime::Forever(StressLoad::default()),
             (CommandModel::GeneratesLoad { load, timeout }, None) => match timeout {
                 Some(duration) => Lifetime::TimedLoad(load, duration),

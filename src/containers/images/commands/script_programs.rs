@@ -35,7 +35,7 @@ use super::image_defaults::{has_entrypoint_script, is_always_restarted, is_serve
 use super::interpreters::is_interpreter;
 use super::process_model::{Lifetime, Process, runs_script};
 use super::server_settings::ServerSettings;
-use super::{StressLoad, service_env_vars};
+use super::{StressLoad, service_env_vars, stress_resource_usage};
 
 /// The ID of the shell session that runs the container's command.
 pub(super) const MAIN: Pid = 1;
@@ -73,6 +73,8 @@ pub struct StartedProgram {
     /// unknown.
     pub ports: Option<Option<Vec<i32>>>,
     pub load: StressLoad,
+    /// The millionths of the node's free memory that the program allocates, in place of `load.memory`.
+    pub free_memory_ppm: Option<u64>,
     /// A copy of the container spec with this program as its command.
     pub container: Option<Arc<Container>>,
     pub nginx: Option<Arc<NginxConfig>>,
@@ -83,6 +85,13 @@ pub struct StartedProgram {
     pub is_reload: bool,
     /// Whether this is the container's main program, whose duration is determined by `ProgramRole`.
     pub is_main: bool,
+}
+
+impl StartedProgram {
+    /// Whether the program is a load generator.
+    pub fn has_load(&self) -> bool {
+        self.load != StressLoad::default() || self.free_memory_ppm.is_some()
+    }
 }
 
 /// The models of the programs in one container, for one run of its process table.
@@ -316,7 +325,10 @@ impl ScriptPrograms<'_> {
             ..ProgramBehavior::default()
         };
         let ports = process.port(lifetime).map(|port| port.map(|port| vec![port]));
-        let mut started = StartedProgram::default();
+        let mut started = StartedProgram {
+            free_memory_ppm: stress_resource_usage::free_memory_ppm(name, process.arguments),
+            ..StartedProgram::default()
+        };
         if let Some(request) = required_request(process, self.default_server(call)) {
             let has_password = || {
                 self.history.get().has_password
@@ -468,9 +480,8 @@ impl ScriptPrograms<'_> {
             started.notice =
                 Some(format!("the program {name} is not simulated; it is assumed to {end}"));
         }
-        behavior.is_announced = started.notice.is_some()
-            || started.ports.is_some()
-            || started.load != StressLoad::default();
+        behavior.is_announced =
+            started.notice.is_some() || started.ports.is_some() || started.has_load();
         if behavior.is_announced {
             let mut all = self.started.take();
             all.push(StartedProgram { pid: call.pid, ..started });

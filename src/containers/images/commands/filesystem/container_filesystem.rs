@@ -129,7 +129,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// The mount of a whole volume, which is a directory, on a file that the image is known to have.
-    pub(crate) fn directory_on_file(&self) -> Option<&'s VolumeMount> {
+    pub(super) fn directory_on_file(&self) -> Option<&'s VolumeMount> {
         let mounts = &self.container.volume_mounts;
         mounts.iter().zip(0_usize..).find_map(|(mount, number)| {
             let path = mount.mount_path.trim_end_matches('/');
@@ -316,7 +316,7 @@ impl<'s> ContainerFs<'s> {
     }
 
     /// Whether the volume is an `emptyDir` that no other container mounts.
-    fn is_private_empty_dir(&self, mount: &VolumeMount) -> bool {
+    pub(super) fn is_private_empty_dir(&self, mount: &VolumeMount) -> bool {
         let volume = self.spec.volumes.iter().find(|volume| volume.name == mount.name);
         volume.is_some_and(|volume| volume.empty_dir.is_some()) && self.is_exclusive_mount(mount)
     }

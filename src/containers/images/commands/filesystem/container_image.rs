@@ -74,7 +74,7 @@ impl ContainerFs<'_> {
             && self.program_or_mirror().interpreter;
         let is_server = || is_server(self.catalog, container);
         match effective_command(self.catalog, container).filter(|_| !is_interpreter) {
-            _ if self.directory_on_file().is_some() => MainProgram::Unknown,
+            _ if self.refused_mount().is_some() => MainProgram::Unknown,
             Some(argv) if is_plain_sleep(&argv) => MainProgram::Sleep,
             Some(argv) if self.needs_shell(&argv) => MainProgram::Script,
             Some(_) | None
@@ -93,7 +93,7 @@ impl ContainerFs<'_> {
     }
 
     /// Whether a command must run in the simulated shell: its program is simulated, may be a mounted script,
-    /// wraps another command or is a network client.
+    /// wraps another command, is a network client or may ask the node for its free memory.
     fn needs_shell(&self, argv: &[Str]) -> bool {
         let Some(path) = argv.first().filter(|path| !self.lacks_executable(path)) else {
             return false;
@@ -106,6 +106,7 @@ impl ContainerFs<'_> {
         (name == "kubectl" || prova_shell::is_simulated(name)) && !is_named_like_utility(path)
             || path.contains('/') && self.is_mounted(path)
             || is_client(name)
+            || name == "stress-ng" && argv.iter().any(|word| word.ends_with(['%', ')']))
             || self.is_busybox_httpd(name)
             || is_wrapper()
             || name == super::image_contents::ENTRYPOINT_SCRIPT

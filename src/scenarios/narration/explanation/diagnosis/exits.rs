@@ -148,7 +148,7 @@ impl Explainer<'_> {
         error: &str,
         crash: Option<&CrashReason>,
     ) -> Finding {
-        let (text, field) = if crash.is_some_and(|crash| crash.kind == CrashKind::DirectoryOnFile) {
+        let (text, field) = if crash.is_some_and(|crash| crash.kind.is_refused_mount()) {
             (ContainerDiagnosis::CannotStart, "volumeMounts")
         } else if error.is_empty() {
             (ContainerDiagnosis::CommandNotFound, "command")
