@@ -44,6 +44,8 @@ mod same_inputs;
 mod serve;
 mod server_settings;
 mod shell;
+#[path = "../side_by_side/mod.rs"]
+mod side_by_side;
 #[path = "../common/size.rs"]
 pub mod size;
 mod storm;

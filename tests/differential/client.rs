@@ -12,7 +12,7 @@ use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
 use ureq::{Agent, Body, http};
 
 use crate::Result;
-use crate::situation::HttpRequest;
+use crate::situation::{HttpRequest, JSON};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Response {
@@ -73,8 +73,14 @@ impl HttpsClient {
     }
 
     pub(crate) fn send(&self, request: &HttpRequest) -> Result<Response> {
+        self.send_accepting(request, JSON)
+    }
+
+    /// Asks for a response of the media type `accept`.
+    pub(crate) fn send_accepting(&self, request: &HttpRequest, accept: &str) -> Result<Response> {
         let failed = |error: String| format!("{} {}: {error}", request.method, request.path);
-        let mut response = self.open(request, Some(Duration::from_secs(120))).map_err(failed)?;
+        let mut response =
+            self.open(request, accept, Some(Duration::from_secs(120))).map_err(failed)?;
         let warnings = response.headers().get_all("warning").iter();
         let warnings =
             warnings.map(|value| String::from_utf8_lossy(value.as_bytes()).into()).collect();
@@ -88,7 +94,7 @@ impl HttpsClient {
     /// one times out with an old etcd.
     pub(crate) fn watch(&self, path: &str) -> Result<impl Iterator<Item = String> + use<>> {
         let response =
-            self.open(&HttpRequest::get(format!("{path}?watch=1&resourceVersion=0")), None)?;
+            self.open(&HttpRequest::get(format!("{path}?watch=1&resourceVersion=0")), JSON, None)?;
         if !response.status().is_success() {
             return Err(format!("watch {path}: {}", response.status()));
         }
@@ -98,12 +104,13 @@ impl HttpsClient {
     fn open(
         &self,
         request: &HttpRequest,
+        accept: &str,
         timeout: Option<Duration>,
     ) -> Result<http::Response<Body>> {
         let mut head = http::Request::builder()
             .method(request.method)
             .uri(format!("https://{}{}", self.address, request.path))
-            .header("accept", "application/json")
+            .header("accept", accept)
             .header("content-type", request.content_type);
         if let Some(token) = &self.token {
             head = head.header("authorization", format!("Bearer {token}"));

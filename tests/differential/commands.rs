@@ -162,7 +162,8 @@ pub fn check_against_records(prova: &Path, only: Option<&GeneratorSelection>) ->
     let allowed = load_allowed_differences()?;
     let mut simulated = Vec::new();
     for batch in test_cases.chunks(PROVA_BATCH) {
-        simulated.extend(driver::run_cases(&mut ProvaServer::start(prova)?, batch)?);
+        let mut server = ProvaServer::start(prova, "cluster.ron", 3)?;
+        simulated.extend(driver::run_cases(&mut server, batch)?);
     }
     let repeat = format!("cargo run -p prova-differential -- --prova {} --only", prova.display());
     compare_records(&real, &simulated, allowed, only.is_none(), &repeat)

@@ -10,6 +10,7 @@
 //! | `record` | records and their text form |
 //! | `compare` `allowed` | record comparison and allowed differences |
 //! | `commands` | recording, storing and checking |
+//! | `node` | the comparison with a real node |
 
 mod allowed;
 mod client;
@@ -19,6 +20,7 @@ mod driver;
 mod generators;
 mod kinds;
 mod names;
+mod node;
 mod normalize;
 mod prova;
 mod real;
@@ -30,6 +32,9 @@ mod tests;
 pub use commands::{
     GeneratorSelection, check_against_records, format_selected_steps, record,
     store_reproducible_records,
+};
+pub use node::{
+    check_node_records, differing_node_records, node_record_names, store_reproducible_node_records,
 };
 
 pub type Result<T> = std::result::Result<T, String>;

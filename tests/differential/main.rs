@@ -6,8 +6,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use prova_differential::{
-    GeneratorSelection, Result, check_against_records, format_selected_steps, record,
-    store_reproducible_records,
+    GeneratorSelection, Result, check_against_records, check_node_records, format_selected_steps,
+    node_record_names, record, store_reproducible_node_records, store_reproducible_records,
 };
 
 const USAGE: &str = "\
@@ -16,6 +16,8 @@ usage: differential --prova PATH [--only SELECTION]   compare Prova with the sto
        differential --record KUBECONFIG --only SELECTION [--patient]
                                                       print the records of a real control plane
        differential --keep FILE FILE                  store the records on which both files agree
+       differential --node PATH [NAME…]               compare Prova with the records of a real node
+       differential --keep-node FOLDER FOLDER         store the node's records on which both folders agree
 SELECTION is GENERATOR, GENERATOR:SEED or GENERATOR:SEED..SEED, or several with commas.";
 
 fn run(args: &[&str]) -> Result<String> {
@@ -32,6 +34,14 @@ fn run(args: &[&str]) -> Result<String> {
         }
         ["--keep", first, second] => {
             store_reproducible_records(Path::new(first), Path::new(second))
+        }
+        ["--node", path] => check_node_records(Path::new(path), &node_record_names()?),
+        ["--node", path, names @ ..] => {
+            let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
+            check_node_records(Path::new(path), &names)
+        }
+        ["--keep-node", first, second] => {
+            store_reproducible_node_records(Path::new(first), Path::new(second))
         }
         _ => Err(USAGE.to_owned()),
     }

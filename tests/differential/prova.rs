@@ -37,15 +37,24 @@ impl Drop for ServerProcess {
 }
 
 impl ProvaServer {
-    pub(crate) fn start(program: &Path) -> Result<ProvaServer> {
+    /// `scenario` is a file of this package.
+    pub(crate) fn start(program: &Path, scenario: &str, node_count: u32) -> Result<ProvaServer> {
         static STARTED: AtomicU32 = AtomicU32::new(0);
         let number = STARTED.fetch_add(1, Ordering::Relaxed);
         let name = format!("prova-differential-{}-{number}.kubeconfig", std::process::id());
         let kubeconfig = std::env::temp_dir().join(name);
         let failed = |error: std::io::Error| format!("{} serve: {error}", program.display());
         let mut command = Command::new(program);
-        command.arg("serve").arg(crate::package_path("cluster.ron"));
-        command.args(["--port", "0", "--paused", "--nodes", "3", "--json", "--kubeconfig"]);
+        command.arg("serve").arg(crate::package_path(scenario));
+        command.args([
+            "--port",
+            "0",
+            "--paused",
+            "--nodes",
+            &node_count.to_string(),
+            "--json",
+            "--kubeconfig",
+        ]);
         command.arg(&kubeconfig).stdin(Stdio::null()).stdout(Stdio::piped());
         let mut process = ServerProcess { child: command.spawn().map_err(failed)?, kubeconfig };
         let mut output = BufReader::new(process.child.stdout.take().ok_or("no standard output")?);
@@ -56,6 +65,10 @@ impl ProvaServer {
             format!("{} serve has not started: {error}\n{line}", program.display())
         })?;
         Ok(ProvaServer { program: program.to_owned(), client, process, _output: output })
+    }
+
+    pub(crate) fn client(&self) -> &HttpsClient {
+        &self.client
     }
 }
 
