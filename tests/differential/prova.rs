@@ -22,9 +22,11 @@ pub(crate) struct ProvaServer {
     _output: BufReader<ChildStdout>,
 }
 
-/// Stops the server and removes its kubeconfig when dropped.
+/// Stops the server and removes its files when dropped.
 struct ServerProcess {
     child: Child,
+    /// The working directory, in which the server saves its session.
+    folder: PathBuf,
     kubeconfig: PathBuf,
 }
 
@@ -32,7 +34,7 @@ impl Drop for ServerProcess {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
-        let _ = std::fs::remove_file(&self.kubeconfig);
+        let _ = std::fs::remove_dir_all(&self.folder);
     }
 }
 
@@ -41,11 +43,14 @@ impl ProvaServer {
     pub(crate) fn start(program: &Path, scenario: &str, node_count: u32) -> Result<ProvaServer> {
         static STARTED: AtomicU32 = AtomicU32::new(0);
         let number = STARTED.fetch_add(1, Ordering::Relaxed);
-        let name = format!("prova-differential-{}-{number}.kubeconfig", std::process::id());
-        let kubeconfig = std::env::temp_dir().join(name);
+        let name = format!("prova-differential-{}-{number}", std::process::id());
+        let folder = std::env::temp_dir().join(name);
+        let kubeconfig = folder.join("kubeconfig");
         let failed = |error: std::io::Error| format!("{} serve: {error}", program.display());
-        let mut command = Command::new(program);
-        command.arg("serve").arg(crate::package_path(scenario));
+        let program_path = program.canonicalize().map_err(failed)?;
+        std::fs::create_dir_all(&folder).map_err(failed)?;
+        let mut command = Command::new(program_path);
+        command.current_dir(&folder).arg("serve").arg(crate::package_path(scenario));
         command.args([
             "--port",
             "0",
@@ -56,7 +61,8 @@ impl ProvaServer {
             "--kubeconfig",
         ]);
         command.arg(&kubeconfig).stdin(Stdio::null()).stdout(Stdio::piped());
-        let mut process = ServerProcess { child: command.spawn().map_err(failed)?, kubeconfig };
+        let mut process =
+            ServerProcess { child: command.spawn().map_err(failed)?, folder, kubeconfig };
         let mut output = BufReader::new(process.child.stdout.take().ok_or("no standard output")?);
         // The server prints its first line when it listens and has written the kubeconfig.
         let mut line = String::new();
