@@ -22,9 +22,11 @@ pub(crate) struct ProvaServer {
     _output: BufReader<ChildStdout>,
 }
 
-/// Stops the server and removes its kubeconfig when dropped.
+/// Stops the server and removes its files when dropped.
 struct ServerProcess {
     child: Child,
+    /// The working directory, in which the server saves its session.
+    folder: PathBuf,
     kubeconfig: PathBuf,
 }
 
@@ -32,22 +34,35 @@ impl Drop for ServerProcess {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
-        let _ = std::fs::remove_file(&self.kubeconfig);
+        let _ = std::fs::remove_dir_all(&self.folder);
     }
 }
 
 impl ProvaServer {
-    pub(crate) fn start(program: &Path) -> Result<ProvaServer> {
+    /// `scenario` is a file of this package.
+    pub(crate) fn start(program: &Path, scenario: &str, node_count: u32) -> Result<ProvaServer> {
         static STARTED: AtomicU32 = AtomicU32::new(0);
         let number = STARTED.fetch_add(1, Ordering::Relaxed);
-        let name = format!("prova-differential-{}-{number}.kubeconfig", std::process::id());
-        let kubeconfig = std::env::temp_dir().join(name);
+        let name = format!("prova-differential-{}-{number}", std::process::id());
+        let folder = std::env::temp_dir().join(name);
+        let kubeconfig = folder.join("kubeconfig");
         let failed = |error: std::io::Error| format!("{} serve: {error}", program.display());
-        let mut command = Command::new(program);
-        command.arg("serve").arg(crate::package_path("cluster.ron"));
-        command.args(["--port", "0", "--paused", "--nodes", "3", "--json", "--kubeconfig"]);
+        let program_path = program.canonicalize().map_err(failed)?;
+        std::fs::create_dir_all(&folder).map_err(failed)?;
+        let mut command = Command::new(program_path);
+        command.current_dir(&folder).arg("serve").arg(crate::package_path(scenario));
+        command.args([
+            "--port",
+            "0",
+            "--paused",
+            "--nodes",
+            &node_count.to_string(),
+            "--json",
+            "--kubeconfig",
+        ]);
         command.arg(&kubeconfig).stdin(Stdio::null()).stdout(Stdio::piped());
-        let mut process = ServerProcess { child: command.spawn().map_err(failed)?, kubeconfig };
+        let mut process =
+            ServerProcess { child: command.spawn().map_err(failed)?, folder, kubeconfig };
         let mut output = BufReader::new(process.child.stdout.take().ok_or("no standard output")?);
         // The server prints its first line when it listens and has written the kubeconfig.
         let mut line = String::new();
@@ -56,6 +71,10 @@ impl ProvaServer {
             format!("{} serve has not started: {error}\n{line}", program.display())
         })?;
         Ok(ProvaServer { program: program.to_owned(), client, process, _output: output })
+    }
+
+    pub(crate) fn client(&self) -> &HttpsClient {
+        &self.client
     }
 }
 
