@@ -16,6 +16,7 @@ mod intervals;
 mod judge;
 mod misspelt_expectations;
 mod nonexistent_images;
+mod rollout_losses;
 mod rows;
 #[path = "../side_by_side/mod.rs"]
 mod side_by_side;

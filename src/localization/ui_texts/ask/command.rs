@@ -330,8 +330,8 @@ crate::texts! {
             en: "Clients send {rate} request(s) per second to Service {service}, and do not retry.",
         },
         BusyProxy {
-            tr: "kube-proxy meşguldür: kurallarını art arda iki kez yazamaz. Podlara doğrudan bağlanan yük dengeleyiciler daha da gecikebilir.",
-            en: "kube-proxy is busy, and cannot write its rules twice in a row. Load balancers that address pods directly may lag more.",
+            tr: "kube-proxy, 1.34 ve sonrasında olduğu gibi, kurallarını en çok saniyede bir yazar. Podlara doğrudan bağlanan yük dengeleyiciler daha da gecikebilir.",
+            en: "kube-proxy writes its rules at most once a second, as it does from 1.34 on. Load balancers that address pods directly may lag more.",
         },
         Images { tr: "Bütün imajlar var ve çekilebilir sayılır.", en: "All images exist and can be pulled." },
         SameVersion {

@@ -37,9 +37,9 @@ const DEFAULT_RATE: u64 = 20;
 /// The time for which client requests are observed before the rollout.
 const BASELINE: Span = Span::secs(9);
 
-/// The setting for kube-proxy's sync burst. An idle kube-proxy can sync its rules twice in quick succession,
-/// and so may update them before a pod receives SIGTERM. A busy kube-proxy cannot, and the experiment assumes
-/// this case.
+/// The setting for kube-proxy's sync burst. Before Kubernetes 1.34, an idle kube-proxy can sync its rules twice in
+/// quick succession, and so may update them before a pod receives SIGTERM. A busy or newer one cannot, and the
+/// experiment assumes this case for every version.
 const PROXY_BURST: &str = "proxyBurstSyncs";
 
 struct RolloutExperiment {
