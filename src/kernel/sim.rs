@@ -27,6 +27,10 @@ pub trait World: Clone {
     /// Starts an actor, at boot or after a crash.
     fn start(&mut self, cx: &mut Cx<'_, Self::Msg, Self::Note>, slot: Slot, start: StartReason);
 
+    /// Called just before [`World::crash`], for state that is computed lazily and survives the crash.
+    #[doc(hidden)]
+    fn before_crash(&mut self, _slot: Slot, _now: SimTime) {}
+
     /// Discards a crashed actor's volatile state. It receives no events until it restarts.
     fn crash(&mut self, slot: Slot);
 
@@ -264,6 +268,7 @@ impl<W: World> Sim<W> {
         // Queued messages and timers name the old incarnation, so `deliver` drops them even after a restart.
         status.incarnation += 1;
         self.core.held.remove(&slot);
+        self.world.before_crash(slot, self.core.now);
         self.world.crash(slot);
         true
     }

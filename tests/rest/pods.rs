@@ -200,6 +200,18 @@ fn previous_flag_returns_the_log_of_the_previous_container() {
 }
 
 #[test]
+fn previous_flag_returns_the_log_from_before_a_reboot() {
+    let mut session = session_with_step(r#"crash(node("n1"), for: "20s")"#);
+    let main = script_container("main", "i=0; while true; do i=$((i+1)); echo $i; sleep 50; done");
+    create_pod(&mut session, "p", &json!({"nodeName": "n1", "containers": [main]}));
+    session.advance(220);
+
+    assert_eq!(kubectl_output(&mut session, "logs p"), "1\n");
+    assert_eq!(kubectl_output(&mut session, "logs p -p"), "1\n2\n3\n");
+    assert_kubectl(&mut session, "describe pod p", 0, "255");
+}
+
+#[test]
 fn log_errors_match_the_api_server_and_kubelet() {
     let mut session = session_with_step(r#"crash(node("n1"))"#);
     let (init, main) = (script_container("init", "sleep 9999"), script_container("main", "true"));

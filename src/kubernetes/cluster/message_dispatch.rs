@@ -309,6 +309,12 @@ impl World for Cluster {
         }
     }
 
+    fn before_crash(&mut self, slot: Slot, now: crate::kernel::SimTime) {
+        if let ActorRole::Runtime(n) = self.actor_role(slot) {
+            self.nodes[n as usize].runtime.save_logs(now);
+        }
+    }
+
     fn crash(&mut self, slot: Slot) {
         let role = self.actor_role(slot);
         if let Some(hosts) = &mut self.hosts {

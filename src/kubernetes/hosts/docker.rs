@@ -272,6 +272,7 @@ impl Docker {
             | RuntimeReply::Resized { .. }
             | RuntimeReply::HookEnded { .. }
             | RuntimeReply::List(_)
+            | RuntimeReply::ListAfterReboot(_)
             | RuntimeReply::Stats(_)
             | RuntimeReply::Scarce
             | RuntimeReply::NodeUse(_)

@@ -150,6 +150,16 @@ pub struct SandboxInfo {
     pub spec: Shared<PodSpec>,
 }
 
+/// The response to [`CriCall::ListPodSandbox`] on a machine that went down with running containers.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SandboxList {
+    pub sandboxes: Box<[SandboxInfo]>,
+    /// The listed containers that exited with the reason `Unknown`. [`RunState`] has no field for a reason, and
+    /// the exit code does not identify them, because programs exit with 255 too.
+    pub unknown_exits: Box<[ContainerId]>,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PulledImage {
     /// The size in bytes.
@@ -224,6 +234,9 @@ pub enum RuntimeReply {
     HookEnded { pod: Uid, container: ContainerId, hook: HookKind, outcome: ProbeOutcome },
     /// All sandboxes and their containers.
     List(Box<[SandboxInfo]>),
+    /// Replaces [`RuntimeReply::List`] while the runtime keeps containers that a reboot has ended.
+    #[doc(hidden)]
+    ListAfterReboot(Box<SandboxList>),
     /// The resource usage of each pod.
     Stats(Arc<[PodSample]>),
     /// Asks the kubelet to check usage, because resources are low or a pod wrote data.

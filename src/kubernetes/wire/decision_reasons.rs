@@ -52,7 +52,8 @@ pub enum DecisionReason {
     /// A probe of a container of this pod failed. `error` leaves out the request that the probe made.
     ProbeFailure { container: Str, probe: ProbeKind, outcome: ProbeOutcome, error: Str },
     /// The kubelet kills the instance of a container that has run since `started`, because of this probe.
-    ProbeKill { container: Str, probe: ProbeKind, started: SimTime },
+    /// `restarts` is false under the restart policy `Never`.
+    ProbeKill { container: Str, probe: ProbeKind, started: SimTime, restarts: bool },
 }
 
 impl DecisionReason {

@@ -6,6 +6,7 @@
 mod commands;
 mod harness;
 mod hooks;
+mod restarts;
 mod starting;
 
 use std::sync::Arc;
@@ -230,7 +231,9 @@ fn pods_restart_after_node_power_loss() {
     let status = harness.pod("web").unwrap().status.clone();
     let container = &status.container_statuses[0];
     assert_eq!((container.restart_count, container.ready), (1, true));
-    assert_eq!(container.last_state.terminated.as_ref().unwrap().reason, "ContainerStatusUnknown");
+    let exit = container.last_state.terminated.as_ref().unwrap();
+    assert_eq!((exit.reason.as_str(), exit.exit_code), ("Unknown", 255));
+    assert_eq!(exit.finished_at.0.as_secs(), 20, "the runtime dates the exit to the boot");
 }
 
 #[test]

@@ -167,6 +167,18 @@ pub struct ContainerStateTerminated {
     pub finished_at: Time,
 }
 
+impl ContainerStateTerminated {
+    /// The reason that containerd gives a container whose process it no longer finds, as after a reboot.
+    #[doc(hidden)]
+    pub const UNKNOWN: Str = arcstr::literal!("Unknown");
+
+    /// Whether a reboot ended the container. Such an exit says nothing about its program.
+    #[doc(hidden)]
+    pub fn is_unknown_exit(&self) -> bool {
+        self.reason == Self::UNKNOWN
+    }
+}
+
 impl Pod {
     /// Whether the pod has succeeded or failed.
     pub const fn is_terminal(&self) -> bool {

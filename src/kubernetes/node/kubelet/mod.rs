@@ -57,7 +57,9 @@ use crate::client::{Incoming, Informer, InformerId};
 use crate::kernel::{OrderedMap, Shared, Slot, Span, StartReason};
 use crate::wire::Cx;
 use crate::wire::api::{FieldSelector, ListWatchScope};
-use crate::wire::cri::{ContainerId, CriCall, ProbeKind, ProbeOutcome, RuntimeReply, SandboxInfo};
+use crate::wire::cri::{
+    ContainerId, CriCall, ProbeKind, ProbeOutcome, RuntimeReply, SandboxInfo, SandboxList,
+};
 use crate::wire::kubelet_messages::{KubeletIn, KubeletTimer};
 use crate::wire::node_machine_messages::RuntimeIn;
 
@@ -227,7 +229,7 @@ impl Kubelet {
         let worker = self.pods.get(&pod)?;
         let index = worker.container_indexes().find(|index| {
             let record = worker.container_record(*index);
-            record.is_running()
+            (record.is_running() || record.replacing)
                 && record.probes.as_ref().is_some_and(|probes| probes.liveness.is_failing())
         })?;
         Some(sync_pod::container_name_at(worker, index))
@@ -366,11 +368,13 @@ impl Kubelet {
                     worker_cx.on_hook_finished(cx, worker, container, hook, outcome);
                 });
             }
-            RuntimeReply::List(list) => {
-                self.worker_cx.wake_probes(cx, None);
-                self.listed_sandboxes = Some(list);
-                self.reconcile_with_runtime(cx);
+            RuntimeReply::List(sandboxes) => {
+                self.on_sandboxes_listed(
+                    cx,
+                    SandboxList { sandboxes, unknown_exits: Box::default() },
+                );
             }
+            RuntimeReply::ListAfterReboot(list) => self.on_sandboxes_listed(cx, *list),
             RuntimeReply::Stats(samples) => self.worker_cx.send_samples(cx, &samples),
             RuntimeReply::Scarce => self.on_resources_low(cx),
             RuntimeReply::NodeUse(usage) => self.on_node_usage(cx, &usage),

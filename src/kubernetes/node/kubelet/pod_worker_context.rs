@@ -6,7 +6,7 @@ use crate::api::{Kind, ObjectKey, ObjectReference, Pod, Str, Uid};
 use crate::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig};
 use crate::kernel::{OrderedSet, Purpose, SimTime, Slot, Span, StartReason, Timer};
 use crate::wire::Cx;
-use crate::wire::cri::CriCall;
+use crate::wire::cri::{ContainerId, CriCall};
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::{MetricsIn, PodSample};
 use crate::wire::node_machine_messages::RuntimeIn;
@@ -80,6 +80,8 @@ pub(super) struct WorkerContext {
     pub(super) lost_leases: Vec<Uid>,
     /// The static pods whose control plane process is down.
     pub(super) dead_processes: Box<[ObjectKey]>,
+    /// The containers in the runtime's latest list that a reboot has ended.
+    pub(super) unknown_exits: Box<[ContainerId]>,
     /// The actors that await pod metrics.
     pub(super) scrapers: Vec<Slot>,
     /// Whether this kubelet process was already running when the simulation started.
@@ -121,6 +123,7 @@ impl WorkerContext {
             reread_manifests: false,
             lost_leases: Vec::new(),
             dead_processes: Box::default(),
+            unknown_exits: Box::default(),
             scrapers: Vec::new(),
             is_preexisting: false,
             has_rebooted: false,
@@ -158,6 +161,7 @@ impl WorkerContext {
         self.reread_manifests = false;
         self.lost_leases.clear();
         self.dead_processes = Box::default();
+        self.unknown_exits = Box::default();
         self.scrapers.clear();
     }
 

@@ -77,7 +77,7 @@ impl RuntimeReply {
             RuntimeReply::Resized { .. } => "ContainerResized",
             RuntimeReply::Probed { .. } | RuntimeReply::ProbeFailed { .. } => "ProbeResult",
             RuntimeReply::HookEnded { .. } => "HookEnded",
-            RuntimeReply::List(_) => "SandboxList",
+            RuntimeReply::List(_) | RuntimeReply::ListAfterReboot(_) => "SandboxList",
             RuntimeReply::Stats(_) => "Stats",
             RuntimeReply::Scarce => "Scarce",
             RuntimeReply::NodeUse(_) => "NodeUse",
@@ -124,6 +124,7 @@ impl RuntimeReply {
                 u64::from(container.0) << 16 | bits << 8 | 13
             }
             RuntimeReply::List(list) => (list.len() as u64) << 8 | 9,
+            RuntimeReply::ListAfterReboot(list) => (list.sandboxes.len() as u64) << 8 | 9,
             RuntimeReply::Stats(samples) => (samples.len() as u64) << 8 | 10,
             RuntimeReply::Scarce => 14,
             RuntimeReply::NodeUse(usage) => (usage.memory.used ^ usage.disk.used) << 8 | 15,

@@ -61,8 +61,18 @@ pub(super) fn handle_log_request(
     let Some((run, lines)) =
         runs.find_map(|run| Some((run, runtime.read_log(env.sim.now(), run.id, &mut cursor)?)))
     else {
-        let message = format!("unable to retrieve container logs for {id}");
-        return Ok(RequestOutcome::Response(status_responses::text_response(200, message)));
+        let saved = runtime.log_before_reboot(pod.metadata.uid, index, attempt);
+        let response = match saved.filter(|_| runtime.daemon_up()) {
+            Some(lines) => {
+                let body = format.format_tail_lines(env, lines, tail);
+                Response { body, ..status_responses::text_response(200, "") }
+            }
+            None => {
+                let message = format!("unable to retrieve container logs for {id}");
+                status_responses::text_response(200, message)
+            }
+        };
+        return Ok(RequestOutcome::Response(response));
     };
     let has_ended = matches!(run.state, RunState::Exited { .. });
     let bytes = format.format_tail_lines(env, &lines, tail);
