@@ -179,6 +179,8 @@ crate::texts! {
         Fails { tr: "“{name}” konteynerinin {probe} yoklaması başarısız oluyor ({handler})", en: "the {probe} of container {name} fails ({handler})" },
         NotPassedYet { tr: "“{name}” konteyneri {probe} yoklamasını henüz geçmedi ({handler})", en: "container {name} has not passed its {probe} yet ({handler})" },
         Killed { tr: "kubelet “{name}” konteynerini öldürdü: {probe} yoklaması başarısız oldu ({handler})", en: "the kubelet killed container {name} when its {probe} failed ({handler})" },
+        ReadyWhileKilled { tr: "{pod} hazır görünüyor, ama kubelet, yoklamasını geçemeyen bir konteynerini öldürüyor", en: "{pod} is reported as ready, but the kubelet is killing a container that failed its probe" },
+        CannotRun { tr: "{pod} hazır, ama kubelet “{name}” konteynerinin livenessProbe yoklamasını çalıştıramıyor", en: "{pod} is ready, but the kubelet cannot run the livenessProbe of container {name}" },
         OtherPort { tr: "{port} portunu dinleyen yok; program şu portları dinliyor: {ports}", en: "nothing listens on port {port}; the program listens on {ports}" },
         LoopbackOnly { tr: "program yalnızca 127.0.0.1 adresini dinliyor; bu yüzden {port} portuna podun dışından gelen bağlantılar reddediliyor. 0.0.0.0 adresini dinletin", en: "the program listens only on 127.0.0.1 (loopback), so port {port} refuses callers outside the pod; bind it to 0.0.0.0" },
         OtherHost { tr: "yoklamayı kubelet düğümden gönderir; host: {host} onu poda değil, düğümün bu adla ulaştığı yere yollar. host alanını silin", en: "the kubelet sends the probe from the node, so with host: {host} it does not go to the pod; remove host" },

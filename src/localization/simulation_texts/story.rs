@@ -113,6 +113,7 @@ crate::texts! {
         ProbeFailedSilently { tr: "{probe} yoklaması başarısız", en: "{probe} probe failed:" },
         ProbeErrored { tr: "{probe} yoklaması çalıştırılamadı: {why}", en: "{probe} probe errored and resulted in unknown state: {why}" },
         ProbeKill { tr: "{name} konteyneri {probe} yoklamasını geçemedi, yeniden başlatılacak", en: "Container {name} failed {probe} probe, will be restarted" },
+        ProbeKillWithoutRestart { tr: "{name} konteyneri {probe} yoklamasını geçemedi, durduruluyor", en: "Container {name} failed {probe} probe, will be stopped" },
         Status { tr: "HTTP {code} yanıtı geldi", en: "HTTP probe failed with statuscode: {code}" },
         GetRefused { tr: "{url} bağlantıyı reddetti", en: "Get \"{url}\": dial tcp {_}: connect: connection refused" },
         GetLate { tr: "{url} zamanında yanıt vermedi", en: "Get \"{url}\": context deadline exceeded" },

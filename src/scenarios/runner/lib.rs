@@ -89,6 +89,8 @@ pub use digest_recording::{
 pub use etcd_properties::LeaderStability;
 #[doc(hidden)]
 pub use etcd_properties::describe_violation as etcd_evidence;
+#[doc(hidden)]
+pub use final_health::liveness_probes::container_with_unknown_probe_port;
 pub use final_health::{
     CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
     failed_commands, unhealthy_objects,

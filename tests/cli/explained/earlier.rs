@@ -42,6 +42,34 @@ fn run_and_ask(name: &str, dir: &PathBuf) -> (String, Option<String>) {
 }
 
 #[test]
+fn kill_by_a_probe_is_told_although_the_pod_stays_ready() {
+    let container = r#"command: [sh, -c, "trap 'exit 0' TERM; [ -e /d/ran ] && touch /tmp/ok; touch /d/ran; sleep 999 & wait"],
+        livenessProbe: {exec: {command: [cat, /tmp/ok]}}, volumeMounts: [{name: d, mountPath: /d}]"#;
+    let manifest = shop(container, "volumes: [{name: d, emptyDir: {}}]");
+    let dir = scenario("killed", manifest.split("---").next().expect("a Deployment"), "");
+
+    let (story, _) = run_and_ask("a.ron", &dir);
+    assert_contains_all(&story, &["failed liveness probe, will be restarted"]);
+    let text = explain(&dir, &[]);
+    assert_contains_all(&text, &["Earlier problems", "killing a container that failed its probe"]);
+}
+
+#[test]
+fn kill_by_a_probe_is_told_under_the_restart_policy_never() {
+    let pod = r#"{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {restartPolicy: Never,
+        containers: [{name: c, image: "nginx:1.27", livenessProbe: {tcpSocket: {port: 81}}}]}}"#;
+    let (story, _) = run_and_ask("a.ron", &scenario("never", pod, ""));
+    assert_contains_all(&story, &["Container c failed liveness probe, will be stopped"]);
+}
+
+#[test]
+fn liveness_probe_on_an_undeclared_port_name_is_diagnosed() {
+    let dir = scenario("port-name", &shop("livenessProbe: {httpGet: {port: http}}", ""), "");
+    let text = explain(&dir, &[]);
+    assert_contains_all(&text, &["cannot run the livenessProbe", "has no port named http"]);
+}
+
+#[test]
 fn outage_that_has_ended_is_explained_for_everything_that_it_hit() {
     let dir = scenario("outage", &shop("", ""), &[BUYERS, OUTAGE].concat());
     for subject in

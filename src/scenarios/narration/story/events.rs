@@ -1,5 +1,7 @@
 //! Selects the Events to report, and translates the messages of Kubernetes' components.
 
+use std::borrow::Cow;
+
 use crate::LineSeverity;
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::fact_sentence::{format_fact, object_name, workload_of};
@@ -8,6 +10,8 @@ use crate::observe::{FactFields, Observation};
 
 use crate::simulation_texts::story::{ComponentMessage, StoryText};
 use crate::simulation_texts::{Key as _, Lang};
+use crate::wire::cri::ProbeKind;
+use crate::wire::decision_reasons::DecisionReason;
 
 use super::pods::{NarratedPod, cron_job_of};
 use super::story_line::{Folding, StoryLine, Withdrawal};
@@ -35,7 +39,7 @@ struct ObservedEvent<'f> {
     /// What is known about the object, if it is a pod.
     pod: Option<NarratedPod>,
     reason: &'f str,
-    message: &'f str,
+    message: Cow<'f, str>,
     is_warning: bool,
 }
 
@@ -86,7 +90,7 @@ impl ObservedEvent<'_> {
     }
 
     fn text(&self, lang: Lang) -> String {
-        let text = translate_message(self.message, lang);
+        let text = translate_message(&self.message, lang);
         match self.reason {
             // This is the status that `kubectl get pods` shows, and so the term that users search for.
             "Failed" if self.message.starts_with("Failed to pull") => {
@@ -101,13 +105,33 @@ impl ObservedEvent<'_> {
     /// those are merged as repeats.
     fn pattern(&self) -> String {
         let mut pattern = self.reason.to_owned();
-        for word in shorten_message(self.message).split(' ') {
+        for word in shorten_message(&self.message).split(' ') {
             if !word.contains(|ch: char| ch == '-' || ch.is_ascii_digit()) {
                 pattern.push_str(word);
             }
         }
         pattern
     }
+}
+
+/// The message for a `Killing` Event about a container that failed its probe under the restart policy `Never`. If it
+/// was the pod's last container, the Event does not mention the probe, so the kubelet's report is read.
+fn probe_kill_without_restart(fact: &StoryFact<'_>, pod: &ObjectKey) -> Option<String> {
+    if fact.field("reason") != "Killing" {
+        return None;
+    }
+    fact.observation.reasons.about(Kind::Pod, pod).find_map(|(at, reason)| {
+        let DecisionReason::ProbeKill { container, probe, restarts: false, .. } = reason else {
+            return None;
+        };
+        let probe = if *probe == ProbeKind::Startup { "startup" } else { "liveness" };
+        let failure = format!("Container {container} failed {probe} probe");
+        let message = fact.field("message");
+        let is_same_container =
+            message == failure || message == format!("Stopping container {container}");
+        let is_recent = (at..=at + CONSEQUENCE_WINDOW).contains(&fact.at);
+        (is_same_container && is_recent).then(|| format!("{failure}, will be stopped"))
+    })
 }
 
 impl Story {
@@ -128,16 +152,18 @@ impl Story {
 
     fn read_event<'f>(&self, fact: &'f StoryFact<'_>) -> Option<ObservedEvent<'f>> {
         let (kind, key) = fact.fields.object.as_ref()?;
-        let message = fact.field("message");
+        let final_kill = probe_kill_without_restart(fact, key);
+        // The kubelet records a kill after a failed probe as a Normal Event.
+        let is_warning = fact.field("type") == "Warning"
+            || fact.field("message").ends_with("probe, will be restarted")
+            || final_kill.is_some();
         Some(ObservedEvent {
             kind: *kind,
             key,
             pod: if *kind == Kind::Pod { self.involved_pod(key, fact.observation) } else { None },
             reason: fact.field("reason"),
-            message,
-            // The kubelet records a restart after a failed probe as a Normal Event.
-            is_warning: fact.field("type") == "Warning"
-                || message.ends_with("probe, will be restarted"),
+            message: final_kill.map_or(Cow::Borrowed(fact.field("message")), Cow::Owned),
+            is_warning,
         })
     }
 

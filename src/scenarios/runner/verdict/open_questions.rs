@@ -1,11 +1,14 @@
 //! Finds inconclusive results at the end of a run without expectations: ports of unknown programs, blocked
-//! rollouts, undecided Jobs and failing liveness probes.
+//! rollouts, undecided Jobs, and liveness probes that fail or cannot run.
 
 use prova_shell::{Guess, GuessKind};
 
 use crate::api::stateful_set::UpdateStrategyType;
 use crate::api::{Job, Kind, Object, ObjectKey, Pod};
 use crate::final_health::jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs};
+use crate::final_health::liveness_probes::{
+    container_completed_by_kill, container_with_unknown_probe_port,
+};
 use crate::final_health::ports::PortEvidence;
 use crate::final_health::{
     FinalHealth, FinalStateIndex, is_top_level, is_unchanged_since_dump, root_owner,
@@ -22,6 +25,16 @@ use super::{Assumption, Untested, Verdict, VerdictCause, VerdictStatus};
 const HELD: LocalizedText = LocalizedText {
     tr: "{object}: {field} yüzünden pod şablonu bütün podlarda denenmedi",
     en: "{object}: because of {field}, its pod template was not tried in all its pods",
+};
+
+const UNKNOWN_PROBE_PORT: LocalizedText = LocalizedText {
+    tr: "{object}: {name} konteynerinin livenessProbe yoklaması, tanımlanmamış bir port adı kullanıyor; kubelet onu çalıştıramaz, kilitlenen konteyneri de yeniden başlatmaz. Adı ports altında tanımlayın ya da port numarasını yazın",
+    en: "{object}: the livenessProbe of container {name} names a port that the container does not declare, so the kubelet cannot run it and never restarts the container. Declare the name in ports, or give the number",
+};
+
+const COMPLETED_BY_KILL: LocalizedText = LocalizedText {
+    tr: "{object}: tamamlandı görünüyor, ama {name} konteyneri işini kendisi bitirmedi: yoklamasını geçemediği için öldürüldü ve SIGTERM gelince 0 koduyla çıktı. Yoklamayı düzeltin",
+    en: "{object}: it counts as completed, but container {name} did not finish by itself. It failed its probe, was killed, and exited with 0 at SIGTERM. Correct the probe",
 };
 
 const UNDECIDED: LocalizedText = LocalizedText {
@@ -114,6 +127,7 @@ impl Verdict {
             Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
         });
         let mut open = failing_liveness_probes(run, model);
+        open.extend(probe_mistakes(run, model));
         open.extend(undecided_jobs(run, model));
         for remark in &self.remarks {
             if let VerdictCause::DownInDump(exempt) = remark {
@@ -187,6 +201,26 @@ fn failing_liveness_probes(run: &Run, model: &CommittedState) -> Findings {
         Some((id.clone(), undecided("liveness-failing", &id, QuestionText::Liveness, &container)))
     });
     failing.collect()
+}
+
+/// The workloads with a liveness probe that cannot run, or that completed only because a probe killed a container.
+fn probe_mistakes(run: &Run, model: &CommittedState) -> Findings {
+    let mut findings = Findings::new();
+    for pod in model.of::<Pod>().filter(|pod| !pod.metadata.is_terminating()) {
+        let (code, text, name) =
+            if let Some(container) = container_with_unknown_probe_port(run, pod) {
+                ("probe-error", UNKNOWN_PROBE_PORT, &container.name)
+            } else if let Some(name) = container_completed_by_kill(run, pod) {
+                ("completed-by-kill", COMPLETED_BY_KILL, name)
+            } else {
+                continue;
+            };
+        let id = root_owner(pod, model);
+        let args = [("object", object_name(id.0, &id.1)), ("name", name.to_string())];
+        findings
+            .insert(id.clone(), Untested::new(code, |lang| text.fill(lang, &args)).about(&id.1));
+    }
+    findings
 }
 
 fn undecided_jobs(run: &Run, model: &CommittedState) -> Findings {

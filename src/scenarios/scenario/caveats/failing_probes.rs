@@ -6,8 +6,8 @@ use crate::images::container_index::ContainerIndex;
 use crate::images::rules::{probe_host, probe_port};
 use crate::images::{Catalog, commands};
 
-/// Returns the field path of each probe that targets a closed port or an unknown path, or uses the wrong
-/// protocol.
+/// Returns the field path of each probe that targets a closed port, an undeclared port name or an unknown path,
+/// or uses the wrong protocol.
 pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
     let containers = || spec.init_containers.iter().chain(&*spec.containers);
     let is_closed = |port: i32| {
@@ -25,7 +25,7 @@ pub fn find_failing_probes(catalog: &Catalog, spec: &PodSpec) -> Vec<String> {
         ];
         for (name, probe) in probes {
             let Some(probe) = probe else { continue };
-            if probe_port(container, probe).is_some_and(is_closed)
+            if probe_port(container, probe).is_some_and(|port| port == 0 || is_closed(port))
                 || asks_the_node(probe) && !spec.host_network
                 || commands::known_probe_failure(catalog, (spec, index), probe).is_some()
             {

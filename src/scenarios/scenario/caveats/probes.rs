@@ -67,7 +67,8 @@ fn find_unverifiable_port(
     probe: &Probe,
 ) -> Option<i32> {
     let (catalog, spec) = (cx.objects.catalog, cx.spec);
-    let port = probe_port(container, probe)?;
+    // A port name that the container does not declare gives 0. The kubelet cannot run such a probe at all.
+    let port = probe_port(container, probe).filter(|port| *port != 0)?;
     let find =
         |kind: Kind, name: &Str| cx.objects.find_by_name(kind, (&cx.object.meta().namespace, name));
     // Known programs' ports are simulated, and a pod's containers share one address.

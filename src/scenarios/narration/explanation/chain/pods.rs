@@ -165,7 +165,7 @@ impl Explainer<'_> {
             status.state.terminated.as_ref().map_or(self.time_of(id), |latest| latest.started_at.0);
         let has_backed_off = status.restart_count > 1
             && restarted.since(exit.finished_at.0) > MAX_UNEXPLAINED_DELAY
-            && exit.reason != "Unknown";
+            && !exit.is_unknown_exit();
         let wait = self.restart_wait(exit.finished_at.0, status.restart_count - 1);
         let wait = has_backed_off.then(|| self.end_timer(wait, restarted));
         Some(self.exit_step((pod, container), exit).after(wait))

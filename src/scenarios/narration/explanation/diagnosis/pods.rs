@@ -154,17 +154,18 @@ impl Explainer<'_> {
     }
 
     fn ready_pod(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
-        let restarts = || {
-            Some(
-                self.problem(PodDiagnosis::Restarting, args)
-                    .because([self.container_problem(pod)?]),
-            )
-        };
+        let restarts = self.container_problem(pod);
+        if restarts.is_none()
+            && let Some(kill) = self.ready_while_killed(pod, args)
+        {
+            return Some(kill);
+        }
         self.serving_problem(pod)
-            .or_else(restarts)
+            .or_else(|| Some(self.problem(PodDiagnosis::Restarting, args).because([restarts?])))
             .or_else(|| self.pending_resize(pod, args))
             .or_else(|| self.recent_failure(pod, args))
             .or_else(|| self.missing_containers(pod, args))
+            .or_else(|| self.unusable_liveness_probe(pod, args))
     }
 
     fn running_pod(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {

@@ -3,13 +3,13 @@
 use crate::api::pod::{ContainerStateTerminated, ContainerStatus, Probe};
 use crate::api::{Container, IntOrString, Kind, Pod};
 use crate::kernel::{SimTime, Span};
-use crate::runner::{ClosedPort, closed_port};
+use crate::runner::{ClosedPort, closed_port, container_with_unknown_probe_port};
 use crate::runtime::PodActivity;
 use crate::simulation_texts::diagnosis::ProbeDiagnosis;
 use crate::wire::cri::{ProbeKind, ProbeOutcome};
 use crate::wire::decision_reasons::DecisionReason;
 
-use super::containers::{PodContainer, quote};
+use super::containers::{PodContainer, containers_of, quote};
 use super::waits::seconds;
 use super::{Args, Explainer, Finding, list};
 
@@ -233,26 +233,56 @@ impl Explainer<'_> {
         id: PodContainer<'_>,
         exit: &ContainerStateTerminated,
     ) -> Option<Finding> {
+        self.probe_kill(id, exit.started_at.0, exit.finished_at.0)
+    }
+
+    /// Reports a ready pod in which the kubelet is killing a container. Without a readiness probe, the pod stays
+    /// ready throughout the restart.
+    pub(super) fn ready_while_killed(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        let kill = containers_of(pod).find_map(|(container, status)| {
+            let started = status.state.running.as_ref()?.started_at.0;
+            self.probe_kill((pod, container), started, self.now)
+        })?;
+        Some(self.problem(ProbeDiagnosis::ReadyWhileKilled, args).because([kill]))
+    }
+
+    /// Reports a ready pod whose liveness probe the kubelet cannot run.
+    pub(super) fn unusable_liveness_probe(&self, pod: &Pod, args: Args<'_>) -> Option<Finding> {
+        let container = container_with_unknown_probe_port(self.run, pod)?;
+        let reason =
+            self.probe_port_problem((pod, container), container.liveness_probe.as_ref()?)?;
+        let args = [args, &[("name", &container.name)]].concat();
+        let finding = self.problem(ProbeDiagnosis::CannotRun, &args);
+        Some(finding.field("livenessProbe").because([reason.field("livenessProbe")]))
+    }
+
+    /// The kubelet's report that a probe made it kill the container instance that ran from `started` to `ended`.
+    fn probe_kill(
+        &self,
+        id: PodContainer<'_>,
+        started: SimTime,
+        ended: SimTime,
+    ) -> Option<Finding> {
         let (pod, container) = id;
         let (killed, kind) = self.reasons(Kind::Pod, &pod.metadata).find_map(|(at, reason)| {
-            let DecisionReason::ProbeKill { container: name, probe, started } = reason else {
+            let DecisionReason::ProbeKill { container: name, probe, started: since, .. } = reason
+            else {
                 return None;
             };
             // The times in a status are whole seconds.
-            let is_same = started.as_secs() == exit.started_at.0.as_secs();
+            let is_same = since.as_secs() == started.as_secs();
             (is_same && *name == container.name).then_some((at, *probe))
         })?;
         let (field, probe) = probes_of(container).find(|(field, _)| *field == field_of(kind))?;
-        let (started, sent) =
-            (exit.started_at.0, killed.saturating_sub(seconds(probe.timeout_seconds)));
-        let reason = self.probe_failure(id, (field, probe), (started, exit.finished_at.0), sent);
+        let sent = killed.saturating_sub(seconds(probe.timeout_seconds));
+        let reason = self.probe_failure(id, (field, probe), (started, ended), sent);
         let args: Args<'_> =
             &[("name", &container.name), ("probe", &field), ("handler", &format_handler(probe))];
         let cause = reason.as_ref().and_then(|reason| reason.cause);
         let since = cause.map_or(started, |fault| self.time_of(fault).max(started));
         let killed = Some(SimTime::ZERO + Span::secs(killed.as_secs()));
-        let killed = killed.filter(|at| (since..=exit.finished_at.0).contains(at));
-        let until = killed.unwrap_or(exit.finished_at.0);
+        let killed = killed.filter(|at| (since..=ended).contains(at));
+        let until = killed.unwrap_or(ended);
         let wait = self.probe_wait((field, probe), since, until).ended(until);
         Some(
             self.problem(ProbeDiagnosis::Killed, args)

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::api::Kind;
 use crate::explanation::explainer::Explainer;
 use crate::explanation::finding::ProblemId;
-use crate::explanation::{Condition, Finding, FindingLevel, Subject};
+use crate::explanation::{Condition, Finding, FindingLevel, Subject, WaitKind};
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactId;
 use crate::wire::Note;
@@ -197,11 +197,19 @@ fn is_routine(episode: &Episode) -> bool {
     let is_overload =
         |finding: &Finding| finding.path().any(|part| part.condition == Condition::PodOverloaded);
     let has_fault = problems().any(|(reason, _)| !reason.faults.is_empty());
+    let has_probe_kill = problems().any(|(reason, _)| is_probe_kill(reason));
     let is_normal = length < MIN_LENGTH
         || episode.since() + length <= SimTime::ZERO + ROUTINE_WAIT
         || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_unscheduled(&reason.finding))
         || length <= ROUTINE_WAIT && problems().all(|(reason, _)| is_overload(&reason.finding));
-    is_normal && !has_fault && !episode.is_ongoing
+    is_normal && !has_fault && !has_probe_kill && !episode.is_ongoing
+}
+
+/// Whether the kubelet has killed a container after a failed probe. That is never a transient state, although a
+/// container that exits at SIGTERM can be killed and started again within a second.
+fn is_probe_kill(reason: &Reason) -> bool {
+    let mut waits = reason.finding.path().filter_map(|part| part.wait.as_ref());
+    waits.any(|wait| wait.kind == WaitKind::ProbeThreshold && !wait.is_open)
 }
 
 /// Gives the time of each very short phase to the next one, and joins neighbours that then have one reason.
@@ -210,7 +218,8 @@ fn without_transitions(mut episode: Episode) -> Episode {
     let longest = episode.phases.iter().map(RecordedPhase::length).max().unwrap_or_default();
     let key = |phase: &RecordedPhase| phase.reasons.first().map(|(reason, _)| reason.key.clone());
     for mut phase in std::mem::take(&mut episode.phases) {
-        if phase.length() < MIN_LENGTH.min(longest) {
+        let has_probe_kill = phase.reasons.iter().any(|(reason, _)| is_probe_kill(reason));
+        if phase.length() < MIN_LENGTH.min(longest) && !has_probe_kill {
             continue;
         }
         (phase.since, since) = (since, phase.until);
