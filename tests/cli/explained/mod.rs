@@ -3,6 +3,7 @@
 
 mod earlier;
 mod failures;
+mod namespace_option;
 mod recorded_reasons;
 mod remedies;
 mod step_effects;

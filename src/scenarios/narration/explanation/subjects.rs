@@ -17,11 +17,23 @@ const MAX_RANKED_OBJECTS: usize = 500;
 #[derive(Clone, Copy, Debug)]
 pub struct SubjectName<'a>(pub &'a str);
 
-impl SubjectName<'_> {
+impl<'a> SubjectName<'a> {
+    /// The name, and the namespace that follows it, as in `deployment/web -n shop`.
+    fn split_namespace(self) -> (&'a str, Option<&'a str>) {
+        self.0
+            .split_once(" -n ")
+            .map_or((self.0, None), |(name, namespace)| (name, Some(namespace)))
+    }
+
     /// The kind, namespace and name or prefix. The kind defaults to Pod.
     pub fn object(self, run: &Run) -> Option<ObjectRef> {
-        let text = self.0.trim_end_matches(['*', '…', '.']);
+        let (text, namespace) = self.split_namespace();
+        let text = text.trim_end_matches(['*', '…', '.']);
         let (kind, rest) = text.split_once('/').unwrap_or(("pod", text));
+        let rest = match namespace {
+            Some(namespace) if !rest.contains('/') => format!("{namespace}/{rest}"),
+            Some(_) | None => rest.to_owned(),
+        };
         format!("{kind}/{rest}").parse().ok().or_else(|| {
             let (kind, pod) =
                 (custom_kind(run, kind)?, format!("pod/{rest}").parse::<ObjectRef>().ok()?);
@@ -42,12 +54,17 @@ impl SubjectName<'_> {
         if !matches.is_empty() || self.0.contains('/') {
             return matches;
         }
+        let (name, namespace) = self.split_namespace();
+        let is_named = |object: &&Object| {
+            let meta = object.meta();
+            let is_in_scope = namespace.is_none_or(|namespace| meta.namespace == namespace);
+            meta.name == name && (is_in_scope || meta.namespace.is_empty())
+        };
         let other = || {
-            let object =
-                explainer.model.everything().find(|object| object.meta().name == self.0)?;
+            let object = explainer.model.everything().find(is_named)?;
             Some(Subject::Object(object.kind(), object.key()))
         };
-        Subject::named(run, self.0).or_else(other).into_iter().collect()
+        Subject::named(run, name).or_else(other).into_iter().collect()
     }
 
     /// The objects to suggest if nothing matches.
@@ -68,7 +85,12 @@ impl SubjectName<'_> {
         }
         let format_ref = |key: &&ObjectKey| {
             let (namespace, name) = (key.namespace.to_string(), key.name.to_string());
-            ObjectRef { kind: target.kind, namespace, name }.to_string()
+            let text = ObjectRef { kind: target.kind, namespace, name }.to_string();
+            // With `-n`, a name without its namespace would not lead to `default`.
+            if key.namespace == "default" && self.split_namespace().1.is_some() {
+                return text.replacen('/', "/default/", 1);
+            }
+            text
         };
         similar.into_iter().map(format_ref).collect()
     }

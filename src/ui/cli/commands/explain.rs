@@ -20,7 +20,7 @@ use super::SubcommandSpec;
 use crate::cli::clap_command_tree::{flag, option, positional_arg, subcommand};
 use crate::cli::commands::explain_answer::{Answer, AnswerOptions};
 use crate::cli::commands::explain_arguments::{
-    find_stray_word, is_manifest_folder, may_be_input, take_object,
+    find_stray_word, is_manifest_folder, may_be_input, take_object, with_namespace,
 };
 use crate::cli::commands::explain_audit_log::AuditLogQuery;
 use crate::cli::commands::explain_etcd_keys;
@@ -48,6 +48,8 @@ struct ExplainArgs {
     /// The inputs that were given with `-k`.
     kustomized: Vec<String>,
     object: Option<String>,
+    /// The value of `-n`, which also selects the object.
+    namespace: Option<String>,
     /// The value of the `--at` option, as an unparsed string.
     at: Option<String>,
     overrides: Overrides,
@@ -58,6 +60,11 @@ impl ExplainArgs {
     /// The language of the explanation. JSON is always in English.
     fn lang(&self, screen: &CliScreen) -> Lang {
         if self.json { Lang::En } else { screen.lang }
+    }
+
+    /// The object or query, with the namespace of `-n`.
+    fn scoped_object(&self) -> Option<String> {
+        Some(with_namespace(self.object.as_deref()?, self.namespace.as_deref()))
     }
 
     /// The only input, if nothing else was given.
@@ -93,6 +100,7 @@ fn run(matches: &ArgMatches, screen: &mut CliScreen) -> CliExit {
         files,
         kustomized,
         object,
+        namespace: shared_options::string_value(matches, "namespace"),
         at: shared_options::string_value(matches, "at"),
         overrides: shared_options::parse_overrides(matches),
         json: matches.get_flag("json"),
@@ -105,10 +113,11 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     if let Some(code) = args.single_word().filter(|word| is_diagnostic_code(word)) {
         return print_diagnostic_page(code, screen);
     }
-    let who_can = args.object.as_deref().and_then(PermissionQuery::parse);
+    let object = args.scoped_object();
+    let who_can = object.as_deref().and_then(PermissionQuery::parse);
     let audit = args.object.as_deref().and_then(AuditLogQuery::parse);
     let prefix = args.object.clone().filter(|arg| arg.starts_with('/'));
-    let network = args.object.as_deref().and_then(NetworkQuery::parse);
+    let network = object.as_deref().and_then(NetworkQuery::parse);
     let asked_at = match args.at.as_ref().map(|text| parse_time(text, screen.lang)).transpose() {
         Ok(at) => at,
         Err(text) => return report_usage_error(&text, screen),
@@ -140,7 +149,7 @@ fn explain(args: &ExplainArgs, screen: &mut CliScreen) -> CliExit {
     };
     let is_query = who_can.is_some() || audit.is_some() || network.is_some() || prefix.is_some();
     let mut recorder = (!is_query && !screen.hides_answers)
-        .then(|| ProblemRecorder::new(args.object.as_deref().map(SubjectName), args.lang(screen)));
+        .then(|| ProblemRecorder::new(object.as_deref().map(SubjectName), args.lang(screen)));
     let progress = ProgressIndicator::start(CliMessage::Running, screen);
     match &mut recorder {
         Some(recorder) => recorder.play(&mut run, at, &|now| progress.show_time(now, at)),
@@ -207,7 +216,8 @@ fn explain_subject(
 ) -> CliExit {
     let lang = args.lang(screen);
     let Some(observation) = run.seen() else { return CliExit::Success };
-    let name = args.object.as_deref().map(SubjectName);
+    let object = args.scoped_object();
+    let name = object.as_deref().map(SubjectName);
     let subjects = name.map_or(vec![Subject::Cluster], |name| name.find(run));
     let Some(subject) = subjects.first() else {
         return retry_or_refuse_unknown_object(prepared, run, args, screen);
@@ -284,7 +294,8 @@ fn retry_or_refuse_unknown_object(
         let files = args.files.iter().chain(&args.object).cloned().collect();
         return explain(&ExplainArgs { files, object: None, ..args.clone() }, screen);
     }
-    report_usage_error(&describe_unknown_object(run, SubjectName(word), screen.lang), screen)
+    let object = args.scoped_object().unwrap_or_default();
+    report_usage_error(&describe_unknown_object(run, SubjectName(&object), screen.lang), screen)
 }
 
 fn subject_name(subject: &Subject, args: &ExplainArgs, lang: Lang) -> String {

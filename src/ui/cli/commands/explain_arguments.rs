@@ -14,6 +14,20 @@ pub(super) fn take_object(words: &mut Vec<String>, has_other_inputs: bool) -> Op
     words.pop_if(|word| !is_only_an_input(word))
 }
 
+/// Adds the namespace of `-n` to an object or a query that names none itself.
+pub(super) fn with_namespace(text: &str, namespace: Option<&str>) -> String {
+    let Some(namespace) = namespace else { return text.to_owned() };
+    let words: Vec<&str> = text.split([' ', '=']).filter(|word| !word.is_empty()).collect();
+    let has_scope =
+        words.iter().any(|word| ["-n", "--namespace", "-A", "--all-namespaces"].contains(word));
+
+    match words[..] {
+        ["dns", service] if !service.contains(['/', '.']) => format!("dns {namespace}/{service}"),
+        [_] | ["who-can" | "can-i", ..] if !has_scope => format!("{text} -n {namespace}"),
+        _ => text.to_owned(),
+    }
+}
+
 /// A folder such as `web` or `deployment/web` may have the name of an object, so it counts only if it is written
 /// as no object is.
 fn is_only_an_input(word: &str) -> bool {
