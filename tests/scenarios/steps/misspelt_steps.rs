@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use prova::kernel::{Purpose, Slot, Stream};
 use prova::lab::{Run, RunOptions};
-use prova::scenario::source::Sources as _;
+use prova::scenario::source::{InMemorySources, Sources as _};
 use prova::scenario::steps::Action;
 use prova::scenario::{Overrides, load};
 
@@ -143,4 +143,12 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
         judged.len() >= MIN_JUDGED && judged.contains(&SELECTOR),
         "seed {seed}: only {judged:?} reached a verdict"
     );
+}
+
+#[test]
+fn guessed_field_for_manifests_suggests_apply() {
+    let sources = InMemorySources::new().with("s.ron", r#"(title: "t", manifests: ["a.yaml"])"#);
+    let loaded = load(&["s.ron"], &Overrides::default(), &sources);
+    let first = loaded.diagnostics.iter().next().expect("an error");
+    assert_eq!(first.suggestions, ["apply"]);
 }

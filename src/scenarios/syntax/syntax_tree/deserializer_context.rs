@@ -10,6 +10,10 @@ use crate::kernel::OrderedSet;
 use crate::simulation_texts::diagnostics::schema_mismatch;
 use crate::source::{FileId, SourceFile, SourceLocation, Span};
 
+/// Names that users guess, each with the field that they mean. Their spelling is too different for a suggestion.
+const GUESSED_FIELDS: [(&str, &str); 4] =
+    [("manifests", "apply"), ("manifest", "apply"), ("files", "apply"), ("resources", "apply")];
+
 /// The state for deserializing one source file.
 pub struct DeserializeContext<'t> {
     /// The source file, for quoting in diagnostics.
@@ -78,6 +82,12 @@ impl<'t> DeserializeContext<'t> {
         }
         let location = self.place(entry.key_span);
         let mut suggestions = find_similar_words(&entry.key, fields.iter().copied());
+        let guess = GUESSED_FIELDS.iter().find(|(guess, _)| *guess == entry.key.as_str());
+        if let Some((_, field)) = guess
+            && fields.contains(field)
+        {
+            suggestions = vec![(*field).to_owned()];
+        }
         if suggestions.is_empty() && fields.len() <= 8 {
             suggestions = fields.iter().map(|field| (*field).to_owned()).collect();
         }
