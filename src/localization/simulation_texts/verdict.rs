@@ -54,8 +54,8 @@ crate::texts! {
         Waits { tr: "{object}: {field} konteynerlerin başlamasını engelleyebilir", en: "{object}: {field} could keep containers from starting" },
         Ends { tr: "{object}: {field} içindeki program kendiliğinden bitebilir; bu, çalıştırılmadan bilinemez", en: "{object}: the program in {field} could end by itself; that cannot be known without running it" },
         Fails {
-            tr: "{object}: {field} başarılı da olabilir, başarısız da; sonuç, parantez içindeki benzetilmeyen kısma bağlı",
-            en: "{object}: {field} could succeed or fail; that depends on the part in parentheses, which is not simulated",
+            tr: "{object}: {field} başarılı da olabilir, başarısız da; sonuç, Prova'nın göremediği ya da benzetmediği şu şeye bağlı: {subject}",
+            en: "{object}: {field} could succeed or fail; that depends on {subject}, which Prova cannot see or does not simulate",
         },
         Forbidden {
             tr: "{object}: programın gerek duyduğu izin verilmemiş ({field}); program bu yüzden başarısız olabilir",

@@ -6,6 +6,7 @@
 mod command_errors;
 mod comparison;
 mod expected_outage;
+mod failing_commands;
 mod fold_repeats;
 mod left_out;
 mod past_failures;
@@ -325,6 +326,7 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
         }
         Assumption::NamesakesAreUnrelated(objects) => left_out::describe_namesakes(objects, lang),
         Assumption::PodHistoryIsHarmless => LeftOutText::Large.text(lang).to_owned(),
+        Assumption::ObjectsHaveNominalSize => LeftOutText::NominalSize.text(lang).to_owned(),
         Assumption::LegacyTemplates => {
             VerdictStatusText::LegacyTemplatesAssumed.text(lang).to_owned()
         }
@@ -416,7 +418,7 @@ fn describe_caveat_for(objects: &str, caveat: &Caveat, lang: Lang) -> String {
     let key = match caveat.turn {
         CaveatKind::Waits => VerdictText::Waits,
         CaveatKind::Ends => VerdictText::Ends,
-        CaveatKind::Fails => VerdictText::Fails,
+        CaveatKind::Fails => return failing_commands::describe(objects, &caveat.field, lang),
         CaveatKind::Forbidden => VerdictText::Forbidden,
         CaveatKind::Unready => VerdictText::Unready,
         CaveatKind::Evicts => VerdictText::Evicts,

@@ -75,6 +75,9 @@ pub enum Assumption {
     /// The cluster is too large for the checks that read the history of single pods.
     #[doc(hidden)]
     PodHistoryIsHarmless,
+    /// The run sets etcd's quota, against which an object counts with the typical size of its kind.
+    #[doc(hidden)]
+    ObjectsHaveNominalSize,
 }
 
 pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
@@ -88,6 +91,7 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(super::untried_manifests::unloaded_config_assumption(run))
         .chain(run.is_large().then_some(Assumption::PodHistoryIsHarmless))
         .chain(run.plan().has_legacy_templates().then_some(Assumption::LegacyTemplates))
+        .chain(has_objects_under_quota(run).then_some(Assumption::ObjectsHaveNominalSize))
         .chain(storage)
         .chain((!untried.is_empty()).then_some(Assumption::CronJobsWork(untried)))
         .chain(super::dump_changes::removed_field_assumption(run))
@@ -96,6 +100,13 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(super::program_findings::assumptions(run))
         .chain(image_assumption(run))
         .collect()
+}
+
+/// Whether the run sets etcd's quota and stores Kubernetes objects. The values of etcdctl count with their real size.
+fn has_objects_under_quota(run: &Run) -> bool {
+    let mut settings = run.plan().cluster.settings.keys();
+    run.sim().world().directory().counts().control_planes > 0
+        && settings.any(|name| name.ends_with("quota-backend-bytes"))
 }
 
 /// Returns the assumption that no sidecar is injected, with the labels and annotations that request

@@ -11,7 +11,7 @@ use crate::api::job::CompletionMode;
 use crate::api::pod_env::EnvVar;
 use crate::api::{Container, Kind, Object, ObjectMeta, PodSpec, Str};
 use crate::images::Catalog;
-use crate::images::commands::{self, CommandBehavior, ProcessEnd};
+use crate::images::commands::{self, CommandBehavior, ProcessEnd, ServiceDependency};
 use crate::kernel::OrderedSet;
 use crate::wire::cri::ContainerIndex;
 
@@ -41,11 +41,7 @@ pub(super) fn command_caveats(
             let index = ContainerIndex(position);
             let resolved = container.with_values(&find);
             let effective = spec.with_container(usize::from(position), resolved.clone());
-            let services: OrderedSet<String> =
-                awaited_services(objects.catalog, &effective, index, meta)
-                    .into_iter()
-                    .map(|need| need.service)
-                    .collect();
+            let services = awaited_services(objects.catalog, &effective, index, meta);
             let script = inline_mounted_script(objects.catalog, &resolved, spec, &find);
             let inlined = script.as_ref().map_or(container, |(_, read)| read);
             let cx = MountContext { object, spec, objects, bound: &VolumeBindings::new() };
@@ -82,10 +78,12 @@ pub(super) fn command_caveats(
             if is_job {
                 // For workloads other than Jobs, the simulation already reveals that the container waits
                 // forever.
-                let names = services.iter().filter(|name| !service_exists(name, objects));
-                let field = |name| format!("spec.containers[{}].command ({name})", container.name);
-                caveats
-                    .extend(names.map(|name| Caveat::new(object, &field(name), CaveatKind::Fails)));
+                let missing = services.iter().filter(|need| !service_exists(need, meta, objects));
+                for host in missing.map(host_of).collect::<OrderedSet<_>>() {
+                    let field =
+                        format!("spec.containers[{}].command (host {host})", container.name);
+                    caveats.push(Caveat::new(object, &field, CaveatKind::Fails));
+                }
             }
         }
     }
@@ -185,9 +183,29 @@ fn is_built_in_name(name: &str) -> bool {
     [commands::LOCALHOST, "kubernetes", "kube-dns"].contains(&name)
 }
 
-fn service_exists(name: &str, objects: &ObjectIndex<'_>) -> bool {
-    is_built_in_name(name)
+/// Whether the manifests have a Service through which a host may resolve. A name of two labels is read as a Service
+/// and its namespace, but the resolver also tries it as a pod and its Service: `db-0.db`.
+fn service_exists(
+    need: &ServiceDependency,
+    caller: &ObjectMeta,
+    objects: &ObjectIndex<'_>,
+) -> bool {
+    let name = need.service.as_str();
+    if is_built_in_name(name)
         || objects.objects_of_kind(Kind::Service).any(|service| service.meta().name == name)
+    {
+        return true;
+    }
+
+    let Some(second_label) = need.namespace.as_deref() else { return false };
+    need.pod.is_none()
+        && objects.find_by_name(Kind::Service, (&caller.namespace, second_label)).is_some()
+}
+
+/// The name that a command calls, without the cluster's domain.
+fn host_of(need: &ServiceDependency) -> String {
+    let labels = [need.pod.as_deref(), Some(need.service.as_str()), need.namespace.as_deref()];
+    labels.into_iter().flatten().collect::<Vec<_>>().join(".")
 }
 
 fn behavior_caveat(

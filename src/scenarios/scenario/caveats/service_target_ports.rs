@@ -16,7 +16,9 @@ use crate::images::{Catalog, ProgramModel, commands};
 /// The highest port that traditionally requires root.
 const PRIVILEGED_MAX: i32 = 1023;
 
-const LOCAL_HOSTS: [&str; 7] = ["", "*", "0.0.0.0", "127.0.0.1", "::", "[::]", "localhost"];
+/// What may stand before the colon of a port on which the program itself listens.
+const LOCAL_HOSTS: [&str; 12] =
+    ["", "*", "+", "0", "0.0.0.0", "127.0.0.1", "::", "[::]", "[::1]", "localhost", "tcp", "udp"];
 
 /// Whether nothing in the spec, the variables or the mounted files of an unknown program suggests that it listens
 /// on `port`. `find` looks up a ConfigMap or Secret in the namespace of the workload.
@@ -29,11 +31,12 @@ pub fn seems_closed<'o>(
     // A source whose values a dump omits stays unresolved, because it could name any port.
     let find_visible =
         |kind: Kind, name: &Str| find(kind, name).filter(|source| !is_content_omitted(source));
-    // Only `envFrom` is resolved. A `valueFrom` often holds another host's address, whose port would excuse a
-    // wrong target port.
+    // Only `envFrom` is resolved, and a `valueFrom` excuses no port.
     let mut resolved =
         Container { env: Vec::new(), ..container.clone() }.with_values(&find_visible);
     resolved.env.extend(container.env.iter().cloned());
+    let foreign = foreign_port_variables(&resolved, &workload.meta().name, find);
+    resolved.env.retain(|var| !foreign.contains(&var.name));
     let container = &resolved;
 
     workload.pod_spec().is_none_or(|spec| {
@@ -42,6 +45,33 @@ pub fn seems_closed<'o>(
         // Mounted files can only add ports, so they are read last.
         is_closed(&[]) && is_closed(&mounted_file_contents(spec, find))
     })
+}
+
+/// The variables such as `DB_PORT` whose companion `DB_HOST` names the Service of another workload.
+fn foreign_port_variables<'o>(
+    container: &Container,
+    workload: &str,
+    find: &dyn Fn(Kind, &Str) -> Option<&'o Object>,
+) -> Vec<Str> {
+    let mut names = Vec::new();
+    for var in &container.env {
+        let Some(prefix) = var.name.strip_suffix("HOST") else { continue };
+        let service = Str::from(var.value.split('.').next().unwrap_or_default());
+        if !prefix.is_empty()
+            && !is_own_host(&var.value, workload)
+            && find(Kind::Service, &service).is_some()
+        {
+            names.push(Str::from(format!("{prefix}PORT")));
+        }
+    }
+    names
+}
+
+/// Whether a host has the name of the workload or of one of its numbered pods: `web` or `web-0.hl`, but not `web-db`.
+fn is_own_host(host: &str, workload: &str) -> bool {
+    let label = host.split('.').next().unwrap_or_default();
+    let Some(rest) = label.strip_prefix(workload) else { return false };
+    rest.is_empty() || rest.strip_prefix('-').is_some_and(|number| number.parse::<u32>().is_ok())
 }
 
 /// Whether a container appears not to listen on `port`, based on its image, its spec and the mounted `texts`.
@@ -70,8 +100,8 @@ fn is_port_closed(
         return false;
     }
     let number = port.to_string();
-    let has_port =
-        |text: &str| text.split(|ch: char| !ch.is_ascii_digit()).any(|digits| digits == number);
+    let name = object.meta().name.as_str();
+    let has_port = |text: &str| mentions_local_port(text, &number, &|host| is_own_host(host, name));
     let words = container.command.iter().chain(&container.args).map(|arg| arg.as_str());
     let mut settings = words.clone().chain(container.env.iter().map(|var| var.value.as_str()));
     let is_switched = || {
@@ -95,7 +125,9 @@ fn is_port_closed(
         && container.env_from.is_empty()
         && !settings.any(has_port)
         && !is_switched()
-        && !texts.iter().any(|text| mentions_local_port(text, &number, &object.meta().name))
+        && !texts
+            .iter()
+            .any(|text| mentions_local_port(text, &number, &|host| host.starts_with(name)))
 }
 
 /// Whether the container runs its image's default program and all its port configuration is visible in the
@@ -127,20 +159,19 @@ fn has_visible_config(catalog: &Catalog, spec: &PodSpec, container: &Container, 
     is_default && !is_hidden && !is_variable && !is_inner && !entry.opens_more_ports
 }
 
-/// Whether `text` mentions the port as a local one: `listen 8080` or `0.0.0.0:8080`, but not `db:8080`. Hosts
-/// that start with `pod_prefix` are local.
-fn mentions_local_port(text: &str, number: &str, pod_prefix: &str) -> bool {
+/// Whether `text` mentions the port as a local one: `listen 8080` or `0.0.0.0:8080`, but not `db:8080`. A host
+/// that is a variable, as in `$(POD_IP):8080`, may be local.
+fn mentions_local_port(text: &str, number: &str, is_own: &dyn Fn(&str) -> bool) -> bool {
     let is_digit = |ch: char| ch.is_ascii_digit();
     let is_separator = |ch: char| ch.is_whitespace() || "\"'/=,@(".contains(ch);
     text.match_indices(number).any(|(start, _)| {
         let (before, after) = (&text[..start], &text[start + number.len()..]);
         let host = before.strip_suffix(':').and_then(|host| host.rsplit(is_separator).next());
         let is_local = host.is_none_or(|host| {
-            let is_field = host.to_lowercase().ends_with("port");
-            LOCAL_HOSTS.contains(&host)
-                || host.contains('$')
-                || host.starts_with(pod_prefix)
-                || is_field
+            let is_url = before.ends_with(&format!("//{host}:"));
+            let is_field = !is_url
+                && ["port", "listen"].iter().any(|word| host.to_lowercase().ends_with(word));
+            LOCAL_HOSTS.contains(&host) || host.contains(['$', ')']) || is_own(host) || is_field
         });
         !before.ends_with(is_digit) && !after.starts_with(is_digit) && is_local
     })
@@ -298,6 +329,43 @@ mod tests {
             |port| seems_closed(Catalog::built_in(), (&pod, container), port, &|_, _| Some(&map));
         assert!(is_closed(8080));
         assert!(!is_closed(3000));
+    }
+
+    #[test]
+    fn variable_or_argument_excuses_only_a_local_port() {
+        let read = |kind, json| Object::from_json(kind, json).expect("an object");
+        let service = read(Kind::Service, json!({"metadata": {"name": "db"}}));
+        let find =
+            |kind: Kind, name: &Str| (kind == Kind::Service && name == "db").then_some(&service);
+        let is_closed = |args: &[&str], env: &[(&str, &str)]| {
+            let env: Vec<_> =
+                env.iter().map(|(name, value)| json!({"name": name, "value": value})).collect();
+            let container = json!({"name": "c", "image": "shop/web:1", "args": args, "env": env,
+                "ports": [{"containerPort": 3000}]});
+            let pod = json!({"metadata": {"name": "web"}, "spec": {"containers": [container]}});
+            let pod = read(Kind::Pod, pod);
+            let container = &pod.pod_spec().expect("a pod").containers[0];
+            seems_closed(Catalog::built_in(), (&pod, container), 8000, &find)
+        };
+
+        for local in
+            ["8000", ":8000", "http://+:8000", "$(POD_IP):8000", "http://web:8000", "web-0.hl:8000"]
+        {
+            assert!(!is_closed(&[], &[("ADDRESS", local)]), "{local}");
+        }
+        for foreign in [
+            "http://api:8000/v1",
+            "web-db:8000",
+            "http://report:8000",
+            "user:secret@10.0.0.9:8000",
+            "18000",
+        ] {
+            assert!(is_closed(&[], &[("ADDRESS", foreign)]), "{foreign}");
+        }
+        assert!(is_closed(&["--upstream=api:8000"], &[]));
+        assert!(!is_closed(&["--metrics=:8000"], &[]));
+        assert!(is_closed(&[], &[("DB_HOST", "db"), ("DB_PORT", "8000")]));
+        assert!(!is_closed(&[], &[("ADMIN_HOST", "0.0.0.0"), ("ADMIN_PORT", "8000")]));
     }
 
     #[test]
