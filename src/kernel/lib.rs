@@ -73,6 +73,8 @@ pub use event::{DropReason, Event, EventId, KernelNote, Message, NoteRecord};
 pub use handler_context::{Cx, EngineState, NoteDetailLevel};
 pub use hashbrown::Equivalent;
 pub use livelock::Livelock;
+#[doc(hidden)]
+pub use network_links::LinkFaultUsage;
 pub use network_links::{LinkFaultId, LinkSpec, Links, SiteId};
 pub use ordered_map::{Iter, OrderedMap, OrderedSet, SetIter};
 pub use queue::Queue;

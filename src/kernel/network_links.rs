@@ -8,7 +8,11 @@
 //! connection) preserves order; loss only delays it, because the sender retransmits.
 //! Simplified: bandwidth is not modeled, so large messages are as fast as small ones.
 
+mod fault_usage;
 mod resend_after_heal;
+
+#[doc(hidden)]
+pub use fault_usage::LinkFaultUsage;
 
 use super::{OrderedMap, OrderedSet};
 
@@ -113,6 +117,8 @@ pub struct Links {
     /// The site of each actor, by slot.
     sites: Vec<SiteId>,
     cuts: OrderedMap<LinkFaultId, LinkFault>,
+    /// The usage of every fault so far, including the healed ones.
+    usage: OrderedMap<LinkFaultId, LinkFaultUsage>,
     next_cut: u32,
     routes: FixedMap<(SiteId, SiteId), RouteState>,
     streams: FixedMap<(Slot, Slot), StreamState>,
@@ -234,7 +240,9 @@ impl Links {
         let id = LinkFaultId(self.next_cut);
         self.next_cut += 1;
         let set = |sites: &[SiteId]| sites.iter().copied().collect();
-        self.cuts.insert(id, LinkFault { from: set(from), to: set(to), both_ways, extra });
+        let cut = LinkFault { from: set(from), to: set(to), both_ways, extra };
+        self.usage.insert(id, self.initial_usage(&cut));
+        self.cuts.insert(id, cut);
         self.invalidate_routes();
         id
     }
@@ -284,6 +292,9 @@ impl Links {
         let RouteState::Open(link) = self.route(self.site_of(from), self.site_of(to)) else {
             return DeliveryOutcome::Partitioned;
         };
+        if link.duplicate_ppm > 0 || link.reorder_ppm > 0 {
+            self.record_usage(self.site_of(from), self.site_of(to), true);
+        }
         let stream = rng.stream(from, Purpose::LINK);
         if stream.happens(link.loss_ppm) {
             return DeliveryOutcome::Lost;
@@ -349,6 +360,8 @@ impl Links {
         if let Some(route) = self.routes.get(&(a, b)) {
             return *route;
         }
+        // A new fault empties the cache, so the first use of each route passes here.
+        self.record_usage(a, b, false);
         let route = self.find_route(a, b);
         self.routes.insert((a, b), route);
         route
@@ -412,12 +425,14 @@ impl Links {
     }
 
     fn is_route_affected_by_fault(&self, cut: &LinkFault, a: SiteId, b: SiteId) -> bool {
-        let contains = |set: &OrderedSet<SiteId>, site: SiteId| {
-            std::iter::successors(Some(site), |inner| self.parent(*inner))
-                .any(|ancestor| set.contains(&ancestor))
-        };
-        contains(&cut.from, a) && contains(&cut.to, b)
-            || cut.both_ways && contains(&cut.from, b) && contains(&cut.to, a)
+        self.is_within(&cut.from, a) && self.is_within(&cut.to, b)
+            || cut.both_ways && self.is_within(&cut.from, b) && self.is_within(&cut.to, a)
+    }
+
+    /// Whether `site` or one of its ancestors is in `set`.
+    fn is_within(&self, set: &OrderedSet<SiteId>, site: SiteId) -> bool {
+        std::iter::successors(Some(site), |inner| self.parent(*inner))
+            .any(|ancestor| set.contains(&ancestor))
     }
 }
 

@@ -51,6 +51,8 @@ mod batch;
 mod borrowed_object_key;
 pub mod cel;
 pub mod certificate_signing_request;
+#[doc(hidden)]
+pub mod command_failure;
 pub mod conditions;
 pub mod custom_resources;
 mod defaulting;

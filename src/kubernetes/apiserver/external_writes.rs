@@ -34,7 +34,8 @@ impl ApiServer {
         let uncalled =
             call.side_effects.webhook_calls.iter().filter_map(WebhookCall::uncalled_warning);
         let warnings = call.notices().filter_map(warning).chain(uncalled).collect();
-        self.external_results.insert(call.request.id, ExternalResult { result, warnings });
+        let result = ExternalResult { result, warnings, is_stored: call.version != 0 };
+        self.external_results.insert(call.request.id, result);
         if self.external_results.len() > RESULTS_MAX {
             self.external_results.pop_first();
         }

@@ -11,6 +11,7 @@ use crate::wire::apiserver_messages::ApiServerTimer;
 use crate::wire::audit_event::AuditStage;
 use crate::wire::decision_reasons::DecisionReason;
 use crate::wire::etcd::{EtcdRequest, EtcdResponse, EtcdResult, Key};
+use crate::wire::step_reports::StepReport;
 use crate::wire::{Cx, Note};
 
 use super::actor::{ApiServer, timer_message};
@@ -177,6 +178,9 @@ impl ApiServer {
             Some(_) if call.external.is_some() => self.store_result(&call, result),
             Some(_) if call.is_added_event() => self.on_added_event_written(cx, &result),
             Some(client) => {
+                if call.version == 0 && result.is_ok() && call.request.call.is_mutating() {
+                    cx.note(|| StepReport::NoOpWrite { client, call: call.request.id }.into());
+                }
                 let response = ApiResponse { id: call.request.id, result, retry: None };
                 let reply = ApiReply::Response(Box::new(response));
                 self.connections.send(cx, client, reply);

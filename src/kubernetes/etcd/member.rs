@@ -185,6 +185,7 @@ impl Member {
         if self.removed {
             return;
         }
+        self.report_faults_at_start(cx);
         self.open_wal(cx);
         if self.exit.is_some() {
             // A process can exit only from an event handler.

@@ -1,7 +1,10 @@
 //! The state machine of each kubectl command: its first request, and the step after each response.
 
+use prova_apimachinery::kubectl_rules::Rejection;
+
+use crate::api::command_failure::FailureCause;
 use crate::api::{Kind, Object, ObjectKey, Str};
-use crate::kernel::{SimTime, Span};
+use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::{
     ApiCall, ApiOk, DeleteOptions, ListWatchScope, ObjectPart, Patch, Status, StatusReason,
 };
@@ -19,13 +22,40 @@ pub(super) enum CommandAction {
     /// Make this call after a delay.
     CallLater(ApiCall, Span),
     /// The command finished with this output or error.
-    Done(Result<Str, Str>),
+    Done(Result<Str, CommandError>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct CommandError {
+    pub(super) cause: FailureCause,
+    /// What kubectl prints.
+    pub(super) message: Str,
+}
+
+impl CommandError {
+    pub(super) const fn refused(message: Str) -> CommandError {
+        CommandError { cause: FailureCause::Refused, message }
+    }
+}
+
+impl From<Status> for CommandError {
+    fn from(status: Status) -> CommandError {
+        let is_missing = status.reason == StatusReason::NotFound;
+        let cause = if is_missing { FailureCause::NoTarget } else { FailureCause::Refused };
+        CommandError { cause, message: status.message }
+    }
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct CommandStateMachine {
     /// The command line.
     pub(super) text: Str,
+    /// The event that started the command.
+    pub(super) start: EventId,
+    /// Whether the command is meant to change an object.
+    pub(super) should_write: bool,
+    /// Whether the call that awaits its response is a write.
+    pub(super) is_writing: bool,
     stage: CommandStage,
 }
 
@@ -56,10 +86,17 @@ impl CommandStateMachine {
     pub(super) fn begin(
         command: KubectlCommand,
         text: Str,
+        start: EventId,
         is_admin: bool,
     ) -> (CommandStateMachine, CommandAction) {
+        let should_write = !matches!(
+            command,
+            KubectlCommand::UseContext { .. }
+                | KubectlCommand::SignIn { .. }
+                | KubectlCommand::CreateToken { .. }
+        );
         let (stage, next) = CommandStage::begin(command, is_admin);
-        (CommandStateMachine { text, stage }, next)
+        (CommandStateMachine { text, start, should_write, is_writing: false, stage }, next)
     }
 
     /// Handles the response to the last call and returns the next action.
@@ -216,20 +253,24 @@ impl CommandStage {
 }
 
 fn finish_command(result: Result<Str, Status>) -> (CommandStage, CommandAction) {
-    (CommandStage::Single, CommandAction::Done(result.map_err(|status| status.message)))
+    (CommandStage::Single, CommandAction::Done(result.map_err(CommandError::from)))
 }
 
 /// Fails on the client side, without another call.
-const fn fail_with_client_error(message: Str) -> (CommandStage, CommandAction) {
-    (CommandStage::Single, CommandAction::Done(Err(message)))
+///
+/// Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `checkErr`.
+fn fail_with_client_error(rejection: Rejection) -> (CommandStage, CommandAction) {
+    let Rejection { cause, message } = rejection;
+    let message = arcstr::format!("error: {}", message.strip_prefix("error: ").unwrap_or(&message));
+    (CommandStage::Single, CommandAction::Done(Err(CommandError { cause, message })))
 }
 
 /// Sends the patch if it passes kubectl's checks against the fetched object.
 fn patch_if_allowed(change: ApiCall, response: &ApiOk) -> (CommandStage, CommandAction) {
     if let (ApiCall::Patch { patch, .. }, ApiOk::Object(object)) = (&change, response)
-        && let Some(message) = edits::patch_error(object, patch)
+        && let Some(rejection) = edits::patch_error(object, patch)
     {
-        return fail_with_client_error(message);
+        return fail_with_client_error(rejection);
     }
     start_single_call(change)
 }
@@ -248,7 +289,10 @@ fn get_then_patch(kind: Kind, key: ObjectKey, patch: Patch) -> (CommandStage, Co
 fn continue_apply(apply: ApplyCommand, next: Option<ApiCall>) -> (CommandStage, CommandAction) {
     match next {
         Some(call) => (CommandStage::Applying(apply), CommandAction::Call(call)),
-        None => (CommandStage::Single, CommandAction::Done(apply.outcome())),
+        None => (
+            CommandStage::Single,
+            CommandAction::Done(apply.outcome().map_err(CommandError::refused)),
+        ),
     }
 }
 
@@ -272,6 +316,6 @@ fn write_workload(
             (stage, CommandAction::Call(ApiCall::Update { object, part: ObjectPart::Main }))
         }
         Ok(EditOutcome::Skipped(text)) => finish_command(Ok(text)),
-        Err(message) => fail_with_client_error(message),
+        Err(rejection) => fail_with_client_error(rejection),
     }
 }

@@ -20,7 +20,7 @@ use crate::wire::api::{
 };
 use crate::wire::kubectl_messages::DrainFlags;
 
-use super::command_state_machines::CommandAction;
+use super::command_state_machines::{CommandAction, CommandError};
 
 const RETRY_INTERVAL: Span = Span::secs(RETRY_SECONDS as u64);
 const POLL_INTERVAL: Span = Span::secs(POLL_SECONDS as u64);
@@ -138,7 +138,7 @@ impl DrainCommand {
             }
             (DrainStep::GetNode | DrainStep::List, Ok(_)) => CommandAction::Done(Ok(Str::new())),
             (DrainStep::GetNode | DrainStep::Cordon | DrainStep::List, Err(status)) => {
-                CommandAction::Done(Err(status.message))
+                CommandAction::Done(Err(status.into()))
             }
         }
     }
@@ -201,7 +201,9 @@ impl DrainCommand {
             self.fail_with_timeout();
         }
         let earliest = self.pods.iter().enumerate().min_by_key(|(index, pod)| (pod.next, *index));
-        let Some((index, pod)) = earliest else { return CommandAction::Done(self.finish_drain()) };
+        let Some((index, pod)) = earliest else {
+            return CommandAction::Done(self.finish_drain().map_err(CommandError::refused));
+        };
         self.step = DrainStep::Pod(index);
         let (key, next) = (pod.key.clone(), pod.next);
         let call = if pod.evicted {

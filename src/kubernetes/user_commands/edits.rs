@@ -1,9 +1,10 @@
 //! Read-modify-write commands, implemented with the built-in kubectl's logic.
 
 use prova_apimachinery::json_field_access::JsonFieldAccess as _;
-use prova_apimachinery::kubectl_rules::{job, labels, pod_template, rollout, taints};
+use prova_apimachinery::kubectl_rules::{Rejection, job, labels, pod_template, rollout, taints};
 use serde_json::{Value, json};
 
+use crate::api::command_failure::FailureCause;
 use crate::api::{Kind, Object, Str, Taint, Time};
 use crate::kernel::{SimTime, Span};
 use crate::wire::api::Patch;
@@ -40,7 +41,7 @@ impl WorkloadEdit {
         workload: &Object,
         replica_sets: &[Object],
         now: SimTime,
-    ) -> Result<EditOutcome, Str> {
+    ) -> Result<EditOutcome, Rejection> {
         let mut json = workload.to_json();
         let resource = format!("{}.apps", workload.kind().plural());
         let changed = |json: &Value, change| rollout::apply_change(json, &resource, &change);
@@ -52,11 +53,8 @@ impl WorkloadEdit {
             WorkloadEdit::Undo { revision } => {
                 let revisions =
                     rollout::owned_revisions(&json, replica_sets.iter().map(Object::to_json));
-                let target = rollout::find_rollback_revision(&json, &revisions, *revision)
-                    .map_err(format_error)?;
-                if let Some(text) =
-                    rollout::skipped_undo_message(&json, target, *revision).map_err(format_error)?
-                {
+                let target = rollout::find_rollback_revision(&json, &revisions, *revision)?;
+                if let Some(text) = rollout::skipped_undo_message(&json, target, *revision)? {
                     return Ok(EditOutcome::Skipped(text.into()));
                 }
                 let (template, annotations) =
@@ -64,53 +62,47 @@ impl WorkloadEdit {
                 json.set_value_at("spec.template", template);
                 json.set_value_at("metadata.annotations", annotations);
             }
-            WorkloadEdit::Pause(true) => {
-                json = changed(&json, rollout::RolloutChange::Pause).map_err(format_error)?
-            }
-            WorkloadEdit::Pause(false) => {
-                json = changed(&json, rollout::RolloutChange::Resume).map_err(format_error)?
-            }
+            WorkloadEdit::Pause(true) => json = changed(&json, rollout::RolloutChange::Pause)?,
+            WorkloadEdit::Pause(false) => json = changed(&json, rollout::RolloutChange::Resume)?,
             WorkloadEdit::Restart => {
                 let second = Time(SimTime::ZERO + Span::secs(now.as_secs())).rfc3339();
-                json = changed(&json, rollout::RolloutChange::Restart(second))
-                    .map_err(format_error)?;
+                json = changed(&json, rollout::RolloutChange::Restart(second))?;
             }
         }
-        Object::from_json(workload.kind(), json).map(EditOutcome::Write).map_err(format_error)
+        Object::from_json(workload.kind(), json).map(EditOutcome::Write).map_err(invalid_object)
     }
 }
 
 /// Creates the Job `NAME-manual` from a CronJob.
 ///
 /// Errors: the object has no valid Job template.
-pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Str> {
+pub(super) fn job_from_cron_job(cron_job: &Object) -> Result<Object, Rejection> {
     let meta = cron_job.meta();
     let name = format!("{}-manual", meta.name);
     let mut json = json!({"metadata": {"name": name, "namespace": meta.namespace}});
     job::fill_from_cron_job(&mut json, &cron_job.to_json());
-    Object::from_json(Kind::Job, json).map_err(format_error)
+    Object::from_json(Kind::Job, json).map_err(invalid_object)
 }
 
 /// The error with which `kubectl taint` or `kubectl label` rejects `patch`, if any.
-pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Str> {
+pub(super) fn patch_error(object: &Object, patch: &Patch) -> Option<Rejection> {
     if let Patch::Taints { add, remove } = patch {
         let as_json = |list: &[Taint]| list.iter().map(|taint| json!(taint)).collect::<Vec<_>>();
         let errors =
             taints::update_taints(&object.to_json(), (&as_json(add), &as_json(remove)), false);
-        return errors.err().map(|errors| format_error(errors.join(", ")));
+        return errors.err()?.into_iter().reduce(|first, next| {
+            Rejection::new(first.cause, format!("{}, {}", first.message, next.message))
+        });
     }
     let Patch::Labels(changes) = patch else { return None };
     let json = object.to_json();
     changes.iter().find_map(|(key, value)| {
         let old =
             labels::overwritten_value(json.value_at("metadata.labels"), key, value.as_deref())?;
-        Some(format_error(labels::overwrite_error(key, old)))
+        Some(Rejection::new(FailureCause::Invalid, labels::overwrite_error(key, old)))
     })
 }
 
-/// A message as kubectl prints it.
-/// Source: kubernetes/kubectl:pkg/cmd/util/helpers.go `checkErr`.
-fn format_error(message: impl ToString) -> Str {
-    let message = message.to_string();
-    arcstr::format!("error: {}", message.strip_prefix("error: ").unwrap_or(&message))
+fn invalid_object(error: impl ToString) -> Rejection {
+    Rejection::new(FailureCause::Invalid, error.to_string())
 }

@@ -16,13 +16,15 @@ mod watch;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::kernel::{ChunkedList, OrderedMap, Slot, Span};
+use crate::api::command_failure::FailureCause;
+use crate::kernel::{ChunkedList, EventId, OrderedMap, Slot, Span};
 use crate::wire::etcd::{
     CompareTarget, EtcdError, EtcdIn, EtcdReply, EtcdRequest, EtcdResponse, EtcdResult, Event,
     LeaseId, RequestOp,
 };
 use crate::wire::etcdctl_commands::{self, EtcdctlRequest, LAST_LEASE};
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::step_reports::{CommandEnding, StepReport};
 use crate::wire::{Cx, Note};
 
 use keep_alive::LeaseKeepAliveCommand;
@@ -61,6 +63,8 @@ pub(super) struct EtcdctlCommandRunner {
 #[derive(Clone, Debug)]
 struct PendingCommand {
     text: Str,
+    /// The event that started the command.
+    start: EventId,
     request: EtcdRequest,
     endpoints: Vec<(Slot, Str)>,
     /// Connected endpoints that have not been sent the request yet.
@@ -107,7 +111,15 @@ impl EtcdctlCommandRunner {
                 self.send_command(
                     cx,
                     id,
-                    PendingCommand { text, request, endpoints, connected, is_sent: false, answers },
+                    PendingCommand {
+                        text,
+                        start: cx.event(),
+                        request,
+                        endpoints,
+                        connected,
+                        is_sent: false,
+                        answers,
+                    },
                 );
             }
             EtcdctlRequest::Watch(watch, duration) => {
@@ -225,6 +237,10 @@ impl EtcdctlCommandRunner {
             Ok(_) | Err(_) => {
                 if let Ok(EtcdResponse::LeaseGrant(lease)) = result {
                     self.leases.push(lease.id);
+                }
+                if let Err(EtcdError::MemberNotFound | EtcdError::BadLeaderTransferee) = result {
+                    let ending = CommandEnding::Failed(FailureCause::NoTarget);
+                    cx.note(|| StepReport::CommandEnd { command: command.start, ending }.into());
                 }
                 return Some(output::format_response(&command.request, result));
             }

@@ -40,13 +40,14 @@ use std::sync::Arc;
 use crate::api::Str;
 use crate::client::{ApiClient, ClientConfig, Incoming};
 use crate::kernel::{OrderedMap, Slot, StartReason};
-use crate::wire::api::{ApiCall, ApiOk, Status, StatusReason};
+use crate::wire::api::{ApiCall, ApiOk, ApiReply, CallId, Status, StatusReason};
 use crate::wire::credentials::{Credential, Login};
 use crate::wire::etcd::EtcdReply;
 use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use crate::wire::step_reports::{CommandEnding, StepReport};
 use crate::wire::{Cx, Note};
 
-use command_state_machines::{CommandAction, CommandStateMachine};
+use command_state_machines::{CommandAction, CommandError, CommandStateMachine};
 use etcdctl::EtcdctlCommandRunner;
 use list_flood::RunningFlood;
 
@@ -124,6 +125,11 @@ impl UserCommands {
     }
 
     pub fn handle(&mut self, cx: &mut Cx<'_>, from: Slot, msg: KubectlIn) {
+        let answered_call = if let KubectlIn::Api(ApiReply::Response(response)) = &msg {
+            Some(response.id)
+        } else {
+            None
+        };
         match msg {
             KubectlIn::Api(reply) => self.client.handle(cx, from, reply),
             KubectlIn::Client(timer) => self.client.timer(cx, timer),
@@ -134,8 +140,21 @@ impl UserCommands {
         }
         while let Some(incoming) = self.client.next() {
             if let Incoming::Answer { tag, result } = incoming {
+                if let Some(call) = answered_call
+                    && result.is_ok()
+                {
+                    self.report_if_write(cx, tag, call);
+                }
                 self.on_response(cx, tag, result);
             }
+        }
+    }
+
+    fn report_if_write(&self, cx: &mut Cx<'_>, id: u64, call: CallId) {
+        if let Some(job) = self.jobs.get(&id)
+            && job.is_writing
+        {
+            cx.note(|| StepReport::AcceptedWrite { command: job.start, call }.into());
         }
     }
 
@@ -173,7 +192,7 @@ impl UserCommands {
             return self.start_flood(cx, flood, text);
         }
         let is_admin = self.client.user() == ADMIN && self.client.login().is_none();
-        let (job, next) = CommandStateMachine::begin(command, text, is_admin);
+        let (job, next) = CommandStateMachine::begin(command, text, cx.event(), is_admin);
         self.jobs.insert(self.last_id, job);
         self.advance_job(cx, self.last_id, next);
     }
@@ -222,6 +241,11 @@ impl UserCommands {
     }
 
     fn advance_job(&mut self, cx: &mut Cx<'_>, id: u64, next: CommandAction) {
+        if let CommandAction::Call(call) = &next
+            && let Some(job) = self.jobs.get_mut(&id)
+        {
+            job.is_writing = call.is_mutating();
+        }
         match next {
             CommandAction::Call(call)
                 if self.jobs.get(&id).is_some_and(CommandStateMachine::is_patching) =>
@@ -233,12 +257,21 @@ impl UserCommands {
                 self.delayed_calls.insert(id, call);
                 cx.after(wait, KubectlIn::Retry(id));
             }
-            CommandAction::Done(outcome) => {
-                if let Some(job) = self.jobs.remove(&id) {
-                    cx.note(|| Note::Kubectl { command: job.text, outcome: Some(outcome) });
-                }
-            }
+            CommandAction::Done(outcome) => self.finish_job(cx, id, outcome),
         }
+    }
+
+    fn finish_job(&mut self, cx: &mut Cx<'_>, id: u64, outcome: Result<Str, CommandError>) {
+        let Some(job) = self.jobs.remove(&id) else { return };
+        let ending = match &outcome {
+            Ok(_) if job.should_write => CommandEnding::Write,
+            Ok(_) => CommandEnding::Read,
+            Err(error) => CommandEnding::Failed(error.cause),
+        };
+        cx.note(|| StepReport::CommandEnd { command: job.start, ending }.into());
+
+        let outcome = Some(outcome.map_err(|error| error.message));
+        cx.note(|| Note::Kubectl { command: job.text, outcome });
     }
 }
 

@@ -45,6 +45,8 @@ pub struct ExternalResult {
     pub result: Result<ApiOk, Status>,
     /// The warnings returned by admission control.
     pub warnings: Vec<Str>,
+    /// Whether the server wrote to etcd. It does not for an update that changes nothing.
+    pub is_stored: bool,
 }
 
 /// An external client's certificate subject and optional other credentials.

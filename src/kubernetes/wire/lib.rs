@@ -23,6 +23,7 @@
 //! | `stats_summary` | the stats summary of a node and its pods |
 //! | `observer_notes` `decision_reasons` | facts for the observers; why a component decided as it did |
 //! | `hpa_report` | the calculation of a HorizontalPodAutoscaler's sync |
+//! | `step_reports` | whether a fault struck, and what a command did |
 //! | `request_failure` | why a pod refused a connection or answered with an error |
 //! | `etcd_restore_losses` | the changes lost in an etcd restore |
 //! | `setting_definition` `setting_values` | named settings that override defaults; the syntax of their values |
@@ -68,6 +69,8 @@ pub mod request_failure;
 pub mod setting_definition;
 pub mod setting_values;
 pub mod stats_summary;
+#[doc(hidden)]
+pub mod step_reports;
 
 mod api_reply;
 mod inboxes;

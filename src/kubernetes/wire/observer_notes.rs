@@ -116,6 +116,9 @@ pub enum Note {
         machines: Arc<[Str]>,
         pods: Arc<[ObjectKey]>,
     },
+    /// A component reported what a fault or a command did.
+    #[doc(hidden)]
+    Step(super::step_reports::StepReport),
     /// etcd was restored to an earlier state.
     Restored(Arc<EtcdRestoreReport>),
     /// A named point in time.

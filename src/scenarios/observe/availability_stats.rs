@@ -215,6 +215,7 @@ impl Metrics {
             | Note::Fault { .. }
             | Note::Bookmark(_)
             | Note::EtcdClient(_)
+            | Note::Step(_)
             | Note::Because(_) => {}
         }
     }

@@ -12,6 +12,7 @@
 //! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
 //! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
 //! | `object_outcomes` | how applied objects ended, and what the Jobs of CronJobs did |
+//! | `step_log` | whether each fault struck, and what each command did |
 //! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | matching of API requests and responses |
 //! | `service_requests_per_second` | requests per second, and recent requests by machine |
@@ -85,6 +86,8 @@ mod reason_log;
 mod request_cpu_waits;
 mod request_network_paths;
 mod service_requests_per_second;
+#[doc(hidden)]
+pub mod step_log;
 mod timer_names;
 mod unsettled_workloads;
 mod written_volume_data;
@@ -155,6 +158,8 @@ pub struct Observation {
     pub reasons: ReasonLog,
     #[doc(hidden)]
     pub outcomes: object_outcomes::ObjectOutcomes,
+    #[doc(hidden)]
+    pub steps: step_log::StepLog,
     /// Counters and latencies.
     pub metrics: Metrics,
     /// Manual commands and downtime.
@@ -206,6 +211,7 @@ impl Observation {
             facts: FactStore::new(brief),
             reasons: ReasonLog::default(),
             outcomes: object_outcomes::ObjectOutcomes::default(),
+            steps: step_log::StepLog::default(),
             metrics: Metrics::new(brief),
             upkeep: OperatingCostTracker::default(),
             flow: RequestsPerSecond::default(),
@@ -380,7 +386,7 @@ impl Observation {
         self.elections.record_note(record);
         self.ways.record_note(record);
         self.history.record_note(&record.note);
-        self.changes += u64::from(may_affect_predicates(&record.note));
+        self.changes += u64::from(notable_changes::may_affect_predicates(&record.note));
         if let Note::Request(request) = &record.note {
             self.record_request(world, record, request);
         }
@@ -450,6 +456,8 @@ impl Observer<Cluster> for Observation {
                 if !self.cpu_waits.record(note) {
                     self.reasons.record(record.at, note);
                 }
+            } else if let Note::Step(report) = record.note {
+                self.steps.record(record.at, report, &self.directory);
             } else {
                 self.process_note(world, record);
             }
@@ -458,36 +466,5 @@ impl Observer<Cluster> for Observation {
         notes.clear();
         self.outcomes.record_external_results(world, &self.model);
         self.check_nospace_alarm(world);
-    }
-}
-
-/// API calls and most Raft steps cannot change a predicate's result.
-fn may_affect_predicates(note: &Note) -> bool {
-    match note {
-        Note::Raft(raft) => matches!(raft, RaftNote::Role { .. }),
-        Note::Kubectl { outcome, .. } => outcome.is_some(),
-        Note::Applied(_)
-        | Note::Kernel(_)
-        | Note::Leading { .. }
-        | Note::Fault { .. }
-        | Note::Restored(_)
-        | Note::Wrote { .. }
-        | Note::Audited(_)
-        | Note::Request(_) => true,
-        Note::Call(_)
-        | Note::EtcdClient(_)
-        | Note::Decision(_)
-        | Note::Rules { .. }
-        | Note::Reason(_)
-        | Note::Hop(_)
-        | Note::Files { .. }
-        | Note::Waits { .. }
-        | Note::Hand(_)
-        | Note::Machine(_)
-        | Note::EvictionRefused { .. }
-        | Note::Denied(_)
-        | Note::Warned(_)
-        | Note::Bookmark(_)
-        | Note::Because(_) => false,
     }
 }

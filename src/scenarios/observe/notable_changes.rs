@@ -25,6 +25,7 @@ pub(super) fn is_notable(note: &Note) -> bool {
         | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::EtcdClient(_)
+        | Note::Step(_)
         | Note::Because(_) => false,
         Note::Decision(_)
         | Note::Leading { .. }
@@ -40,6 +41,38 @@ pub(super) fn is_notable(note: &Note) -> bool {
         | Note::Fault { .. }
         | Note::Restored(_)
         | Note::Bookmark(_) => true,
+    }
+}
+
+/// API calls and most Raft steps cannot change a predicate's result.
+pub(super) fn may_affect_predicates(note: &Note) -> bool {
+    match note {
+        Note::Raft(raft) => matches!(raft, RaftNote::Role { .. }),
+        Note::Kubectl { outcome, .. } => outcome.is_some(),
+        Note::Applied(_)
+        | Note::Kernel(_)
+        | Note::Leading { .. }
+        | Note::Fault { .. }
+        | Note::Restored(_)
+        | Note::Wrote { .. }
+        | Note::Audited(_)
+        | Note::Request(_) => true,
+        Note::Call(_)
+        | Note::EtcdClient(_)
+        | Note::Step(_)
+        | Note::Decision(_)
+        | Note::Rules { .. }
+        | Note::Reason(_)
+        | Note::Hop(_)
+        | Note::Files { .. }
+        | Note::Waits { .. }
+        | Note::Hand(_)
+        | Note::Machine(_)
+        | Note::EvictionRefused { .. }
+        | Note::Denied(_)
+        | Note::Warned(_)
+        | Note::Bookmark(_)
+        | Note::Because(_) => false,
     }
 }
 

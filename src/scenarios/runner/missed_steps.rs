@@ -1,13 +1,14 @@
-//! Finds the steps of a plan whose target did not exist or that could have no effect.
+//! Finds the steps of a plan whose target did not exist or that had no effect.
 //!
 //! | File | Contents |
 //! |---|---|
-//! | `preconditions` | what each kind of step needs at the time it runs |
+//! | `preconditions` | the arguments and the target that each kind of step needs |
+//! | `faults` | faults that did not strike, according to the reports of the components |
 //! | `control_plane_pods` | faults on control plane static pods, which do not affect the processes |
 //! | `commands` | commands that found nothing, changed nothing, were refused or got no answer |
 //! | `absent_targets` | objects and revisions that a command names and that never existed |
 //! | `unused_names` | images, metrics and webhooks that nothing in the run uses |
-//! | `retained_matches` | the facts that those two checks need after a long run has pruned its history |
+//! | `retained_matches` | the facts that `absent_targets` needs after a long run has pruned its history |
 //! | `spelling` | likely spellings of a name that matched nothing |
 //! | `messages` | the reasons, in both languages |
 //!
@@ -16,6 +17,7 @@
 mod absent_targets;
 mod commands;
 mod control_plane_pods;
+mod faults;
 mod messages;
 mod preconditions;
 mod retained_matches;
@@ -71,6 +73,13 @@ pub(super) struct StepFindings {
     pub(super) reasons: Vec<Untested>,
     /// The findings that are reported but do not affect the verdict.
     pub(super) remarks: Vec<Untested>,
+}
+
+impl ExecutedStep {
+    /// Whether the step lacked its target, or is a fault that has been reported as unable to strike.
+    pub(super) fn has_missed(&self, run: &Run) -> bool {
+        self.miss.is_some() || faults::is_reported_as_missed(run, self)
+    }
 }
 
 impl Miss {
@@ -142,13 +151,7 @@ impl StepFindings {
     }
 
     fn add(&mut self, miss: &Miss, step: &PlannedStep, plan: &Plan) {
-        if !all_steps_may_miss(plan) && !may_miss(step) {
-            let mut miss = miss.clone();
-            // Applying a manifest twice is a common test of idempotence, so use the message that explains how
-            // to allow it.
-            if miss.reason == MissReason::Unchanged && !step.objects.is_empty() {
-                miss.reason = MissReason::UnchangedManifest;
-            }
+        if !all_steps_may_miss(plan) && !may_miss(step) && !miss.reason.is_remark() {
             self.reasons.push(miss.to_finding(Some(step)));
         } else if !all_steps_may_miss(plan) || miss.reason.is_failed_command() {
             self.remarks.push(miss.to_finding(Some(step)));
@@ -180,7 +183,14 @@ fn remaining_miss(
     if step.at == run.now() && !matches!(action, Action::Kubectl(_)) {
         return Some(Miss::new(MissReason::AtTheEnd, ""));
     }
-    unused_names::find_unused_in_step(step, run, observation)
+    let fault_miss = faults::find_miss(step, executed, run);
+    if let Action::ImagePullFailure(fault) = action
+        && fault_miss.is_some()
+    {
+        // A misspelt image is the more useful reason.
+        return unused_names::find_unused_image(fault, run, observation).or(fault_miss);
+    }
+    fault_miss.or_else(|| unused_names::find_unused_in_step(step, run, observation))
 }
 
 /// Whether the step injects a fault after the time window of every expectation has ended.

@@ -4,6 +4,7 @@
 //! agenda, observation and expectation state.
 
 mod api_requests_from_pods;
+mod command_effects;
 mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;

@@ -4,6 +4,8 @@
 
 use std::fmt;
 
+use prova_api::command_failure::FailureCause;
+use prova_apimachinery::kubectl_rules::Rejection;
 use serde_json::Value;
 
 use crate::go_formatting::quote;
@@ -23,6 +25,8 @@ pub(crate) enum Error {
     /// A message to print verbatim, and an exit code.
     Exit(String, i32),
     Many(Vec<Error>),
+    /// An error whose cause does not follow from its variant. It prints like the inner error.
+    Classified(FailureCause, Box<Error>),
 }
 
 /// Distinguishes failures, which a subcommand may handle, from I/O suspensions, which it must propagate to
@@ -44,7 +48,7 @@ impl<T> VerbResultExt<T> for Result<T> {
     }
 
     fn map_err_message(self, reword: impl FnOnce(Error) -> String) -> Result<T> {
-        self.catch_failure()?.map_err(|error| Error::Message(reword(error)))
+        self.catch_failure()?.map_err(|error| error.reword(|error| Error::Message(reword(error))))
     }
 
     fn ignore_not_found(self) -> Result<Option<T>> {
@@ -57,6 +61,11 @@ impl<T> VerbResultExt<T> for Result<T> {
 
 pub(crate) fn fail<T>(message: impl Into<String>) -> Result<T> {
     Err(Error::Message(message.into()))
+}
+
+/// Fails because something that the command names does not exist.
+pub(crate) fn fail_without_target<T>(message: impl Into<String>) -> Result<T> {
+    Err(Rejection::new(FailureCause::NoTarget, message).into())
 }
 
 /// Builds the error message for a kubectl feature that the built-in client does not support.
@@ -79,14 +88,47 @@ impl From<String> for Error {
     }
 }
 
+impl From<Rejection> for Error {
+    fn from(rejection: Rejection) -> Error {
+        Error::Message(rejection.message).with_cause(rejection.cause)
+    }
+}
+
 impl Error {
+    pub(crate) fn cause(&self) -> FailureCause {
+        match self {
+            Error::Status(_) if self.status_code() == 404 => FailureCause::NoTarget,
+            Error::Status(_) | Error::Exit(..) | Error::Suspended(_) => FailureCause::Refused,
+            Error::Message(_) => FailureCause::Invalid,
+            Error::Many(errors) => {
+                errors.iter().map(Error::cause).min().unwrap_or(FailureCause::Invalid)
+            }
+            Error::Classified(cause, _) => *cause,
+        }
+    }
+
+    /// Must not be called on a suspension, which the caller would no longer recognize.
+    pub(crate) fn with_cause(self, cause: FailureCause) -> Error {
+        if self.cause() == cause { self } else { Error::Classified(cause, Box::new(self)) }
+    }
+
+    /// Replaces the error with another that has the same cause.
+    pub(crate) fn reword(self, replace: impl FnOnce(Error) -> Error) -> Error {
+        let cause = self.cause();
+        replace(self).with_cause(cause)
+    }
+
+    fn unclassified(&self) -> &Error {
+        if let Error::Classified(_, inner) = self { inner.unclassified() } else { self }
+    }
+
     /// The HTTP status code, or 0.
     pub(crate) fn status_code(&self) -> i64 {
-        if let Error::Status(status) = self { status.i64_at("code") } else { 0 }
+        if let Error::Status(status) = self.unclassified() { status.i64_at("code") } else { 0 }
     }
 
     pub(crate) fn exit_code(&self) -> i32 {
-        if let Error::Exit(_, code) = self { *code } else { 1 }
+        if let Error::Exit(_, code) = self.unclassified() { *code } else { 1 }
     }
 
     /// Prepends `prefix` to the message. A `Status` keeps its reason.
@@ -96,7 +138,9 @@ impl Error {
             Error::Status(status) => {
                 status.set_value_at("message", format!("{prefix}{}", status.str_at("message")));
             }
-            Error::Message(_) | Error::Many(_) => return format!("{prefix}{self}").into(),
+            Error::Message(_) | Error::Many(_) | Error::Classified(..) => {
+                return self.reword(|error| format!("{prefix}{error}").into());
+            }
         }
         self
     }
@@ -111,6 +155,7 @@ impl Error {
 
     pub(crate) fn to_stderr_text(&self) -> String {
         let text = match self {
+            Error::Classified(_, inner) => inner.to_stderr_text(),
             Error::Status(status) if status.str_at("reason") == "Invalid" => {
                 format_invalid_status(status)
             }
@@ -132,6 +177,7 @@ impl Error {
                 "" => format!("Error from server: {self}"),
                 reason => format!("Error from server ({reason}): {self}"),
             },
+            Error::Classified(_, inner) => inner.to_line(),
             Error::Many(errors) => errors.iter().map(Error::to_line).collect::<Vec<_>>().join("\n"),
             Error::Suspended(_) | Error::Message(_) | Error::Exit(..) => self.to_string(),
         }
@@ -142,6 +188,7 @@ impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Error::Suspended(_) => Ok(()),
+            Error::Classified(_, inner) => inner.fmt(f),
             Error::Status(status) => f.write_str(status.str_at("message")),
             Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
             Error::Many(errors) => match &deduplicate(errors.iter().map(Error::to_string))[..] {

@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use prova_api::command_failure::FailureCause;
 use prova_apimachinery::message::{Caller, Request, Response};
 use serde_json::Value;
 
-use crate::argument_parser::KubectlArgs;
+use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::{Context, ReplayState};
 use crate::error::Error;
 use crate::help;
+use crate::verbs::Verb;
 
 /// A running kubectl command. A clone continues independently from the same point.
 #[derive(Clone, Debug)]
@@ -16,6 +18,7 @@ pub struct Invocation {
     arguments: Arc<KubectlArgs>,
     replay: ReplayState,
     exit_code: Option<i32>,
+    failure_cause: Option<FailureCause>,
 }
 
 /// The environment that a command inherits from the shell that runs it.
@@ -123,7 +126,12 @@ impl Invocation {
     /// code is 1.
     pub fn new(args: &[String]) -> Result<Invocation, String> {
         let arguments = Arc::new(KubectlArgs::parse(args)?);
-        Ok(Invocation { arguments, replay: ReplayState::default(), exit_code: None })
+        Ok(Invocation {
+            arguments,
+            replay: ReplayState::default(),
+            exit_code: None,
+            failure_cause: None,
+        })
     }
 
     /// Sets the environment that the command inherits from its shell.
@@ -171,6 +179,7 @@ impl Invocation {
             Err(Error::Suspended(need)) => *need,
             Err(error) => {
                 stderr.push_str(&error.to_stderr_text());
+                self.failure_cause = Some(error.cause());
                 IoRequest::Exit(error.exit_code())
             }
         };
@@ -179,6 +188,24 @@ impl Invocation {
             self.replay = ReplayState::default();
         }
         InvocationStep { stdout, stderr, need }
+    }
+
+    /// Why the command failed, once it has.
+    pub const fn failure_cause(&self) -> Option<FailureCause> {
+        self.failure_cause
+    }
+
+    /// Whether the command is meant to change an API object.
+    pub fn should_write(&self) -> bool {
+        let args = &self.arguments;
+        let is_dry_run = !matches!(args.dry_run(), Ok(DryRun::None));
+        let only_prints = args.is_flag_enabled("help") || args.is_flag_enabled("list");
+        args.verb.is_some_and(Verb::writes) && !is_dry_run && !only_prints
+    }
+
+    /// Whether the command is a drain of selected pods only.
+    pub fn has_pod_selector(&self) -> bool {
+        !self.arguments.get_str("pod-selector").is_empty()
     }
 
     /// Returns the files and directories specified on the command line.

@@ -6,7 +6,7 @@ use prova_apimachinery::message::Request;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Result, fail};
+use crate::error::{Result, fail_without_target};
 use crate::go_formatting::{quote, url_encode};
 use crate::json_field_access::JsonFieldAccess;
 
@@ -141,7 +141,10 @@ impl Discovery {
             Some(resource) => Ok(Arc::clone(resource)),
             None => {
                 let name = type_name.split('.').next().unwrap_or_default();
-                fail(format!("the server doesn't have a resource type {}", quote(name)))
+                fail_without_target(format!(
+                    "the server doesn't have a resource type {}",
+                    quote(name)
+                ))
             }
         }
     }

@@ -78,7 +78,6 @@ untaint(node: "n1", key: "gpu") => no taint
 uncordon("n1") => changed nothing
 scale("deployment/cart", 1) => changed nothing
 set_image("deployment/cart", "store/cart:1") => changed nothing
-apply("m.yaml") => write `[may miss]`
 slow_disk(etcd(1), "0s") => `fsync` is zero
 slow_disk(node("n1"), "1s") => hosts no etcd member
 rollback("deployment/cart", 9) => found no target
@@ -155,7 +154,7 @@ fn fault_needs_a_running_target_and_time_to_act() {
     assert_eq!((already_held.status, already_held.remarks.len()), (VerdictStatus::Passed, 1));
     let crash = r#"crash(host_of("deployment/cart"))"#;
     let on_dead_node = steps([crash, crash, r#"hang("deployment/cart")"#]);
-    assert_eq!(codes(&verdict(&format!("{on_dead_node}, {EXPECT}"))), ["no-effect", "no-target"]);
+    assert_eq!(codes(&verdict(&format!("{on_dead_node}, {EXPECT}"))), ["no-effect", "no-effect"]);
     for (duration, expected) in [("1s", &[][..]), ("1h", &["no-effect"][..])] {
         let again = format!(r#"crash(node("n1"), for: "{duration}")"#);
         let twice = steps([r#"crash(node("n1"))"#, again.as_str()]);

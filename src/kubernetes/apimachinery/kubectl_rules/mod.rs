@@ -21,12 +21,26 @@ pub mod pod_template;
 pub mod rollout;
 pub mod taints;
 
+use prova_api::command_failure::FailureCause;
 use serde_json::Value;
 
 use crate::json_field_access::JsonFieldAccess;
 
 /// The annotation in which `kubectl apply` keeps the manifest.
 pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// An error with which kubectl rejects a command after it has read the object.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rejection {
+    pub cause: FailureCause,
+    pub message: String,
+}
+
+impl Rejection {
+    pub fn new(cause: FailureCause, message: impl Into<String>) -> Rejection {
+        Rejection { cause, message: message.into() }
+    }
+}
 
 /// Whether a pod has succeeded or failed.
 pub fn is_finished(pod: &Value) -> bool {

@@ -2,8 +2,10 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/set/helper.go `selectContainers`, set_image.go `setImage`.
 
+use prova_api::command_failure::FailureCause;
 use serde_json::Value;
 
+use super::Rejection;
 use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 
@@ -40,11 +42,14 @@ pub fn update_matching_containers<E>(
 /// Sets the image of the containers of a pod spec that match `pattern`.
 ///
 /// Errors: no container matches.
-pub fn set_image(spec: &mut Value, pattern: &str, image: &str) -> Result<(), String> {
-    let is_found = update_matching_containers::<String>(spec, pattern, |container| {
+pub fn set_image(spec: &mut Value, pattern: &str, image: &str) -> Result<(), Rejection> {
+    let is_found = update_matching_containers::<Rejection>(spec, pattern, |container| {
         container.set_value_at("image", image);
         Ok(())
     })?;
-    let error = || format!("error: unable to find container named {}", quote(pattern));
-    is_found.then_some(()).ok_or_else(error)
+    if is_found {
+        return Ok(());
+    }
+    let message = format!("error: unable to find container named {}", quote(pattern));
+    Err(Rejection::new(FailureCause::NoTarget, message))
 }

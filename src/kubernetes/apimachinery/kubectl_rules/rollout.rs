@@ -5,9 +5,10 @@
 
 use std::collections::BTreeMap;
 
+use prova_api::command_failure::FailureCause;
 use serde_json::Value;
 
-use super::{LAST_APPLIED, is_controlled_by};
+use super::{LAST_APPLIED, Rejection, is_controlled_by};
 use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 
@@ -42,39 +43,51 @@ pub fn apply_change(
     workload: &Value,
     resource: &str,
     change: &RolloutChange,
-) -> Result<Value, String> {
+) -> Result<Value, Rejection> {
     let (mut new, kind) = (workload.clone(), workload.str_at("kind"));
     let is_paused = workload.is_true("spec.paused");
-    let refuse =
-        |reason: &str| Err(format!("error: {resource} {} {reason}", quote(workload.name())));
+    let reject = |cause: FailureCause, reason: &str| {
+        let message = format!("error: {resource} {} {reason}", quote(workload.name()));
+        Err(Rejection::new(cause, message))
+    };
     match change {
         RolloutChange::Restart(_)
             if !matches!(kind, "Deployment" | "DaemonSet" | "StatefulSet") =>
         {
-            return refuse("restarting is not supported");
+            return reject(FailureCause::Invalid, "restarting is not supported");
         }
         RolloutChange::Restart(_) if is_paused => {
-            return refuse("can't restart paused deployment (run rollout resume first)");
+            return reject(
+                FailureCause::Refused,
+                "can't restart paused deployment (run rollout resume first)",
+            );
         }
         RolloutChange::Restart(now) => {
             let annotations = "spec.template.metadata.annotations";
             new.insert(annotations, "kubectl.kubernetes.io/restartedAt", now.as_str());
         }
-        RolloutChange::Pause if kind != "Deployment" => return refuse("pausing is not supported"),
-        RolloutChange::Pause if is_paused => return refuse("is already paused"),
+        RolloutChange::Pause if kind != "Deployment" => {
+            return reject(FailureCause::Invalid, "pausing is not supported");
+        }
+        RolloutChange::Pause if is_paused => {
+            return reject(FailureCause::Refused, "is already paused");
+        }
         RolloutChange::Pause => new.set_value_at("spec.paused", true),
         RolloutChange::Resume if kind != "Deployment" => {
-            return refuse("resuming is not supported");
+            return reject(FailureCause::Invalid, "resuming is not supported");
         }
-        RolloutChange::Resume if !is_paused => return refuse("is not paused"),
+        RolloutChange::Resume if !is_paused => {
+            return reject(FailureCause::Refused, "is not paused");
+        }
         RolloutChange::Resume => drop(new.remove("spec", "paused")),
     }
     if new == *workload {
-        return Err(format!(
+        let message = format!(
             "failed to create patch for {}: if restart has already been triggered within the past \
              second, please wait before attempting to trigger another",
             workload.name()
-        ));
+        );
+        return Err(Rejection::new(FailureCause::Refused, message));
     }
     Ok(new)
 }
@@ -118,17 +131,20 @@ pub fn find_rollback_revision<'a>(
     workload: &Value,
     revisions: &'a BTreeMap<i64, Value>,
     to_revision: i64,
-) -> Result<&'a Value, String> {
+) -> Result<&'a Value, Rejection> {
     let target =
         if to_revision == 0 { revisions.values().nth_back(1) } else { revisions.get(&to_revision) };
-    target.ok_or_else(|| match workload.str_at("kind") {
-        _ if to_revision != 0 => {
-            format!("unable to find specified revision {to_revision} in history")
+    target.ok_or_else(|| {
+        if to_revision != 0 {
+            let message = format!("unable to find specified revision {to_revision} in history");
+            return Rejection::new(FailureCause::NoRevision, message);
         }
-        "Deployment" => {
+        let message = if workload.str_at("kind") == "Deployment" {
             format!("no rollout history found for deployment {}", quote(workload.name()))
-        }
-        _ => "no last revision to roll back to".to_owned(),
+        } else {
+            "no last revision to roll back to".to_owned()
+        };
+        Rejection::new(FailureCause::Refused, message)
     })
 }
 
@@ -139,11 +155,11 @@ pub fn skipped_undo_message(
     workload: &Value,
     revision: &Value,
     to_revision: i64,
-) -> Result<Option<String>, String> {
+) -> Result<Option<String>, Rejection> {
     if workload.is_true("spec.paused") {
-        return Err("you cannot rollback a paused deployment; resume it first with 'kubectl \
-                    rollout resume' and try again"
-            .to_owned());
+        let message = "you cannot rollback a paused deployment; resume it first with 'kubectl \
+                       rollout resume' and try again";
+        return Err(Rejection::new(FailureCause::Refused, message));
     }
     let is_same = is_same_pod_template(&template_of(revision), workload.value_at("spec.template"));
     Ok(is_same.then(|| {

@@ -2,8 +2,10 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/taint/taint.go, utils.go `reorganizeTaints`.
 
+use prova_api::command_failure::FailureCause;
 use serde_json::Value;
 
+use super::Rejection;
 use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 
@@ -20,15 +22,16 @@ pub fn update_taints(
     node: &Value,
     (added, removed): (&[Value], &[Value]),
     overwrites: bool,
-) -> Result<(Vec<Value>, &'static str), Vec<String>> {
+) -> Result<(Vec<Value>, &'static str), Vec<Rejection>> {
     let old = node.array_at("spec.taints");
     let conflicts = added.iter().filter(|new| old.iter().any(|taint| matches_taint(new, taint)));
     let conflicts = conflicts.map(|taint| taint.str_at("key")).collect::<Vec<_>>().join(",");
     if !conflicts.is_empty() && !overwrites {
         let name = node.name();
-        return Err(vec![format!(
+        let message = format!(
             "node {name} already has {conflicts} taint(s) with same effect(s) and --overwrite is false"
-        )]);
+        );
+        return Err(vec![Rejection::new(FailureCause::Refused, message)]);
     }
     let mut taints = added.to_vec();
     taints.extend(
@@ -44,9 +47,10 @@ pub fn update_taints(
         removed.iter().filter(|pattern| !taints.iter().any(|taint| matches_taint(pattern, taint)));
     let not_found = |taint: &Value| {
         let name = format!("{}:{}", taint.str_at("key"), taint.str_at("effect"));
-        format!("taint {} not found", quote(name.trim_end_matches(':')))
+        let message = format!("taint {} not found", quote(name.trim_end_matches(':')));
+        Rejection::new(FailureCause::NoTarget, message)
     };
-    let errors: Vec<String> = missing.map(not_found).collect();
+    let errors: Vec<Rejection> = missing.map(not_found).collect();
     if !errors.is_empty() {
         return Err(errors);
     }

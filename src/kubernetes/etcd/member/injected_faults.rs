@@ -4,9 +4,10 @@
 use super::process_exit::MemberExitReason;
 use super::{LeaderCrashTrial, Member, peer_msg, timer_msg};
 use crate::clock::NOMINAL_RATE;
-use crate::kernel::{DurationDistribution, OrderedMap, Purpose, SimTime, Slot, Span};
+use crate::kernel::{DurationDistribution, EventId, OrderedMap, Purpose, SimTime, Slot, Span};
 use crate::raft::MessageBody;
 use crate::wire::etcd::{EtcdTimer, PeerMessage};
+use crate::wire::step_reports::FaultOutcome;
 use crate::wire::{Cx, FaultEffect};
 
 /// The random stream used for message duplication, message delays and torn writes.
@@ -52,6 +53,20 @@ pub(super) struct HostFaults {
     /// restored from an old copy.
     pub(super) forgotten_term: Option<u64>,
     pub(super) trial_crash_term: Option<u64>,
+    origins: FaultOrigins,
+}
+
+/// The events that injected the faults whose outcome the member reports. [`EventId::NONE`] stands for no fault.
+#[derive(Debug, Clone, Copy, Default)]
+struct FaultOrigins {
+    clock_drift: EventId,
+    clock_jump: EventId,
+    torn_write: EventId,
+    corrupt_disk: EventId,
+    full_disk: EventId,
+    slow_disk: EventId,
+    duplicate: EventId,
+    reorder: EventId,
 }
 
 /// Delayed messages by timer ID.
@@ -87,12 +102,50 @@ impl Member {
         }
     }
 
+    /// Makes the member report the outcome of a fault as that of the event `origin`. With [`EventId::NONE`], it
+    /// stops reporting.
+    #[doc(hidden)]
+    pub const fn track_fault(&mut self, fault: MemberFault, origin: EventId) {
+        let origins = &mut self.faults.origins;
+        match fault {
+            MemberFault::ClockDrift { .. } => origins.clock_drift = origin,
+            MemberFault::ClockJump { .. } => origins.clock_jump = origin,
+            MemberFault::TornWrite(_) => origins.torn_write = origin,
+            MemberFault::CorruptDisk => origins.corrupt_disk = origin,
+            MemberFault::FullDisk(_) => origins.full_disk = origin,
+            MemberFault::Duplicate(..) => origins.duplicate = origin,
+            MemberFault::Reorder(..) => origins.reorder = origin,
+            MemberFault::ElectionTrial { .. } => {}
+        }
+    }
+
+    /// Like [`Member::track_fault`], for a changed fsync latency.
+    #[doc(hidden)]
+    pub const fn track_slow_disk(&mut self, origin: EventId) {
+        self.faults.origins.slow_disk = origin;
+    }
+
+    /// Reports the first fsync on a slow disk.
+    #[inline]
+    pub(super) fn report_slow_fsync(&mut self, cx: &mut Cx<'_>) {
+        FaultOutcome::Struck.report(cx, std::mem::take(&mut self.faults.origins.slow_disk));
+    }
+
+    /// Reports the faults that were injected while the process was down, and that it finds when it starts.
+    pub(super) fn report_faults_at_start(&self, cx: &mut Cx<'_>) {
+        let origins = self.faults.origins;
+        FaultOutcome::Struck.report(cx, origins.clock_drift);
+        FaultOutcome::Struck.report(cx, origins.clock_jump);
+        FaultOutcome::Idle.report(cx, origins.slow_disk);
+    }
+
     /// Reads the WAL at startup. A torn last record is truncated; a bad checksum is fatal.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/bootstrap.go, `openWALFromSnapshot`.
     pub(super) fn open_wal(&mut self, cx: &mut Cx<'_>) {
         if self.disk.is_corrupt() {
             self.exit = Some(MemberExitReason::Fatal(BAD_CHECKSUM));
+            FaultOutcome::Struck.report(cx, self.faults.origins.corrupt_disk);
         } else if self.disk.repair_wal() {
             self.report_fault(cx, ("log_repaired", FaultEffect::Changes), None);
         }
@@ -102,9 +155,10 @@ impl Member {
     ///
     /// Simplified: real etcd can keep writing for a while after the disk fills up, because its WAL file is
     /// preallocated.
-    pub(super) fn check_disk_space_or_exit(&mut self) -> bool {
+    pub(super) fn check_disk_space_or_exit(&mut self, cx: &mut Cx<'_>) -> bool {
         if self.faults.is_full {
             self.exit = Some(MemberExitReason::Fatal(NO_SPACE));
+            FaultOutcome::Struck.report(cx, self.faults.origins.full_disk);
         }
         !self.faults.is_full
     }
@@ -117,6 +171,7 @@ impl Member {
             self.disk.simulate_torn_write(cx.chance(FAULTS));
             self.report_persisted_state(cx);
             self.exit = Some(MemberExitReason::TornWrite);
+            FaultOutcome::Struck.report(cx, self.faults.origins.torn_write);
         }
         tears
     }
@@ -128,10 +183,13 @@ impl Member {
     pub(super) fn send_peer_message(&mut self, cx: &mut Cx<'_>, to: Slot, message: PeerMessage) {
         let HostFaults { duplicate, reorder, .. } = self.faults;
         let is_proposal = matches!(message.body, MessageBody::Propose { .. });
-        if duplicate.0 > 0 && !is_proposal && cx.chance(FAULTS).happens(duplicate.0) {
+        let origins = &mut self.faults.origins;
+        let is_duplicated =
+            !is_proposal && draw_message_fault(cx, duplicate.0, &mut origins.duplicate);
+        if is_duplicated {
             self.delay_message(cx, (to, message.clone()), duplicate.1);
         }
-        if reorder.0 > 0 && cx.chance(FAULTS).happens(reorder.0) {
+        if draw_message_fault(cx, reorder.0, &mut self.faults.origins.reorder) {
             self.delay_message(cx, (to, message), reorder.1);
         } else {
             cx.stream(to, peer_msg(message));
@@ -197,4 +255,19 @@ impl Member {
         (self.clock, self.faults) =
             (before.clock, HostFaults { forgotten_term: None, ..before.faults });
     }
+}
+
+/// Draws whether a fault with a probability of `ppm` affects a message. Reports the outcome until it first does.
+#[inline]
+fn draw_message_fault(cx: &mut Cx<'_>, ppm: u32, origin: &mut EventId) -> bool {
+    if ppm == 0 {
+        return false;
+    }
+    let strikes = cx.chance(FAULTS).happens(ppm);
+    if strikes {
+        FaultOutcome::Struck.report(cx, std::mem::take(origin));
+    } else {
+        FaultOutcome::Idle.report(cx, *origin);
+    }
+    strikes
 }

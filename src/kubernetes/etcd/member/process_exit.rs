@@ -6,6 +6,7 @@ use super::{Member, timer_msg};
 use crate::kernel::KernelNote;
 use crate::raft::NodeId;
 use crate::wire::etcd::EtcdTimer;
+use crate::wire::step_reports::FaultOutcome;
 use crate::wire::{Cx, FaultEffect, Note};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,6 +29,9 @@ impl Member {
     ///
     /// Source: etcd-io/etcd:server/etcdserver/server.go, `TryTransferLeadershipOnShutdown`.
     pub(super) fn stop(&mut self, cx: &mut Cx<'_>) {
+        let signal = cx.event();
+        FaultOutcome::Struck.report(cx, signal);
+
         let now = self.now(cx);
         let since = |id| Some((self.connections.active_since(id, now)?, NodeId(id)));
         let transferee = self.voter_ids().filter_map(since).min().map(|(_, id)| id);

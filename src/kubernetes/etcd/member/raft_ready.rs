@@ -82,7 +82,7 @@ impl Member {
             return ControlFlow::Continue(());
         }
 
-        if !self.check_disk_space_or_exit() {
+        if !self.check_disk_space_or_exit(cx) {
             return ControlFlow::Break(());
         }
         self.inject_early_ack_bug(cx, messages);
@@ -94,6 +94,7 @@ impl Member {
         // acknowledgements of entries, are sent only by `on_fsync_done`.
         let latency = self.disk.begin_fsync(write, deferred, rng);
         cx.after(latency, timer_msg(EtcdTimer::Synced));
+        self.report_slow_fsync(cx);
         ControlFlow::Continue(())
     }
 

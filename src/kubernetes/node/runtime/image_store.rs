@@ -4,10 +4,11 @@ use std::sync::Arc;
 
 use crate::api::{Labels, Str, Uid};
 use crate::images::reference::{PullError, PullErrorKind, public_pull_error};
-use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
+use crate::kernel::{EventId, OrderedMap, OrderedSet, SimTime, Span};
 use crate::wire::Cx;
 use crate::wire::cri::{ContainerIndex, PulledImage, RuntimeReply};
 use crate::wire::node_machine_messages::{RuntimeIn, RuntimeTimer};
+use crate::wire::step_reports::FaultOutcome;
 
 use super::Runtime;
 use super::config::{ImageModel, lookup_by_image};
@@ -21,6 +22,8 @@ pub(super) struct ImageStore {
     failing: OrderedSet<Str>,
     /// Whether all pulls fail.
     all_failing: bool,
+    /// The events that injected the pull failures, by pattern. `None` stands for all images.
+    fault_origins: OrderedMap<Option<Str>, EventId>,
     /// Pulls in progress, by ID.
     pulls: OrderedMap<u32, ImagePull>,
     /// The time and the error of the latest pull of each image, if it failed.
@@ -55,6 +58,12 @@ pub fn matches_image(pattern: &str, image: &str) -> bool {
     let named = image.split('@').next().unwrap_or(image);
     [image, named, strip_tag(image)].contains(&pattern)
         || pattern.strip_suffix(":latest") == Some(image)
+}
+
+/// Like [`matches_image`], but also tries the image's name without Docker Hub's registry.
+fn covers_image(pattern: &str, image: &str) -> bool {
+    matches_image(pattern, image)
+        || matches_image(pattern, crate::images::reference::familiar_name(image))
 }
 
 impl ImageStore {
@@ -93,14 +102,29 @@ impl ImageStore {
         }
     }
 
+    /// Records the event that injected a pull failure, or with `None` that the failure has ended.
+    pub(super) fn track_fault(&mut self, pattern: Option<Str>, origin: Option<EventId>) {
+        match origin {
+            Some(origin) => self.fault_origins.insert(pattern, origin),
+            None => self.fault_origins.remove(&pattern),
+        };
+    }
+
+    /// Reports an outcome of each injected pull failure that covers `image`.
+    fn report_faults(&self, cx: &mut Cx<'_>, image: &str, outcome: FaultOutcome) {
+        for (pattern, origin) in &self.fault_origins {
+            if pattern.as_ref().is_none_or(|pattern| covers_image(pattern, image)) {
+                outcome.report(cx, *origin);
+            }
+        }
+    }
+
     /// The pull error caused by an injected fault or recorded in the cluster dump.
     fn injected_error(&self, image: &str) -> Option<PullError> {
-        let names = [image, crate::images::reference::familiar_name(image)];
-        let matches = |pattern: &&Str| names.iter().any(|name| matches_image(pattern, name));
         if self.all_failing {
             return Some(PullError::injected(false));
         }
-        let pattern = self.failing.iter().find(matches)?;
+        let pattern = self.failing.iter().find(|pattern| covers_image(pattern, image))?;
         let is_one_tag = strip_tag(pattern) != pattern.as_str() && !pattern.ends_with('*');
         self.dumped.observed_error(image).or_else(|| Some(PullError::injected(is_one_tag)))
     }
@@ -162,6 +186,7 @@ impl Runtime {
         image: &str,
     ) {
         let present = self.images.contains(image).then(|| self.config.images.size(image));
+        self.images.report_faults(cx, image, FaultOutcome::Idle);
         self.reply(cx, self.config.call, RuntimeReply::Image { pod, index, present });
     }
 
@@ -171,6 +196,7 @@ impl Runtime {
         (pod, index): (Uid, ContainerIndex),
         image: Str,
     ) {
+        self.images.report_faults(cx, &image, FaultOutcome::Idle);
         // For a cached image, only the manifest is fetched.
         let fails = !self.can_pull(&image);
         let duration = match (fails, self.images.contains(&image)) {
@@ -190,6 +216,7 @@ impl Runtime {
         else {
             return;
         };
+        self.images.report_faults(cx, &image, FaultOutcome::Struck);
         let error =
             self.permanent_pull_error(&image).or_else(|| self.images.injected_error(&image));
         let result = if let Some(error) = error {

@@ -1,9 +1,10 @@
 //! Faults that occur inside a machine while the machine itself keeps running.
 
 use crate::api::{ObjectKey, Str};
-use crate::kernel::Shared;
+use crate::kernel::{Shared, Span};
 use crate::wire::cri::{ContainerId, RuntimeReply, SandboxId};
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault};
+use crate::wire::step_reports::FaultOutcome;
 use crate::wire::{Cx, Note};
 
 use super::Runtime;
@@ -13,6 +14,11 @@ use super::resource_usage::node_usage::DataWrite;
 
 impl Runtime {
     pub(super) fn inject_fault(&mut self, cx: &mut Cx<'_>, fault: RuntimeFault) {
+        let origin = cx.event();
+        if let Some(outcome) = self.outcome_of(&fault) {
+            outcome.report(cx, origin);
+        }
+
         match fault {
             RuntimeFault::CrashContainer { pod, container, code, oom } => {
                 let code = if oom { SIGKILLED } else { code };
@@ -24,7 +30,10 @@ impl Runtime {
                     self.end_process(cx, id, end);
                 }
             }
-            RuntimeFault::PullFails { image, fails } => self.images.set_failing(image, fails),
+            RuntimeFault::PullFails { image, fails } => {
+                self.images.track_fault(image.clone(), fails.then_some(origin));
+                self.images.set_failing(image, fails);
+            }
             RuntimeFault::Behave { pod, change } => self.change_pod_behavior(cx, &pod, change),
             RuntimeFault::Fill { pod, volume, bytes } => {
                 self.write_data(cx, &pod, DataWrite { volume, bytes });
@@ -43,6 +52,49 @@ impl Runtime {
                 }
             }
         }
+    }
+
+    /// What a fault finds on this machine. `None` for the end of a fault, and for a pull failure, whose outcome is
+    /// reported when an image is needed.
+    fn outcome_of(&self, fault: &RuntimeFault) -> Option<FaultOutcome> {
+        let on_containers = |pod: &ObjectKey, name: Option<&Str>| {
+            let is_running = !self.find_running_containers(pod, name).is_empty();
+            Some(if is_running { FaultOutcome::Struck } else { FaultOutcome::NoContainer })
+        };
+        match fault {
+            RuntimeFault::CrashContainer { pod, container, .. } => {
+                on_containers(pod, container.as_ref())
+            }
+            RuntimeFault::Behave { change, .. } if is_end_of_fault(*change) => None,
+            RuntimeFault::Behave {
+                pod,
+                change: change @ (BehaviorChange::Slow(_) | BehaviorChange::NotReady(_)),
+            } => Some(self.outcome_in_sandbox(pod, *change)),
+            RuntimeFault::Behave { pod, .. } | RuntimeFault::Fill { pod, .. } => {
+                on_containers(pod, None)
+            }
+            RuntimeFault::Daemon { up } if *up == self.daemon_up => Some(FaultOutcome::AlreadyDown),
+            RuntimeFault::Daemon { .. } => Some(FaultOutcome::Struck),
+            RuntimeFault::PullFails { .. }
+            | RuntimeFault::SetModel { .. }
+            | RuntimeFault::Write { .. } => None,
+        }
+    }
+
+    /// A fault that is kept in the sandbox needs no running container, because it also affects those that start later.
+    fn outcome_in_sandbox(&self, pod: &ObjectKey, change: BehaviorChange) -> FaultOutcome {
+        let mut ready = self.sandboxes.values().filter(|sandbox| sandbox.ready);
+        let Some(sandbox) = ready.find(|sandbox| sandbox.pod.metadata.key() == *pod) else {
+            return FaultOutcome::NoContainer;
+        };
+
+        let spec = &sandbox.pod.spec;
+        let mut containers = spec.init_containers.iter().chain(&*spec.containers);
+        let has_probe = containers.any(|container| container.readiness_probe.is_some());
+        if change == BehaviorChange::NotReady(true) && !has_probe {
+            return FaultOutcome::NoProbe;
+        }
+        FaultOutcome::Struck
     }
 
     fn running_container_name(&self, pod: &ObjectKey, container: Option<&Str>) -> Option<Str> {
@@ -154,4 +206,9 @@ impl Runtime {
             }
         }
     }
+}
+
+fn is_end_of_fault(change: BehaviorChange) -> bool {
+    matches!(change, BehaviorChange::Hang(false) | BehaviorChange::NotReady(false))
+        || change == BehaviorChange::Slow(Span::ZERO)
 }

@@ -22,7 +22,9 @@ fn run_drain(
     let (mut drain, mut next) = DrainCommand::begin("n1".into(), flags, true);
     for _ in 0..1_000 {
         let call = match next {
-            CommandAction::Done(outcome) => return (outcome, now.as_secs()),
+            CommandAction::Done(outcome) => {
+                return (outcome.map_err(|error| error.message), now.as_secs());
+            }
             CommandAction::Call(call) => call,
             CommandAction::CallLater(call, wait) => {
                 now += wait;

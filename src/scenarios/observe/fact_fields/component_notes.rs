@@ -74,6 +74,7 @@ pub(super) fn describe_note(note: &Note, directory: &Directory) -> Option<FactFi
         | Note::Hop(_)
         | Note::Wrote { .. }
         | Note::EtcdClient(_)
+        | Note::Step(_)
         | Note::Because(_) => return None,
     })
 }

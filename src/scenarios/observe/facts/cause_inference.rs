@@ -81,6 +81,7 @@ impl FactStore {
             | Note::Restored(_)
             | Note::Bookmark(_)
             | Note::EtcdClient(_)
+            | Note::Step(_)
             | Note::Because(_) => CauseSource::Inherited,
         }
     }

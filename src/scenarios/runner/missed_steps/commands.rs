@@ -1,4 +1,5 @@
-//! Checks the results of a run's commands to find those that had no effect.
+//! Judges the commands of a run by what they did. A step such as `scale` and the same command in `kubectl(…)` report
+//! in the same terms, so these rules apply to both, and none depends on the wording of an error.
 //!
 //! A command that found nothing or changed nothing, or a wait that did not succeed, makes the run
 //! inconclusive, unless an `answer` predicate expects that result. A rejected command is reported without
@@ -6,9 +7,11 @@
 
 use std::collections::VecDeque;
 
-use crate::api::{Kind, Str};
+use crate::api::Str;
+use crate::api::command_failure::FailureCause;
 use crate::kernel::{EventId, OrderedMap};
-use crate::observe::{FactId, FactKind, Observation, RecordedCommand};
+use crate::observe::step_log::CommandRecord;
+use crate::observe::{FactKind, Observation, RecordedCommand};
 use crate::predicate_evaluation::command_answers::named_answer;
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
@@ -16,54 +19,15 @@ use crate::scenario::expect::predicate::{CommandOutputPredicate, Predicate};
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::{Action, FaultDescription, fault_description};
 use crate::verdict::Untested;
+use crate::wire::step_reports::CommandEnding;
 use crate::wire::{FaultEffect, Note};
 
 use super::absent_targets::Arguments;
-use super::{ExecutedStep, Miss, MissReason, StepFindings, in_step, may_miss, spelling};
+use super::{
+    ExecutedStep, Miss, MissReason, StepFindings, all_steps_may_miss, in_step, may_miss, spelling,
+};
 
 const MAX_ERROR_CHARS: usize = 300;
-
-/// The errors of kubectl, the API server and etcd for a name or selector that matches nothing.
-const NOT_FOUND: [&str; 11] = [
-    "member not found",
-    "bad leader transferee",
-    "\" not found",
-    "(NotFound)",
-    "could not find the requested resource",
-    "doesn't have a resource type",
-    "no matching resources found",
-    "no objects passed to",
-    "No resources found",
-    "unable to find container",
-    "is not valid for pod",
-];
-
-/// Substrings that identify a rejected request. Such an error is not treated as a missing target even if it
-/// contains a `NOT_FOUND` text, for example about a missing ServiceAccount.
-const REFUSALS: [&str; 3] = ["is forbidden", "webhook \"", "is invalid"];
-
-/// Substrings of the errors in which kubectl rewords a response, or refuses because of the cluster's state.
-const CLUSTER_ERRORS: [&str; 6] =
-    ["server", "onnection", "failed to ", "failed: ", "paused deployment", PRUNED_OR_UNKNOWN];
-
-const PRUNED_OR_UNKNOWN: &str = "unable to find specified revision";
-
-/// Substrings of kubectl's output for an object that it did not change.
-const UNCHANGED: [&str; 7] = [
-    "(no change)",
-    " unchanged",
-    " not labeled",
-    "\" not found.",
-    " already cordoned",
-    " already uncordoned",
-    "skipped rollback",
-];
-
-/// The verbs that print a line for each object that they change.
-const WRITING_VERBS: [&str; 12] = [
-    "annotate", "apply", "cordon", "delete", "drain", "label", "patch", "rollout", "scale", "set",
-    "taint", "uncordon",
-];
 
 /// The global flags of kubectl, and those of `wait` and `rollout undo`, whose value may be a separate word.
 pub(super) const FLAGS_WITH_VALUE: [&str; 16] = [
@@ -87,8 +51,8 @@ pub(super) const FLAGS_WITH_VALUE: [&str; 16] = [
 
 struct Command<'r> {
     line: &'r str,
-    start: FactId,
-    answer: Option<(FactId, &'r Result<Str, Str>)>,
+    answer: Option<&'r Result<Str, Str>>,
+    record: CommandRecord,
 }
 
 /// The commands of a run, by the event that started them.
@@ -131,8 +95,26 @@ impl Command<'_> {
         }
     }
 
+    /// Whether the command should have changed an object and did not.
+    fn has_changed_nothing(&self) -> bool {
+        self.record.ending == Some(CommandEnding::Write) && !self.record.has_changed_object
+    }
+
+    /// Whether it is normal for the command to change nothing, as when a manifest is applied twice to test idempotence.
+    fn may_change_nothing(&self) -> bool {
+        let is_repeatable = matches!(self.verb(), ["apply" | "taint", _] | ["rollout", "undo"]);
+        is_repeatable || self.has_flag(&["--ignore-not-found"])
+    }
+
+    fn failure_cause(&self) -> Option<FailureCause> {
+        if let Some(CommandEnding::Failed(cause)) = self.record.ending {
+            return Some(cause);
+        }
+        self.error().map(|_| FailureCause::Refused)
+    }
+
     fn error(&self) -> Option<&str> {
-        self.answer?.1.as_ref().err().map(Str::as_str)
+        self.answer?.as_ref().err().map(Str::as_str)
     }
 
     fn miss(&self, reason: MissReason) -> Miss {
@@ -154,7 +136,7 @@ impl<'r> CommandLog<'r> {
     pub(super) fn new(run: &'r Run, observation: &'r Observation) -> CommandLog<'r> {
         let (mut commands, mut failures) = (OrderedMap::new(), OrderedMap::new());
         let mut running: OrderedMap<&str, VecDeque<EventId>> = OrderedMap::new();
-        for (id, fact) in observation.facts.iter() {
+        for (_, fact) in observation.facts.iter() {
             let FactKind::Noted(note) = &fact.what else { continue };
             if let Note::Fault { effect: FaultEffect::Fails, name, target, .. } = note {
                 failures.extend(
@@ -163,15 +145,14 @@ impl<'r> CommandLog<'r> {
                 );
             } else if let Note::Kubectl { command, outcome: None } = note {
                 running.entry(command.as_str()).or_default().push_back(fact.event);
-                commands.insert(
-                    fact.event,
-                    Command { line: RecordedCommand::parse(command).sent, start: id, answer: None },
-                );
+                let line = RecordedCommand::parse(command).sent;
+                let record = observation.steps.command(fact.event);
+                commands.insert(fact.event, Command { line, answer: None, record });
             } else if let Note::Kubectl { command, outcome: Some(outcome) } = note
                 && let Some(event) = running.get_mut(command.as_str()).and_then(VecDeque::pop_front)
                 && let Some(command) = commands.get_mut(&event)
             {
-                command.answer = Some((id, outcome));
+                command.answer = Some(outcome);
             }
         }
         let mut expected = Vec::new();
@@ -225,28 +206,17 @@ impl<'r> CommandLog<'r> {
         let problem =
             commands().find_map(|command| Some((command, self.find_problem(command, step)?)));
         let Some((command, reason)) = problem else {
-            let is_empty =
-                |command| self.has_changed_nothing(command, step) && !self.is_expected(command);
-            let mut miss = commands()
-                .next()
-                .filter(|_| commands().all(is_empty))
-                .map(|first| first.miss(MissReason::Unchanged));
-            // For `--ignore-not-found` and `rollout undo`, report the problem without affecting the verdict.
-            // If kubectl skips a rollback to the current template, that is treated like a rejected command.
-            let is_tolerated = |command: &Command<'_>| {
-                command.verb() == ["rollout", "undo"] || command.has_flag(&["--ignore-not-found"])
-            };
-            let tolerated = miss.take_if(|_| commands().all(is_tolerated));
-            remarks.extend(tolerated.map(|miss| miss.to_finding(Some(step))));
-            return miss;
+            return self.judge_unchanged(step, &commands().collect::<Vec<_>>(), remarks);
         };
         // In a run without expectations, the error has already failed the run, so do not report it again.
         if is_bare && command.error().is_some() && !is_request {
             return None;
         }
-        let is_remark =
-            reason == MissReason::Refused || reason == MissReason::Unanswered && !is_bare;
+        // Without expectations, a refusal gets here only if the command hid it by exiting with 0.
+        let is_remark = reason == MissReason::Refused && (is_request || !is_bare)
+            || reason == MissReason::Unanswered && !is_bare;
         if !is_remark && !self.is_expected(command) {
+            let reason = if reason == MissReason::Refused { MissReason::Unchanged } else { reason };
             let similar = command
                 .error()
                 .and_then(|error| spelling::suggest_for_error(error, &self.observation.model));
@@ -255,6 +225,33 @@ impl<'r> CommandLog<'r> {
         // Skip drains, because an unfinished drain is reported separately, with its PodDisruptionBudget.
         if !command.line.starts_with("kubectl drain ") {
             remarks.push(command.miss(reason).to_finding(Some(step)));
+        }
+        None
+    }
+
+    /// Judges a step whose commands all succeeded.
+    fn judge_unchanged(
+        &self,
+        step: &PlannedStep,
+        commands: &[&Command<'_>],
+        remarks: &mut Vec<Untested>,
+    ) -> Option<Miss> {
+        let first = commands.first()?;
+        if commands
+            .iter()
+            .any(|command| !command.has_changed_nothing() || self.is_expected(command))
+        {
+            return None;
+        }
+
+        let miss = first.miss(MissReason::Unchanged);
+        let is_server_side_apply = matches!(&step.action.value, Action::Request(request)
+            if request.request().content_type.contains("apply-patch"));
+        if !first.may_change_nothing() && !is_server_side_apply {
+            return Some(miss);
+        }
+        if !all_steps_may_miss(self.run.plan()) {
+            remarks.push(miss.to_finding(Some(step)));
         }
         None
     }
@@ -273,92 +270,43 @@ impl<'r> CommandLog<'r> {
             };
             return self.run.is_over().then_some(reason);
         }
-        if self.has_unknown_target(command) {
+        if self.has_no_target(command) {
             return Some(MissReason::NotFound);
         }
-        let is_not_found = |line: &str| {
-            NOT_FOUND.iter().any(|text| line.contains(text))
-                && !REFUSALS.iter().any(|text| line.contains(text))
-        };
-        // For a manifest, "not found" means a missing namespace or CRD, and not a missing target of the step.
-        let creates = matches!(action, Action::Apply(_)) || command.verb()[0] == "apply";
-        Some(if command.error()?.lines().any(is_not_found) && !creates {
-            MissReason::NotFound
-        } else if command.is_wait() {
+
+        let cause = command.failure_cause()?;
+        Some(if command.is_wait() {
             MissReason::WaitFailed
-        } else if matches!(action, Action::Kubectl(_)) && self.is_client_error(command) {
+        } else if cause == FailureCause::Invalid {
             MissReason::NotSent
         } else {
             MissReason::Refused
         })
     }
 
-    /// Whether the command names an object or revision that never existed, which its output alone does not
-    /// show.
-    fn has_unknown_target(&self, command: &Command<'_>) -> bool {
-        let Some((_, outcome)) = command.answer else { return false };
+    fn has_no_target(&self, command: &Command<'_>) -> bool {
         let arguments = || Arguments::parse(command.line);
-        match outcome {
-            Err(error) => {
-                error.contains(PRUNED_OR_UNKNOWN)
-                    && arguments().names_unknown_revision(self.run, self.observation)
+        match command.failure_cause() {
+            // For a manifest, what is missing is a namespace or a CRD, and not a target of the step.
+            Some(FailureCause::NoTarget) => command.verb()[0] != "apply",
+            // A pruned revision did exist, so the refusal may be what the scenario demonstrates.
+            Some(FailureCause::NoRevision) => {
+                arguments().names_unknown_revision(self.run, self.observation)
             }
-            Ok(_) if command.is_wait() => {
-                arguments().awaits_unknown_deletion(self.run, self.observation)
+            Some(FailureCause::Refused | FailureCause::Invalid) => false,
+            // These succeed without printing anything if their selector matches no workload.
+            None if matches!(command.verb(), ["rollout", "status" | "history"]) => {
+                matches!(command.answer, Some(Ok(output)) if output.is_empty())
             }
-            Ok(output) => {
-                command.has_flag(&["--pod-selector"])
-                    && !output.contains("evicting pod ")
-                    && !output.contains("pod/")
+            None => {
+                command.is_wait() && arguments().awaits_unknown_deletion(self.run, self.observation)
             }
         }
-    }
-
-    /// Whether kubectl failed before it sent a write. Reads take no simulated time but writes do, so such a
-    /// command ends at the time at which it started.
-    fn is_client_error(&self, command: &Command<'_>) -> bool {
-        let Some((end, Err(error))) = command.answer else { return false };
-        let time = |id: FactId| self.observation.facts.get(id).map(|fact| fact.at);
-        error.starts_with("error: ")
-            && time(command.start) == time(end)
-            && !REFUSALS.iter().chain(&CLUSTER_ERRORS).any(|text| error.contains(text))
-    }
-
-    fn has_changed_nothing(&self, command: &Command<'_>, step: &PlannedStep) -> bool {
-        let Some((end, Ok(output))) = command.answer else { return false };
-        let [verb, _] = command.verb();
-        // Skip commands with JSONPath output, because they may print nothing even though the object changed.
-        if !WRITING_VERBS.contains(&verb)
-            || command.has_flag(&["--dry-run", "jsonpath", "-ojsonpath"])
-        {
-            return false;
-        }
-        if output.lines().all(|line| {
-            line.starts_with("No resources found")
-                || UNCHANGED.iter().any(|text| line.contains(text))
-        }) {
-            return true;
-        }
-        // These commands report success even if nothing changed, so look for a change in the run's recorded
-        // history. That does not work for pods and Leases, because not all of their changes are recorded.
-        let is_silent = verb == "scale"
-            || matches!(
-                step.action.value,
-                Action::SetImage(_) | Action::Cordon(_) | Action::Uncordon(_) | Action::Apply(_)
-            );
-        let is_recorded = !self.run.is_large()
-            && step.objects.iter().all(|object| !matches!(object.kind(), Kind::Pod | Kind::Lease));
-        let is_unrelated = |id: u32| {
-            self.observation.facts.get(FactId(id)).is_some_and(|fact| {
-                !matches!(&fact.what, FactKind::Changed(change) if !matches!(change.kind, Kind::Pod | Kind::Event))
-            })
-        };
-        is_silent && is_recorded && (command.start.0..end.0).all(is_unrelated)
     }
 
     /// Whether an `answer` predicate expects the command's result.
     fn is_expected(&self, command: &Command<'_>) -> bool {
-        let Some((_, outcome)) = command.answer else { return false };
+        let Some(outcome) = command.answer else { return false };
         self.expected.iter().any(|answer| {
             let Some(part) = named_answer(&answer.to, command.line, outcome) else { return false };
             let (Ok(text) | Err(text)) = part;

@@ -6,6 +6,7 @@ use crate::cluster::ActorRole;
 use crate::kernel::Slot;
 use crate::scenario::steps::Action;
 
+use super::faults::selected_pods;
 use super::{Miss, MissReason, Preconditions};
 
 impl Preconditions<'_> {
@@ -22,25 +23,14 @@ impl Preconditions<'_> {
     }
 
     /// The process of the first control plane pod that a fault selects.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other steps do not act on a pod's program")]
     fn reported_process(&self, action: &Action) -> Option<Slot> {
-        let (reference, max) = match action {
-            Action::RemoveManifest(step) => {
-                let (pod, node) = (&step.pod.value, &step.node.value);
-                let mirror = ObjectKey::new(pod.namespace.as_str(), format!("{}-{node}", pod.name));
-                return self.cx.world().process_of_static_pod(node, &mirror);
-            }
-            Action::ContainerCrash(step) => (&step.of, step.pods),
-            Action::Hang(step) => (&step.of, step.pods),
-            Action::NotReady(step) => (&step.of, step.pods),
-            Action::SlowApp(step) => (&step.of, step.pods),
-            Action::MemoryLeak(step) => (&step.of, step.pods),
-            Action::ProcessLeak(step) => (&step.of, step.pods),
-            Action::FillInodes(step) => (&step.of, step.pods),
-            Action::FillDisk(step) => (&step.of, step.pods),
-            _ => return None,
-        };
-        let pods = self.cx.pods(&reference.value, max);
+        if let Action::RemoveManifest(step) = action {
+            let (pod, node) = (&step.pod.value, &step.node.value);
+            let mirror = ObjectKey::new(pod.namespace.as_str(), format!("{}-{node}", pod.name));
+            return self.cx.world().process_of_static_pod(node, &mirror);
+        }
+        let (reference, max) = selected_pods(action)?;
+        let pods = self.cx.pods(reference, max);
         pods.iter().find_map(|pod| self.cx.world().process_of_pod(pod))
     }
 }

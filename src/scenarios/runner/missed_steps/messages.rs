@@ -33,7 +33,36 @@ crate::simulation_texts::texts! {
             tr: "bu pod, kontrol düzlemindeki sürecin yalnızca durumunu gösterir; adım süreci etkilemez. Süreci durdurmak için şu adımı kullanın: crash({name})",
             en: "this pod only reports its control plane process, which the step does not affect; to stop that, use crash({name})",
         },
-        SameSides { tr: "iki taraf da aynı makine", en: "both sides are the same machine" },
+        SameSides {
+            tr: "iki taraf da aynı makinede, aralarında ağ bağlantısı yok; etcd'yi ayrı makinelerde çalıştırmak için `cluster` içine `external_etcd: true` yazın",
+            en: "both sides are the same machine, so no link lies between them; to give etcd its own machines, write `external_etcd: true` in `cluster`",
+        },
+        NodeDown { tr: "{name} kapalı bir düğümdeydi", en: "{name} was on a node that was down" },
+        NeverRan { tr: "arıza sürerken {name} hiç çalışmadı", en: "{name} never ran while the fault lasted" },
+        DiskGone { tr: "{name} için veri dizini artık yoktu", en: "the data directory of {name} was already gone" },
+        NoWrite {
+            tr: "arıza sürerken {name} diskine hiç yazmadı; `etcdctl(\"put a b\")` gibi yazma yapan bir adım ekleyin",
+            en: "{name} wrote nothing to its disk while the fault lasted; add a step that writes, such as `etcdctl(\"put a b\")`",
+        },
+        NoMessage { tr: "arıza sürerken hiç Raft iletisi gönderilmedi", en: "no Raft message was sent while the fault lasted" },
+        OnlyTcp {
+            tr: "bu bağlantıdan yalnızca TCP geçti; TCP iletileri yinelemez, sıralarını da bozmaz. `latency` ya da `loss` ekleyin; Raft için `duplicate_messages` ya da `reorder_messages` kullanın",
+            en: "only TCP crossed this link, and TCP neither duplicates nor reorders; add `latency` or `loss`, or for Raft use `duplicate_messages` or `reorder_messages`",
+        },
+        DueAfterTheEnd {
+            tr: "etkisi ancak koşu bittikten sonra görülecekti; `until` değerini artırın",
+            en: "its effect is due only after the run has ended; raise `until`",
+        },
+        IdleLink { tr: "arıza sürerken bu bağlantıyı kullanan olmadı", en: "nothing tried to cross this link while the fault lasted" },
+        IdleDisk { tr: "arıza sürerken {name} hiç fsync yapmadı", en: "{name} made no fsync while the fault lasted" },
+        IdleMessages {
+            tr: "arıza hiçbir iletiye denk gelmedi; `share` değerini ya da süreyi artırın",
+            en: "the fault happened to hit no message; raise `share` or its duration",
+        },
+        IdleRegistry {
+            tr: "`{name}` imajı için hiçbir çekme başarısız olmadı; imajı zaten olan düğüm onu yeniden çekmez",
+            en: "no pull of `{name}` failed; a node that already has the image need not pull it",
+        },
         Zero { tr: "`{name}` sıfır olduğu için etkisi yok", en: "it has no effect, because `{name}` is zero" },
         NoAuthorizer {
             tr: "kümede yetkilendirme webhook'u yok; `authorization-mode` ayarına Webhook ekleyin",
@@ -69,10 +98,6 @@ crate::simulation_texts::texts! {
         },
         NotFound { tr: "komut hedefini bulamadı: {name}", en: "the command found no target: {name}" },
         Unchanged { tr: "komut hiçbir şeyi değiştirmedi: {name}", en: "the command changed nothing: {name}" },
-        UnchangedManifest {
-            tr: "komut hiçbir şeyi değiştirmedi: {name}; amaç buysa adımın `note` alanına `[may miss]` yazın",
-            en: "the command changed nothing: {name}; if that is intended, write `[may miss]` in the step's `note`",
-        },
         NotSent { tr: "kubectl, komutu kümeye göndermeden reddetti: {name}", en: "kubectl rejected the command without sending it: {name}" },
         WaitFailed { tr: "bekleme başarıyla bitmedi: {name}", en: "the wait did not succeed: {name}" },
         Unanswered { tr: "koşu bittiğinde komut hâlâ sürüyordu: {name}", en: "the command had not finished at the end: {name}" },
@@ -105,7 +130,17 @@ impl MissReason {
             | Self::NoEtcdDisk
             | Self::ControlPlanePod
             | Self::NotSent
-            | Self::UnchangedManifest
+            | Self::NodeDown
+            | Self::NeverRan
+            | Self::DiskGone
+            | Self::NoWrite
+            | Self::NoMessage
+            | Self::OnlyTcp
+            | Self::DueAfterTheEnd
+            | Self::IdleLink
+            | Self::IdleDisk
+            | Self::IdleMessages
+            | Self::IdleRegistry
             | Self::Unchanged => "no-effect",
             Self::UnusedImageModel | Self::UnusedWebhookModel => "unused-model",
             Self::AtTheEnd | Self::AfterTheEnd | Self::AfterAllWindows => "too-late",
@@ -113,6 +148,11 @@ impl MissReason {
             Self::Unanswered => "unanswered",
             Self::Refused => "refused",
         }
+    }
+
+    /// Whether the fault was in place but idle, which does not affect the verdict.
+    pub(super) const fn is_remark(self) -> bool {
+        matches!(self, Self::IdleLink | Self::IdleDisk | Self::IdleMessages | Self::IdleRegistry)
     }
 
     pub(super) const fn is_failed_command(self) -> bool {

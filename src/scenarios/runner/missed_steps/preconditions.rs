@@ -1,4 +1,5 @@
-//! Checks, just before a step runs, the preconditions that it needs in order to have an effect.
+//! Checks, just before a step runs, that its arguments are not zero and that its target exists. What the step then does
+//! is not predicted here: `faults` and `commands` judge it by what was reported.
 //!
 //! Invariant: [`Preconditions::check`] matches every action by name, so a new kind of step does not compile
 //! until its precondition is added here.
@@ -6,15 +7,11 @@
 use std::sync::Arc;
 
 use crate::api::{Kind, Object, ObjectKey, Pod};
-use crate::cluster::ActorRole;
 use crate::kernel::{ActorState, OrderedSet, SimTime};
 use crate::observe::CommittedState;
-use crate::runtime::PodActivity;
 use crate::scenario::context::StepContext;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::scenario::faults::crash::Crash;
 use crate::scenario::faults::fill_disk::FillDisk;
-use crate::scenario::faults::not_ready::NotReady;
 use crate::scenario::faults::partition::Partition;
 use crate::scenario::faults::slow_disk::SlowDisk;
 use crate::scenario::faults::slow_link::SlowLink;
@@ -43,6 +40,11 @@ fn require(holds: bool, reason: MissReason, name: impl ToString) -> Checked {
     if holds { Ok(()) } else { Err(Miss::new(reason, name)) }
 }
 
+/// Whether a target is resolved only when its step runs, so that the scenario's author cannot know the process.
+pub(super) fn is_dynamic(target: &str) -> bool {
+    target.starts_with("leader(") || target.starts_with("host_of(")
+}
+
 fn nonzero(field: &str, amount: impl Into<u64>) -> Checked {
     require(amount.into() > 0, MissReason::Zero, field)
 }
@@ -68,10 +70,10 @@ impl Preconditions<'_> {
 
     fn check(&self, action: &Action) -> Checked {
         match action {
-            Action::Crash(step) => self.crash(step),
-            Action::StopMember(step) => self.not_crashed(&step.target.value),
-            Action::ShutDown(step) => self.not_crashed(&FaultTarget::Node(step.node.clone())),
-            Action::Pause(step) => self.in_state(&step.target.value, &[ActorState::Running]),
+            Action::Crash(step) => self.exist([&step.target]),
+            Action::StopMember(step) => self.exist([&step.target]),
+            Action::ShutDown(step) => self.has_machine(&FaultTarget::Node(step.node.clone())),
+            Action::Pause(step) => self.exist([&step.target]),
             Action::Recover(step) => self.has_fault(action, &step.target, ActorState::Crashed),
             Action::Resume(step) => self.has_fault(action, &step.target, ActorState::Paused),
             Action::Heal(_) => self.follows_its_fault(action),
@@ -92,8 +94,8 @@ impl Preconditions<'_> {
             Action::ReorderMessages(step) => self.messages(step.target.as_ref(), step.share.0),
             Action::ContainerCrash(step) => self.awaited(&step.of, step.container.as_deref()),
             Action::Write(step) => self.awaited(&step.of, step.container.as_deref()),
-            Action::Hang(step) => self.running_pods(&step.of, step.pods).map(drop),
-            Action::NotReady(step) => self.not_ready(step),
+            Action::Hang(step) => self.pods(&step.of, step.pods).map(drop),
+            Action::NotReady(step) => self.pods(&step.of, step.pods).map(drop),
             Action::SlowApp(step) => self.slow_app(&step.of, step.pods, step.by.0.as_nanos()),
             Action::MemoryLeak(step) => self.growth(&step.of, step.pods, step.by.0),
             Action::ProcessLeak(step) => self.growth(&step.of, step.pods, step.by.into()),
@@ -144,37 +146,8 @@ impl Preconditions<'_> {
         self.pods(reference, None).err().unwrap_or_else(|| Miss::new(MissReason::NoTarget, target))
     }
 
-    fn in_state(&self, target: &FaultTarget, states: &[ActorState]) -> Checked {
-        let slots = self.cx.processes(target);
-        if slots.is_empty() {
-            return Err(self.no_target(target));
-        }
-        require(
-            slots.iter().any(|slot| states.contains(&self.cx.state(*slot))),
-            MissReason::AlreadyDown,
-            target,
-        )
-    }
-
-    fn not_crashed(&self, target: &FaultTarget) -> Checked {
-        self.in_state(target, &[ActorState::Running, ActorState::Paused])
-    }
-
-    fn crash(&self, step: &Crash) -> Checked {
-        // A crash that ends within the run restarts the target, so it has an effect even if the target was
-        // already down.
-        if step.lasting.is_some_and(|duration| self.cx.now() + duration.0 < self.plan.until) {
-            return self.exist([&step.target]);
-        }
-        self.not_crashed(&step.target.value)
-    }
-
     fn slow_disk(&self, step: &SlowDisk) -> Checked {
         self.exist([&step.target])?;
-        let mut slots = self.cx.processes(&step.target.value).into_iter();
-        let has_member = slots
-            .any(|slot| matches!(self.cx.world().directory().role(slot), Some(ActorRole::Etcd(_))));
-        require(has_member, MissReason::NoEtcdDisk, &step.target)?;
         // An `fsync` time of zero is valid after an earlier `slow_disk` step, because it removes that delay.
         let ends_delay =
             self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowDisk(_)));
@@ -200,13 +173,12 @@ impl Preconditions<'_> {
         {
             return Ok(());
         }
-        let checked = self.in_state(&target.value, &[state]);
-        if target.value.is_late() {
-            // Check only the current state, because the target may now resolve to a different process than
-            // the one that the fault affected.
-            return require(checked.is_ok(), MissReason::NothingToEnd, target);
+        if slots.iter().any(|slot| self.cx.state(*slot) == state) {
+            return Ok(());
         }
-        checked.or_else(|_| self.follows_its_fault(action))
+        // A target such as a leader may now resolve to a different process than the one that the fault affected.
+        require(!target.value.is_late(), MissReason::NothingToEnd, target)?;
+        self.follows_its_fault(action)
     }
 
     /// Checks that an earlier step started the fault that this step ends. After a fault on `leader(…)` or
@@ -218,8 +190,7 @@ impl Preconditions<'_> {
             let StepEffect::Begins { what, whom: affected, .. } = step.action.value.effect() else {
                 return matches!(step.action.value, Action::ElectionTrial(_));
             };
-            let is_dynamic = affected.starts_with("leader(") || affected.starts_with("host_of(");
-            what == ended && (target.is_empty() || affected == target || is_dynamic)
+            what == ended && (target.is_empty() || affected == target || is_dynamic(&affected))
         };
         let name = if target.is_empty() { "*" } else { target.as_str() };
         require(self.earlier.iter().any(begins), MissReason::NothingToEnd, name)
@@ -234,11 +205,7 @@ impl Preconditions<'_> {
     }
 
     fn partition(&self, step: &Partition) -> Checked {
-        let targets = || step.a.iter().chain(&step.b);
-        self.have_sites(targets())?;
-        let sites: OrderedSet<_> =
-            targets().flat_map(|target| self.cx.sites(&target.value)).collect();
-        require(sites.len() > 1, MissReason::SameSides, "")
+        self.have_sites(step.a.iter().chain(&step.b))
     }
 
     fn slow_link(&self, step: &SlowLink) -> Checked {
@@ -264,46 +231,6 @@ impl Preconditions<'_> {
         require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
     }
 
-    /// The actual state of a pod on its node, which may differ from its status. `None` if it has no sandbox.
-    fn activity(&self, pod: &Pod) -> Option<PodActivity> {
-        let node = &pod.spec.node_name;
-        self.cx.runtime_of(node).filter(|slot| self.cx.state(*slot) != ActorState::Crashed)?;
-        let mut all = self.cx.world().runtime(node)?.aboard(self.cx.now());
-        all.find(|(other, _)| other.metadata.key() == pod.metadata.key())
-            .map(|(_, activity)| activity)
-    }
-
-    /// Returns the matching pods that have a sandbox. That is enough for faults that are stored in the
-    /// sandbox, because they also affect containers that start later.
-    fn started_pods(
-        &self,
-        reference: &Spanned<ObjectRef>,
-        max: Option<u32>,
-    ) -> Checked<Vec<Arc<Pod>>> {
-        let mut pods = self.pods(reference, max)?;
-        pods.retain(|pod| self.activity(pod).is_some());
-        require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
-    }
-
-    fn running_pods(
-        &self,
-        reference: &Spanned<ObjectRef>,
-        max: Option<u32>,
-    ) -> Checked<Vec<Arc<Pod>>> {
-        let mut pods = self.pods(reference, max)?;
-        pods.retain(|pod| {
-            let Some(activity) = self.activity(pod) else { return false };
-            // If the pod has init containers or is pulling an image, `PodActivity` does not show whether a
-            // regular container is running, so check the container statuses instead.
-            let is_clear =
-                pod.spec.init_containers.is_empty() && !matches!(activity, PodActivity::Fetches(_));
-            let mut statuses = pod.status.container_statuses.iter();
-            activity != PodActivity::Rests
-                && (is_clear || statuses.any(|status| status.state.running.is_some()))
-        });
-        require(!pods.is_empty(), MissReason::NotRunning, reference).map(|()| pods)
-    }
-
     /// Returns the reason to report if a step that waits for its containers is still waiting at the end of
     /// the run.
     fn awaited(&self, reference: &Spanned<ObjectRef>, container: Option<&str>) -> Checked {
@@ -317,36 +244,25 @@ impl Preconditions<'_> {
         Err(Miss::new(MissReason::StillWaiting, reference))
     }
 
-    fn not_ready(&self, step: &NotReady) -> Checked {
-        let pods = self.started_pods(&step.of, step.pods)?;
-        let mut containers = pods
-            .iter()
-            .flat_map(|pod| pod.spec.init_containers.iter().chain(&*pod.spec.containers));
-        require(
-            containers.any(|container| container.readiness_probe.is_some()),
-            MissReason::NoProbe,
-            &step.of,
-        )
-    }
-
     fn slow_app(&self, reference: &Spanned<ObjectRef>, max: Option<u32>, nanos: u64) -> Checked {
         // A delay of zero is valid after an earlier `slow_app` step, because it removes that step's delay.
         let ends_delay =
             self.earlier.iter().any(|step| matches!(step.action.value, Action::SlowApp(_)));
-        nonzero("by", nanos > 0 || ends_delay).and(self.started_pods(reference, max).map(drop))
+        nonzero("by", nanos > 0 || ends_delay).and(self.pods(reference, max).map(drop))
     }
 
     fn growth(&self, reference: &Spanned<ObjectRef>, max: Option<u32>, amount: u64) -> Checked {
-        nonzero("by", amount).and(self.running_pods(reference, max).map(drop))
+        nonzero("by", amount).and(self.pods(reference, max).map(drop))
     }
 
     fn fill_disk(&self, step: &FillDisk) -> Checked {
-        let pods = nonzero("by", step.by.0).and(self.running_pods(&step.of, step.pods))?;
+        let pods = nonzero("by", step.by.0).and(self.pods(&step.of, step.pods))?;
         let Some(name) = &step.volume else { return Ok(()) };
         let volumes = pods.iter().flat_map(|pod| pod.spec.volumes.iter());
         one_of(name, volumes.map(|volume| volume.name.as_str()), MissReason::NoVolume)
     }
 
+    /// This step sends a command only for the taints that exist, so no answer shows a missing one.
     fn untaint(&self, step: &Untaint) -> Checked {
         let key = ObjectKey::new("", step.node.value.as_str());
         let Some(Object::Node(node)) = self.cx.world().find(Kind::Node, &key) else {
@@ -375,6 +291,10 @@ impl Preconditions<'_> {
 
     fn has_snapshot(&self, name: &str) -> Checked {
         require(self.cx.lacks_keys_of(name).is_some(), MissReason::NoTarget, name)
+    }
+
+    fn has_machine(&self, node: &FaultTarget) -> Checked {
+        require(!self.cx.processes(node).is_empty(), MissReason::NoTarget, node)
     }
 
     fn has_kubelet(&self, node: &str) -> Checked {

@@ -8,7 +8,7 @@ use crate::run::Run;
 use crate::scenario::steps::Action;
 
 use super::absent_targets::Arguments;
-use super::unused_names::{changed_object, uses_failing_image};
+use super::unused_names::changed_object;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RetainedMatches {
@@ -29,18 +29,12 @@ impl RetainedMatches {
         let end = u32::try_from(facts.len()).unwrap_or(u32::MAX);
         let start = std::mem::replace(&mut self.next_fact, end);
         for (index, step) in run.plan().steps.iter().enumerate() {
-            let mut unread = (start..end).filter_map(|id| facts.get(FactId(id)));
-            if let Action::ImagePullFailure(fault) = &step.action.value
-                && let Some(fact) = unread.find(|fact| uses_failing_image(fault, step.at, fact))
-            {
-                self.facts.insert((index, 0, Kind::Pod), fact.clone());
-            }
             let Action::Kubectl(kubectl) = &step.action.value else { continue };
             let targets = Arguments::parse(&kubectl.command.value).deletion_targets();
             if targets.is_empty() {
                 continue;
             }
-            for fact in unread {
+            for fact in (start..end).filter_map(|id| facts.get(FactId(id))) {
                 let Some(object) = changed_object(fact) else { continue };
                 for (position, target) in targets.iter().enumerate() {
                     if target.matches(object) {

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Object};
-use crate::kernel::{OrderedSet, SimTime};
+use crate::kernel::OrderedSet;
 use crate::observe::{Fact, FactKind, Observation};
 use crate::run::Run;
 use crate::runtime::matches_image;
@@ -46,9 +46,6 @@ pub(super) fn find_unused_in_step(
     observation: &Observation,
 ) -> Option<Miss> {
     let action = &step.action.value;
-    if let Action::ImagePullFailure(fault) = action {
-        return find_unused_pull_failure(fault, step.at, run, observation);
-    }
     if let Action::SetMetric(metric) = action {
         let objects = all_objects(run.plan(), observation);
         let autoscalers = objects.filter(|object| object.kind() == Kind::HorizontalPodAutoscaler);
@@ -65,39 +62,17 @@ pub(super) fn find_unused_in_step(
     has_missed.then(|| Miss::new(MissReason::NoLeader, ""))
 }
 
-/// Finds a pull failure for an image that no pod uses. Any change to a pod with the image counts as a use,
-/// since a scenario may test that a cached image needs no pull.
-fn find_unused_pull_failure(
+/// Finds a pull failure for an image that nothing in the run uses.
+pub(super) fn find_unused_image(
     fault: &ImagePullFailure,
-    start: SimTime,
     run: &Run,
     observation: &Observation,
 ) -> Option<Miss> {
     let (pattern, used) = (&fault.image.value, used_images(run.plan(), observation));
-    if !used.iter().any(|image| matches_image(pattern, image)) {
-        return Some(unused_image(MissReason::UnusedImage, pattern, &used));
-    }
-    if run.is_large() || run.plan().by_hand.is_some() {
+    if used.iter().any(|image| matches_image(pattern, image)) {
         return None;
     }
-    let recorded = observation.facts.iter().map(|(_, fact)| fact);
-    let mut facts = recorded.chain(run.replays.retained_matches.facts());
-    let is_used = facts.any(|fact| uses_failing_image(fault, start, fact));
-    (!is_used).then(|| Miss::new(MissReason::NoPull, pattern))
-}
-
-/// Whether a fact is a change of a pod with the fault's image, or an `ErrImagePull` Event, while the fault is active.
-/// The fault begins at `start`.
-pub(super) fn uses_failing_image(fault: &ImagePullFailure, start: SimTime, fact: &Fact) -> bool {
-    let window = start..=fault.lasting.map_or(SimTime::MAX, |duration| start + duration.0);
-    let Some(object) = changed_object(fact).filter(|_| window.contains(&fact.at)) else {
-        return false;
-    };
-    if let Object::Pod(pod) = object {
-        return fault.node.as_ref().is_none_or(|node| pod.spec.node_name == node.value.as_str())
-            && images_of(object).any(|image| matches_image(&fault.image.value, image));
-    }
-    object.kind() == Kind::Event && object.to_json()["message"] == "Error: ErrImagePull"
+    Some(unused_image(MissReason::UnusedImage, pattern, &used))
 }
 
 fn find_unused(reason: MissReason, name: &str, used: &OrderedSet<String>) -> Option<Miss> {

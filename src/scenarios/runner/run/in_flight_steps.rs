@@ -9,11 +9,13 @@ use std::sync::Arc;
 use prova_apimachinery::message::Request;
 use prova_rest_api::{CompletedWrite, InFlight, RestContext};
 
+use crate::api::command_failure::FailureCause;
 use crate::api::{Kind, Object, Str};
 use crate::kernel::{EventId, Slot, intervention};
 use crate::observe::RecordedCommand;
 use crate::scenario::steps::Action;
 use crate::wire::Note;
+use crate::wire::step_reports::CommandEnding;
 
 use super::Run;
 use super::kubectl_step::KubectlStep;
@@ -33,6 +35,8 @@ pub(super) struct InFlightSteps {
 #[derive(Clone, Debug)]
 struct PendingWrite {
     text: Str,
+    /// The event that started the step.
+    start: EventId,
     /// The index of the user action, or `None` for a plan step.
     action: Option<usize>,
     in_flight: InFlight,
@@ -63,20 +67,32 @@ impl Run {
         if let (Action::Kubectl(kubectl), manifest) = step {
             let text = Str::from(kubectl.line());
             let cause = self.record_command(&text, None);
+            self.record_partition_attempts();
             match KubectlStep::new(kubectl, manifest, (text.clone(), cause)) {
                 Ok(command) => self.requests.commands.push(command),
-                Err(usage) => drop(self.record_command(&text, Some(Err(usage.into())))),
+                Err(usage) => {
+                    self.report_command_end(
+                        cause,
+                        CommandEnding::Failed(FailureCause::Invalid),
+                        false,
+                    );
+                    self.record_command(&text, Some(Err(usage.into())));
+                }
             }
         } else if let (Action::Request(request), _) = step {
             let text =
                 RecordedCommand { sent: &step.0.whom(), typed: step.0.typed_command() }.to_text();
             let cause = self.record_command(&text, None);
+            self.record_partition_attempts();
             self.select_removed_jobs(&request.request(), None);
             match self.submit_write(&request.request(), cause) {
-                Ok(in_flight) => {
-                    self.requests.writes.push(PendingWrite { text, action, in_flight })
-                }
-                Err(answer) => self.finish_request(&text, action, answer),
+                Ok(in_flight) => self.requests.writes.push(PendingWrite {
+                    text,
+                    start: cause,
+                    action,
+                    in_flight,
+                }),
+                Err(answer) => self.finish_request(&text, cause, action, answer),
             }
         } else if let (Action::Delete(delete), Some(observation)) = (step.0, &mut self.observation)
         {
@@ -118,7 +134,7 @@ impl Run {
         let before = self.sim.last_event();
         for mut write in std::mem::take(&mut self.requests.writes) {
             match write.in_flight.poll(&mut self.sim) {
-                Some(answer) => self.finish_request(&write.text, write.action, answer),
+                Some(answer) => self.finish_request(&write.text, write.start, write.action, answer),
                 None => self.requests.writes.push(write),
             }
         }
@@ -133,7 +149,14 @@ impl Run {
         }
     }
 
-    fn finish_request(&mut self, text: &Str, action: Option<usize>, answer: CompletedWrite) {
+    fn finish_request(
+        &mut self,
+        text: &Str,
+        start: EventId,
+        action: Option<usize>,
+        answer: CompletedWrite,
+    ) {
+        self.report_request_end(start, &answer);
         let outcome = answer.error().map_or(Ok("ok".into()), |message| Err(message.into()));
         self.record_command(text, Some(outcome));
         let responses = &mut self.requests.responses;

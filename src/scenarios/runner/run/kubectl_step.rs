@@ -16,6 +16,7 @@ use crate::scenario::steps::kubectl::RunKubectl;
 use crate::wire::Note;
 
 use super::Run;
+use super::command_effects::CommandEffects;
 use super::scheduled_actions::AgendaEntry;
 
 /// The limit on retained output, because `get --watch` never stops printing.
@@ -48,6 +49,7 @@ pub(super) struct KubectlStep {
     evicts: Option<ObjectKey>,
     /// Pods whose eviction was rejected, so that each is reported only once.
     refused: OrderedSet<ObjectKey>,
+    effects: CommandEffects,
     stdout: String,
     stderr: String,
 }
@@ -116,6 +118,7 @@ impl KubectlStep {
             job_list: None,
             evicts: None,
             refused: OrderedSet::new(),
+            effects: CommandEffects::default(),
             stdout: String::new(),
             stderr: String::new(),
         }
@@ -133,6 +136,9 @@ impl KubectlStep {
                 self.stdout.push_str(&step.stdout);
                 self.stderr.push_str(&step.stderr);
             }
+            if let IoRequest::Exit(_) = step.need {
+                self.effects.report(run, self.cause, &self.invocation);
+            }
             if step.need == IoRequest::Exit(0) {
                 return Some(Ok(self.stdout.trim_end().into()));
             } else if let IoRequest::Exit(_) = step.need {
@@ -149,6 +155,7 @@ impl KubectlStep {
     /// Resumes the command if its last request has been answered, and begins the next request.
     pub(super) fn resume(&mut self, run: &mut Run) -> Option<InvocationStep> {
         let answer = self.poll_reply(run)?;
+        self.effects.record_reply(run.now(), &answer);
         if answer == IoReply::Start {
             self.invocation.set_users(kubeconfig_users(run));
         }
@@ -191,6 +198,7 @@ impl KubectlStep {
             StepWaitState::Time(until, reply) => (now >= *until).then(|| reply.clone()),
             StepWaitState::Write(write) => {
                 let answer = write.poll(&mut run.sim)?;
+                self.effects.record_write_result(&answer);
                 if let Some(pod) = self.evicts.take()
                     && let Some(reason) = budget_rejection(&answer)
                     && self.refused.insert(pod.clone())
@@ -251,6 +259,7 @@ impl KubectlStep {
             RequestOutcome::Write(write) => match run.submit_write(&write, self.cause) {
                 Ok(in_flight) => {
                     self.evicts = eviction_target(&write);
+                    self.effects.record_write_request(&write);
                     StepWaitState::Write(in_flight)
                 }
                 Err(answer) => StepWaitState::Ready(to_io_reply(&answer)),

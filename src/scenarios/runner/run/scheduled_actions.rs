@@ -48,6 +48,8 @@ pub(super) struct ExecutionLog {
     steps: ChunkedList<ExecutedStep>,
     /// The events that a step created when it was retried or repeated, with the number of that step.
     retries: ChunkedList<(usize, RangeInclusive<EventId>)>,
+    /// The same for the other deferred actions, which continue or end a fault.
+    continuations: ChunkedList<(usize, RangeInclusive<EventId>)>,
     /// The events that started the initial `kubectl apply` commands.
     pub(super) applies: Vec<EventId>,
     /// When each trial Job began, by the index of its step.
@@ -109,11 +111,21 @@ impl Run {
         self.executed.retries.iter()
     }
 
+    /// The events of a step and of all its deferred actions.
+    pub(crate) fn events_of_step(
+        &self,
+        step: &ExecutedStep,
+    ) -> impl Iterator<Item = RangeInclusive<EventId>> {
+        let deferred = self.executed.retries.iter().chain(self.executed.continuations.iter());
+        let of_step = deferred.filter(|(number, _)| *number == step.number);
+        std::iter::once(step.events.clone()).chain(of_step.map(|(_, events)| events.clone()))
+    }
+
     /// Whether a step of the plan ran at this time and found what it acts on.
     #[doc(hidden)]
     pub fn has_effective_step_at(&self, at: SimTime) -> bool {
         let is_due = |number: usize| self.plan.steps.get(number).is_some_and(|step| step.at == at);
-        self.executed_steps().any(|step| step.miss.is_none() && is_due(step.number))
+        self.executed_steps().any(|step| is_due(step.number) && !step.has_missed(self))
     }
 
     pub(crate) fn initial_applies(&self) -> &[EventId] {
@@ -127,7 +139,7 @@ impl Run {
         })
     }
 
-    /// Executes a step of the plan, and records whether it could have an effect.
+    /// Executes a step of the plan, and records whether its arguments and its target are in order.
     fn execute_step(&mut self, number: usize) -> Vec<(Span, DeferredAction)> {
         let plan = self.plan.clone();
         let (step, earlier) = (&plan.steps[number], &plan.steps[..number]);
@@ -158,10 +170,11 @@ impl Run {
         let follow_ups = self.step_context(&[]).go_on(follow_up);
         let events = first..=self.sim.last_event();
         if let Some(step) = step
-            && is_retry
             && !events.is_empty()
         {
-            self.executed.retries.push((step, events));
+            let ExecutionLog { retries, continuations, .. } = &mut self.executed;
+            let list = if is_retry { retries } else { continuations };
+            list.push((step, events));
         }
         follow_ups
     }

@@ -7,6 +7,7 @@ use crate::kernel::{
 use crate::scalar_types::Duration;
 use crate::steps::{Action, FaultDescription};
 use crate::wire::node_machine_messages::RuntimeFault;
+use crate::wire::step_reports::FaultOutcome;
 
 use super::{MemberFaultEnding, StepContext};
 
@@ -62,7 +63,14 @@ impl FaultEnding {
             FaultEnding::Member(ending) => ending.execute(description, cx),
             FaultEnding::Start(slots) => {
                 cx.report_fault(description, cx.describe_slots(&slots), &slots);
-                slots.into_iter().for_each(|slot| cx.start(slot));
+                for slot in slots {
+                    let state_before = cx.state(slot);
+                    cx.start(slot);
+                    // A crash with a duration restarts even a process that was already down.
+                    if cx.state(slot) != state_before {
+                        cx.report_outcome(FaultOutcome::Struck);
+                    }
+                }
             }
             FaultEnding::Resume(slots) => {
                 cx.report_fault(description, cx.describe_slots(&slots), &slots);

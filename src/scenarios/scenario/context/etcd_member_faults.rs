@@ -3,12 +3,13 @@
 use crate::cluster::ActorRole;
 use crate::etcd::{Member, MemberFault};
 use crate::faults::{heal, recover};
-use crate::kernel::{ActorState, Slot, intervention};
+use crate::kernel::{ActorState, EventId, Slot, intervention};
 use crate::scalar_types::Duration;
 use crate::steps::FaultDescription;
 use crate::steps::election_trial::ElectionTrial;
 use crate::target::FaultTarget;
 use crate::wire::etcd::{EtcdIn, EtcdTimer};
+use crate::wire::step_reports::FaultOutcome;
 
 use super::{FaultEnding, StepContext};
 
@@ -47,7 +48,7 @@ impl StepContext<'_> {
         fault: fn(bool) -> MemberFault,
     ) {
         for slot in self.report_fault_on(description, target) {
-            self.apply_member_fault(slot, fault(true));
+            self.inject_member_fault(slot, fault(true));
             let ending = MemberFaultEnding::Disk(slot, fault(false));
             self.schedule_end(duration, &heal::FAULT_ENDED, FaultEnding::Member(ending));
         }
@@ -72,10 +73,44 @@ impl StepContext<'_> {
         }
     }
 
-    /// Sets or clears a fault. A no-op if `slot` is not an etcd member.
+    /// Sets or clears a fault, on whose outcome the member does not report. A no-op if `slot` is not an etcd member.
     pub(crate) fn apply_member_fault(&mut self, slot: Slot, fault: MemberFault) {
         let now = self.now();
-        self.change_member(slot, |member| member.strike(fault, now));
+        self.change_member(slot, |member| {
+            member.strike(fault, now);
+            member.track_fault(fault, EventId::NONE);
+        });
+    }
+
+    /// Sets a fault, and has the member report when it strikes.
+    pub(crate) fn inject_member_fault(&mut self, slot: Slot, fault: MemberFault) {
+        self.apply_member_fault(slot, fault);
+        self.track(slot, |member, origin| member.track_fault(fault, origin));
+
+        // A running process has the new clock at once.
+        let is_of_clock =
+            matches!(fault, MemberFault::ClockDrift { .. } | MemberFault::ClockJump { .. });
+        if is_of_clock && self.state(slot) != ActorState::Crashed {
+            self.report_outcome(FaultOutcome::Struck);
+        }
+    }
+
+    /// Has a member report its next fsync, after its disk was slowed.
+    pub(crate) fn track_slow_disk(&mut self, slot: Slot) {
+        self.track(slot, Member::track_slow_disk);
+        if self.state(slot) != ActorState::Crashed {
+            self.report_outcome(FaultOutcome::Idle);
+        }
+    }
+
+    /// Gives a member the step's latest event, under which it reports. This is no intervention, so the digest stays.
+    fn track(&mut self, slot: Slot, set_origin: impl FnOnce(&mut Member, EventId)) {
+        let origin = self.sim.last_event();
+        if let Some(number) = self.member_number(slot)
+            && let Some(member) = self.sim.world_mut().etcd_member_mut(number)
+        {
+            set_origin(member, origin);
+        }
     }
 
     /// Reports a fault on one or all etcd members, appending `detail` to the name. Returns the slots of the
@@ -115,7 +150,7 @@ impl StepContext<'_> {
                 name: name.map(str::to_owned),
                 undo,
             });
-            self.apply_member_fault(slot, fault);
+            self.inject_member_fault(slot, fault);
         }
         self.schedule_end(
             duration,
@@ -151,7 +186,12 @@ impl StepContext<'_> {
 
     /// Sends SIGTERM. A no-op if `slot` is not an etcd member.
     pub(crate) fn stop_member(&mut self, slot: Slot) {
-        if self.member(slot).is_some() && self.sim.state(slot) != ActorState::Crashed {
+        if self.member(slot).is_none() {
+            return;
+        }
+        if self.sim.state(slot) == ActorState::Crashed {
+            self.report_outcome(FaultOutcome::AlreadyDown);
+        } else {
             self.sim.inject(slot, EtcdIn::Timer(EtcdTimer::Stop));
         }
     }
@@ -200,6 +240,7 @@ impl MemberFaultEnding {
                 cx.report_fault(description, cx.describe_slots(&[slot]), &[slot]);
                 cx.crash(slot);
                 cx.change_member(slot, Member::restore_disk_copy);
+                cx.report_outcome(FaultOutcome::Struck);
                 cx.start_if_down(slot);
             }
             // The copy was lost when the member was replaced or the cluster restored.

@@ -3,12 +3,30 @@
 use super::{StepContext, resolve_targets};
 use crate::api::{ObjectKey, Str};
 use crate::faults::crash;
-use crate::kernel::{EventId, Slot, intervention};
+use crate::kernel::{ActorState, EventId, Slot, intervention};
 use crate::steps::FaultDescription;
 use crate::target::FaultTarget;
 use crate::wire::Note;
+use crate::wire::step_reports::{FaultOutcome, StepReport};
 
 impl StepContext<'_> {
+    /// Reports what became of the current step's fault. The step must already have created an event, which
+    /// identifies it.
+    pub(crate) fn report_outcome(&mut self, outcome: FaultOutcome) {
+        let origin = self.sim.last_event();
+        self.sim.note(origin, StepReport::Fault { origin, outcome }.into());
+    }
+
+    /// Reports the outcome of a fault that is about to stop these processes.
+    pub(crate) fn report_stop(&mut self, slots: &[Slot]) {
+        let is_any_up = slots.iter().any(|slot| self.state(*slot) != ActorState::Crashed);
+        self.report_outcome(if is_any_up {
+            FaultOutcome::Struck
+        } else {
+            FaultOutcome::AlreadyDown
+        });
+    }
+
     /// If every target is dynamic (such as a leader) and none currently exists, reports the missing targets
     /// and returns `true`.
     pub(crate) fn report_if_unresolved<'t>(

@@ -36,6 +36,7 @@ use crate::wire::kubectl_messages::{KubectlCommand, KubectlIn};
 use crate::wire::kubelet_messages::KubeletIn;
 use crate::wire::metrics_server_messages::MetricsIn;
 use crate::wire::node_machine_messages::{BehaviorChange, RuntimeFault, RuntimeIn};
+use crate::wire::step_reports::FaultOutcome;
 use crate::wire::traffic_client_messages::{RateCurve, TrafficIn};
 
 use deferred_actions::PendingShutdown;
@@ -180,6 +181,7 @@ impl<'r> StepContext<'r> {
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
         self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        self.report_outcome(FaultOutcome::OnLink(cut));
         cut
     }
 
@@ -192,6 +194,7 @@ impl<'r> StepContext<'r> {
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().slow(a, b, extra);
         self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        self.report_outcome(FaultOutcome::OnLink(cut));
         cut
     }
 
@@ -227,6 +230,7 @@ impl<'r> StepContext<'r> {
         let etcd = self.sim.world_mut().etcd_member_mut(member as usize)?;
         let before = etcd.config().fsync;
         etcd.disk_mut().set_fsync(fsync);
+        etcd.track_slow_disk(EventId::NONE);
         Some(before)
     }
 
@@ -254,7 +258,21 @@ impl<'r> StepContext<'r> {
         runtime: Slot,
         fault: RuntimeFault,
     ) {
+        // A pull failure is injected into every machine, and only those that need the image report on it.
+        let is_for_one_machine = !matches!(fault, RuntimeFault::PullFails { .. });
         self.sim.inject_because(cause, runtime, RuntimeIn::Fault(Box::new(fault)));
+        if is_for_one_machine && self.state(runtime) == ActorState::Crashed {
+            self.report_outcome(FaultOutcome::NodeDown);
+        }
+    }
+
+    /// The container runtime into which a fault for this pod is injected. Reports a pod that has none.
+    pub(crate) fn runtime_for_fault(&mut self, pod: &Pod) -> Option<Slot> {
+        let runtime = self.runtime_of(&pod.spec.node_name);
+        if runtime.is_none() {
+            self.report_outcome(FaultOutcome::NoContainer);
+        }
+        runtime
     }
 
     /// Changes the behavior of some pods' programs, temporarily or permanently.
@@ -269,7 +287,7 @@ impl<'r> StepContext<'r> {
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
         let event = self.tell_of_pods(description, reference.to_string(), keys);
         for pod in pods {
-            let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
+            let Some(slot) = self.runtime_for_fault(&pod) else { continue };
             let fault = |change| RuntimeFault::Behave { pod: pod.metadata.key(), change };
             self.inject_runtime_fault(event, slot, fault(apply));
             self.schedule_end(
@@ -293,7 +311,7 @@ impl<'r> StepContext<'r> {
         let event = self.tell_of_pods(description, reference.to_string(), keys);
         let steps = duration.as_nanos().div_ceil(GROWTH_INTERVAL.as_nanos()).max(1);
         for pod in pods {
-            let Some(slot) = self.runtime_of(&pod.spec.node_name) else { continue };
+            let Some(slot) = self.runtime_for_fault(&pod) else { continue };
             for step in 0..steps {
                 let part = bytes * (step + 1) / steps - bytes * step / steps;
                 let more = FaultEnding::More(event, slot, fault(pod.metadata.key(), part));

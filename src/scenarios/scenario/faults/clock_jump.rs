@@ -82,7 +82,7 @@ impl StepAction for ClockJump {
         let description = &Self::TOLD[usize::from(monotonic) + usize::from(monotonic && back)];
         let detail = format!("{}{by}", if back { '-' } else { '+' });
         for slot in cx.report_member_fault(description, Some(&self.target.value), &detail) {
-            cx.apply_member_fault(slot, MemberFault::ClockJump { by: by.0, back, monotonic });
+            cx.inject_member_fault(slot, MemberFault::ClockJump { by: by.0, back, monotonic });
         }
     }
 

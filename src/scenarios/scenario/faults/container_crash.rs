@@ -61,7 +61,7 @@ impl StepAction for ContainerCrash {
         let keys = pods.iter().map(|pod| pod.metadata.key()).collect();
         let event = cx.tell_of_pods(&Self::TOLD[0], self.of.value.to_string(), keys);
         for pod in pods {
-            let Some(slot) = cx.runtime_of(&pod.spec.node_name) else { continue };
+            let Some(slot) = cx.runtime_for_fault(&pod) else { continue };
             let container = self.container.as_deref().map(Str::from);
             let (code, oom) = (self.exit_code(), self.oom);
             let pod = pod.metadata.key();

@@ -12,6 +12,7 @@ use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, 
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::FaultEffect;
+use crate::wire::step_reports::FaultOutcome;
 
 /// `corrupt_disk(etcd(1))`: the member restarts, detects the corruption and exits, and does so again on every
 /// later start. It rejoins with an empty disk after `member remove`, `member add` and `recover`.
@@ -45,8 +46,10 @@ impl StepAction for CorruptDisk {
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
             cx.crash(slot);
-            cx.apply_member_fault(slot, MemberFault::CorruptDisk);
-            if !cx.world().is_shut_out(slot) {
+            cx.inject_member_fault(slot, MemberFault::CorruptDisk);
+            if cx.world().is_shut_out(slot) {
+                cx.report_outcome(FaultOutcome::DiskGone);
+            } else {
                 cx.start(slot);
             }
         }

@@ -56,6 +56,7 @@ impl StepAction for Crash {
                 cx.schedule_end(self.lasting, &heal::FAULT_ENDED, restart);
             }
         } else {
+            cx.report_stop(&processes);
             // No Node object changes here. The control plane learns of a dead node only because its
             // Lease is no longer renewed.
             for process in &processes {

@@ -12,6 +12,7 @@ use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, 
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::FaultEffect;
+use crate::wire::step_reports::FaultOutcome;
 
 /// `lose_disk(etcd(1))`: the member crashes and loses its data directory, so `recover` cannot restart it.
 /// Without a target all members are affected, and only `snapshot_restore` helps.
@@ -59,7 +60,11 @@ impl StepAction for LoseDisk {
             cx.report_fault(&Self::TOLD[0], ALL_MEMBERS.to_owned(), &slots);
             slots
         };
-        slots.into_iter().for_each(|slot| cx.lose_disk(slot));
+        for slot in slots {
+            let has_disk = cx.member(slot).is_some_and(|member| !member.disk().is_lost());
+            cx.lose_disk(slot);
+            cx.report_outcome(if has_disk { FaultOutcome::Struck } else { FaultOutcome::DiskGone });
+        }
     }
 
     fn offers(selection: &SelectedTarget) -> Vec<OfferedAction> {

@@ -12,6 +12,7 @@ use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, 
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::FaultEffect;
+use crate::wire::step_reports::FaultOutcome;
 
 /// `pause(etcd(1), …)`: like SIGSTOP or a VM migration. Messages queue up and leases expire; on resuming, the
 /// process is unaware that time has passed.
@@ -49,6 +50,12 @@ impl StepAction for Pause {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         let slots = cx.report_fault_on(&Self::TOLD[0], &self.target.value);
+        let is_any_running = slots.iter().any(|slot| cx.state(*slot) == ActorState::Running);
+        cx.report_outcome(if is_any_running {
+            FaultOutcome::Struck
+        } else {
+            FaultOutcome::AlreadyDown
+        });
         slots.iter().for_each(|slot| cx.pause(*slot));
         cx.schedule_end(self.lasting, &resume::RESUMED, FaultEnding::Resume(slots));
     }

@@ -55,6 +55,7 @@ impl StepAction for ShutDown {
         let target = FaultTarget::Node(self.node.clone());
         let slots = cx.processes(&target);
         let event = cx.report_fault(&Self::TOLD[0], target.to_string(), &slots);
+        cx.report_stop(&slots);
         cx.shut_down(&Self::TOLD[1], (&self.node.value, slots), self.lasting, event);
     }
 

@@ -16,6 +16,7 @@ use crate::steps::{FaultDescription, OfferedAction, SelectedTarget, StepAction, 
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::FaultEffect;
+use crate::wire::step_reports::FaultOutcome;
 
 /// `slow_disk(target: etcd(1), fsync: "800ms", for: "1m")`: every sync takes this long.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -62,8 +63,12 @@ impl StepAction for SlowDisk {
 
     fn carry_out(&self, cx: &mut StepContext<'_>) {
         for slot in cx.report_fault_on(&Self::TOLD[0], &self.target.value) {
-            let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else { continue };
+            let Some(ActorRole::Etcd(member)) = cx.world().directory().role(slot) else {
+                cx.report_outcome(FaultOutcome::NoEtcdMember);
+                continue;
+            };
             let before = cx.set_fsync(member, DurationDistribution::Constant(self.fsync.0));
+            cx.track_slow_disk(slot);
             if let Some(before) = before {
                 cx.schedule_end(self.lasting, &Self::TOLD[1], FaultEnding::Disk(member, before));
             }

@@ -34,7 +34,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     match diff_files(cx).catch_failure()? {
         Ok(text) if text.is_empty() => Ok(()),
         Ok(text) => cx.print(text).and(Err(Error::Exit(String::new(), 1))),
-        Err(error) => Err(Error::Exit(error.to_stderr_text(), 2)),
+        Err(error) => Err(error.reword(|error| Error::Exit(error.to_stderr_text(), 2))),
     }
 }
 

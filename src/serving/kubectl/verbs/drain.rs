@@ -2,6 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/drain/drain.go.
 
+use prova_api::command_failure::FailureCause;
 use prova_apimachinery::kubectl_rules::drain::{
     DaemonSetLookup, DrainFilter, DrainOverrideFlags, POLL_SECONDS, RETRY_SECONDS,
     owning_daemon_set_name,
@@ -87,7 +88,8 @@ fn run(cx: &mut Context<'_>) -> Result {
 
 fn drain_node(cx: &mut Context<'_>, node: &str) -> Result {
     let plan = cx.run_once(|cx| plan_drain(cx, node))?;
-    aggregate_errors(plan.filter.errors().into_iter().map(Error::from).collect())?;
+    aggregate_errors(plan.filter.errors().into_iter().map(Error::from).collect())
+        .map_err(|error| error.with_cause(FailureCause::Refused))?;
     if let Some(warning) = plan.filter.format_warning_line() {
         cx.eprintln(warning);
     }

@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::api_client::with_query;
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Result, VerbResultExt, fail, not_built_in_message};
+use crate::error::{Result, VerbResultExt, fail, fail_without_target, not_built_in_message};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::JsonFieldAccess;
@@ -82,7 +82,8 @@ fn run(cx: &mut Context<'_>) -> Result {
                     vec![name]
                 }
                 Some(name) => {
-                    return fail(format!("container {name} is not valid for pod {}", pod.name()));
+                    let message = format!("container {name} is not valid for pod {}", pod.name());
+                    return fail_without_target(message);
                 }
                 None => {
                     vec![target_pod::default_container(cx, &pod, args.is_flag_enabled("all-pods"))]
@@ -116,11 +117,10 @@ fn find_pods(cx: &mut Context<'_>) -> Result<Vec<Value>> {
     let selection =
         cx.select_all(SelectOptions::by_name(&operands)).map_err(|error| {
             match error.status_code() {
-                404 => format!(
-                    "error from server (NotFound): {error} in namespace {}",
-                    quote(args.namespace())
-                )
-                .into(),
+                404 => error.reword(|error| {
+                    let namespace = quote(args.namespace());
+                    format!("error from server (NotFound): {error} in namespace {namespace}").into()
+                }),
                 _ => error,
             }
         })?;

@@ -56,6 +56,35 @@ pub(crate) struct Verb {
     pub(crate) run: fn(&mut Context<'_>) -> Result,
 }
 
+impl Verb {
+    /// Whether the purpose of the command is to change an API object.
+    pub(crate) fn writes(&self) -> bool {
+        const WRITING: [&str; 17] = [
+            "annotate",
+            "apply",
+            "autoscale",
+            "cordon",
+            "create",
+            "delete",
+            "drain",
+            "expose",
+            "label",
+            "patch",
+            "replace",
+            "rollout",
+            "run",
+            "scale",
+            "set",
+            "taint",
+            "uncordon",
+        ];
+        const EXCEPTIONS: [&str; 3] = ["create token", "rollout history", "rollout status"];
+
+        let first_word = self.name.split(' ').next().unwrap_or_default();
+        WRITING.contains(&first_word) && !EXCEPTIONS.contains(&self.name)
+    }
+}
+
 pub(crate) const VERBS: &[Verb] = &[
     create::VERB,
     create::NAMESPACE,

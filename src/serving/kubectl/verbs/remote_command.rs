@@ -2,6 +2,7 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
+use prova_api::command_failure::FailureCause;
 use prova_apimachinery::message::{EXEC_RESULT, JSON, Request};
 use serde_json::{Value, json};
 
@@ -11,7 +12,7 @@ use crate::error::{Error, Result, VerbResultExt, fail};
 use crate::go_formatting::url_encode;
 use crate::invocation_state_machine::{IoReply, IoRequest};
 use crate::json_field_access::JsonFieldAccess;
-use crate::verbs::target_pod::pod_path;
+use crate::verbs::target_pod::{container_names, pod_path};
 
 const NO_TERMINAL: &str = "Unable to use a TTY - input is not a terminal or the right kind of file";
 
@@ -98,7 +99,12 @@ impl RemoteCommand<'_> {
         let command: String =
             self.command.iter().map(|word| format!("command={}&", url_encode(word))).collect();
         let target = format!("{path}?{command}container={}&{streams}", url_encode(self.container));
-        let (result, mut relay) = (post(cx, &target, &body)?, Relay::default());
+        let result = post(cx, &target, &body).catch_failure()?.map_err(|error| {
+            // The API server answers 400, not 404, for a container that the pod lacks.
+            let is_missing = !container_names(self.pod).contains(&self.container);
+            if is_missing { error.with_cause(FailureCause::NoTarget) } else { error }
+        })?;
+        let mut relay = Relay::default();
         if !result.has_value_at("session") {
             return Ok((self.receive(cx, &mut relay, &result)?.unwrap_or(1), relay.captured));
         }

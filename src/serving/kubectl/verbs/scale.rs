@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::api_client::MERGE_PATCH;
 use crate::argument_parser::DryRun;
 use crate::context::Context;
-use crate::error::{Result, aggregate_errors, fail};
+use crate::error::{Result, VerbResultExt, aggregate_errors, fail, fail_without_target};
 use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::{ResourceInfo, SelectOptions};
@@ -43,9 +43,9 @@ fn run(cx: &mut Context<'_>) -> Result {
         return fail("cannot use --resource-version with multiple resources");
     }
     if selection.items.is_empty() {
-        let reason =
-            aggregate_errors(selection.errors.clone()).err().map(|error| format!(" {error}"));
-        return fail(format!("no objects passed to scale{}", reason.unwrap_or_default()));
+        aggregate_errors(selection.errors.clone())
+            .map_err_message(|error| format!("no objects passed to scale {error}"))?;
+        return fail_without_target("no objects passed to scale");
     }
     cx.repeat_until_done(0, |cx, index: &mut usize| {
         let Some(item) = selection.items.get(*index) else { return Ok(Some(())) };

@@ -4,7 +4,7 @@ use prova_apimachinery::jsonpath;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Result, VerbResultExt, aggregate_errors, fail};
+use crate::error::{Result, VerbResultExt, aggregate_errors, fail, fail_without_target};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::json_field_access::{JsonFieldAccess, go_format};
 use crate::object_selection::{ResourceInfo, SelectOptions};
@@ -127,7 +127,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     let mut errors = selection.errors.clone();
     errors.retain(|error| !(is_deletion && error.status_code() == 404));
     if selection.items.is_empty() && errors.is_empty() && !is_deletion {
-        return fail("no matching resources found");
+        return fail_without_target("no matching resources found");
     }
     errors.extend(cx.for_each(&selection.items, |cx, item| {
         if timeout == 0 && !condition.is_met(&item.object)? {

@@ -37,6 +37,8 @@ pub(crate) struct PreparedWrite {
 #[derive(Clone, Debug)]
 pub(crate) struct InFlight {
     prepared: PreparedWrite,
+    /// Whether one of the calls has written to etcd.
+    has_stored: bool,
     /// The pending calls. Only the first has been sent.
     calls: VecDeque<WriteCall>,
     /// The ID of the external event that caused this write.
@@ -104,7 +106,15 @@ impl PreparedWrite {
     pub(crate) fn submit(mut self, sim: &mut Sim<Cluster>, cause: EventId) -> InFlight {
         let calls = std::mem::take(&mut self.write.calls).into();
         let (deadline, deleted) = (sim.now(), Vec::new());
-        let mut write = InFlight { prepared: self, calls, cause, sent: None, deadline, deleted };
+        let mut write = InFlight {
+            prepared: self,
+            calls,
+            cause,
+            sent: None,
+            deadline,
+            deleted,
+            has_stored: false,
+        };
         write.send_next_call(sim);
         write
     }
@@ -149,13 +159,14 @@ impl InFlight {
         let Some((server, id)) = self.sent.filter(|(server, _)| is_alive(sim, *server)) else {
             return Some(CompletedWrite::connection_refused());
         };
-        let Some(ExternalResult { result, warnings }) =
+        let Some(ExternalResult { result, warnings, is_stored }) =
             sim.world_mut().take_external_result(server, id)
         else {
             let message = "Timeout: request did not complete within the allotted timeout";
             let timeout = || RestWriteOutcome::Failure(Status::new(StatusReason::Timeout, message));
             return (sim.now() >= self.deadline).then(|| self.complete(sim, timeout()));
         };
+        self.has_stored |= is_stored;
         self.prepared.write.warnings.extend(warnings.iter().map(Str::to_string));
         let WriteCall { call, verb_override, .. } = self.calls.pop_front()?;
         let is_collection = verb_override.is_some_and(|(verb, _)| verb == "deletecollection");
@@ -195,6 +206,8 @@ impl InFlight {
         {
             warnings.extend(prova_apimachinery::pod_warnings::find(object, *generation));
         }
-        CompletedWrite::new(route.clone(), outcome, warnings, sim.now())
+        let should_store = !write.dry_run && !matches!(outcome, RestWriteOutcome::Token(_));
+        let is_stored = should_store.then_some(self.has_stored);
+        CompletedWrite::new(route.clone(), outcome, warnings, sim.now(), is_stored)
     }
 }

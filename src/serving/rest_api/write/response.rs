@@ -65,6 +65,7 @@ enum WriteCompletion {
         outcome: RestWriteOutcome,
         warnings: Vec<String>,
         at: SimTime,
+        is_stored: Option<bool>,
     },
 }
 
@@ -116,12 +117,32 @@ impl CompletedWrite {
         outcome: RestWriteOutcome,
         warnings: Vec<String>,
         at: SimTime,
+        is_stored: Option<bool>,
     ) -> CompletedWrite {
-        CompletedWrite(WriteCompletion::Served { route, outcome, warnings, at })
+        CompletedWrite(WriteCompletion::Served { route, outcome, warnings, at, is_stored })
     }
 
     pub(super) fn connection_refused() -> CompletedWrite {
         CompletedWrite(WriteCompletion::ConnectionRefused)
+    }
+
+    /// Whether the request changed etcd. `None` if it was not meant to, like a dry run or an `exec`.
+    pub const fn is_stored(&self) -> Option<bool> {
+        match &self.0 {
+            WriteCompletion::Served { is_stored, .. } => *is_stored,
+            WriteCompletion::ConnectionRefused | WriteCompletion::Direct(_) => None,
+        }
+    }
+
+    /// Whether the response has the status 404.
+    pub fn is_not_found(&self) -> bool {
+        match &self.0 {
+            WriteCompletion::Direct(response) => response.status == 404,
+            WriteCompletion::Served { outcome: RestWriteOutcome::Failure(status), .. } => {
+                status.reason == StatusReason::NotFound
+            }
+            WriteCompletion::ConnectionRefused | WriteCompletion::Served { .. } => false,
+        }
     }
 
     /// The error message, if the write failed.
@@ -161,7 +182,7 @@ impl CompletedWrite {
         match &self.0 {
             WriteCompletion::ConnectionRefused => None,
             WriteCompletion::Direct(response) => Some(response.clone()),
-            WriteCompletion::Served { route, outcome, warnings, at } => {
+            WriteCompletion::Served { route, outcome, warnings, at, .. } => {
                 let response = render(route, outcome, *at, time_offset);
                 let mut warnings = warnings.clone();
                 if let RestWriteOutcome::Created(object) | RestWriteOutcome::Updated(object) =

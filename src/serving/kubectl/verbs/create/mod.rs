@@ -127,7 +127,8 @@ fn create_and_print(cx: &mut Context<'_>, plural: &str, subject: &str, object: V
         create_object(cx, &printer, plural, MANAGER, object).catch_failure()?.map_err(|error| {
             match subject {
                 "" => error,
-                _ => Error::Message(format!("failed to create {subject} {error}")),
+                _ => error
+                    .reword(|error| Error::Message(format!("failed to create {subject} {error}"))),
             }
         })?;
     printer.print(cx, &created, "created")

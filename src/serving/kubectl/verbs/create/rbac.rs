@@ -189,7 +189,9 @@ fn create_role(cx: &mut Context<'_>, kind: &str, subject: &str) -> Result {
             _ if plural == "*" => (plural.to_owned(), group.to_owned()),
             Ok(resource) => (resource.plural.clone(), resource.group.clone()),
             Err(_) if verbs == ["impersonate"] => (plural.to_owned(), group.to_owned()),
-            Err(error) => return Err(crate::error::Error::Exit(error.to_string(), 1)),
+            Err(error) => {
+                return Err(error.reword(|error| crate::error::Error::Exit(error.to_string(), 1)));
+            }
         };
         groups.entry(group).or_default().push(plural + subresource);
     }

@@ -79,7 +79,8 @@ fn split_operand<'a>(
     }
     let discovery = cx.get_or_fetch_discovery()?;
     let resource = discovery.find_resource(words[0]);
-    let resource = resource.map_err(|error| Error::Exit(error.to_string(), 1))?;
+    let resource =
+        resource.map_err(|error| error.reword(|error| Error::Exit(error.to_string(), 1)))?;
     let may_have_group = cx.args.get_str("api-version").is_empty();
     for candidate in discovery.resources.iter().filter(|_| may_have_group) {
         let name = qualified_name(&candidate.plural, &candidate.group);

@@ -3,6 +3,7 @@
 mod env;
 mod selector;
 
+use prova_api::command_failure::FailureCause;
 use prova_apimachinery::kubectl_rules::pod_template::{set_image, update_matching_containers};
 use serde_json::Value;
 
@@ -135,9 +136,11 @@ fn run_set_resources(cx: &mut Context<'_>) -> Result {
             }
             Ok(())
         })?;
-        Ok(Vec::from_iter(
-            (!is_found).then(|| format!("error: unable to find container named {pattern}").into()),
-        ))
+        if is_found {
+            return Ok(Vec::new());
+        }
+        let message = format!("error: unable to find container named {pattern}");
+        Ok(vec![Error::Message(message).with_cause(FailureCause::NoTarget)])
     })
 }
 

@@ -1,0 +1,85 @@
+//! What components report about the faults and commands of a scenario, so that the verdict can tell whether a step
+//! did anything.
+//!
+//! Invariant: no component acts on a report, and no report is included in the digest.
+
+use prova_api::command_failure::FailureCause;
+
+use super::api::CallId;
+use super::{Cx, Note};
+use crate::kernel::{EventId, LinkFaultId, Slot};
+
+/// A report on a step. A `command` is identified by the event that started it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StepReport {
+    /// What became of the fault that the event `origin` injected.
+    Fault {
+        origin: EventId,
+        outcome: FaultOutcome,
+    },
+    /// An API server accepted a client's write, and stored nothing because the object did not change.
+    NoOpWrite {
+        client: Slot,
+        call: CallId,
+    },
+    /// A write of a command succeeded. It changed an object, unless it was reported as a `NoOpWrite`.
+    AcceptedWrite {
+        command: EventId,
+        call: CallId,
+    },
+    /// A write of a command was stored in etcd.
+    StoredWrite {
+        command: EventId,
+    },
+    CommandEnd {
+        command: EventId,
+        ending: CommandEnding,
+    },
+}
+
+/// Of several outcomes of one fault, such as one for each pod, the one that is listed first counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FaultOutcome {
+    Struck,
+    /// The fault is in place, but has not affected anything yet.
+    Idle,
+    /// The fault is on a network link, which keeps its own record.
+    OnLink(LinkFaultId),
+    /// The pod has no readiness probe that could fail.
+    NoProbe,
+    /// The pod's machine is off.
+    NodeDown,
+    /// The pod has no running container.
+    NoContainer,
+    /// The process had already stopped.
+    AlreadyDown,
+    /// The target has no etcd member.
+    NoEtcdMember,
+    /// The etcd member's data directory, or the copy of it, was already gone.
+    DiskGone,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CommandEnding {
+    /// The command succeeded, and was not meant to change an object.
+    Read,
+    /// The command succeeded, and was meant to change an object.
+    Write,
+    Failed(FailureCause),
+}
+
+impl From<StepReport> for Note {
+    fn from(report: StepReport) -> Note {
+        Note::Step(report)
+    }
+}
+
+impl FaultOutcome {
+    /// Reports this outcome of the fault that `origin` injected. [`EventId::NONE`] stands for no fault.
+    #[inline]
+    pub fn report(self, cx: &mut Cx<'_>, origin: EventId) {
+        if origin != EventId::NONE {
+            cx.note(|| StepReport::Fault { origin, outcome: self }.into());
+        }
+    }
+}

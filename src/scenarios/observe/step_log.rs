@@ -1,0 +1,71 @@
+//! Keeps what the components reported about faults and commands.
+//!
+//! Invariant: memory grows with the number of injected faults and of commands, and nothing is pruned.
+
+use std::ops::RangeInclusive;
+
+use crate::cluster::{ActorRole, Directory};
+use crate::kernel::{EventId, OrderedMap, OrderedSet, Shared, SimTime};
+use crate::wire::api::CallId;
+use crate::wire::step_reports::{CommandEnding, FaultOutcome, StepReport};
+
+#[derive(Clone, Debug, Default)]
+pub struct StepLog {
+    /// The outcome that counts for each event that injected a fault, with the time of its first report.
+    faults: Shared<OrderedMap<EventId, (FaultOutcome, SimTime)>>,
+    commands: Shared<OrderedMap<EventId, CommandRecord>>,
+    /// The writes of steps that changed nothing, and whose response has not arrived yet.
+    no_op_writes: OrderedSet<CallId>,
+}
+
+/// What a command did.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct CommandRecord {
+    /// `None` while the command runs. etcdctl reports only a missing target.
+    pub ending: Option<CommandEnding>,
+    /// Whether one of its writes was stored in etcd.
+    pub has_changed_object: bool,
+}
+
+impl StepLog {
+    pub(super) fn record(&mut self, at: SimTime, report: StepReport, directory: &Directory) {
+        match report {
+            StepReport::Fault { origin, outcome } => {
+                if self.faults.get(&origin).is_none_or(|(known, _)| outcome < *known) {
+                    self.faults.insert(origin, (outcome, at));
+                }
+            }
+            StepReport::NoOpWrite { client, call } => {
+                if client == directory.slot(ActorRole::Kubectl) {
+                    self.no_op_writes.insert(call);
+                }
+            }
+            StepReport::AcceptedWrite { command, call } => {
+                if !self.no_op_writes.remove(&call) {
+                    self.commands.entry(command).or_default().has_changed_object = true;
+                }
+            }
+            StepReport::StoredWrite { command } => {
+                self.commands.entry(command).or_default().has_changed_object = true;
+            }
+            StepReport::CommandEnd { command, ending } => {
+                self.commands.entry(command).or_default().ending = Some(ending);
+            }
+        }
+    }
+
+    /// The outcomes of the faults that these events injected, each with the time at which it was reported.
+    pub fn fault_outcomes(
+        &self,
+        events: RangeInclusive<EventId>,
+    ) -> impl Iterator<Item = (FaultOutcome, SimTime)> {
+        // `range` panics if the start lies after the end.
+        let outcomes = (!events.is_empty()).then(|| self.faults.range(events));
+        outcomes.into_iter().flatten().map(|(_, outcome)| *outcome)
+    }
+
+    /// The record of the command that this event started.
+    pub fn command(&self, start: EventId) -> CommandRecord {
+        self.commands.get(&start).copied().unwrap_or_default()
+    }
+}

@@ -1,0 +1,143 @@
+//! Judges a fault by what the components that it reached have reported.
+
+use crate::kernel::{LinkFaultUsage, SimTime};
+use crate::run::Run;
+use crate::scenario::plan::PlannedStep;
+use crate::scenario::scalar_types::ObjectRef;
+use crate::scenario::steps::Action;
+use crate::wire::step_reports::FaultOutcome;
+
+use super::preconditions::is_dynamic;
+use super::{ExecutedStep, Miss, MissReason};
+
+/// The outcome that counts among those reported before `end`, and so early enough for an effect to be seen.
+fn reported_outcome(run: &Run, executed: &ExecutedStep, end: SimTime) -> Option<FaultOutcome> {
+    let log = &run.seen()?.steps;
+    let reports = run.events_of_step(executed).flat_map(|events| log.fault_outcomes(events));
+    reports.filter(|(_, at)| *at < end).map(|(outcome, _)| outcome).min()
+}
+
+/// Whether a fault has so far only been reported as unable to strike. A run that goes on may still change that.
+pub(super) fn is_reported_as_missed(run: &Run, executed: &ExecutedStep) -> bool {
+    let outcome = reported_outcome(run, executed, SimTime::MAX);
+    let step = run.plan().steps.get(executed.number);
+    let (Some(outcome), Some(step)) = (outcome, step) else { return false };
+
+    let action = &step.action.value;
+    is_fault(action) && reason_for(outcome, action, run).is_some_and(|reason| !reason.is_remark())
+}
+
+/// Returns why a fault of a finished run did not strike. `None` if it did, or if the step is not a fault.
+pub(super) fn find_miss(step: &PlannedStep, executed: &ExecutedStep, run: &Run) -> Option<Miss> {
+    let action = &step.action.value;
+    if !is_fault(action) {
+        return None;
+    }
+
+    let reason = match reported_outcome(run, executed, run.now()) {
+        Some(outcome) => reason_for(outcome, action, run)?,
+        None if covers_unknown_survivor(step, run) => return None,
+        None => reason_without_report(step, run.now()),
+    };
+    Some(Miss::new(reason, target_of(action)))
+}
+
+/// Whether the step is one of several that give the same fault to every process that may have survived an earlier
+/// fault. After `crash(leader(etcd))`, the author cannot know which member is down, so it is enough that one strikes.
+fn covers_unknown_survivor(step: &PlannedStep, run: &Run) -> bool {
+    let steps = &run.plan().steps;
+    let follows_dynamic_fault = steps.iter().any(|earlier| {
+        let action = &earlier.action.value;
+        earlier.at < step.at && is_fault(action) && is_dynamic(&action.whom())
+    });
+
+    let is_twin_that_struck = |executed: &ExecutedStep| {
+        let Some(other) = steps.get(executed.number) else { return false };
+        other.at == step.at
+            && other.action.value.word() == step.action.value.word()
+            && reported_outcome(run, executed, run.now()) == Some(FaultOutcome::Struck)
+    };
+    follows_dynamic_fault && run.executed_steps().any(is_twin_that_struck)
+}
+
+/// Whether the step injects a fault. A delay of zero only removes the delay of an earlier step.
+fn is_fault(action: &Action) -> bool {
+    let ends_delay = matches!(action, Action::SlowApp(step) if step.by.0.is_zero())
+        || matches!(action, Action::SlowDisk(step) if step.fsync.0.is_zero());
+    action.written().is_some() && !ends_delay
+}
+
+/// The pods on whose programs a fault acts, and the most that it selects.
+#[expect(clippy::wildcard_enum_match_arm, reason = "other steps do not act on a pod's program")]
+pub(super) fn selected_pods(action: &Action) -> Option<(&ObjectRef, Option<u32>)> {
+    Some(match action {
+        Action::ContainerCrash(step) => (&step.of.value, step.pods),
+        Action::Hang(step) => (&step.of.value, step.pods),
+        Action::NotReady(step) => (&step.of.value, step.pods),
+        Action::SlowApp(step) => (&step.of.value, step.pods),
+        Action::MemoryLeak(step) => (&step.of.value, step.pods),
+        Action::ProcessLeak(step) => (&step.of.value, step.pods),
+        Action::FillInodes(step) => (&step.of.value, step.pods),
+        Action::FillDisk(step) => (&step.of.value, step.pods),
+        _ => return None,
+    })
+}
+
+/// The target as the scenario names it.
+fn target_of(action: &Action) -> String {
+    if let Some((reference, _)) = selected_pods(action) {
+        return reference.to_string();
+    }
+    if let Action::ImagePullFailure(fault) = action {
+        return fault.image.value.clone();
+    }
+    // A fault that `heal` ends is identified by its name, and not by its target.
+    if let Action::ClockDrift(fault) = action {
+        return fault.target.value.to_string();
+    }
+    let target = action.whom();
+    if target.is_empty() { "etcd".to_owned() } else { target }
+}
+
+fn reason_for(outcome: FaultOutcome, action: &Action, run: &Run) -> Option<MissReason> {
+    Some(match outcome {
+        FaultOutcome::Struck => return None,
+        FaultOutcome::Idle if matches!(action, Action::SlowDisk(_)) => MissReason::IdleDisk,
+        FaultOutcome::Idle if matches!(action, Action::ImagePullFailure(_)) => {
+            MissReason::IdleRegistry
+        }
+        FaultOutcome::Idle => MissReason::IdleMessages,
+        FaultOutcome::OnLink(id) => match run.sim().links().fault_usage(id) {
+            LinkFaultUsage::Applied => return None,
+            LinkFaultUsage::NoLink => MissReason::SameSides,
+            LinkFaultUsage::Unused => MissReason::IdleLink,
+            LinkFaultUsage::StreamsOnly => MissReason::OnlyTcp,
+        },
+        FaultOutcome::NoProbe => MissReason::NoProbe,
+        FaultOutcome::NodeDown => MissReason::NodeDown,
+        // This step waited until the pod's status showed its container, so the target was right.
+        FaultOutcome::NoContainer if matches!(action, Action::ContainerCrash(_)) => {
+            MissReason::AlreadyDown
+        }
+        FaultOutcome::NoContainer => MissReason::NotRunning,
+        FaultOutcome::AlreadyDown => MissReason::AlreadyDown,
+        FaultOutcome::NoEtcdMember => MissReason::NoEtcdDisk,
+        FaultOutcome::DiskGone => MissReason::DiskGone,
+    })
+}
+
+/// What a fault on which nothing reported was still waiting for.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "every other fault waits only for its process to run"
+)]
+fn reason_without_report(step: &PlannedStep, end: SimTime) -> MissReason {
+    match &step.action.value {
+        Action::TornWrite(_) | Action::FullEtcdDisk(_) => MissReason::NoWrite,
+        Action::DuplicateMessages(_) | Action::ReorderMessages(_) => MissReason::NoMessage,
+        Action::ImagePullFailure(_) => MissReason::NoPull,
+        Action::OldDisk(fault) if step.at + fault.after.0 >= end => MissReason::DueAfterTheEnd,
+        Action::OldDisk(_) => MissReason::DiskGone,
+        _ => MissReason::NeverRan,
+    }
+}

@@ -1,0 +1,109 @@
+//! Reports what the API server did with the requests of a `kubectl` or `request` step.
+
+use prova_apimachinery::message::Request;
+use prova_kubectl::{Invocation, IoReply};
+use prova_rest_api::CompletedWrite;
+
+use crate::api::command_failure::FailureCause;
+use crate::cluster::ActorRole;
+use crate::kernel::{EventId, SimTime};
+use crate::wire::step_reports::{CommandEnding, StepReport};
+
+use super::Run;
+
+/// What has happened to the requests of one run of kubectl.
+#[derive(Clone, Debug, Default)]
+pub(super) struct CommandEffects {
+    started_at: Option<SimTime>,
+    has_stored: bool,
+    /// Whether a request failed for a reason other than a missing object.
+    was_refused: bool,
+    has_written_to_pod: bool,
+}
+
+impl CommandEffects {
+    pub(super) fn record_reply(&mut self, now: SimTime, reply: &IoReply) {
+        self.started_at.get_or_insert(now);
+        if let IoReply::Response(response) = reply {
+            self.was_refused |= response.status >= 400 && response.status != 404;
+        }
+        self.was_refused |= *reply == IoReply::Refused;
+    }
+
+    pub(super) fn record_write_request(&mut self, request: &Request) {
+        self.has_written_to_pod |= request.target.contains("/pods/");
+    }
+
+    pub(super) fn record_write_result(&mut self, result: &CompletedWrite) {
+        self.has_stored |= result.is_stored() == Some(true);
+    }
+
+    /// Reports the end of the command that the event `start` began.
+    pub(super) fn report(&self, run: &mut Run, start: EventId, invocation: &Invocation) {
+        let ending = self.ending(run.now(), invocation);
+        run.report_command_end(start, ending, self.has_stored);
+    }
+
+    fn ending(&self, now: SimTime, invocation: &Invocation) -> CommandEnding {
+        // Reads take no simulated time, so a command that took some has sent a write or has waited for the cluster.
+        let depends_on_cluster = self.was_refused || self.started_at != Some(now);
+        match invocation.failure_cause() {
+            Some(FailureCause::Invalid) if depends_on_cluster => {
+                CommandEnding::Failed(FailureCause::Refused)
+            }
+            Some(cause) => CommandEnding::Failed(cause),
+            None if !invocation.should_write() => CommandEnding::Read,
+            // `cordon` exits with 0 although the API server refused its patch.
+            None if self.was_refused && !self.has_stored => {
+                CommandEnding::Failed(FailureCause::Refused)
+            }
+            // `drain` cordons the node and succeeds although its selector matches no pod.
+            None if invocation.has_pod_selector() && !self.has_written_to_pod => {
+                CommandEnding::Failed(FailureCause::NoTarget)
+            }
+            None => CommandEnding::Write,
+        }
+    }
+}
+
+impl Run {
+    /// Reports the end of the `request` step that the event `start` began.
+    pub(super) fn report_request_end(&mut self, start: EventId, result: &CompletedWrite) {
+        let ending = if result.is_not_found() {
+            CommandEnding::Failed(FailureCause::NoTarget)
+        } else if result.error().is_some() {
+            CommandEnding::Failed(FailureCause::Refused)
+        } else if result.is_stored().is_some() {
+            CommandEnding::Write
+        } else {
+            CommandEnding::Read
+        };
+        self.report_command_end(start, ending, result.is_stored() == Some(true));
+    }
+
+    pub(super) fn report_command_end(
+        &mut self,
+        command: EventId,
+        ending: CommandEnding,
+        has_stored: bool,
+    ) {
+        if has_stored {
+            self.sim.note(command, StepReport::StoredWrite { command }.into());
+        }
+        self.sim.note(command, StepReport::CommandEnd { command, ending }.into());
+    }
+
+    /// Tells the network that a step tries to reach the API servers. Its requests are not messages on a link, so a
+    /// partition that stops them would otherwise count as unused.
+    pub(super) fn record_partition_attempts(&mut self) {
+        let counts = self.sim.world().directory().counts();
+        let client = counts.slot(ActorRole::Kubectl);
+        for number in 0..counts.control_planes {
+            let server = counts.slot(ActorRole::ApiServer(number));
+            if self.sim.links().severs(client, server) {
+                self.sim.links_mut().is_cut(client, server);
+                self.sim.links_mut().is_cut(server, client);
+            }
+        }
+    }
+}
