@@ -34,6 +34,8 @@ pub const BYTES_PER_STEP: usize = 128;
 /// The number of steps charged for a network request or an external program, because each causes many events
 /// in the cluster.
 pub const STEPS_PER_REQUEST: usize = 100;
+/// A successful response to a session's only request leaves the session at least this many steps.
+pub const STEPS_AFTER_RESPONSE: i64 = 250;
 /// The maximum number of bytes that one command may process in expansions and pattern matching.
 pub const MAX_STEP_WORK_BYTES: usize = 32 << 20;
 /// The maximum number of functions in a shell. The same limit applies to aliases.

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `process` | the state of one process |
 //! | `scheduler` | which process runs, and the budget of steps |
+//! | `request_budget` | what a network request takes from that budget |
 //! | `termination` | signals and exits |
 //! | `context` | a running process's access to the table and the host |
 //! | `program_lookup` | finds and starts programs and scripts |
@@ -13,6 +14,7 @@ mod context;
 mod modeled_programs;
 mod process;
 mod program_lookup;
+mod request_budget;
 mod scheduler;
 mod termination;
 
@@ -22,6 +24,7 @@ use std::sync::Arc;
 pub(crate) use context::Context;
 use process::External;
 pub(crate) use process::{Body, Environment, Process, Revision, Variable, Variables};
+use request_budget::RequestPace;
 
 use crate::command::{Input, Stop};
 use crate::evaluator::Shell;
@@ -50,6 +53,8 @@ pub struct ProcessTable {
     last_id: u64,
     signal_count: u64,
     random_count: u64,
+    /// Whether a budget of steps has delayed a request since `take_delayed_request` was last called.
+    has_delayed_request: bool,
     /// Whether `date` supports only Unix timestamps (`+%s`), which scripts use to measure elapsed time.
     pub(crate) hides_calendar: bool,
     /// The function that decodes a script's bytes into text. It is set only on a workstation.
@@ -65,6 +70,7 @@ pub(crate) struct Session {
     /// The remaining budget of steps. One expensive step can make it negative.
     steps: i64,
     refilled_at: u64,
+    request_pace: RequestPace,
     /// The number of side effects, such as output or reading the clock. A loop that has any is not suspended
     /// as idle.
     effects: u64,
@@ -249,8 +255,13 @@ impl ProcessTable {
             // its timeout rather than as sleeping.
             let is_dropped =
                 matches!(reply, NetworkReply::TimedOut { .. } | NetworkReply::NoServer);
+            let is_success = matches!(reply, NetworkReply::Http { status: 200..300, .. });
             (process.request, process.reply) = (is_dropped.then_some(id), Some(reply));
             (process.wait.is_blocked, process.wait.is_urgent) = (false, true);
+            if is_success {
+                let session = process.session;
+                self.refill_after_response(session);
+            }
         }
     }
 

@@ -36,6 +36,7 @@ impl ProcessTable {
                 self.is_ready(process) && (process.wait.is_urgent || self.steps_left(process) > 0)
             });
             let Some((index, _)) = ready.min_by_key(|(_, process)| process.turn) else {
+                self.record_exhausted_budgets();
                 return self.progress();
             };
             self.turns += 1;
@@ -48,7 +49,7 @@ impl ProcessTable {
         self.sessions.get(&process.session).map_or(0, |session| session.steps)
     }
 
-    fn is_ready(&self, process: &Process) -> bool {
+    pub(super) fn is_ready(&self, process: &Process) -> bool {
         let is_held =
             process.wait.output.and_then(|id| self.buffers.get(&id)).is_some_and(Buffer::is_full);
         !(process.wait.is_blocked || process.is_stopped || process.has_exited || is_held)
