@@ -16,7 +16,7 @@ const TURNS = [
   },
   {
     chapter: "17-kampanya-gunu", id: "turn-load", headline: /12 pod/, answer: /İndiremez/,
-    result: ["100,0 s yük artıyor", "105–154 s frontend servisine giden 6.139 istek kayboldu", "110–170 s frontend büyüyor: 3 → 6 → 12 pod"],
+    result: ["100,0 s yük artıyor", "110–185 s frontend büyüyor: 3 → 6 → 9 → 12 pod", "105–157 s frontend servisine giden 5.747 istek kayboldu"],
   },
 ];
 
@@ -118,10 +118,10 @@ async function playTour(visitor, base) {
   await advanceTo(page, "Yükü artır");
   await page.click("#next");
   await stopsWith(page, /\b11\b/);
-  await tells(page, "tour-load", "100,0 s yük artıyor", "110–155 s frontend büyüyor: 3 → 5 → 9 → 11 pod", "100–250 s hiçbir istek kaybolmadı");
+  await tells(page, "tour-load", "100,0 s yük artıyor", "110–155 s frontend büyüyor: 3 → 5 → 9 → 11 pod", "100–195 s hiçbir istek kaybolmadı");
   await button(page, "Yükü düşür").click();
-  await stopsWith(page, /azaltmadı/);
-  await tells(page, "tour-load", "250,0 s yük azalıyor", "250–400 s hiçbir istek kaybolmadı");
+  await stopsWith(page, /alt sınırda/);
+  await tells(page, "tour-load", "195,0 s yük azalıyor", "485–500 s frontend küçülüyor: 11 → 10 → 3 pod", "195–525 s hiçbir istek kaybolmadı");
   console.log("  killed a node and two leaders, and changed the load");
 
   await takeTurns(page, base);

@@ -2,6 +2,7 @@
 
 use prova::api::{Kind, ObjectKey};
 use prova::dashboard::app::App;
+use prova::dashboard::fault_toggles::STEP_GAP;
 use prova::kernel::SimTime;
 use prova::observe::{FactFields, describe_fact};
 
@@ -86,7 +87,12 @@ pub(crate) fn check_result(app: &mut App) {
     let (lines, on_first_page) = read_result(app);
     let run = app.current_branch().expect("a run").timeline.run();
     let observation = run.seen().expect("an observation");
-    let (pressed, _) = run.actions().iter().last().expect("an action");
+    // The steps of one button follow each other at a fixed interval.
+    let times: Vec<SimTime> = run.actions().iter().map(|(at, _)| at).collect();
+    let pressed = times
+        .chunk_by(|one, next| next.since(*one).as_millis() == STEP_GAP.as_millis())
+        .next_back()
+        .expect("an action")[0];
     assert!(lines[0].starts_at(pressed), "{lines:#?}");
     assert!(lines.iter().all(|line| line.to <= millis(run.now()) + line.margin), "{lines:#?}");
 
@@ -140,4 +146,15 @@ fn check_losses(lines: &[Line], losses: &[(SimTime, String)], pressed: SimTime) 
         ["no request was lost", "hiçbir istek kaybolmadı"].contains(&line.text.as_str())
     };
     assert_eq!(lines.iter().any(says_none), later.is_empty(), "{lines:#?}");
+}
+
+/// Checks that the result of a load's button tells only that load and its effects, the pods first, on two pages.
+pub(crate) fn check_load_result(app: &mut App, load: &str, pods: &str) {
+    let pages = app.screen().lesson.expect("a card").page;
+    assert!(pages.is_empty() || pages.ends_with("1/2"), "{pages}");
+    let (lines, _) = read_result(app);
+    assert!(lines[0].text.starts_with(load) && lines[1].text.contains(pods), "{lines:#?}");
+    assert!(lines.iter().all(|line| line.from + line.margin >= lines[0].from), "{lines:#?}");
+    let is_about_others = |line: &Line| line.text.contains("yük") || line.text.contains("backend");
+    assert!(!lines[1..].iter().any(is_about_others), "{lines:#?}");
 }

@@ -12,7 +12,7 @@ use prova::kernel::{ActorState, SimTime, Span};
 use prova::lab::Run;
 use prova::texts::Lang;
 
-use crate::figure_results::check_result;
+use crate::figure_results::{check_load_result, check_result};
 use crate::stage::{English, keys, open, screen_text, wait_for_seek};
 
 const TOUR: &str = "01-orkestra-sefi";
@@ -52,7 +52,7 @@ const FIGURES: [(&str, &[Press]); 6] = [
     ("tour-leader", ELECTIONS),
     ("tour-load", &[
         Press { before: "", button: ["1 Yükü artır", "1 Raise the load"], headline: ["11 podun hepsi hazır", "11 of 11"], down: &[], ready: [11, 1] },
-        Press { before: "", button: LOWER_LOAD, headline: ["pod sayısını azaltmadı", "held back a scale-down"], down: &[], ready: [11, 1] },
+        Press { before: "", button: LOWER_LOAD, headline: ["alt sınırda (3 pod)", "3 of 3"], down: &[], ready: [3, 1] },
     ]),
     ("turn-leader", ELECTIONS),
     ("turn-node", &[
@@ -167,8 +167,30 @@ fn enter_alone_plays_the_tour_within_ten_steps() {
             actions.push((label, run(&app).actions().len()));
         }
     }
-    let expected = ["Kill n2", "Kill the leader", "Raise the load"];
-    assert_eq!(actions, expected.map(|label| (label.to_owned(), 1)));
+    let expected = [("Kill n2", 1), ("Kill the leader", 1), ("Raise the load", 3)];
+    assert_eq!(actions, expected.map(|(label, steps)| (label.to_owned(), steps)));
+}
+
+#[test]
+fn load_step_stops_when_the_number_of_pods_has_changed_and_says_that_first() {
+    for (chapter, figure) in [(TOUR, 2), ("17-kampanya-gunu", 0)] {
+        let mut app = open_step(chapter, figure_steps(chapter)[figure].0, Lang::Tr);
+        keys(&mut app, "1");
+        app.settle_figure_step();
+        assert!(run(&app).now() < SimTime::from_secs(240), "{}", screen_text(&mut app));
+        check_load_result(&mut app, "yük artıyor", "frontend büyüyor");
+
+        keys(&mut app, "1");
+        app.tick(Span::millis(200));
+        keys(&mut app, "space");
+        app.tick(Span::ZERO);
+        check_load_result(&mut app, "yük azalıyor", "pod sayısı değişmedi");
+
+        keys(&mut app, "space");
+        app.settle_figure_step();
+        assert!(run(&app).now() < SimTime::from_secs(660), "{}", screen_text(&mut app));
+        check_load_result(&mut app, "yük azalıyor", "→ 3 pod");
+    }
 }
 
 #[test]

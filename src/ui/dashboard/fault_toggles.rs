@@ -1,7 +1,9 @@
 //! The buttons of a live figure, as scenario steps. The terminal's lessons and the book's figures share them.
 
+use crate::api::HorizontalPodAutoscaler;
 pub use crate::course::figure_steps::Switch;
 use crate::kernel::{SimTime, Span};
+use crate::narration::autoscaling::decision_history;
 use crate::narration::story::{StoryEntry, aftermath};
 use crate::runner::Run;
 use crate::ui_texts::figures::FigureControlLabel;
@@ -11,6 +13,10 @@ use super::picture::{ElectionMember, ElectionPicture, EtcdMemberState, MachineFa
 
 /// The real time for which playback continues after a change.
 pub const AFTERMATH_SECS: u64 = 15;
+/// How long playback of an autoscaler's chart waits for a rescale. It exceeds the stabilization window.
+const MAX_SCALING_WAIT: Span = Span::mins(8);
+/// How long that playback goes on after the sync that ends the scaling. It ends before the next sync.
+const SCALING_STOP_DELAY: Span = Span::secs(10);
 /// The delay between the steps of a button, so that each takes effect before the next.
 pub const STEP_GAP: Span = Span::millis(300);
 
@@ -43,13 +49,37 @@ pub fn button_result(run: &Run, lang: Lang) -> Vec<StoryEntry> {
     let times = run.actions().iter().map(|(at, _)| at).filter(|at| *at <= run.now());
     let (mut since, mut previous) = (None, SimTime::ZERO);
     for at in times {
-        // A button may have several steps.
-        if since.is_none() || at.since(previous) > STEP_GAP {
+        // A button may have several steps. Each takes effect a nanosecond after it is given.
+        if since.is_none() || at.since(previous).as_millis() > STEP_GAP.as_millis() {
             since = Some(at);
         }
         previous = at;
     }
     since.map(|since| aftermath(run, since, lang)).unwrap_or_default()
+}
+
+/// The virtual time for which playback continues after a change, unless it reaches a result.
+pub fn aftermath_span(pace: Span, shows_scaling: bool) -> Span {
+    if shows_scaling { MAX_SCALING_WAIT } else { pace.saturating_mul(AFTERMATH_SECS) }
+}
+
+/// The first time after `after` at which playback stops, because an autoscaler has finished changing the number of
+/// pods since the user's latest action. It is known shortly before the run reaches it.
+pub fn scaling_stop(run: &Run, after: SimTime) -> Option<SimTime> {
+    let actions = run.actions().iter().map(|(at, _)| at);
+    let acted_at = actions.filter(|at| *at <= run.now()).max().unwrap_or(SimTime::ZERO);
+    let mut stops = Vec::new();
+    for scaler in run.seen()?.model.of::<HorizontalPodAutoscaler>() {
+        let mut has_rescaled = false;
+        for decision in decision_history(run, scaler) {
+            has_rescaled |= decision.rescaled && decision.at >= acted_at;
+            if has_rescaled && decision.is_final() {
+                stops.push(SimTime::from_secs(decision.at.as_secs()) + SCALING_STOP_DELAY);
+                has_rescaled = false;
+            }
+        }
+    }
+    stops.into_iter().filter(|at| *at > after).min()
 }
 
 /// Crashes a target, or recovers it.

@@ -30,6 +30,8 @@ pub struct CpuCeiling {
     /// The highest value that the metric can have.
     ceiling: u64,
     target: u64,
+    /// The value that the metric must exceed for a scale-up.
+    threshold: u64,
     /// The scale-up tolerance, in thousandths of a percent.
     tolerance: u64,
     /// Whether the pods use about all that their limit allows, and no other metric asks for more pods.
@@ -68,20 +70,13 @@ impl CpuCeiling {
                 unit: reading.unit,
                 ceiling,
                 target: reading.target,
+                threshold: latest.scale_up_threshold(reading)?,
                 tolerance,
                 is_blocking: is_saturated && latest.proposal <= latest.current,
             };
             // The pods of another workload, or a dump's measurements, can raise the value above the ceiling.
-            (ceiling.max(value) <= found.threshold()).then_some(found)
+            (ceiling.max(value) <= found.threshold).then_some(found)
         })
-    }
-
-    /// The value that the metric must exceed for a scale-up.
-    fn threshold(&self) -> u64 {
-        let margin = self.target.saturating_mul(self.tolerance) / 100_000;
-        let threshold = self.target.saturating_add(margin);
-        // A utilization is a whole percentage.
-        if self.unit == ValueUnit::Percent { threshold / 1_000 * 1_000 } else { threshold }
     }
 
     /// A short sentence for the chart.
@@ -98,7 +93,7 @@ impl CpuCeiling {
         let args = [
             ("limit", ValueUnit::Cores.format_value(lang, self.limit)),
             ("ceiling", self.unit.format_value(lang, self.ceiling)),
-            ("threshold", self.unit.format_value(lang, self.threshold())),
+            ("threshold", self.unit.format_value(lang, self.threshold)),
             ("target", self.unit.format_value(lang, self.target)),
             ("tolerance", ValueUnit::Percent.format_value(lang, self.tolerance)),
         ];

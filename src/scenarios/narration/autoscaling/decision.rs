@@ -11,6 +11,7 @@ use crate::wire::hpa_report::{
     HpaOutcome, HpaReport, ProposalHold, ReplicaLimit, ReplicaRecommendation,
 };
 
+use super::formula::ValueUnit;
 use super::metric::{MetricReading, non_negative};
 use super::scale_target;
 
@@ -95,9 +96,33 @@ impl ScalingDecision {
         self.readings.get(self.formula?.0)
     }
 
+    /// Whether the sync found the replica count right, or at a bound, so that no further rescale is due.
+    #[doc(hidden)]
+    pub fn is_final(&self) -> bool {
+        let Some(calculation) = self.deciding_metric().and_then(MetricReading::calculation) else {
+            return false;
+        };
+        if self.rescaled {
+            return false;
+        }
+        if matches!(self.limit, Some(ScalingLimit::MaxReplicas | ScalingLimit::MinReplicas)) {
+            return true;
+        }
+        calculation.excluded.is_empty() && self.proposal == self.current
+    }
+
     pub(super) fn recommendation(&self) -> Option<&ReplicaRecommendation> {
         let HpaOutcome::Recommended(recommendation) = &self.report.outcome else { return None };
         Some(recommendation)
+    }
+
+    /// The value that a metric must exceed for a scale-up.
+    pub(crate) fn scale_up_threshold(&self, reading: &MetricReading) -> Option<u64> {
+        let tolerance = non_negative(self.recommendation()?.up_tolerance);
+        let margin = reading.target.saturating_mul(tolerance) / 100_000;
+        let threshold = reading.target.saturating_add(margin);
+        // A utilization is a whole percentage.
+        Some(if reading.unit == ValueUnit::Percent { threshold / 1_000 * 1_000 } else { threshold })
     }
 
     pub(super) fn hold(&self) -> Option<ProposalHold> {
@@ -122,8 +147,8 @@ impl ScalingDecision {
             HpaOutcome::OutOfRange if self.desired < self.current => ScalingLimit::MaxReplicas,
             HpaOutcome::OutOfRange => ScalingLimit::MinReplicas,
             HpaOutcome::MetricFailed(_) => {
-                let error = self.readings.iter().find_map(MetricReading::error);
-                let lacks_request = error.is_some_and(|error| error.contains("request for"));
+                let failed = self.readings.iter().find(|reading| reading.error().is_some());
+                let lacks_request = failed.is_some_and(MetricReading::lacks_request);
                 if lacks_request { ScalingLimit::NoRequest } else { ScalingLimit::NoMetrics }
             }
             HpaOutcome::Disabled => ScalingLimit::Disabled,

@@ -49,8 +49,18 @@ impl MetricReading {
     }
 
     /// Why the controller could not get the metric.
-    pub(super) fn error(&self) -> Option<&str> {
+    pub(crate) fn error(&self) -> Option<&str> {
         Some(self.report.result.as_ref()?.as_ref().err()?.as_str())
+    }
+
+    /// Whether the controller could not calculate a utilization, because a container or a pod has no request.
+    pub(crate) fn lacks_request(&self) -> bool {
+        self.error().is_some_and(|error| error.contains("request for"))
+    }
+
+    /// Whether the metric is the CPU usage of whole pods, relative to their requests.
+    pub(crate) fn is_pod_cpu_utilization(&self) -> bool {
+        self.is_cpu() && self.unit == ValueUnit::Percent && self.definition().container.is_none()
     }
 
     /// Whether both readings are for the same metric, ignoring their target values.

@@ -1,6 +1,7 @@
 //! The part of a run's story that follows an action of the user.
 
 use crate::LineSeverity;
+use crate::api::Kind;
 use crate::kernel::SimTime;
 use crate::observe::FactKind;
 use crate::runner::Run;
@@ -13,10 +14,11 @@ use super::story_line::StoryLine;
 use super::{Story, StoryEntry};
 
 crate::simulation_texts::texts! {
-    /// What the story says about the losses of a run that has not ended.
+    /// What the story says about the losses and the pods of a run that has not ended.
     enum AftermathText {
         StillLost { tr: "kayıplar sürüyor", en: "losses go on" },
         NoneLost { tr: "hiçbir istek kaybolmadı", en: "no request was lost" },
+        NotScaled { tr: "pod sayısı değişmedi", en: "the number of pods has not changed" },
     }
 }
 
@@ -30,9 +32,13 @@ pub fn aftermath(run: &Run, since: SimTime, lang: Lang) -> Vec<StoryEntry> {
     story.load = load_lines(run.plan(), &load_changes, run.now(), lang);
     story.load.reverse();
 
-    let mut has_losses = false;
+    let (mut has_losses, mut has_acted) = (false, false);
     for (id, fact) in observation.facts.iter() {
         if fact.at >= since {
+            if !std::mem::replace(&mut has_acted, true) {
+                // Earlier rescales are not a part of this action's series.
+                story.series.close(&mut story.timeline, (run, true), lang);
+            }
             // This keeps the action from being merged into the line of an earlier one.
             story.timeline.last_step = story.timeline.last_step.max(since);
             has_losses |= matches!(&fact.what, FactKind::Noted(Note::Request(_)));
@@ -58,6 +64,7 @@ pub fn aftermath(run: &Run, since: SimTime, lang: Lang) -> Vec<StoryEntry> {
     {
         lines[warning + 1..=reaction].rotate_right(1);
     }
+    summarize_load_change(&mut lines, run);
     for clause in lines.iter_mut().flat_map(|line| &mut line.clauses) {
         if *clause == StoryText::StillLost.text(lang) {
             AftermathText::StillLost.text(lang).clone_into(clause);
@@ -69,4 +76,31 @@ pub fn aftermath(run: &Run, since: SimTime, lang: Lang) -> Vec<StoryEntry> {
         lines.push(line);
     }
     lines.into_iter().map(|line| story.entry(run, line)).collect()
+}
+
+/// After a change of the load, reduces the outcomes to the rescales and then the lost requests. The probe failures and
+/// restarts of an overload would fill several pages.
+fn summarize_load_change(lines: &mut Vec<StoryLine>, run: &Run) {
+    let is_any = |line: &StoryLine, texts: [StoryText; 2]| {
+        texts.iter().any(|text| line.message == text.pair())
+    };
+    let Some(action) = lines.first() else { return };
+    let has_autoscaler =
+        run.seen().is_some_and(|seen| seen.model.count(Kind::HorizontalPodAutoscaler) > 0);
+    let is_load = action.is_step && is_any(action, [StoryText::LoadRises, StoryText::LoadFalls]);
+    if !is_load || !has_autoscaler {
+        return;
+    }
+
+    let since = action.from;
+    let outcomes = lines.split_off(1).into_iter();
+    let (rescales, others): (Vec<StoryLine>, Vec<StoryLine>) =
+        outcomes.partition(|line| is_any(line, [StoryText::Grows, StoryText::Shrinks]));
+    if rescales.is_empty() {
+        let mut line = StoryLine::new(since, LineSeverity::Neutral, AftermathText::NotScaled, &[]);
+        line.to = run.now();
+        lines.push(line);
+    }
+    lines.extend(rescales);
+    lines.extend(others.into_iter().filter(|line| line.tone == LineSeverity::Bad));
 }

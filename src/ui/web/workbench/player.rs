@@ -3,7 +3,7 @@
 //! In an incident, the dashboard advances the clock instead of this module, because the time must be recorded
 //! in the incident's journal.
 
-use prova_dashboard::fault_toggles::{AFTERMATH_SECS, STEP_GAP};
+use prova_dashboard::fault_toggles::{STEP_GAP, aftermath_span, scaling_stop};
 use prova_figures::format_clock;
 use prova_kernel::{SimTime, Span};
 use prova_prompt_shell::Status;
@@ -125,6 +125,7 @@ impl Workbench {
             let until = result.map_or(until, |at| at.min(until));
             let stop = self.host.app.next_scripted_stop().filter(|_| self.is_changed());
             let until = self.open.settles_at.or(stop).map_or(until, |at| at.min(until));
+            let until = self.scaling_stop_after(now).map_or(until, |at| at.min(until));
             let to = after(self.pace_toward(result)).min(until).max(now);
             if self.open.spec.kind == "raft" && self.shows_picture {
                 self.open.hold_millis = self.host.app.advance_to_election_step(to).as_millis();
@@ -135,12 +136,24 @@ impl Workbench {
             let is_decided = self.open.hold_millis > 0
                 && self.is_changed()
                 && self.host.app.is_at_election_result();
-            self.open.is_playing = self.now() < until && !is_decided;
+            let is_scaled = self.scaling_stop_after(now).is_some_and(|at| at <= self.now());
+            self.open.is_playing = self.now() < until && !is_decided && !is_scaled;
         } else if host.app.is_prompt_busy() {
             host.app.advance_to(now);
         } else if host.app.advance_replays() {
             self.open.drawn = None;
         }
+    }
+
+    /// Whether the open run is a lesson's step whose buttons change the load of an autoscaler.
+    fn is_scaling_step(&self) -> bool {
+        let Source::Scene(scene) = &self.open.source else { return false };
+        scene.script == Script::Cut && !scene.buttons.is_empty() && self.open.spec.kind == "chart"
+    }
+
+    fn scaling_stop_after(&self, after: SimTime) -> Option<SimTime> {
+        let (_, timeline) = self.host.app.timeline().filter(|_| self.is_scaling_step())?;
+        scaling_stop(timeline.run(), after)
     }
 
     /// The playback speed. A stage in slow motion speeds up after its end, because its result may be far ahead.
@@ -186,8 +199,8 @@ impl Workbench {
     }
 
     fn play_aftermath(&mut self) {
-        let aftermath = millis_of(self.now())
-            .saturating_add(self.open.spec.pace.saturating_mul(AFTERMATH_SECS));
+        let span = aftermath_span(Span::millis(self.open.spec.pace), self.is_scaling_step());
+        let aftermath = millis_of(self.now()).saturating_add(span.as_millis());
         self.open.spec.until =
             self.open.spec.until.max(aftermath).min(millis_of(self.end()).saturating_sub(1));
         self.open.is_playing = true;

@@ -36,6 +36,8 @@ pub(super) struct FigureResult {
     stop: Option<Stop>,
     /// The lines of the story, the action first. Empty while the clock runs, and before the first action.
     entries: Vec<StoryEntry>,
+    /// The run's time at the latest update of the step.
+    pub(super) updated_at: SimTime,
 }
 
 impl FigureResult {

@@ -10,7 +10,7 @@ use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::default_key_bindings::Command;
-use crate::dashboard::fault_toggles::{self, AFTERMATH_SECS, FaultToggle, STEP_GAP};
+use crate::dashboard::fault_toggles::{self, FaultToggle, STEP_GAP};
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::Role;
 use crate::dashboard::picture::LayerKind;
@@ -92,6 +92,10 @@ fn press_button(ui: &mut UiState, figure: &FigureStep, digit: u32) -> Result<(),
     Ok(())
 }
 
+fn shows_scaling(figure: &FigureStep) -> bool {
+    figure.view == "metrics"
+}
+
 fn playback_speed(figure: &FigureStep) -> PlaybackSpeed {
     PlaybackSpeed::Hundredths((figure.pace.as_millis() / 10).max(1))
 }
@@ -104,7 +108,7 @@ impl OpenScenario {
     }
 
     fn play_aftermath(&mut self, figure: &FigureStep) {
-        let until = self.now() + figure.pace.saturating_mul(AFTERMATH_SECS);
+        let until = self.now() + fault_toggles::aftermath_span(figure.pace, shows_scaling(figure));
         self.stop_at = Some(until.min(self.last_figure_time()));
         self.pace = playback_speed(figure);
         self.play();
@@ -191,8 +195,13 @@ impl LessonNavigator {
         let (Some(guide), Some(session)) = (&mut self.guide, &mut ui.session) else { return false };
         let lesson = Arc::clone(&guide.lesson);
         let Some(LessonStep::Figure(figure)) = lesson.steps.get(guide.step) else { return false };
+        let previous = std::mem::replace(&mut guide.figure_result.updated_at, session.now());
         if !session.playing {
             session.stop_at = Some(session.last_figure_time());
+        } else if shows_scaling(figure)
+            && let Some(at) = fault_toggles::scaling_stop(session.timeline().run(), previous)
+        {
+            session.stop_at = Some(session.stop_at.map_or(at, |planned| planned.min(at)));
         }
         let had_result = !guide.figure_result.is_empty();
         if !guide.figure_result.update(session, ui.display.lang) {
