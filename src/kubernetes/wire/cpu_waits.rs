@@ -22,3 +22,12 @@ pub enum CpuBottleneck {
     /// them all.
     Node { name: Str, milli: u64, is_shared: bool },
 }
+
+/// What the CPU time of a container's requests has affected, in ascending order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RequestCostEffect {
+    /// Its CPU usage, and the latency of each request.
+    Usage,
+    /// Requests have also waited long for CPU.
+    Queue,
+}

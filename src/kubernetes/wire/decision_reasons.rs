@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::kernel::{SimTime, Slot};
+use crate::kernel::{SimTime, Slot, Span};
 use prova_api::quota_usage::QuotaViolation;
 use prova_api::{Kind, ObjectKey, Pod, Str};
 
@@ -47,6 +47,8 @@ pub enum DecisionReason {
     ScaleDown(ScaleDownOutcome),
     /// This pod answers the request `number` of a client, which waited for CPU.
     RequestWaitedForCpu { client: Slot, number: u64, wait: CpuWait },
+    /// A pod of this controller, or this bare pod, spends `cpu` on a request from a program in the pod `client`.
+    PodRequestServed { client: ObjectKey, cpu: Span },
     /// A probe times out behind requests. `wait` is that of the oldest one.
     ProbeWaitedForCpu { probe: ProbeKind, wait: CpuWait },
     /// A probe of a container of this pod failed. `error` leaves out the request that the probe made.

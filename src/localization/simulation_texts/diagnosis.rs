@@ -126,7 +126,7 @@ crate::texts! {
         Hangs { tr: "{pod} podundaki program sağlıklı değil; yoklama bunu henüz fark etmedi", en: "the program in {pod} is unhealthy, and its probe has not noticed yet" },
         HangsUnprobed { tr: "{pod} podundaki program yanıt vermiyor; yoklaması olmadığı için pod hazır sayılıyor ve yeniden başlatılmıyor", en: "the program in {pod} hangs; without a probe, the pod stays ready and is not restarted" },
         Slow { tr: "{pod} podundaki program yavaş yanıt veriyor", en: "the program in {pod} answers slowly" },
-        Overloaded { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (resources.limits.cpu: {limit})", en: "{pod} is overloaded: requests queue for {span} (resources.limits.cpu: {limit})" },
+        Overloaded { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor ({setting})", en: "{pod} is overloaded: requests queue for {span} ({setting})" },
         AwaitsService { tr: "{service} servisine ulaşamıyor", en: "it cannot reach {service}" },
         Succeeded { tr: "bütün konteynerleri 0 koduyla bitti; restartPolicy {policy} olduğu için yeniden başlatılmazlar", en: "all its containers exited with 0, and restartPolicy {policy} does not restart them" },
         NoController { tr: "bu podun denetleyicisi yok; yerine yenisi yaratılmaz", en: "no controller owns this pod, so nothing replaces it" },

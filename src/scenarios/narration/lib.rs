@@ -11,6 +11,7 @@
 //! | `fault_target` | the target of a fault |
 //! | `etcd_restore_losses` | the data lost by an etcd restore |
 //! | `object_state` | the state of an object |
+//! | `overloaded_pods` | how many pods of a workload are overloaded |
 //! | `autoscaling` | the calculations of a HorizontalPodAutoscaler, and the load behind them |
 //! | `expectations` | an expectation as a sentence |
 //! | `verdict` | a verdict, its reasons and assumptions |
@@ -53,6 +54,7 @@ mod fault_target;
 pub mod number_format;
 pub mod object_state;
 pub mod observed_values;
+mod overloaded_pods;
 pub mod request_network_path;
 mod severity_levels;
 #[doc(hidden)]

@@ -8,6 +8,7 @@ mod comparison;
 mod expected_outage;
 mod fold_repeats;
 mod left_out;
+mod load_assumptions;
 mod past_failures;
 mod quorum;
 mod unhealthy_objects;
@@ -336,6 +337,8 @@ pub fn describe_assumption(assumption: &Assumption, lang: Lang) -> String {
                 &[("object", object_state::name(*kind, key)), ("guesses", texts.join("; "))],
             )
         }
+        Assumption::RequestsTakeCpu(costs) => load_assumptions::describe_costs(costs, lang),
+        Assumption::SlowedLoadSuffices(objects) => load_assumptions::describe_slowed(objects, lang),
         Assumption::DnsResolves => VerdictText::DnsAssumed.text(lang).to_owned(),
         Assumption::ImagesCanBePulled { named, count } => {
             let names = fold_repeats::format_name_list(

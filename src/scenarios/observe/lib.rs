@@ -113,7 +113,7 @@ pub use message_log::{Delivery, LoggedCall, MessageLog};
 pub use operating_cost::OperatingCostTracker;
 pub use pod_counts_by_node::{PodCountsByNode, PodHealth, PodState, PodStateGroup, RequestTotals};
 #[doc(hidden)]
-pub use reason_log::ReasonLog;
+pub use reason_log::{PodRequests, ReasonLog};
 pub use request_network_paths::{ClientRequestPaths, RequestPath, RequestPaths};
 pub use service_requests_per_second::{RequestsPerSecond, ResponseCounts};
 pub use unsettled_workloads::UnsettledWorkloads;

@@ -17,6 +17,7 @@ pub(crate) mod empty_expectations;
 mod eviction_loops;
 pub(crate) mod expectation_subject;
 mod ignored_causes;
+mod load_assumptions;
 mod lost_references;
 mod lost_services;
 mod lost_sources;

@@ -4,7 +4,9 @@
 mod autoscaler;
 mod cpu;
 mod diagnosis;
+mod load_generators;
 mod machines;
+mod overload;
 mod reasons;
 mod roots;
 mod waits;

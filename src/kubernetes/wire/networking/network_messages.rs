@@ -41,6 +41,8 @@ pub struct Exchange {
     pub accepts_placeholder: bool,
     /// Whether an ingress controller has forwarded the request.
     pub is_forwarded: bool,
+    /// The pod from which that ingress controller received it, if any.
+    pub forwarded_for: Option<Arc<Pod>>,
     /// Whether its first packet was dropped and sent again.
     pub is_retransmitted: bool,
     /// The number of proxies that have forwarded the request.
@@ -75,6 +77,7 @@ impl Exchange {
             address,
             accepts_placeholder: true,
             is_forwarded: false,
+            forwarded_for: None,
             is_retransmitted: false,
             proxy_hops: 0,
         }

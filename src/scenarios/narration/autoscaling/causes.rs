@@ -7,13 +7,14 @@ use crate::observe::{FactId, FactKind};
 use crate::runner::Run;
 use crate::simulation_texts::autoscaling::ScalingCauseText;
 use crate::simulation_texts::{Key as _, Lang};
-use crate::wire::hpa_report::ProposalHold;
+use crate::wire::hpa_report::{HpaReport, ProposalHold};
 use crate::{fact_sentence, number_format};
 
 use super::decision::{ScalingDecision, decision_history, replica_change, status_update};
 use super::edits::EditSearch;
 use super::formula::ValueUnit;
 use super::load::ClientLoad;
+use super::load_generators::LoadGenerators;
 use super::metric::MetricReading;
 use super::{describe_other_workloads, scale_target};
 
@@ -63,7 +64,7 @@ pub fn describe_decision(
     // The autoscaler had caught up with whatever changed before this time, so only a later change is a cause.
     let settled = earlier.iter().rfind(|other| is_settled(other, decision, is_upward));
     let created = scaler.metadata.creation_timestamp.map_or(SimTime::ZERO, |created| created.0);
-    let since = settled.map_or(created, |settled| sample_period(settled).0);
+    let since = settled.map_or(created, |settled| last_sample_period(run, scaler, settled).0);
 
     let name = fact_sentence::object_name(Kind::HorizontalPodAutoscaler, &scaler.key());
     let mut lines = vec![format!("{name}: {}", decision.build_formula(lang).to_sentence())];
@@ -78,6 +79,19 @@ pub fn describe_decision(
             match load_change(&load, decision, since, is_upward, lang) {
                 Some(change) => changes.push(change),
                 None => measurement.push(describe_load(&load, decision, lang)),
+            }
+        }
+        if reading.is_cpu()
+            && let Some(generators) = LoadGenerators::of(run, scaler, lang)
+        {
+            let change = if is_upward {
+                generators.start_since(since, decision)
+            } else {
+                settled.and_then(|settled| generators.stop_between(settled, decision))
+            };
+            match change {
+                Some(change) => changes.push(change),
+                None => measurement.extend(generators.describe(decision)),
             }
         }
         lines.push(measurement.join("; "));
@@ -98,11 +112,11 @@ pub fn describe_decision(
 }
 
 /// A change that contributed to a decision.
-struct Change {
-    at: SimTime,
+pub(super) struct Change {
+    pub(super) at: SimTime,
     /// The step or edit that made the change, if one did.
-    fact: Option<FactId>,
-    text: String,
+    pub(super) fact: Option<FactId>,
+    pub(super) text: String,
 }
 
 /// Whether the `earlier` sync saw no need to scale in the direction of `decision`.
@@ -121,8 +135,26 @@ fn is_settled(earlier: &ScalingDecision, decision: &ScalingDecision, is_upward: 
 }
 
 /// The start and end of the period that the samples of a decision cover.
-fn sample_period(decision: &ScalingDecision) -> (SimTime, SimTime) {
-    let Some(period) = &decision.report.sample_period else { return (decision.at, decision.at) };
+pub(super) fn sample_period(decision: &ScalingDecision) -> (SimTime, SimTime) {
+    period_of_report(&decision.report, decision.at)
+}
+
+/// The sample period of the last sync that came to the same decision.
+pub(super) fn last_sample_period(
+    run: &Run,
+    scaler: &HorizontalPodAutoscaler,
+    decision: &ScalingDecision,
+) -> (SimTime, SimTime) {
+    let repetition =
+        run.seen().and_then(|seen| seen.reasons.last_repeated_sync(&scaler.key(), decision.at));
+    match repetition {
+        Some((at, report)) => period_of_report(report, at),
+        None => sample_period(decision),
+    }
+}
+
+fn period_of_report(report: &HpaReport, at: SimTime) -> (SimTime, SimTime) {
+    let Some(period) = &report.sample_period else { return (at, at) };
     (period.start.saturating_sub(SCRAPE_DURATION), period.end.saturating_sub(SCRAPE_DURATION))
 }
 

@@ -10,6 +10,7 @@
 //! | `cpu_ceiling` | a CPU limit that keeps the target out of reach |
 //! | `other_workloads` | the workloads besides the target that are measured |
 //! | `load` | the request rate over time |
+//! | `load_generators` | the pods whose requests make up the measured CPU usage |
 //! | `formula` | the formula as terms, and the units of its values |
 //! | `sentences` | text descriptions of decisions |
 //! | `causes` `edits` | the decision, the metric and the load behind a rescale; the edit behind it |
@@ -20,6 +21,7 @@ mod decision;
 mod edits;
 mod formula;
 mod load;
+mod load_generators;
 mod metric;
 mod other_workloads;
 mod sentences;

@@ -28,7 +28,7 @@ crate::simulation_texts::texts! {
         NewlyReady { tr: "yeni hazır olan {count} pod", en: "{count} newly ready pod(s)" },
         Missing { tr: "ölçümü olmayan {count} pod", en: "{count} pod(s) without a sample" },
         FloatingPoint { tr: "Kayan noktalı hesapta sonuç, {exact} değerini çok az aşıyor.", en: "In floating-point arithmetic, the quotient is slightly above {exact}." },
-        OtherMetric { tr: "öteki ölçümün önerisi {proposal} pod: {formula}", en: "another metric proposed {proposal} pod(s): {formula}" },
+        OtherMetric { tr: "en çok podu öneren ölçüm geçerlidir: {winner}. {metric} ölçümünün önerisi {proposal} pod: {formula}", en: "{winner} decides, as the metric with the highest proposal; {metric} proposed {proposal} pod(s): {formula}" },
         FailedMetric { tr: "{metric} ölçümü alınamadı: {error}", en: "{metric} could not be read: {error}" },
     }
 }
@@ -149,7 +149,12 @@ impl ScalingDecision {
             if let Some(calculation) = reading.calculation() {
                 let formula =
                     reading.formula_terms(lang).into_iter().map(|(_, text)| text).collect();
-                let args = [("proposal", calculation.proposal.to_string()), ("formula", formula)];
+                let args = [
+                    ("winner", self.readings[deciding].label(lang)),
+                    ("metric", reading.label(lang)),
+                    ("proposal", calculation.proposal.to_string()),
+                    ("formula", formula),
+                ];
                 clauses.push(CalculationText::OtherMetric.fill(lang, &args));
             } else if let Some(error) = reading.error() {
                 let args = [("metric", reading.label(lang)), ("error", error.to_owned())];

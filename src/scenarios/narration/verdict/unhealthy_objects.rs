@@ -3,9 +3,10 @@
 use crate::api::{Kind, ObjectKey, Pod, Resource as _};
 use crate::client_names::client_name;
 use crate::observe::CommittedState;
+use crate::overloaded_pods::{OverloadedPods, degradation_of};
 use crate::runner::{
     HostFailure, JobObstacle, MissingReference, PodDegradation, Run, UnhealthyReason, closed_port,
-    degradation, job_obstacle,
+    job_obstacle,
 };
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
@@ -60,10 +61,14 @@ pub(super) fn describe_processes(
     }
     let UnhealthyReason::Pod(pod) = reason else { return None };
     let pod = model.get(Kind::Pod, pod).and_then(Pod::of)?;
+    let degradation = degradation_of(run, pod).filter(|_| pod.is_ready());
+    if degradation == Some(PodDegradation::Overloaded)
+        && let Some(pods) = OverloadedPods::among(run, &model.pods_of(kind, key))
+    {
+        return Some(format!("{object}: {}", pods.describe(lang)));
+    }
     let degraded = || {
-        let mut hosted = run.sim().world().runtime(&pod.spec.node_name)?.aboard(run.now());
-        let (_, activity) = hosted.find(|(other, _)| other.metadata.uid == pod.metadata.uid)?;
-        let text = match degradation(run, pod, activity).filter(|_| pod.is_ready())? {
+        let text = match degradation? {
             PodDegradation::Slow => VerdictText::Slow,
             PodDegradation::Overloaded => VerdictText::Overloaded,
             PodDegradation::ResizePending => VerdictText::ResizePending,

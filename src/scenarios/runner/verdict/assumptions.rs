@@ -6,7 +6,7 @@ use crate::api::pod_status::ContainerStatus;
 use crate::api::{Kind, Object, Pod, PodSpec, Str};
 use crate::cluster::injection_requests;
 use crate::images::reference::{is_unverified, repository};
-use crate::kernel::OrderedSet;
+use crate::kernel::{OrderedSet, Span};
 use crate::observe::is_system_pod;
 use crate::run::Run;
 use crate::scenario::steps::Action;
@@ -44,6 +44,12 @@ pub enum Assumption {
     /// The assumptions made about the files, responses and results of a workload's programs.
     #[doc(hidden)]
     ProgramsBehave { kind: Kind, key: crate::api::ObjectKey, guesses: Vec<prova_shell::Guess> },
+    /// A request to each of these images takes this CPU time, which the scenario does not state.
+    #[doc(hidden)]
+    RequestsTakeCpu(Vec<(Str, Span)>),
+    /// The shell's budget of steps slowed the requests of these workloads' scripts. A real shell sends more.
+    #[doc(hidden)]
+    SlowedLoadSuffices(Vec<(Kind, crate::api::ObjectKey)>),
     /// The controllers of these unknown custom kinds are assumed to create and change nothing.
     #[doc(hidden)]
     CustomKindsHaveNoEffect { kinds: Vec<&'static str> },
@@ -93,6 +99,8 @@ pub(super) fn collect_assumptions(run: &Run) -> Vec<Assumption> {
         .chain(super::dump_changes::removed_field_assumption(run))
         .chain(sidecar_assumption(run))
         .chain(custom_kind_assumption(run))
+        .chain(super::load_assumptions::slowed_scripts(run))
+        .chain(super::load_assumptions::request_costs(run))
         .chain(super::program_findings::assumptions(run))
         .chain(image_assumption(run))
         .collect()

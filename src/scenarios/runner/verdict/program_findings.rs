@@ -68,6 +68,9 @@ pub(super) fn top_owner(run: &Run, (kind, key): &WorkloadId) -> WorkloadId {
 fn findings(run: &Run) -> OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> {
     let mut all: OrderedMap<WorkloadId, OrderedSet<&ProgramFinding>> = OrderedMap::new();
     for (workload, findings) in run.sim().world().program_findings() {
+        if findings.iter().all(super::load_assumptions::is_about_load) {
+            continue;
+        }
         let (kind, key) = top_owner(run, workload);
         let is_declared =
             || declared(run).any(|object| object.kind() == kind && object.key() == key);
@@ -94,7 +97,9 @@ pub(super) fn assumptions(run: &Run) -> impl Iterator<Item = Assumption> {
             ProgramFinding::Assumed(guess) | ProgramFinding::ReliedOn(_, guess) => {
                 Some(guess.clone())
             }
-            ProgramFinding::NotSimulated(..) => None,
+            ProgramFinding::NotSimulated(..)
+            | ProgramFinding::AssumedRequestCost { .. }
+            | ProgramFinding::DelayedRequests => None,
         });
         let guesses: Vec<_> = guesses.collect::<OrderedSet<_>>().into_iter().collect();
         (!guesses.is_empty()).then_some(Assumption::ProgramsBehave { kind, key, guesses })

@@ -3,7 +3,8 @@
 //! Two targets that keep the same number of pods lose the same requests, so the count of losses alone does not show
 //! that one of them is closer to a solution.
 
-use crate::api::Object;
+use crate::api::HorizontalPodAutoscaler;
+use crate::narration::autoscaling::{ValueUnit, decision_history, scale_target};
 use crate::observe::FactKind;
 use crate::runner::Run;
 use crate::scenario::expect::Expectation;
@@ -35,27 +36,24 @@ pub(super) fn add_scaling_margin(
 }
 
 fn with_margin(seen: &str, run: &Run, lang: Lang) -> Option<String> {
-    let mut facts = run.seen()?.facts.iter().map(|(_, fact)| &fact.what);
-    let mut scalers = Vec::new();
-    let first_loss = facts.find_map(|fact| {
-        if let FactKind::Changed(change) = fact
-            && let Some(object @ Object::HorizontalPodAutoscaler(scaler)) = &change.new
-        {
-            scalers.push((object, scaler));
-        }
-        if let FactKind::Noted(Note::Request(request)) = fact { Some(request) } else { None }
+    let observation = run.seen()?;
+    let (lost_at, first_loss) = observation.facts.iter().find_map(|(_, fact)| {
+        let FactKind::Noted(Note::Request(request)) = &fact.what else { return None };
+        Some((fact.at, request))
     })?;
     let service = first_loss.beyond.as_ref().unwrap_or(&first_loss.service);
-    let (object, scaler) = scalers
-        .into_iter()
-        .rfind(|(_, scaler)| crate::narration::autoscaling::scale_target(scaler).1 == *service)?;
+    let mut scalers = observation.model.of::<HorizontalPodAutoscaler>();
+    let scaler = scalers.find(|scaler| scale_target(scaler).1 == *service)?;
 
-    let usage = i64::from(scaler.status.utilization()?);
-    let target =
-        object.to_json().pointer("/spec/metrics/0/resource/target/averageUtilization")?.as_i64()?;
+    let history = decision_history(run, scaler);
+    let decision = history.iter().rfind(|decision| decision.at <= lost_at)?;
+    let reading =
+        decision.deciding_metric().filter(|reading| reading.unit == ValueUnit::Percent)?;
+    // The report has thousandths of a percent.
+    let (usage, target) = (reading.value? / 1_000, reading.target / 1_000);
     let args = [
         ("seen", seen.to_owned()),
-        ("pods", scaler.status.current_replicas.to_string()),
+        ("pods", decision.current.to_string()),
         ("share", (usage * 100).checked_div(target)?.to_string()),
         ("usage", usage.to_string()),
         ("target", target.to_string()),

@@ -3,10 +3,12 @@
 
 use prova_shell::{Event, Guess, GuessKind};
 
-use crate::api::{Kind, ObjectKey, Str};
+use crate::api::{Kind, ObjectKey, Pod, Str};
 use crate::images::commands::{MainProgram, ProcessEnd, is_server};
+use crate::kernel::Span;
 use crate::runtime::Runtime;
 use crate::runtime::container_process::CommandMode;
+use crate::wire::cpu_waits::RequestCostEffect;
 use crate::wire::cri::ContainerId;
 
 use super::pod_processes::MAIN;
@@ -20,10 +22,21 @@ pub enum ProgramFinding {
     ReliedOn(Str, Guess),
     /// The container with this name needed something that is not simulated.
     NotSimulated(Str, String),
+    /// Requests to this image took `cpu` each, which the scenario does not state.
+    AssumedRequestCost { image: Str, cpu: Span, effect: RequestCostEffect },
+    /// The shell's budget of steps delayed the requests of a script.
+    DelayedRequests,
 }
 
 /// Identifies a pod's controller, or the pod itself if it has no controller.
 pub type WorkloadId = (Kind, ObjectKey);
+
+pub(in crate::runtime) fn workload_of(pod: &Pod) -> WorkloadId {
+    let meta = &pod.metadata;
+    let (kind, name) =
+        meta.controller().map_or((Kind::Pod, &meta.name), |owner| (owner.kind, &owner.name));
+    (kind, ObjectKey::new(meta.namespace.clone(), name.clone()))
+}
 
 /// Whether a container's command can exit, inferred from its current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,20 +75,33 @@ impl Runtime {
         finding: impl FnOnce(Str) -> ProgramFinding,
     ) {
         let Some((process, sandbox)) = self.process_and_sandbox(id) else { return };
-        let (meta, spec) = (&sandbox.pod.metadata, &sandbox.pod.spec);
+        let spec = &sandbox.pod.spec;
         let is_ephemeral = usize::from(process.index.0)
             >= spec.init_containers.len() + spec.regular_containers().len();
         let is_proven = process.known_healthy && process.mode != CommandMode::Evaluated;
         let Some(container) = process.index.of(spec).filter(|_| !is_proven && !is_ephemeral) else {
             return;
         };
-        let (kind, name) =
-            meta.controller().map_or((Kind::Pod, &meta.name), |owner| (owner.kind, &owner.name));
-        let entry = (
-            (kind, ObjectKey::new(meta.namespace.clone(), name.clone())),
-            finding(container.name.clone()),
-        );
-        self.processes.changes.get_or_insert_default().findings.push(entry);
+        let (workload, finding) = (workload_of(&sandbox.pod), finding(container.name.clone()));
+        self.add_finding(workload, finding);
+    }
+
+    pub(in crate::runtime) fn add_finding(
+        &mut self,
+        workload: WorkloadId,
+        finding: ProgramFinding,
+    ) {
+        self.processes.changes.get_or_insert_default().findings.push((workload, finding));
+    }
+
+    /// Records it if the shell's budget of steps has delayed the request that a container is sending.
+    pub(super) fn record_delayed_request(&mut self, id: ContainerId) {
+        if self.shell_mut(id).is_some_and(|shell| shell.table.take_delayed_request())
+            && let Some((_, sandbox)) = self.process_and_sandbox(id)
+        {
+            let workload = workload_of(&sandbox.pod);
+            self.add_finding(workload, ProgramFinding::DelayedRequests);
+        }
     }
 
     pub(in crate::runtime) fn record_guess(

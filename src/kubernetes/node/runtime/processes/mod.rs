@@ -39,6 +39,7 @@ use crate::kernel::{OrderedMap, Shared};
 use crate::wire::cri::SandboxId;
 use crate::wire::process_messages::{ProcessId, SessionId};
 
+pub(super) use findings::workload_of;
 pub use findings::{CommandProgress, ProgramFinding, WorkloadId};
 pub(super) use handlers::HandlerKind;
 pub use log::{LogCursor, LogLine, MAX_LOG_BYTES};

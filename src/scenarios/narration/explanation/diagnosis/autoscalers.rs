@@ -1,13 +1,15 @@
 //! Diagnoses a HorizontalPodAutoscaler, and states its latest calculation.
 
+use crate::api::well_known_constants::CPU;
 use crate::api::{ConditionStatus, HorizontalPodAutoscaler, Kind, Object, Pod, PodSpec, Str};
 use crate::autoscaling::{
-    CpuCeiling, ScalingDecision, ScalingLimit, decision_history, describe_other_workloads,
-    scale_target,
+    CpuCeiling, ScalingDecision, ScalingLimit, ValueUnit, decision_history,
+    describe_other_workloads, scale_target,
 };
 use crate::explanation::wait_limits::DelayText;
 use crate::simulation_texts::diagnosis::AutoscalerDiagnosis;
 use crate::simulation_texts::waits::WaitText;
+use crate::wire::cpu_waits::{CpuBottleneck, CpuWait};
 
 use super::waits::{Wait, WaitKind, seconds};
 use super::{Args, Explainer, Finding, FindingLevel, name};
@@ -15,8 +17,10 @@ use super::{Args, Explainer, Finding, FindingLevel, name};
 const SYNC_PERIOD: &str = "kube-controller-manager.horizontal-pod-autoscaler-sync-period";
 
 crate::simulation_texts::texts! {
-    enum CeilingDiagnosis {
+    enum ObstacleDiagnosis {
         NeverScalesUp { tr: "{scaler}, yük ne kadar artarsa artsın CPU ölçümüne göre pod ekleyemez", en: "{scaler} cannot scale up on CPU, however high the load is" },
+        MetricUnusable { tr: "{scaler}, {metric} ölçümüne göre ölçekleme yapamıyor", en: "{scaler} cannot scale on {metric}" },
+        DilutedUtilization { tr: "kullanım, bütün konteynerlerin toplam talebine ({total}) oranlanır; bunun {request} kadarı {other} konteynerinin. {container} konteyneri, sınırında ({limit}) çalışırken bile bu toplamın ancak {share} kadarını kullanır", en: "utilization is relative to the requests of all containers ({total}), of which container {other} has {request}; even at its limit ({limit}), container {container} uses only {share} of that total" },
     }
 }
 
@@ -50,9 +54,9 @@ impl Explainer<'_> {
         );
         let inactive = inactive.about(Kind::HorizontalPodAutoscaler, &key);
         let (kind, target) = scale_target(scaler);
-        let Some(workload) = self.model.get(kind, &target) else {
+        if self.model.get(kind, &target).is_none() {
             return Some(inactive.because([self.missing_target(scaler)]));
-        };
+        }
         let conditions = &scaler.status.conditions;
         let mut required =
             ["AbleToScale", "ScalingActive"].into_iter().filter_map(|kind| conditions.get(kind));
@@ -61,8 +65,11 @@ impl Explainer<'_> {
             let limit = conditions
                 .get("ScalingLimited")
                 .filter(|condition| condition.status == ConditionStatus::True);
+            let history = decision_history(self.run, scaler);
+            if let Some(unusable) = self.unusable_metric(scaler, &history) {
+                return Some(unusable);
+            }
             if limit.is_none_or(|condition| condition.reason != "TooManyReplicas") {
-                let history = decision_history(self.run, scaler);
                 let unreachable = self.unreachable_target(scaler, &history);
                 return unreachable.or_else(|| self.override_remark(scaler, &history));
             }
@@ -70,16 +77,9 @@ impl Explainer<'_> {
         };
         let is_resource_metric = ["FailedGetResourceMetric", "FailedGetContainerResourceMetric"]
             .contains(&failed.reason.as_str());
-        let missing = workload
-            .pod_spec()
-            .filter(|_| is_resource_metric)
-            .and_then(|spec| missing_request(scaler, spec));
-        let reason = if let Some((resource, container)) = missing {
-            let args: Args<'_> =
-                &[("object", &name(kind, &target)), ("resource", &resource), ("name", container)];
-            self.problem(AutoscalerDiagnosis::NoRequest, args)
-                .about(kind, &target)
-                .field("resources.requests")
+        let missing = self.missing_request_finding(scaler).filter(|_| is_resource_metric);
+        let reason = if let Some(missing) = missing {
+            missing
         } else if failed.reason == "ScalingDisabled" {
             return self.scaling_remark(scaler);
         } else if failed.reason.starts_with("FailedGet") && failed.reason != "FailedGetScale" {
@@ -116,13 +116,90 @@ impl Explainer<'_> {
         finding.field("spec.scaleTargetRef")
     }
 
-    /// Reports the autoscaler that would relieve an overloaded pod, if the pod's limit keeps its target out of reach.
-    pub(super) fn blocked_autoscaler(&self, pod: &Pod) -> Option<Finding> {
+    /// Reports why the autoscaler of an overloaded pod does not relieve it. `wait` is that of the pod's requests.
+    pub(super) fn blocked_autoscaler(&self, pod: &Pod, wait: &CpuWait) -> Option<Finding> {
         let workload = self.top_controller(&(Kind::Pod, pod.metadata.key()));
         let mut scalers = self.all::<HorizontalPodAutoscaler>(&pod.metadata.namespace);
         let scaler = scalers.find(|scaler| scale_target(scaler) == workload)?;
-        let finding = self.unreachable_target(scaler, &decision_history(self.run, scaler))?;
-        finding.root().is_some().then(|| finding.at_level(FindingLevel::Problem))
+        let history = decision_history(self.run, scaler);
+        if let Some(finding) = self.unreachable_target(scaler, &history)
+            && finding.root().is_some()
+        {
+            return Some(finding.at_level(FindingLevel::Problem));
+        }
+        if let Some(finding) = self.unusable_metric(scaler, &history) {
+            return Some(finding);
+        }
+
+        let calculation = self.calculation_remark(scaler, history.last()?).waiting(None);
+        Some(calculation.because(self.diluted_utilization(pod, wait, history.last()?)))
+    }
+
+    /// Reports a metric that the controller could not calculate, because a container lacks a request. While another
+    /// metric works, no condition of the autoscaler shows this.
+    fn unusable_metric(
+        &self,
+        scaler: &HorizontalPodAutoscaler,
+        history: &[ScalingDecision],
+    ) -> Option<Finding> {
+        let reading = history.last()?.readings.iter().find(|reading| reading.lacks_request())?;
+        let key = scaler.metadata.key();
+        let args: Args<'_> = &[
+            ("scaler", &name(Kind::HorizontalPodAutoscaler, &key)),
+            ("metric", &reading.label(self.lang)),
+            ("message", &reading.error()?),
+        ];
+        // The pod that the controller names may be of an earlier template, or of another workload.
+        let reason = self
+            .missing_request_finding(scaler)
+            .unwrap_or_else(|| self.problem(AutoscalerDiagnosis::Reports, args));
+        let finding = self.problem(ObstacleDiagnosis::MetricUnusable, args);
+        Some(finding.about(Kind::HorizontalPodAutoscaler, &key).because([reason]))
+    }
+
+    /// Names the container of the target's template that lacks a request which a metric needs.
+    fn missing_request_finding(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
+        let (kind, target) = scale_target(scaler);
+        let (resource, container) =
+            missing_request(scaler, self.model.get(kind, &target)?.pod_spec()?)?;
+        let args: Args<'_> =
+            &[("object", &name(kind, &target)), ("resource", &resource), ("name", container)];
+        let finding = self.problem(AutoscalerDiagnosis::NoRequest, args);
+        Some(finding.about(kind, &target).field("resources.requests"))
+    }
+
+    /// Reports another container whose request keeps the pod's CPU utilization from exceeding the target, although
+    /// the overloaded container is at its limit.
+    fn diluted_utilization(
+        &self,
+        pod: &Pod,
+        wait: &CpuWait,
+        decision: &ScalingDecision,
+    ) -> Option<Finding> {
+        let CpuBottleneck::Limit { milli: limit } = wait.bottleneck else { return None };
+        let reading = decision.readings.iter().find(|reading| reading.is_pod_cpu_utilization())?;
+        let total = pod.spec.requests().get(&CPU).copied()?;
+        let total_milli = u64::try_from(total.milli_value()).ok()?;
+        let share = limit.saturating_mul(100).checked_div(total_milli)?.saturating_mul(1_000);
+        if decision.proposal > decision.current || share > decision.scale_up_threshold(reading)? {
+            return None;
+        }
+
+        let sidecars = pod.spec.init_containers.iter().filter(|init| init.restart_policy.is_some());
+        let others = pod.spec.containers.iter().chain(sidecars);
+        let (other, request) = others
+            .filter(|other| other.name != wait.container)
+            .filter_map(|other| Some((&other.name, other.resources.requests.get(&CPU)?)))
+            .max_by_key(|(_, request)| request.milli_value())?;
+        let args: Args<'_> = &[
+            ("total", &ValueUnit::Cores.format_value(self.lang, total_milli)),
+            ("other", other),
+            ("request", &format!("{}m", request.milli_value())),
+            ("container", &wait.container),
+            ("limit", &ValueUnit::Cores.format_value(self.lang, limit)),
+            ("share", &ValueUnit::Percent.format_value(self.lang, share)),
+        ];
+        Some(self.remark(ObstacleDiagnosis::DilutedUtilization, args))
     }
 
     /// Reports a CPU target that the pods' limit keeps out of reach. It is a problem once they use that limit.
@@ -136,7 +213,7 @@ impl Explainer<'_> {
         let level = if ceiling.is_blocking { FindingLevel::Problem } else { FindingLevel::Remark };
         let reason = Finding::new(level, ceiling.reason(self.lang));
         let args: Args<'_> = &[("scaler", &name(Kind::HorizontalPodAutoscaler, &key))];
-        let remark = self.remark(CeilingDiagnosis::NeverScalesUp, args);
+        let remark = self.remark(ObstacleDiagnosis::NeverScalesUp, args);
         Some(
             remark
                 .about(Kind::HorizontalPodAutoscaler, &key)
@@ -165,9 +242,15 @@ impl Explainer<'_> {
     }
 
     pub(super) fn scaling_remark(&self, scaler: &HorizontalPodAutoscaler) -> Option<Finding> {
+        Some(self.calculation_remark(scaler, decision_history(self.run, scaler).last()?))
+    }
+
+    fn calculation_remark(
+        &self,
+        scaler: &HorizontalPodAutoscaler,
+        decision: &ScalingDecision,
+    ) -> Finding {
         let key = scaler.metadata.key();
-        let history = decision_history(self.run, scaler);
-        let decision = history.last()?;
         let period = self.duration_setting(SYNC_PERIOD);
         let formula = decision.build_formula(self.lang).to_sentence();
         let args: Args<'_> = &[
@@ -183,12 +266,10 @@ impl Explainer<'_> {
         let others = describe_other_workloads(self.run, scaler, decision.at, self.lang)
             .filter(|_| decision.deciding_metric().is_some());
         let inputs = decision.describe_inputs(self.lang).into_iter().chain(others);
-        Some(
-            self.remark(AutoscalerDiagnosis::Calculation, args)
-                .about(Kind::HorizontalPodAutoscaler, &key)
-                .waiting(wait)
-                .because(inputs.map(|text| Finding::new(FindingLevel::Remark, text))),
-        )
+        self.remark(AutoscalerDiagnosis::Calculation, args)
+            .about(Kind::HorizontalPodAutoscaler, &key)
+            .waiting(wait)
+            .because(inputs.map(|text| Finding::new(FindingLevel::Remark, text)))
     }
 
     /// The stabilization window during which an earlier recommendation keeps `replicas` pods, although

@@ -3,6 +3,7 @@
 use crate::api::{Kind, ObjectKey, Pod, Quantity, Str};
 use crate::kernel::{OrderedMap, SimTime, Span, StableSort as _};
 use crate::number_format::format_count;
+use crate::overloaded_pods::OverloadedPods;
 use crate::runner::{CpuDelay, OVERLOAD_LATENCY, SlowRequests};
 use crate::simulation_texts::diagnosis::PodDiagnosis;
 use crate::wire::cpu_waits::{CpuBottleneck, CpuWait};
@@ -12,12 +13,12 @@ use crate::wire::observer_notes::{RequestLossReason, RequestNote};
 
 use super::containers::PodContainer;
 use super::explainer::grouped;
-use super::{Args, Condition, Explainer, Finding, name};
+use super::{Args, Condition, Explainer, Finding, FindingLevel, name};
 
 crate::simulation_texts::texts! {
     enum OverloadText {
-        WithRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (resources.requests.cpu: {request})", en: "{pod} is overloaded: requests queue for {span} (resources.requests.cpu: {request})" },
-        WithoutRequest { tr: "{pod} aşırı yüklü: istekler {span} sırada bekliyor (işlemci talebi yok)", en: "{pod} is overloaded: requests queue for {span} (it has no CPU request)" },
+        Unready { tr: "{pod} aşırı yüklü: {at} anında hazırlık yoklaması, sırada bekleyen isteklerin arkasında zaman aşımına uğradı ({setting})", en: "{pod} is overloaded: at {at}, its readiness probe timed out behind queued requests ({setting})" },
+        NoRequest { tr: "işlemci talebi yok", en: "it has no CPU request" },
         NodeFull { tr: "{node} düğümünün işlemcisi ({cpu}m) dolu; en çok {consumer} kullanıyor", en: "the CPU of {node} ({cpu}m) is fully used; {consumer} uses the most" },
         SlowRequests { tr: "süresi {bound} üzerine çıkan {slow} yanıttan {count} tanesi, {object} içinde işlemci beklediği için gecikti (en çok {span})", en: "{count} of the {slow} answer(s) that took longer than {bound} did so by waiting for CPU in {object} (up to {span})" },
         ProbeQueued { tr: "yoklama, {span} boyunca işlemci bekleyen isteklerin arkasında zaman aşımına uğradı", en: "the probe timed out behind requests that had waited {span} for CPU" },
@@ -39,21 +40,64 @@ fn cpu_quantity(milli: u64) -> Quantity {
 }
 
 impl Explainer<'_> {
-    /// Says why the requests of a pod queue, if one of them has waited long for CPU.
+    /// Says why the requests of a pod queue, if one of them has waited long for CPU, or if their queue has made the
+    /// pod unready.
     pub(super) fn overloaded_pod(&self, pod: &Pod) -> Option<Finding> {
         let runtime = self.run.sim().world().runtime(&pod.spec.node_name)?;
-        let wait = runtime.longest_cpu_wait(pod.metadata.uid, self.now)?;
-        if wait.duration <= OVERLOAD_LATENCY {
-            return None;
-        }
-        let key = pod.metadata.key();
-        let args: Args<'_> =
-            &[("pod", &name(Kind::Pod, &key)), ("span", &self.span(wait.duration))];
-        let finding = match wait.bottleneck {
-            CpuBottleneck::Limit { milli } => self.pod_at_cpu_limit(pod, milli, args),
-            CpuBottleneck::Node { milli, .. } => self.pod_on_full_node(pod, &wait, milli, args),
+        let current = runtime.longest_cpu_wait(pod.metadata.uid, self.now);
+        let (unready_at, wait) = match current {
+            Some(wait) if wait.duration > OVERLOAD_LATENCY => (None, wait),
+            Some(_) | None => {
+                let (at, wait) = runtime.cpu_wait_behind_unreadiness(pod.metadata.uid, self.now)?;
+                (Some(at), wait)
+            }
         };
+
+        let key = pod.metadata.key();
+        let setting = match (&wait.bottleneck, &wait.request) {
+            (CpuBottleneck::Limit { milli }, _) => {
+                format!("{LIMIT_FIELD}: {}", cpu_quantity(*milli))
+            }
+            (CpuBottleneck::Node { .. }, Some(request)) => {
+                format!("resources.requests.cpu: {request}")
+            }
+            (CpuBottleneck::Node { .. }, None) => self.text(OverloadText::NoRequest, &[]),
+        };
+        let args: Args<'_> = &[
+            ("pod", &name(Kind::Pod, &key)),
+            ("span", &self.span(wait.duration)),
+            ("at", &self.time(unready_at.unwrap_or(self.now))),
+            ("setting", &setting),
+        ];
+        let finding = match unready_at {
+            Some(_) => self.problem(OverloadText::Unready, args),
+            None => self.problem(PodDiagnosis::Overloaded, args),
+        };
+
+        let finding = self.with_bottleneck(finding, Some(pod), &wait, unready_at.is_none());
+        let finding = finding.because(self.blocked_autoscaler(pod, &wait));
         Some(finding.classified(Condition::PodOverloaded).about(Kind::Pod, &key))
+    }
+
+    /// Says how many of an object's pods are overloaded, if there are several and `finding` leads to one of them.
+    /// That replaces the sentence of a finding that only says that one pod is unhealthy.
+    pub(super) fn with_shared_overload(
+        &self,
+        finding: Finding,
+        object: &str,
+        pods: &[&Pod],
+        is_about_one_pod: bool,
+    ) -> Finding {
+        if finding.path().all(|reason| reason.condition != Condition::PodOverloaded) {
+            return finding;
+        }
+        let Some(overloaded) = OverloadedPods::among(self.run, pods) else { return finding };
+        let text = format!("{object}: {}", overloaded.describe(self.lang));
+        if is_about_one_pod {
+            Finding { text, ..finding }
+        } else {
+            finding.because([Finding::new(FindingLevel::Remark, text)])
+        }
     }
 
     /// Explains a request that timed out in a backlog, which may be too short to count as an overload.
@@ -65,29 +109,38 @@ impl Explainer<'_> {
         self.overloaded_pod(self.get(&key.namespace, &key.name)?)
     }
 
-    fn pod_at_cpu_limit(&self, pod: &Pod, limit_milli: u64, args: Args<'_>) -> Finding {
-        let limit = cpu_quantity(limit_milli);
-        let default = self.limit_range_default(pod, None, "cpu", "limit");
-        self.problem(PodDiagnosis::Overloaded, &[args, &[("limit", &limit)]].concat())
-            .field(LIMIT_FIELD)
-            .because(default.map(|default| default.field(LIMIT_FIELD)))
-            .because(self.blocked_autoscaler(pod))
+    /// Adds the origin of a wait's bottleneck: the LimitRange that set the limit, or the workload that fills the node.
+    fn with_bottleneck(
+        &self,
+        finding: Finding,
+        pod: Option<&Pod>,
+        wait: &CpuWait,
+        is_current: bool,
+    ) -> Finding {
+        match &wait.bottleneck {
+            CpuBottleneck::Limit { .. } => {
+                let container = Some(wait.container.as_str());
+                let default =
+                    pod.and_then(|pod| self.limit_range_default(pod, container, "cpu", "limit"));
+                finding
+                    .field(LIMIT_FIELD)
+                    .because(default.map(|default| default.field(LIMIT_FIELD)))
+            }
+            CpuBottleneck::Node { name, milli, is_shared } => {
+                // The present shows who took the CPU of an earlier wait only if the node is still full.
+                if is_current || *is_shared && self.is_node_full(name, *milli) {
+                    finding.because(self.full_node(name, *milli))
+                } else {
+                    finding
+                }
+            }
+        }
     }
 
-    fn pod_on_full_node(
-        &self,
-        pod: &Pod,
-        wait: &CpuWait,
-        node_milli: u64,
-        args: Args<'_>,
-    ) -> Finding {
-        let finding = match &wait.request {
-            Some(request) => {
-                self.problem(OverloadText::WithRequest, &[args, &[("request", request)]].concat())
-            }
-            None => self.problem(OverloadText::WithoutRequest, args),
-        };
-        finding.because(self.full_node(&pod.spec.node_name, node_milli))
+    fn is_node_full(&self, node: &str, milli: u64) -> bool {
+        let Some(runtime) = self.run.sim().world().runtime(node) else { return false };
+        let used_milli: u64 = runtime.recent_cpu_usage(self.now).map(|(_, milli)| milli).sum();
+        used_milli >= milli - milli / 10
     }
 
     fn full_node(&self, node: &Str, milli: u64) -> Option<Finding> {
@@ -108,12 +161,12 @@ impl Explainer<'_> {
     }
 
     /// Names the limit or the full node behind an earlier wait.
-    fn past_bottleneck(&self, wait: &CpuWait) -> Finding {
+    fn past_bottleneck(&self, pod: Option<&Pod>, wait: &CpuWait) -> Finding {
         match &wait.bottleneck {
             CpuBottleneck::Limit { milli } => {
                 let args: Args<'_> =
                     &[("container", &wait.container), ("limit", &cpu_quantity(*milli))];
-                self.problem(OverloadText::Throttled, args).field(LIMIT_FIELD)
+                self.with_bottleneck(self.problem(OverloadText::Throttled, args), pod, wait, false)
             }
             CpuBottleneck::Node { name, milli, is_shared } => {
                 let args: Args<'_> =
@@ -127,13 +180,8 @@ impl Explainer<'_> {
                     ),
                     None => self.problem(OverloadText::NodeWasFullWithoutRequest, args),
                 };
-                let usage = self.run.sim().world().runtime(name).into_iter();
-                let usage = usage.flat_map(|runtime| runtime.recent_cpu_usage(self.now));
-                let used_milli: u64 = usage.map(|(_, milli)| milli).sum();
-                // The present shows who took the CPU only if the node is still full.
-                let is_still_full = *is_shared && used_milli >= milli - milli / 10;
-                let consumer = is_still_full.then(|| self.full_node(name, *milli)).flatten();
-                finding.because(consumer).about(Kind::Node, &ObjectKey::new("", name.clone()))
+                let finding = self.with_bottleneck(finding, pod, wait, false);
+                finding.about(Kind::Node, &ObjectKey::new("", name.clone()))
             }
         }
     }
@@ -154,7 +202,7 @@ impl Explainer<'_> {
         })?;
         let finding =
             self.problem(OverloadText::ProbeQueued, &[("span", &self.span(wait.duration))]);
-        Some(finding.because([self.past_bottleneck(wait)]))
+        Some(finding.because([self.past_bottleneck(Some(pod), wait)]))
     }
 
     /// Names the workloads in which waiting for CPU made requests miss the latency bound of an expectation.
@@ -191,10 +239,11 @@ impl Explainer<'_> {
         let mut bottlenecks =
             grouped(delays.iter().copied(), |delay| delay.longest.bottleneck.clone());
         bottlenecks.stable_sort_by_key(|(_, delays)| u64::MAX - count_requests(delays));
-        let reasons = bottlenecks
-            .iter()
-            .take(MAX_BOTTLENECKS)
-            .filter_map(|(_, delays)| Some(self.past_bottleneck(&delays.first()?.longest)));
+        let reasons = bottlenecks.iter().take(MAX_BOTTLENECKS).filter_map(|(_, delays)| {
+            let pod =
+                delays.iter().find_map(|delay| self.get(&delay.pod.namespace, &delay.pod.name));
+            Some(self.past_bottleneck(pod, &delays.first()?.longest))
+        });
         self.problem(OverloadText::SlowRequests, args).because(reasons)
     }
 }

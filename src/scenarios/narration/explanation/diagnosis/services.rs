@@ -129,7 +129,8 @@ impl Explainer<'_> {
         let failing = || {
             let pod =
                 self.worst_pod(ready).filter(|finding| finding.level == FindingLevel::Problem)?;
-            Some(self.problem(ServiceDiagnosis::FailingEndpoint, args).because([pod]))
+            let finding = self.problem(ServiceDiagnosis::FailingEndpoint, args).because([pod]);
+            Some(self.with_shared_overload(finding, &name(Kind::Service, &key), &pods, true))
         };
         worst(port.into_iter().chain(failing()).chain(self.load_balancer(service, args)))
     }

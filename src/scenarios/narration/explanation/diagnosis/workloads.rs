@@ -113,6 +113,15 @@ impl Explainer<'_> {
             || is_system_pod(pod) && machine_fault(self.run, &pod.spec.node_name).is_some()
     }
 
+    /// Whether a Deployment with the strategy `Recreate` still has pods of an earlier template.
+    fn is_recreating(&self, object: &Object, pods: &[&Pod]) -> bool {
+        let Object::Deployment(deployment) = object else { return false };
+        let is_old = |pod: &&Pod| {
+            self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
+        };
+        deployment.spec.strategy.kind == StrategyType::Recreate && pods.iter().any(is_old)
+    }
+
     pub(super) fn workload_finding(&self, object: &Object) -> Option<Finding> {
         let (kind, key, progress) = (object.kind(), object.key(), object.progress());
         let wanted = object.replicas().or(progress.map(|progress| progress.wanted))?;
@@ -128,11 +137,7 @@ impl Explainer<'_> {
         let is_down_with_node = |pod: &Pod| kind == Kind::DaemonSet && self.is_down_with_node(pod);
         let is_counted = |pod: &Pod| node_of(pod, self.model).is_some();
         let excused = pods.iter().filter(|pod| is_down_with_node(pod) && is_counted(pod)).count();
-        let is_old = |pod: &&Pod| {
-            self.controller_of(&pod.metadata).is_some_and(|set| set.pod_spec() != object.pod_spec())
-        };
-        let is_recreating = matches!(object, Object::Deployment(deployment) if deployment.spec.strategy.kind == StrategyType::Recreate)
-            && pods.iter().any(is_old);
+        let is_recreating = self.is_recreating(object, &pods);
         let awaits_removal =
             kind == Kind::StatefulSet || is_recreating || kind == Kind::DaemonSet && old_pods > 0;
         let is_replaced = |pod: &Pod| pod.metadata.is_terminating() && !awaits_removal;
@@ -154,7 +159,7 @@ impl Explainer<'_> {
             || is_recreating && pods.iter().any(|pod| pod.metadata.is_terminating());
         let identity = self.identity_limit(object, &pods);
         let stops_all = pods.first().filter(|_| ready == 0).and_then(|pod| self.recreation(pod));
-        let (pod, is_only_slow) = self.decisive_pod(pods);
+        let (pod, is_only_slow) = self.decisive_pod(pods.clone());
         let creation = (count < wanted || is_rolling_out)
             .then(|| self.creation_problem(object, pod.is_some() && count < wanted))
             .flatten();
@@ -181,6 +186,9 @@ impl Explainer<'_> {
         reasons.stable_sort_by_key(|reason| std::cmp::Reverse(reason.level));
         let condition = if is_rolling_out { Condition::RollingOut } else { Condition::Other };
         let finding = self.in_progress(text, args).because(reasons);
+        let is_about_one_pod = text == WorkloadDiagnosis::SomePodFails;
+        let finding =
+            self.with_shared_overload(finding, &name(kind, &key), &pods, is_about_one_pod);
         Some(finding.classified_at(FindingLevel::InProgress, condition))
     }
 
