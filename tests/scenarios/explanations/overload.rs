@@ -141,7 +141,7 @@ fn single_pod_that_flaps_under_its_load_fails_whenever_the_run_ends() {
 #[test]
 fn queue_that_has_drained_is_told_in_the_past_tense_until_the_pod_has_recovered() {
     let container = flapping_container();
-    let fields = r#"steps: [(at: "80s", do: load_change("users", constant(0)))],"#;
+    let fields = r#"steps: [(at: "80s", do: load_change("users", constant(1)))],"#;
     let shop = Shop { container: &container, fields, ..SHOP };
     // The queue has drained by 95 s, and the pod is ready again at its next probe.
     let past = ["its readiness probe timed out behind queued requests", "!requests queue for"];

@@ -346,17 +346,7 @@ fn uses_obsolete_image_format(repository: &str, tag: &str) -> bool {
 /// Whether `name` is one of the words in `names`.
 pub fn contains_word(names: &str, name: &str) -> bool {
     // Most names do not match, and a substring search is faster than splitting.
-    if !names.contains(name)
-        || name.is_empty()
-        || name.bytes().any(|byte| byte.is_ascii_whitespace())
-    {
-        return false;
-    }
-    let is_boundary = |byte: Option<&u8>| byte.is_none_or(u8::is_ascii_whitespace);
-    names.match_indices(name).any(|(start, _)| {
-        let bytes = names.as_bytes();
-        is_boundary(bytes[..start].last()) && is_boundary(bytes.get(start + name.len()))
-    })
+    names.contains(name) && names.split_ascii_whitespace().any(|word| word == name)
 }
 
 /// Whether the strings differ by one deletion, insertion, substitution or adjacent transposition.

@@ -4,6 +4,9 @@
 //! busybox.net/downloads/BusyBox.html, and the lists of Debian's essential packages
 //! (packages.debian.org).
 
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
 use crate::catalog_rule_types::{BaseImage, ImageContents};
 use crate::commands::command_duration_models::contains_word;
 
@@ -129,9 +132,16 @@ pub(crate) fn is_named_like_utility(path: &str) -> bool {
     })
 }
 
+/// A script looks up every command that it starts, and a search of the list would be half the cost of a request loop.
+fn is_busybox_command(program: &str) -> bool {
+    static COMMANDS: LazyLock<BTreeSet<&str>> =
+        LazyLock::new(|| BUSYBOX.split_ascii_whitespace().collect());
+    COMMANDS.contains(program)
+}
+
 impl ImageContents {
     pub(crate) fn is_standard_utility(program: &str) -> bool {
-        program == "bash" || contains_word(BUSYBOX, program) || contains_word(DEBIAN, program)
+        program == "bash" || is_busybox_command(program) || contains_word(DEBIAN, program)
     }
 
     /// Whether `/etc/<name>` can exist, if known.
@@ -160,10 +170,10 @@ impl ImageContents {
         };
         let in_alpine = || {
             contains_word(ALPINE, program)
-                || contains_word(BUSYBOX, program) && !contains_word(NOT_IN_ALPINE, program)
+                || is_busybox_command(program) && !contains_word(NOT_IN_ALPINE, program)
         };
         let is_listed = match base {
-            BaseImage::Busybox => program == "busybox" || contains_word(BUSYBOX, program),
+            BaseImage::Busybox => program == "busybox" || is_busybox_command(program),
             BaseImage::Alpine => program == "busybox" || in_alpine(),
             BaseImage::Debian => contains_word(DEBIAN, program),
             BaseImage::BuildpackDeps => {
