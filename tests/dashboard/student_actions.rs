@@ -347,6 +347,29 @@ fn solved_prediction_names_only_keys_that_work() {
 }
 
 #[test]
+fn answer_box_closes_when_a_corrected_answer_solves_the_exercise() {
+    let id = "01-b-gece-nobeti";
+    let mut app = crate::exercises::open_exercise(id, "yanlis-cokme.ron", English::options());
+    keys(&mut app, "enter 1 enter");
+    assert!(app.screen().overlay.is_some(), "the round goes on while the answer is graded");
+    let solution = r#"(cokme: "küme", elektrik: "siz", kopya: "küme", surum: "siz")"#;
+    crate::exercises::save(&mut app, id, solution, 0);
+    assert!(screen_text(&mut app).contains("Solved") && app.screen().overlay.is_none());
+}
+
+#[test]
+fn predicted_election_is_the_first_one_that_playback_stops_at() {
+    let id = "12-a-kim-lider-olur";
+    let mut app = crate::exercises::open_exercise(id, "solution.ron", English::options());
+    keys(&mut app, "enter");
+    for _ in 0..2_000 {
+        app.tick(Span::millis(50));
+    }
+    let text = screen_text(&mut app);
+    assert!(!app.is_playing() && text.contains("etcd-2 leads in term 2"), "{text}");
+}
+
+#[test]
 fn each_branch_left_by_rewinding_is_saved_once() {
     let input = ":do crash(node(\"n1\"))\n:go 25s\nK\netcdctl member list\n:go 20s\nkubectl create ns third\nkubectl create ns fourth";
     let folder = new_folder();

@@ -65,3 +65,57 @@ fn verdict_dates_its_diagnosis_and_names_a_crash_that_had_to_wait() {
     let causes = causes(&lines);
     assert!(causes.contains("container crashes") && !causes.contains("at 104"), "{causes}");
 }
+
+#[test]
+fn simultaneous_actions_are_told_apart() {
+    let lines = [(30, "do crash(apiserver(1))"), (30, "do crash(etcd(2))")];
+    let causes = causes(&read(&mut play("leader-election", &lines, 33).app, "w"));
+    assert!(causes.contains("etcd-2") && !causes.contains("apiserver"), "{causes}");
+}
+
+#[test]
+fn recovery_without_which_the_database_never_runs_is_not_the_cause_of_lost_data() {
+    let lines = [(430, r#"do recover(node("n2"))"#), (460, "kubectl rollout restart deployment")];
+    let lines = read(&mut play("node-failure", &lines, 485).app, "w");
+    assert!(lines.iter().any(|line| line.contains("earlier orders are lost")), "{lines:#?}");
+    assert!(!causes(&lines).contains("at 430"), "{lines:#?}");
+}
+
+#[test]
+fn command_with_several_requests_is_one_cause() {
+    let lines = [(20, "kubectl delete pod -l tier=backend --wait=false")];
+    let lines = read(&mut play("leader-election", &lines, 21).app, "end : verdict enter");
+    let causes = causes(&lines);
+    assert!(causes.contains("delete pod -l") && !causes.contains("no single step"), "{lines:#?}");
+}
+
+#[test]
+fn cause_on_the_card_of_a_healthy_cluster_names_its_problem() {
+    let lines = [(20, "kubectl delete pod -l tier=backend --wait=false")];
+    for second in [58, 180] {
+        let lines = [&lines[..], &[(61, "do recover(etcd(3))"), (130, "do recover(scheduler(3))")]];
+        let lines: Vec<_> = lines.concat().into_iter().filter(|(at, _)| *at < second).collect();
+        let lines = read(&mut play("leader-election", &lines, second).app, "w");
+        assert!(lines.iter().any(|line| line.contains("Nothing is wrong")), "{lines:#?}");
+        let is_named = |line: &str| line.contains("(problem: ") || line.contains("expectation");
+        assert!(causes(&lines).lines().all(is_named), "{lines:#?}");
+    }
+}
+
+#[test]
+fn wait_of_a_standby_follows_the_edited_lease() {
+    let line = r#"kubectl patch lease kube-scheduler -n kube-system --type=merge -p '{"spec":{"leaseDurationSeconds":50}}'"#;
+    let text = read(&mut play("leader-election", &[(102, line)], 125).app, "w").join("\n");
+    assert!(
+        text.contains("50 s (spec.leaseDurationSeconds)") && !text.contains("for 15 s"),
+        "{text}"
+    );
+}
+
+#[test]
+fn deleted_policy_is_told_in_the_past_tense() {
+    let policy = r#"echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{"matchLabels":{"tier":"backend"}}}}' | kubectl apply -f -"#;
+    let lines = [(20, policy), (40, "kubectl delete networkpolicy deny")];
+    let text = read(&mut play("node-failure", &lines, 45).app, "w").join("\n");
+    assert!(text.contains("until it was deleted at 40") && !text.contains(" drops "), "{text}");
+}

@@ -65,6 +65,8 @@ pub use log_value_types::{
     Bytes, Entries, Entry, HardState, Index, LogCommand, NodeId, Payload, Position, Snapshot, Term,
 };
 pub use message::{Message, MessageBody, ReadContext, VoteKind};
+#[doc(hidden)]
+pub use node::ElectionVictory;
 pub use node::{Node, ProposalDropped, ProposalOutcome};
 pub use options::{ElectionTimerResetPolicy, Options, ReadConfirmationMode};
 pub use persistent_state::Storage;

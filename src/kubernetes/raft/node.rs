@@ -46,6 +46,21 @@ pub struct Node<D, S> {
     /// The remaining ticks of the lease granted to the leader, during which this member does not vote.
     lease_promised: u32,
     failure: Option<&'static str>,
+    last_victory: Option<Box<ElectionVictory>>,
+}
+
+/// The votes with which a node became the leader.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ElectionVictory {
+    /// The node that won.
+    pub leader: NodeId,
+    /// The term that it won.
+    pub term: Term,
+    /// The voters whose votes it had counted when it won, including itself, sorted by ID.
+    pub votes: Vec<NodeId>,
+    /// The number of voters in its configuration at that time.
+    pub voter_count: usize,
 }
 
 /// The current role and its role-specific state.
@@ -131,6 +146,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
             // The node may have acknowledged a heartbeat just before it crashed.
             lease_promised: if hard_state.term > 0 { config.election_tick } else { 0 },
             failure: None,
+            last_victory: None,
             config,
             options: Options::default(),
             voters: disk.voters().clone(),

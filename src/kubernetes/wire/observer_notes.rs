@@ -18,7 +18,7 @@ use super::network_policy_table::PolicyDenial;
 use super::request_failure::RequestFailure;
 use super::request_hop::ConnectionHop;
 
-pub use crate::raft::{VoteDecision, VoteKind, VoteRefusal};
+pub use crate::raft::{ElectionVictory, VoteDecision, VoteKind, VoteRefusal};
 
 #[doc(hidden)]
 pub use crate::aliases::wire_observer_notes::*;
@@ -169,6 +169,9 @@ pub enum RaftNote {
     },
     /// A member granted or refused a vote or pre-vote.
     VoteDecided(Box<VoteDecision>),
+    /// A member won an election with these votes.
+    #[doc(hidden)]
+    Elected(Box<ElectionVictory>),
     /// Entries were written into a member's log.
     Appended {
         member: u64,

@@ -68,8 +68,8 @@ crate::texts! {
     pub enum NodeDiagnosis {
         MachineDown { tr: "{node} makinesi kapalı", en: "the machine {node} is down" },
         MachineFrozen { tr: "{node} makinesi donmuş durumda", en: "the machine {node} is frozen" },
-        Partitioned { tr: "{node} ile API sunucusu arasındaki bağlantı kesik; podları çalışmayı sürdürüyor", en: "{node} is cut off from the API server; its pods keep running" },
-        KubeletDown { tr: "{node} üzerindeki kubelet çalışmıyor; konteynerleri çalışmayı sürdürüyor", en: "the kubelet on {node} does not run; its containers keep running" },
+        Partitioned { tr: "{node} ile API sunucusu arasındaki bağlantı kesik", en: "{node} is cut off from the API server" },
+        KubeletDown { tr: "{node} üzerindeki kubelet çalışmıyor", en: "the kubelet on {node} does not run" },
         RuntimeDown { tr: "{node} üzerindeki containerd çalışmıyor; orada konteyner başlatılamaz", en: "containerd on {node} is down, so no container can start there" },
         ProxyDown { tr: "{node} üzerindeki kube-proxy çalışmıyor; oradaki servis kuralları güncellenmiyor", en: "kube-proxy on {node} does not run, so its Service rules are not updated" },
         Deleted { tr: "node/{node} silindi, ama makinesi çalışıyor; kubelet düğümü ancak yeniden başladığında tekrar kaydeder", en: "node/{node} was deleted, but its machine runs; the kubelet registers it again only when it restarts" },

@@ -91,7 +91,14 @@ impl Investigation {
         earlier: Option<&EarlierProblem>,
     ) -> Option<Self> {
         let Some(first) = explanation.diagnosis.first() else {
-            return Investigation::with_past(run, subject, &[explanation], earlier.as_slice());
+            let mut search =
+                Investigation::with_past(run, subject, &[explanation], earlier.as_slice())?;
+            // The card of a healthy cluster shows no problem, so a `cause:` line must name its own.
+            if *subject == Subject::Cluster {
+                search.is_labeled = true;
+                search.problems.retain(|problem| problem.has_label(run));
+            }
+            return Some(search);
         };
         if first.level != FindingLevel::Problem {
             return None;

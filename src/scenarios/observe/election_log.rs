@@ -11,8 +11,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::cluster::{ActorRole, Cluster, Directory, ElectionGroup};
-use crate::kernel::{ActorState, Event, EventId, KernelNote, NoteRecord, Sim, SimTime, Slot, Span};
-use crate::raft::{Index, Position, Term, VoteDecision, VoteKind};
+use crate::kernel::{
+    ActorState, ChunkedList, Event, EventId, KernelNote, NoteRecord, Sim, SimTime, Slot, Span,
+};
+use crate::raft::{ElectionVictory, Index, Position, Term, VoteDecision, VoteKind};
 use crate::wire::api::ApiReply;
 use crate::wire::apiserver_messages::ApiServerIn;
 use crate::wire::etcd::Key;
@@ -23,6 +25,8 @@ pub use replication::TracedWrite;
 
 /// The number of events that are kept for each group.
 const MAX_EVENTS: usize = 1_024;
+/// The number of etcd's elections whose votes are kept.
+const MAX_VICTORIES: usize = 4_096;
 /// How long an unanswered request is tracked: the API server's default `--request-timeout`, which ends it.
 const MAX_REQUEST_AGE: Span = Span::secs(60);
 
@@ -185,6 +189,8 @@ pub struct ElectionLog {
     delivery: Option<raft::MemberDelivery>,
     requests: VecDeque<WaitingRequest>,
     write: Option<TracedWrite>,
+    /// The votes that etcd's leaders have reported. They are kept even if the log is disabled.
+    victories: ChunkedList<(SimTime, ElectionVictory)>,
 }
 
 impl ElectionLog {
@@ -199,6 +205,7 @@ impl ElectionLog {
             delivery: None,
             requests: VecDeque::new(),
             write: None,
+            victories: ChunkedList::default(),
         }
     }
 
@@ -214,6 +221,13 @@ impl ElectionLog {
             ElectionGroup::Scheduler => &self.leases[0].events,
             ElectionGroup::Controllers => &self.leases[1].events,
         }
+    }
+
+    /// The votes that an etcd member reported when it became the leader at this time.
+    pub fn victory(&self, at: SimTime, term: Term) -> Option<&ElectionVictory> {
+        let mut victories = self.victories.iter().rev();
+        let found = victories.find(|(won_at, victory)| *won_at == at && victory.term == term);
+        found.map(|(_, victory)| victory)
     }
 
     /// When a standby last saw its Lease change, and the Lease's duration.
@@ -262,6 +276,12 @@ impl ElectionLog {
 
     #[inline]
     pub(super) fn record_note(&mut self, record: &NoteRecord<Note>) {
+        if let Note::Raft(RaftNote::Elected(victory)) = &record.note {
+            self.victories.push((record.at, ElectionVictory::clone(victory)));
+            if self.victories.len() > MAX_VICTORIES {
+                self.victories.drop_first();
+            }
+        }
         if !self.is_enabled {
             return;
         }

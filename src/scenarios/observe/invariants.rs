@@ -123,7 +123,7 @@ impl Invariants {
                 log.compact_to(*index);
                 log.insert(*index, *term);
             }
-            RaftNote::VoteDecided(_) => {}
+            RaftNote::VoteDecided(_) | RaftNote::Elected(_) => {}
             RaftNote::Persisted { .. } => {
                 self.last_written = self.unsynced.remove(&record.actor);
             }

@@ -3,6 +3,7 @@
 //! Planned actions run before any event at the same time. A clone of a run is a checkpoint, including its
 //! agenda, observation and expectation state.
 
+mod active_partitions;
 mod api_requests_from_pods;
 mod expectation_outcomes;
 mod forget_facts;

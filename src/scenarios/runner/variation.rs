@@ -104,7 +104,7 @@ pub struct NumberedStep {
     pub at: SimTime,
     /// What the step does.
     pub action: Action,
-    /// The events that the step created. They are known only for a step of the plan that has run.
+    /// The events that the step created. They are known only for a step that has run.
     pub events: Option<RangeInclusive<EventId>>,
     /// The events that the step created later, because it had to wait for its target or acts several times.
     pub later_events: Vec<RangeInclusive<EventId>>,
@@ -128,6 +128,11 @@ impl Run {
         for executed in self.executed_steps() {
             if let Some(step) = steps.get_mut(executed.number) {
                 step.events = Some(executed.events.clone());
+            }
+        }
+        for (number, events) in self.executed_actions() {
+            if let Some(step) = steps.get_mut(*number) {
+                step.events = Some(events.clone());
             }
         }
         for (number, events) in self.executed_retries() {

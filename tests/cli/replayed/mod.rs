@@ -6,6 +6,7 @@ mod diagnoses;
 mod history;
 mod random_faults;
 mod reason_checks;
+mod recorded_causes;
 mod recorded_events;
 mod recoveries;
 mod remedies;

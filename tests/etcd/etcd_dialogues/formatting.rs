@@ -86,6 +86,7 @@ pub(crate) fn format_raft_note(note: &RaftNote) -> Option<String> {
         }
         RaftNote::Appended { .. }
         | RaftNote::VoteDecided(_)
+        | RaftNote::Elected(_)
         | RaftNote::Persisted { .. }
         | RaftNote::Committed { .. }
         | RaftNote::AppliedEntry { .. } => None,

@@ -210,6 +210,12 @@ impl Member {
                     continue;
                 }
             }
+            if let NodeStateChange::BecameRole { role: Role::Leader, term } = *fact
+                && let Some(victory) = self.node.last_victory()
+                && victory.term == term
+            {
+                cx.note(|| Note::Raft(RaftNote::Elected(Box::new(victory.clone()))));
+            }
             let truncated_from = if matches!(fact, NodeStateChange::Appended { .. }) {
                 truncation.take()
             } else {

@@ -73,7 +73,18 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         let vote_persisted = votes.get(self.config.id).is_some();
         match self.voters.tally(|id| votes.get(id)) {
             Tally::Won if kind == VoteKind::PreVote => self.campaign_as(VoteKind::Vote, false),
-            Tally::Won if vote_persisted => self.become_leader(),
+            Tally::Won if vote_persisted => {
+                let mut voters = self.voters.all_voters();
+                let voter_count = voters.len();
+                voters.retain(|id| votes.get(*id) == Some(true));
+                self.last_victory = Some(Box::new(super::ElectionVictory {
+                    leader: self.config.id,
+                    term: self.term,
+                    votes: voters,
+                    voter_count,
+                }));
+                self.become_leader();
+            }
             Tally::Lost => self.become_follower(self.term, None),
             Tally::Won | Tally::Pending => {}
         }

@@ -132,6 +132,12 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         }
     }
 
+    /// The latest election that this node has won since it started.
+    #[doc(hidden)]
+    pub fn last_victory(&self) -> Option<&super::ElectionVictory> {
+        self.last_victory.as_deref()
+    }
+
     /// The target of the current leadership transfer.
     pub fn transferee(&self) -> Option<NodeId> {
         if let RoleState::Leader(lead) = &self.state { lead.transferee } else { None }

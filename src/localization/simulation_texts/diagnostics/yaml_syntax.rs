@@ -64,9 +64,11 @@ super::codes! {
         help: "`&ad` çapası, `*ad` başvurusundan önce ve aynı belgede tanımlanmalı",
               "the anchor `&name` must be defined before `*name`, in the same document";
         page: "YAML'de `&ad` bir değere ad verir, `*ad` onu yineler. Çapalar `---` çizgisinden sonra geçerli \
-               değildir: her belge kendi çapalarını tanımlar.",
+               değildir: her belge kendi çapalarını tanımlar. `*/2 * * * *` gibi `*` ile başlayan bir metin \
+               tırnak içine alınmalıdır.",
               "In YAML `&name` names a value and `*name` repeats it. Anchors do not cross a `---` \
-               line: every document defines its own.";
+               line: every document defines its own. A text that begins with `*`, such as `*/2 * * * *`, \
+               needs quotes.";
     }
     YAML_TOO_BIG = "P0109" {
         "belge çok derin ya da çok büyük", "the document is too deep or too large";

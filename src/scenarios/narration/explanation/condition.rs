@@ -62,6 +62,12 @@ pub enum Condition {
 }
 
 impl Condition {
+    /// Whether the control plane accepts no writes, or one of its components has no leader.
+    pub(super) fn is_outage(&self) -> bool {
+        *self <= Condition::EtcdUnreachable
+            || matches!(self, Condition::NoScheduler | Condition::NoControllers)
+    }
+
     /// Whether a diagnosis reports this condition once for each control plane process that has it.
     pub(super) const fn is_per_process(&self) -> bool {
         use Condition::{ApiServerDown, MemberDown, MemberIsolated, SlowDisk};

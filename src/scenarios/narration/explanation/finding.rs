@@ -41,6 +41,8 @@ pub struct Finding {
     pub field: &'static str,
     /// The fact that brought this state about.
     pub cause: Option<FactId>,
+    /// The faults or commands that the run recorded as the whole cause of this state. Empty if it recorded none.
+    pub(super) recorded: Vec<FactId>,
     pub wait: Option<Wait>,
     pub reasons: Vec<Finding>,
 }
@@ -54,6 +56,7 @@ impl Finding {
             object: None,
             field: "",
             cause: None,
+            recorded: Vec::new(),
             wait: None,
             reasons: Vec::new(),
         }
@@ -74,6 +77,26 @@ impl Finding {
 
     pub(super) fn caused_by(self, cause: Option<FactId>) -> Finding {
         Finding { cause, ..self }
+    }
+
+    pub(super) fn recorded(self, facts: impl IntoIterator<Item = FactId>) -> Finding {
+        Finding { recorded: facts.into_iter().collect(), ..self }
+    }
+
+    /// The recorded causes of this finding, or else of all its reasons. `None` if a reason has no recorded cause.
+    pub(super) fn recorded_causes(&self) -> Option<Vec<FactId>> {
+        if !self.recorded.is_empty() {
+            return Some(self.recorded.clone());
+        }
+        // The reasons of an outage also list the stopped processes that it does not depend on.
+        if self.condition.is_outage() {
+            return None;
+        }
+        let mut causes = Vec::new();
+        for reason in self.reasons.iter().filter(|reason| reason.level != FindingLevel::Remark) {
+            causes.extend(reason.recorded_causes()?);
+        }
+        (!causes.is_empty()).then_some(causes)
     }
 
     pub(super) fn waiting(self, wait: Option<Wait>) -> Finding {
@@ -182,8 +205,7 @@ pub fn flatten<'f>(findings: impl IntoIterator<Item = &'f Finding>) -> Vec<(usiz
         lines: &mut Vec<(usize, &'f Finding)>,
     ) {
         // An outage of the control plane is the same for every object whose diagnosis reports it.
-        let is_shared = finding.condition <= Condition::EtcdUnreachable
-            || matches!(finding.condition, Condition::NoScheduler | Condition::NoControllers);
+        let is_shared = finding.condition.is_outage();
         let is_same = |other: &Finding| {
             other.text == finding.text && (is_shared || other.object == finding.object)
         };

@@ -11,9 +11,11 @@
 //! | `condition` | the classes of findings that a headline distinguishes |
 //! | `diagnosis` | the rules that produce findings, one file for each kind of subject |
 //! | `waits` | timeouts and other waits, each with the setting or field that decides its length |
+//! | `lease_waits` | the wait for the expiry of a leader's Lease |
 //! | `wait_limits` | the longest wait for which a setting can account |
 //! | `chain` | the causal chain, and the rules that account for the time between two facts |
-//! | `causes` | the steps that cause a problem, found by replays |
+//! | `recorded_faults` | the fault that stopped a process or cut a link, and the command that deleted an object |
+//! | `causes` | the steps that cause a problem: the recorded ones, or else those that replays find |
 //! | `subjects` | resolves a name to subjects |
 //! | `history` | the problems that a subject has had, each with its phases |
 //! | `failed_verdict` | the diagnosis with which a failed verdict begins |
@@ -26,6 +28,8 @@ mod explainer;
 mod failed_verdict;
 mod finding;
 mod history;
+mod lease_waits;
+mod recorded_faults;
 mod subjects;
 mod wait_limits;
 mod waits;

@@ -234,15 +234,6 @@ impl Explainer<'_> {
         })
     }
 
-    pub(super) fn lease_wait(&self, component: &str, since: SimTime) -> Wait {
-        let name = format!("{component}.leader-elect-lease-duration");
-        let length = self.duration_setting(&name);
-        let retry = self.duration_setting(&format!("{component}.leader-elect-retry-period"));
-        let args: Args<'_> = &[("value", &self.span(length)), ("retry", &self.span(retry))];
-        let wait = self.wait(WaitKind::Lease, since, WaitText::Lease, args);
-        self.set_by_setting(wait.due(since + length), &name)
-    }
-
     /// The latest change that put a taint on a node.
     pub(super) fn taint_added(&self, node: &str, taint: &Taint, before: FactId) -> Option<FactId> {
         let is_same = |other: &Taint| other.key == taint.key && other.effect == taint.effect;

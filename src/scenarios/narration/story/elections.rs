@@ -108,9 +108,11 @@ fn tell_lost_rounds(timeline: &mut Timeline, rounds: &[Candidacy], lang: Lang) {
 impl Candidacy {
     fn victory_line(&self, run: &Run, lang: Lang) -> StoryLine {
         let mut args = vec![("member", self.member.clone()), ("term", self.term.to_string())];
-        let mut line = match count_votes(run, self.term) {
-            Some((votes, voters)) => {
-                args.extend([("votes", votes.to_string()), ("voters", voters.to_string())]);
+        let mut line = match run.seen().and_then(|seen| seen.elections.victory(self.at, self.term))
+        {
+            Some(victory) => {
+                args.push(("votes", victory.votes.len().to_string()));
+                args.push(("voters", victory.voter_count.to_string()));
                 StoryLine::new(self.at, LineSeverity::Lead, StoryText::Elected, &args)
             }
             None => StoryLine::new(self.at, LineSeverity::Lead, NarrationMessage::Elected, &args),
@@ -127,20 +129,4 @@ impl Candidacy {
         line.outcome = self.victory;
         line
     }
-}
-
-/// The number of votes for the leader of a term, and the number of voters. Members remember their vote only
-/// until the next term.
-fn count_votes(run: &Run, term: u64) -> Option<(usize, usize)> {
-    let world = run.sim().world();
-    let nodes: Vec<_> = (0..world.etcd().len())
-        .filter_map(|index| Some(world.etcd_member(index)?.node()))
-        .collect();
-    let leader =
-        nodes.iter().find(|node| node.term() == term && node.leader() == Some(node.id()))?;
-    let votes =
-        nodes.iter().filter(|node| node.term() == term && node.vote() == Some(leader.id())).count();
-    let is_current =
-        nodes.iter().all(|node| node.term() <= term) && votes >= leader.voters().majority();
-    is_current.then(|| (votes, leader.voters().ids().len()))
 }

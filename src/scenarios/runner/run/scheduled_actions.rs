@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use crate::etcd_properties;
 use crate::kernel::{ChunkedList, EventId, OrderedMap, SimTime, Span};
 use crate::missed_steps::{ExecutedStep, Preconditions};
-use crate::scenario::context::{DeferredAction, StepContext};
+use crate::scenario::context::{DeferredAction, FaultEnding, StepContext};
 use crate::scenario::plan::APPLY_AT;
 use crate::scenario::steps::Action;
 
@@ -46,6 +46,8 @@ pub(super) enum AgendaPriority {
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExecutionLog {
     steps: ChunkedList<ExecutedStep>,
+    /// The events that each user action created, with its number as a step.
+    actions: ChunkedList<(usize, RangeInclusive<EventId>)>,
     /// The events that a step created when it was retried or repeated, with the number of that step.
     retries: ChunkedList<(usize, RangeInclusive<EventId>)>,
     /// The events that started the initial `kubectl apply` commands.
@@ -103,6 +105,12 @@ impl Run {
         self.executed.steps.iter()
     }
 
+    pub(crate) fn executed_actions(
+        &self,
+    ) -> impl Iterator<Item = &(usize, RangeInclusive<EventId>)> {
+        self.executed.actions.iter()
+    }
+
     pub(crate) fn executed_retries(
         &self,
     ) -> impl Iterator<Item = &(usize, RangeInclusive<EventId>)> {
@@ -147,13 +155,17 @@ impl Run {
         follow_ups
     }
 
-    /// Executes a deferred action. The events of a retry are recorded as those of its step.
+    /// Executes a deferred action. The events of a retry, and of the end of a shutdown, are recorded as those of
+    /// its step.
     fn execute_follow_up(
         &mut self,
         follow_up: DeferredAction,
         step: Option<usize>,
     ) -> Vec<(Span, DeferredAction)> {
-        let is_retry = matches!(follow_up, DeferredAction::Act(_));
+        let is_retry = matches!(
+            follow_up,
+            DeferredAction::Act(_) | DeferredAction::End(_, FaultEnding::PowerOff(_))
+        );
         let first = EventId(self.sim.last_event().0 + 1);
         let follow_ups = self.step_context(&[]).go_on(follow_up);
         let events = first..=self.sim.last_event();
@@ -183,8 +195,12 @@ impl Run {
                 step = Some(self.plan.steps.len() + number);
                 let entry = self.actions.get(number).expect("a scheduled action exists");
                 self.check_etcd_for(&entry.action);
+                let first = EventId(self.sim.last_event().0 + 1);
                 self.begin_request((&entry.action, &entry.objects), Some(number));
-                self.step_context(&entry.objects).act(&entry.action)
+                let follow_ups = self.step_context(&entry.objects).act(&entry.action);
+                let events = first..=self.sim.last_event();
+                self.executed.actions.push((self.plan.steps.len() + number, events));
+                follow_ups
             }
             AgendaEntry::Bookmark(number) => {
                 self.mark_bookmark_reached(number);

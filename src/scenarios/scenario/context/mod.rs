@@ -4,6 +4,7 @@
 //! kubectl command. Both are timestamped and included in the run digest. A fault with a duration schedules
 //! its own end.
 
+mod active_partitions;
 mod deferred_actions;
 mod drained_nodes;
 mod election_trial;
@@ -56,6 +57,8 @@ struct NetworkFault {
     name: Option<String>,
     /// A description of the two sides.
     between: String,
+    /// The event with which the step reported the fault.
+    reported_by: EventId,
 }
 
 /// State shared between steps: active network and etcd member faults, and saved etcd snapshots.
@@ -179,7 +182,8 @@ impl<'r> StepContext<'r> {
         (name, between): (Option<&str>, String),
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().cut(a, b, both_ways);
-        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        let (name, reported_by) = (name.map(str::to_owned), self.sim.last_event());
+        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by });
         cut
     }
 
@@ -191,7 +195,8 @@ impl<'r> StepContext<'r> {
         (name, between): (Option<&str>, String),
     ) -> LinkFaultId {
         let cut = self.sim.links_mut().slow(a, b, extra);
-        self.active.cuts.insert(cut, NetworkFault { name: name.map(str::to_owned), between });
+        let (name, reported_by) = (name.map(str::to_owned), self.sim.last_event());
+        self.active.cuts.insert(cut, NetworkFault { name, between, reported_by });
         cut
     }
 

@@ -82,13 +82,15 @@ pub(crate) fn causes_json(causes: &Causes, problems: &[Problem], run: &Run, lang
             "object": problem.object().map(|(kind, key)| object_name(*kind, key)),
             "expectation": problem.expectation(), "status": causes.status_of(problem),
             "steps": steps.collect::<Value>(), "stopped_early": causes.has_stopped_early(problem),
+            "recorded": causes.is_recorded(problem),
         })
     };
     problems.iter().map(entry).collect()
 }
 
 /// Adds the causes of a failed run to its JSON report. The `cause` of an expectation is the step that the
-/// replays have confirmed, or else the first problem of its object. It is never a step that was not replayed.
+/// search for causes has named, or else the first problem of its object.
+/// It is never any other step.
 pub(crate) fn add_causes(value: &mut Value, run: &Run, report: &RunReport, lang: Lang) {
     let Some(observation) = run.seen() else { return };
     let problems = Problem::of_verdict(run, report);

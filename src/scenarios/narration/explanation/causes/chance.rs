@@ -8,11 +8,11 @@ use crate::explanation::explainer::Explainer;
 use crate::explanation::{Relation, flatten};
 use crate::kernel::OrderedSet;
 use crate::observe::FactId;
-use crate::runner::{Interruption, NumberedStep, Run};
+use crate::runner::{Interruption, Run};
 use crate::simulation_texts::Lang;
 use crate::wire::{FaultEffect, Note};
 
-use super::report::is_started_by;
+use super::commands::Command;
 use super::{Attribution, CauseSearch, top_level_owner};
 
 /// A difference of fewer lost requests between two replays may be noise.
@@ -29,7 +29,7 @@ pub(super) struct TracedLosses {
 }
 
 impl TracedLosses {
-    fn new(run: &Run, losses: &[FactId], steps: &[NumberedStep]) -> TracedLosses {
+    fn new(run: &Run, losses: &[FactId], steps: &[Command]) -> TracedLosses {
         let mut traced = TracedLosses { count: losses.len() as u64, steps: OrderedSet::new() };
         let Some(explainer) = Explainer::new(run, Lang::En) else { return traced };
         let mut starts: OrderedSet<FactId> = OrderedSet::new();
@@ -47,7 +47,7 @@ impl TracedLosses {
                 if link.relation != Relation::After
                     && explainer.observation.facts.is_beginning(link.fact)
                 {
-                    let causes = steps.iter().filter(|step| is_started_by(fact, step));
+                    let causes = steps.iter().filter(|step| step.has_started(fact));
                     traced.steps.extend(causes.map(|step| step.number));
                 }
             }
@@ -138,6 +138,6 @@ impl CauseSearch {
             return Ok(Attribution::Steps(kept));
         }
         let is_loss = self.problems[index].is_loss(self.replays.original());
-        Ok(if is_loss { Attribution::Chance } else { Attribution::NoSingleStep })
+        Ok(if is_loss { Attribution::Chance } else { Attribution::Unproven })
     }
 }

@@ -1,27 +1,32 @@
-//! Finds the steps that cause a problem, by replaying the run without each of them.
+//! Finds the steps that cause a problem: those that the run recorded, or else by replaying it without each step.
 //!
-//! Invariant: a step is named only if the replay without it does not have the problem, or loses almost none of
-//! its requests. For a few requests, the step must also be on their causal chain.
+//! Invariant: a replay names a step only if it could have shown the problem, and does not have it or loses almost
+//! none of its requests. For a few requests, the step must also be on their causal chain.
 //!
 //! | File | Contents |
 //! |---|---|
+//! | `recorded` | the causes that need no replay |
+//! | `commands` | the steps that are named and omitted together |
+//! | `obstacles` | the replays that cannot show a problem |
 //! | `problem` `same_problem` | a problem, and whether a replay has it too |
 //! | `chance` | differences between replays that may be noise |
 //! | `renamed_pods` | steps that miss their pod, because a replay names it differently |
 //! | `report` | the sentences of the result, and its effect on a causal chain |
 
 mod chance;
+mod commands;
+mod obstacles;
 mod problem;
+mod recorded;
 mod renamed_pods;
 mod report;
 mod same_problem;
 
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, StableSort as _};
-use crate::runner::{Interruption, NumberedStep, Replays, Run, Variation};
-use crate::scenario::source::Span;
-use crate::scenario::steps::Action;
+use crate::runner::{Interruption, Replays, Run, Variation};
 
 use chance::{NOISE_THRESHOLD, TracedLosses};
+use commands::Command;
 use problem::Sighting;
 pub use problem::{Problem, top_level_owner};
 use renamed_pods::NamedPods;
@@ -36,9 +41,11 @@ const REPLAY_BUDGET: usize = 20;
 /// How many of the last steps before a problem a partial search tries first.
 const RECENT_STEPS: usize = 2;
 
-/// What the replays show about the cause of one problem.
+/// What is known about the cause of one problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Attribution {
+    /// The run recorded the steps with these numbers as the cause.
+    Recorded(Vec<usize>),
     /// The problem disappears if any one of the steps with these numbers is omitted.
     Steps(Vec<usize>),
     /// If this step is omitted, the problem disappears, but the same object has a different problem.
@@ -55,9 +62,9 @@ enum Attribution {
     OverLimit,
     /// A partial search has found no cause.
     OverBudget,
-    /// An unchanged replay does not reproduce the problem, for example a pod's problem that its workload does
-    /// not report. Every step would then appear to be a cause.
-    NotReproduced,
+    /// The replays prove nothing: those that lack the problem could not have shown it, or even an unchanged one
+    /// lacks it, as with a pod's problem that its workload does not report.
+    Unproven,
 }
 
 /// A step whose omission greatly reduces the number of lost requests, but not to zero.
@@ -85,7 +92,9 @@ struct Conclusion {
 #[derive(Clone, Debug)]
 pub struct CauseSearch {
     problems: Vec<Problem>,
-    steps: Vec<NumberedStep>,
+    /// The problems whose causes are recorded. They are not in `problems`.
+    recorded: Vec<Conclusion>,
+    steps: Vec<Command>,
     /// The times at which every replay is inspected. All problems share the same replays.
     stops: Vec<SimTime>,
     replays: Replays<Vec<Sighting>>,
@@ -94,15 +103,6 @@ pub struct CauseSearch {
     /// The traced losses, by the index of their problem.
     traced: OrderedMap<usize, TracedLosses>,
     named_pods: NamedPods,
-}
-
-/// Whether Prova generated the step for a run of plain manifests, for example to trigger a CronJob's first
-/// run. The user did not write such a step, and so cannot correct it.
-fn is_generated(run: &Run, step: &NumberedStep) -> bool {
-    let planned = run.plan().steps.get(step.number);
-    run.plan().is_bare
-        && matches!(step.action, Action::CreateJob(_) | Action::Apply(_))
-        && planned.is_some_and(|planned| planned.action.span == Span::default())
 }
 
 /// Searches for the causes of problems of a run, without pausing.
@@ -120,15 +120,30 @@ impl CauseSearch {
                 problems.remove(index);
             }
         }
+        let steps = Command::all_of(run);
+        let mut recorded = Vec::new();
+        problems.retain(|problem| {
+            let Some(numbers) = recorded::steps(run, &problem.recorded, &steps) else {
+                return true;
+            };
+            recorded.push(Conclusion {
+                problem: problem.clone(),
+                attribution: Attribution::Recorded(numbers),
+                contributions: Vec::new(),
+                is_partial: false,
+                holds_without: false,
+            });
+            false
+        });
+
         let mut stops: Vec<SimTime> =
             problems.iter().flat_map(|problem| problem.stops(run)).collect();
         stops.sort_unstable();
         stops.dedup();
-        let mut steps = run.numbered_steps();
-        steps.retain(|step| step.at <= run.now() && !is_generated(run, step));
         CauseSearch {
             named_pods: NamedPods::new(run, &steps),
             problems,
+            recorded,
             steps,
             stops,
             replays: Replays::new(run),
@@ -140,7 +155,7 @@ impl CauseSearch {
     /// Replays at most `events` events. Returns the result if the search has ended.
     pub fn advance(&mut self, events: u64) -> Option<Causes> {
         self.replays.allow(events);
-        let mut conclusions = Vec::new();
+        let mut conclusions = self.recorded.clone();
         for index in 0..self.problems.len() {
             let problem = self.problems[index].clone();
             let earlier = self.steps.iter().filter(|step| step.at <= problem.at);
@@ -217,13 +232,18 @@ impl CauseSearch {
                 sighting.missed_steps = self.named_pods.missed_steps(replay);
             }
         };
-        let variation = Variation::without(omitted.iter().copied());
+        let commands = self.steps.iter().filter(|command| omitted.contains(&command.number));
+        let steps = commands.flat_map(|command| &command.steps);
+        let variation = Variation::without(steps.map(|step| step.number));
         let sightings = self.replays.result(&variation, &self.stops, &examine)?;
         self.replayed.insert(key);
         let mut sighting = sightings.get(index).cloned().unwrap_or_default();
         if sighting.lost > 0 && !omitted.is_empty() && !self.problems[index].is_failure() {
             let lost_with = self.without(index, &[])?.lost;
             sighting.is_present = sighting.lost * 100 > lost_with * NEGLIGIBLE_LOSS_PERCENT;
+        }
+        if !sighting.is_present && !omitted.is_empty() && sighting.obstacles.is_any() {
+            sighting.is_blind = sighting.has_new_obstacle(&self.without(index, &[])?);
         }
         Ok(sighting)
     }
@@ -238,7 +258,7 @@ impl CauseSearch {
             return Err(Interruption::OverLimit);
         }
         if self.problems[index].is_diagnosed() && !self.without(index, &[])?.is_present {
-            return Ok(Attribution::NotReproduced);
+            return Ok(Attribution::Unproven);
         }
         if self.steps.len() < REPLAY_BUDGET || steps.len() <= REPLAY_BUDGET / 4 {
             return self.compare_replays(index, steps);
@@ -296,6 +316,9 @@ impl CauseSearch {
         for &step in steps {
             let (lost_with, lost_without) =
                 (self.without(index, &[])?.lost, self.without(index, &[step])?.lost);
+            if self.without(index, &[step])?.is_blind {
+                continue;
+            }
             let is_explained =
                 attribution.steps().contains(&step) && (is_exact || lost_without == 0);
             if !is_explained
@@ -318,8 +341,7 @@ impl CauseSearch {
         let sightings = steps.iter().map(|step| self.without(index, &[*step]));
         let sightings = sightings.collect::<Result<Vec<_>, _>>()?;
         let positions = 0..steps.len();
-        let is_needed = |sighting: &Sighting| !sighting.is_present && !sighting.lacks_object;
-        let mut needed: Vec<usize> = positions.filter(|at| is_needed(&sightings[*at])).collect();
+        let mut needed: Vec<usize> = positions.filter(|at| disproves(&sightings[*at])).collect();
         // The step that creates an object is trivially required for each of its problems. It counts as a
         // cause only if the problem's other preconditions already hold.
         let creation = sightings.iter().rposition(|sighting| sighting.lacks_object);
@@ -355,7 +377,11 @@ impl CauseSearch {
         if let Some(position) = sightings.iter().rposition(has_other_losses) {
             return Ok(Attribution::HidingStep(steps[position]));
         }
-        self.attribute_without_all(index, steps)
+        let attribution = self.attribute_without_all(index, steps)?;
+        if attribution == Attribution::NoSingleStep && !sightings.iter().all(has_problem) {
+            return Ok(Attribution::Unproven);
+        }
+        Ok(attribution)
     }
 
     /// Attributes a problem that remains whichever of `steps` is omitted.
@@ -403,8 +429,7 @@ impl CauseSearch {
                 continue;
             }
             let is_repair = self.without(index, &omitted).and_then(|sighting| {
-                let is_healthy = |bare: Sighting| !bare.is_present && !bare.lacks_object;
-                Ok(has_problem(&sighting) && is_healthy(self.without(index, steps)?))
+                Ok(has_problem(&sighting) && disproves(&self.without(index, steps)?))
             });
             match is_repair {
                 Ok(is_repair) => kept.retain(|other| *other != position || !is_repair),
@@ -425,7 +450,8 @@ impl CauseSearch {
         original: &Sighting,
     ) -> Result<bool, Interruption> {
         for kept in (0..=position).rev() {
-            if !has_problem(&self.without(index, &steps[kept..])?) {
+            let before = self.without(index, &steps[kept..])?;
+            if !has_problem(&before) && (before.lacks_object || !before.is_blind) {
                 let others = [&steps[kept..position], &steps[position + 1..]].concat();
                 let sighting = self.without(index, &others)?;
                 return Ok(has_problem(&sighting) && is_same_class(&sighting, original));
@@ -437,6 +463,11 @@ impl CauseSearch {
 
 fn has_problem(sighting: &Sighting) -> bool {
     sighting.is_present && !sighting.lacks_object
+}
+
+/// Whether a replay could have shown the problem, and does not have it.
+fn disproves(sighting: &Sighting) -> bool {
+    !sighting.is_present && !sighting.lacks_object && !sighting.is_blind
 }
 
 /// Whether two problems have the same class. An unclassified problem matches every class.

@@ -12,8 +12,8 @@ use crate::explanation::failed_verdict::{
 use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
 use crate::explanation::{diagnose_object, explain};
 use crate::fact_sentence::object_name;
-use crate::kernel::{SimTime, Slot, Span};
-use crate::observe::{Fact, FactId, FactKind};
+use crate::kernel::{SimTime, Span};
+use crate::observe::{FactId, FactKind};
 use crate::runner::{ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
@@ -21,21 +21,18 @@ use crate::verdict::failures_to_diagnose;
 use crate::wire::Note;
 use crate::wire::observer_notes::RequestLossReason;
 
+use super::obstacles::{Obstacles, finished_requests, has_lasting_outage};
+use super::recorded;
 use super::report::CauseText;
-use super::same_problem::{count_problems, has_condition, is_leaderless, is_same_failure};
+use super::same_problem::{
+    ProcessExit, count_problems, has_condition, is_leaderless, is_same_failure,
+};
 
 /// How long before and after its original time a problem is looked for in a replay, whose events shift
 /// slightly.
 const TIME_MARGIN: Span = Span::secs(5);
 /// The maximum number of owner references between a pod and its workload.
 const MAX_OWNER_DEPTH: usize = 3;
-
-/// Identifies a fault across replays.
-#[derive(Clone, Debug, PartialEq)]
-struct FaultId {
-    at: SimTime,
-    processes: Vec<Slot>,
-}
 
 #[derive(Clone, Debug, PartialEq)]
 enum Symptom {
@@ -47,8 +44,8 @@ enum Symptom {
     /// The subject's diagnosis reports this condition for at least this many control plane processes. They are
     /// counted and not named, because a replay may elect another leader, which a step then targets.
     Processes(Subject, Discriminant<Condition>, usize),
-    /// The subject's diagnosis reports a process that is affected by this fault.
-    FaultyProcess(Subject, FaultId),
+    /// A process has exited by itself, as this one did.
+    Exit(ProcessExit),
     /// The cluster's diagnosis reports that the API server rejects this component.
     Forbidden(Condition),
     /// This client, or any client, loses a request after this time, perhaps by a field of this object.
@@ -61,6 +58,8 @@ pub struct Problem {
     symptom: Symptom,
     /// The object that has the problem. For a pod with a controller, this is its workload.
     object: Option<(Kind, ObjectKey)>,
+    /// The faults and commands that the run recorded as the problem's cause. Empty if only a replay can tell.
+    pub(super) recorded: Vec<FactId>,
     /// When the problem was observed. A later step cannot have caused it.
     pub at: SimTime,
 }
@@ -77,9 +76,13 @@ pub(super) struct Sighting {
     /// Whether the replay never created the object that has the problem in the original run.
     pub(super) lacks_object: bool,
     pub(super) class: Option<ProblemClass>,
+    pub(super) obstacles: Obstacles,
+    /// Whether the replay lacks the problem, but could not have shown it. Such a replay proves nothing.
+    pub(super) is_blind: bool,
     /// The number of lost requests, if they are the problem.
     pub(super) lost: u64,
     earlier_losses: u64,
+    earlier_requests: u64,
     /// How the requests of the run so far were lost, by client.
     pub(super) loss_kinds: Vec<(Str, RequestLossReason)>,
     /// Whether the replay never created the object whose field loses the requests in the original run.
@@ -127,21 +130,16 @@ fn lost_requests(run: &Run, client: Option<&Str>) -> u64 {
     counted.map(|(_, counts)| counts.lost()).sum()
 }
 
-/// The fault that directly caused a finding.
-fn fault_of(run: &Run, finding: &Finding) -> Option<FaultId> {
-    let (facts, cause) = (&run.seen()?.facts, finding.cause?);
-    let is_fault = |fact: &&Fact| matches!(fact.what, FactKind::Noted(Note::Fault { .. }));
-    let fault = facts.get(cause).filter(is_fault)?;
-    let FactKind::Noted(Note::Fault { actors, .. }) = &fault.what else { return None };
-    Some(FaultId { at: fault.at, processes: actors.to_vec() })
-}
-
 /// The first object in a finding that has a wrong field.
 fn faulty_object(finding: &Finding) -> Option<(Kind, ObjectKey)> {
     finding.path().find(|part| !part.field.is_empty())?.object.clone()
 }
 
 impl Problem {
+    const fn new(symptom: Symptom, object: Option<(Kind, ObjectKey)>, at: SimTime) -> Problem {
+        Problem { symptom, object, recorded: Vec::new(), at }
+    }
+
     /// Returns a problem for each of the verdict's first few failure reasons, or none if the run does not
     /// fail.
     pub fn of_verdict(run: &Run, report: &RunReport) -> Vec<Problem> {
@@ -157,7 +155,8 @@ impl Problem {
                 run.now()
             };
             let object = subject.and_then(|(_, subject)| object_of(run, &subject));
-            Problem { symptom: Symptom::Verdict(reason.cause.clone()), object, at }
+            let problem = Problem::new(Symptom::Verdict(reason.cause.clone()), object, at);
+            Problem { recorded: recorded::of_failure(run, &reason.cause), ..problem }
         });
         problems.collect()
     }
@@ -169,12 +168,27 @@ impl Problem {
         subject: &Subject,
         explanation: &Explanation,
     ) -> Option<Problem> {
-        let at = explanation.at;
-        let client = if let Subject::Client(name) = subject { Some(name.clone()) } else { None };
         let mut findings = explanation.diagnosis.iter();
         let Some(finding) = findings.find(|finding| finding.level == FindingLevel::Problem) else {
-            return Problem::of_losses(run, Some(client?));
+            let Subject::Client(name) = subject else { return None };
+            return Problem::of_losses(run, Some(name.clone()));
         };
+        let problem = Problem::to_replay(run, subject, explanation, finding)?;
+        Some(Problem {
+            recorded: recorded::of_finding(run, subject, explanation, finding),
+            ..problem
+        })
+    }
+
+    /// What a replay is searched for, if the cause of an explanation's first problem is not recorded.
+    fn to_replay(
+        run: &Run,
+        subject: &Subject,
+        explanation: &Explanation,
+        finding: &Finding,
+    ) -> Option<Problem> {
+        let at = explanation.at;
+        let client = if let Subject::Client(name) = subject { Some(name.clone()) } else { None };
         if let Subject::Fact(id) = subject {
             // Fact IDs differ between a run and its replay, so the request is identified by its client and time.
             let fact = run.seen()?.facts.get(*id)?;
@@ -188,29 +202,26 @@ impl Problem {
             let period = TIME_MARGIN.saturating_mul(7);
             let symptom =
                 Symptom::LostRequests(client, at.saturating_sub(period), faulty_object(finding));
-            return Some(Problem { symptom, object: None, at: at + TIME_MARGIN });
+            return Some(Problem::new(symptom, None, at + TIME_MARGIN));
         }
+        if finding.object.is_some() || matches!(subject, Subject::Object(..)) {
+            return Some(Problem::of_diagnosis(run, subject, finding, at));
+        }
+
+        // Several processes can have the same condition, so the condition alone does not identify one.
         let condition = discriminant(&finding.condition);
         let count = count_problems(explanation, condition);
-        if count > 1
-            && finding.condition.is_per_process()
-            && !matches!(subject, Subject::Object(..))
-        {
-            let symptom = Symptom::Processes(subject.clone(), condition, count);
-            return Some(Problem { symptom, object: None, at });
-        }
-        // Several processes can have the same condition, so the condition alone does not identify one.
-        if finding.object.is_none() && !matches!(subject, Subject::Object(..)) {
-            let symptom = match fault_of(run, finding).filter(|_| finding.is_about_process()) {
-                Some(fault) => Some(Symptom::FaultyProcess(subject.clone(), fault)),
-                None => matches!(finding.condition, Condition::ComponentForbidden(_))
-                    .then(|| Symptom::Forbidden(finding.condition.clone())),
+        let symptom =
+            if count > 1 && finding.condition.is_per_process() && *subject != Subject::Cluster {
+                Symptom::Processes(subject.clone(), condition, count)
+            } else if let Some(exit) = ProcessExit::of(run, finding) {
+                Symptom::Exit(exit)
+            } else if matches!(finding.condition, Condition::ComponentForbidden(_)) {
+                Symptom::Forbidden(finding.condition.clone())
+            } else {
+                return Some(Problem::of_diagnosis(run, subject, finding, at));
             };
-            if let Some(symptom) = symptom {
-                return Some(Problem { symptom, object: None, at });
-            }
-        }
-        Some(Problem::of_diagnosis(run, subject, finding, at))
+        Some(Problem::new(symptom, None, at))
     }
 
     /// The problem of a finding that a replay is searched for by its object and its condition.
@@ -225,7 +236,7 @@ impl Problem {
         let object = object_of(run, &subject);
         if is_about_lost_data {
             let symptom = Symptom::Diagnosis(Subject::Cluster, Some(condition));
-            return Problem { symptom, object, at };
+            return Problem::new(symptom, object, at);
         }
         let subject = object.clone().map_or(subject, |(kind, key)| Subject::Object(kind, key));
         // The condition of a workload changes with harmless steps, such as a restart, so it is not compared.
@@ -239,23 +250,19 @@ impl Problem {
         } else {
             outage.map(|outage| discriminant(&outage.condition))
         };
-        Problem { symptom: Symptom::Diagnosis(subject, condition), object, at }
+        Problem::new(Symptom::Diagnosis(subject, condition), object, at)
     }
 
     /// All requests that a client, or any client, has lost so far.
     pub fn of_losses(run: &Run, client: Option<Str>) -> Option<Problem> {
         let has_losses = lost_requests(run, client.as_ref()) > 0;
         let symptom = Symptom::LostRequests(client, SimTime::ZERO, None);
-        has_losses.then(|| Problem { symptom, object: None, at: run.now() })
+        has_losses.then(|| Problem::new(symptom, None, run.now()))
     }
 
     /// The requests that a client loses in a period, mostly for the reason in `finding`.
     pub(crate) fn of_period(client: Str, from: SimTime, to: SimTime, finding: &Finding) -> Problem {
-        Problem {
-            symptom: Symptom::LostRequests(Some(client), from, faulty_object(finding)),
-            object: None,
-            at: to,
-        }
+        Problem::new(Symptom::LostRequests(Some(client), from, faulty_object(finding)), None, to)
     }
 
     /// The problem of one finding in the diagnosis of the cluster.
@@ -337,6 +344,11 @@ impl Problem {
         self.object.as_ref()
     }
 
+    /// Whether a `cause:` line can name the problem.
+    pub fn has_label(&self, run: &Run) -> bool {
+        self.label(run, Lang::En).is_some()
+    }
+
     /// A short name that distinguishes this problem from the others in its run.
     pub(super) fn label(&self, run: &Run, lang: Lang) -> Option<String> {
         if let Symptom::LostRequests(..) = &self.symptom {
@@ -357,7 +369,7 @@ impl Problem {
             Symptom::Verdict(_) => vec![at, original.now().max(at)],
             Symptom::Diagnosis(..)
             | Symptom::Processes(..)
-            | Symptom::FaultyProcess(..)
+            | Symptom::Exit(_)
             | Symptom::Forbidden(_) => {
                 vec![at.saturating_sub(TIME_MARGIN), at, at + TIME_MARGIN]
             }
@@ -374,8 +386,15 @@ impl Problem {
         if let Some(object) = &self.object {
             seen.lacks_object = has_existed(original, object) && !has_existed(replay, object);
         }
+        if stop == self.at {
+            let is_about_state =
+                self.written_expectation(original).is_some() && !self.is_loss(original);
+            seen.obstacles.has_outage = !is_about_state && has_lasting_outage(replay);
+        }
         if let Some((kind, key)) = self.object.as_ref().filter(|_| stop == self.at) {
             let finding = diagnose_object(replay, (*kind, key), Lang::En);
+            seen.obstacles.has_other_problem =
+                finding.as_ref().is_some_and(|finding| self.is_hidden_by(finding));
             seen.class = finding.and_then(|finding| {
                 let field = finding.deepest().field;
                 Some((discriminant(&finding.into_classified()?.condition), field))
@@ -392,34 +411,38 @@ impl Problem {
         seen.is_present |= match &self.symptom {
             Symptom::Verdict(cause) => {
                 seen.lost = lost_requests(replay, None);
+                seen.obstacles.lacks_requests =
+                    self.is_loss(original) && finished_requests(replay, None) == 0;
                 stops.last() == Some(&stop) && self.fails(cause, replay, &mut seen.holds)
             }
             Symptom::Diagnosis(subject, condition) => has_condition(replay, subject, *condition),
             Symptom::Processes(subject, condition, count) => {
                 count_problems(&explain(replay, subject, Lang::En), *condition) >= *count
             }
-            Symptom::FaultyProcess(subject, fault) => {
-                let findings = explain(replay, subject, Lang::En).diagnosis;
-                let processes = findings.iter().filter(|finding| finding.object.is_none());
-                let steps = original.plan().steps.iter().filter(|step| step.at == fault.at).count();
-                // A replay may elect another leader, so the process counts only among simultaneous faults.
-                processes
-                    .filter_map(|finding| fault_of(replay, finding))
-                    .any(|other| other == *fault || steps <= 1 && other.at == fault.at)
-            }
+            Symptom::Exit(exit) => exit.is_in(original, replay),
             Symptom::Forbidden(condition) => {
                 let findings = explain(replay, &Subject::Cluster, Lang::En).diagnosis;
                 findings.iter().any(|finding| finding.condition == *condition)
             }
             Symptom::LostRequests(client, from, _) if stop == *from => {
                 seen.earlier_losses = lost_requests(replay, client.as_ref());
+                seen.earlier_requests = finished_requests(replay, client.as_ref());
                 false
             }
             Symptom::LostRequests(client, ..) => {
                 seen.lost = lost_requests(replay, client.as_ref()) - seen.earlier_losses;
+                seen.obstacles.lacks_requests =
+                    finished_requests(replay, client.as_ref()) == seen.earlier_requests;
                 seen.lost > 0
             }
         };
+    }
+
+    /// Whether a finding about the problem's object would keep its diagnosis from reporting the problem.
+    fn is_hidden_by(&self, finding: &Finding) -> bool {
+        // Lost data shows only once the program that reads it runs.
+        let is_about_lost_data = matches!(self.symptom, Symptom::Diagnosis(Subject::Cluster, _));
+        is_about_lost_data || self.is_diagnosed() && finding.level == FindingLevel::Problem
     }
 
     /// The object whose field loses the requests: the recorded one, or else the one that still loses them.

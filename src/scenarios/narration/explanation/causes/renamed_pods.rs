@@ -6,13 +6,13 @@
 use crate::api::{Kind, ObjectKey, ObjectMeta};
 use crate::kernel::OrderedMap;
 use crate::observe::FactKind;
-use crate::runner::{Interruption, NumberedStep, Run};
+use crate::runner::{Interruption, Run};
 use crate::wire::Note;
 
 use super::CauseSearch;
 use super::chance::NOISE_THRESHOLD;
+use super::commands::Command;
 use super::problem::has_existed;
-use super::report::is_started_by;
 
 /// The pods that steps refer to by a generated name, each with the number of its step.
 #[derive(Clone, Debug)]
@@ -25,16 +25,18 @@ fn has_generated_name(pod: &ObjectMeta) -> bool {
 }
 
 impl NamedPods {
-    pub(super) fn new(run: &Run, steps: &[NumberedStep]) -> NamedPods {
-        let mut targets: Vec<(usize, String)> =
-            steps.iter().map(|step| (step.number, step.action.whom())).collect();
+    pub(super) fn new(run: &Run, commands: &[Command]) -> NamedPods {
+        let mut targets: Vec<(usize, String)> = Vec::new();
+        for command in commands {
+            targets.extend(command.steps.iter().map(|step| (command.number, step.action.whom())));
+        }
         let mut generated: OrderedMap<&str, &ObjectKey> = OrderedMap::new();
         for (_, fact) in run.seen().into_iter().flat_map(|observation| observation.facts.iter()) {
             if let FactKind::Noted(Note::Fault { target, .. }) = &fact.what {
                 // The action of a fault without a duration reports no target, so it is read from the fault's note.
-                let faults = steps
-                    .iter()
-                    .filter(|step| is_started_by(fact, step) && step.action.whom().is_empty());
+                let faults = commands.iter().filter(|command| {
+                    command.has_started(fact) && command.steps[0].action.whom().is_empty()
+                });
                 targets.extend(faults.map(|step| (step.number, target.to_string())));
             } else if let FactKind::Changed(change) = &fact.what
                 && change.kind == Kind::Pod

@@ -6,9 +6,10 @@ use crate::failure_cause::describe_cause;
 use crate::kernel::SimTime;
 use crate::number_format::{compact_timestamp, format_count};
 use crate::observe::{Fact, FactId};
-use crate::runner::{MAX_REPLAYED_EVENTS, NumberedStep, Run};
+use crate::runner::{MAX_REPLAYED_EVENTS, Run};
 use crate::simulation_texts::{Key as _, Lang};
 
+use super::commands::Command;
 use super::{Attribution, Conclusion, Problem};
 
 /// The maximum number of steps whose share of the lost requests is printed for one problem.
@@ -35,7 +36,7 @@ crate::simulation_texts::texts! {
     }
 }
 
-/// A step without which a problem does not occur.
+/// A step that causes a problem. For a typed command with several requests, it is the first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BlamedStep {
@@ -47,22 +48,12 @@ pub struct BlamedStep {
     pub text: String,
 }
 
-/// The causes of some problems of a run, as replays have established them.
+/// The causes of some problems of a run, as the run recorded them or replays have established them.
 #[derive(Clone, Debug, Default)]
 pub struct Causes {
     conclusions: Vec<Conclusion>,
-    steps: Vec<NumberedStep>,
+    steps: Vec<Command>,
     is_large: bool,
-}
-
-/// Whether a fault or a command was started by this step.
-pub(super) fn is_started_by(fact: &Fact, step: &NumberedStep) -> bool {
-    step.events.as_ref().map_or(fact.at == step.at, |events| events.contains(&fact.event))
-        || is_started_late_by(fact, step)
-}
-
-fn is_started_late_by(fact: &Fact, step: &NumberedStep) -> bool {
-    step.later_events.iter().any(|events| events.contains(&fact.event))
 }
 
 impl Attribution {
@@ -70,9 +61,20 @@ impl Attribution {
         matches!(self, Attribution::OverLimit | Attribution::OverBudget)
     }
 
+    /// Whether both name the same steps, or give the same reason for naming none.
+    fn has_same_lines(&self, other: &Attribution) -> bool {
+        use Attribution::{Recorded, Steps};
+        match (self, other) {
+            (Recorded(left), Steps(right)) | (Steps(left), Recorded(right)) => {
+                left.len() == 1 && left == right
+            }
+            _ => self == other,
+        }
+    }
+
     pub(super) fn steps(&self) -> &[usize] {
         match self {
-            Attribution::Steps(steps) => steps,
+            Attribution::Recorded(steps) | Attribution::Steps(steps) => steps,
             Attribution::HidingStep(step) => std::slice::from_ref(step),
             Attribution::NoStep
             | Attribution::NeverHappens
@@ -80,13 +82,13 @@ impl Attribution {
             | Attribution::Chance
             | Attribution::OverLimit
             | Attribution::OverBudget
-            | Attribution::NotReproduced => &[],
+            | Attribution::Unproven => &[],
         }
     }
 }
 
 impl Causes {
-    pub(super) fn new(run: &Run, steps: &[NumberedStep], conclusions: Vec<Conclusion>) -> Causes {
+    pub(super) fn new(run: &Run, steps: &[Command], conclusions: Vec<Conclusion>) -> Causes {
         Causes { conclusions, steps: steps.to_vec(), is_large: run.is_large() }
     }
 
@@ -101,6 +103,11 @@ impl Causes {
     /// Whether the search has a result for a problem. It has none if no step came before the problem.
     pub fn has_searched(&self, problem: &Problem) -> bool {
         self.conclusion(problem).is_some()
+    }
+
+    /// Whether the run recorded the problem's causes, so that nothing was replayed for it.
+    pub fn is_recorded(&self, problem: &Problem) -> bool {
+        matches!(self.attribution(problem), Some(Attribution::Recorded(_)))
     }
 
     /// Whether the search for a problem's causes ended before it had tried every step.
@@ -118,20 +125,20 @@ impl Causes {
 
     fn describe_steps(&self, numbers: &[usize], run: &Run, lang: Lang) -> Vec<BlamedStep> {
         let steps = self.steps.iter().filter(|step| numbers.contains(&step.number));
-        let describe = |step: &NumberedStep| {
+        let describe = |step: &Command| {
             let fact = run.seen().and_then(|observation| {
                 let mut facts = observation.facts.iter().skip_while(|(_, fact)| fact.at < step.at);
                 let is_start = |(id, fact): &(FactId, &Fact)| {
-                    observation.facts.is_beginning(*id) && is_started_by(fact, step)
+                    observation.facts.is_beginning(*id) && step.has_started(fact)
                 };
                 facts.find(is_start).map(|(id, _)| id)
             });
             let text = fact.and_then(|fact| Some(describe_cause(fact, run.seen()?, lang)?.1));
-            let text =
-                text.unwrap_or_else(|| format!("{}({})", step.action.word(), step.action.whom()));
+            let action = &step.steps[0].action;
+            let text = text.unwrap_or_else(|| format!("{}({})", action.word(), action.whom()));
             // A step that had to wait for its target is dated by the time at which it struck.
             let start = fact.and_then(|id| run.seen()?.facts.get(id));
-            let late = start.filter(|start| is_started_late_by(start, step));
+            let late = start.filter(|start| step.has_started_late(start));
             BlamedStep {
                 number: step.number,
                 at: late.map_or(step.at, |start| start.at),
@@ -142,14 +149,17 @@ impl Causes {
         steps.map(describe).collect()
     }
 
-    /// The status string of a problem in the JSON output.
+    /// The status string of a problem in the JSON output. Programs test for `replayed` to learn whether steps are
+    /// named, so recorded causes have that status too.
     pub fn status_of(&self, problem: &Problem) -> &'static str {
         match self.attribution(problem) {
-            Some(Attribution::Steps(_) | Attribution::HidingStep(_)) => "replayed",
+            Some(Attribution::Recorded(_) | Attribution::Steps(_) | Attribution::HidingStep(_)) => {
+                "replayed"
+            }
             Some(Attribution::NoStep | Attribution::NeverHappens) | None => "no-step",
             Some(Attribution::NoSingleStep) => "no-single-step",
             Some(Attribution::OverLimit | Attribution::OverBudget) => "over-limit",
-            Some(Attribution::NotReproduced | Attribution::Chance) => "not-determined",
+            Some(Attribution::Unproven | Attribution::Chance) => "not-determined",
         }
     }
 
@@ -165,7 +175,7 @@ impl Causes {
         let mut groups: Vec<(&Attribution, Vec<&Problem>)> = Vec::new();
         for problem in problems {
             let Some(attribution) = self.attribution(problem) else { continue };
-            match groups.iter_mut().find(|(other, _)| *other == attribution) {
+            match groups.iter_mut().find(|(other, _)| other.has_same_lines(attribution)) {
                 Some((_, problems)) => problems.push(problem),
                 None => groups.push((attribution, vec![problem])),
             }
@@ -176,7 +186,9 @@ impl Causes {
                 problems.iter().filter_map(|problem| problem.label(run, lang)).collect();
             labels.dedup();
             let sentences = self.sentences(attribution, problems[0], run, lang);
-            let is_joint = sentences.len() > 1 && !problems[0].is_per_process();
+            let is_joint = sentences.len() > 1
+                && matches!(attribution, Attribution::Steps(_))
+                && !problems[0].is_per_process();
             let is_written = |problem: &&Problem| problem.written_expectation(run).is_some();
             let holds = |one: &&Problem| self.conclusion(one).is_some_and(|one| one.holds_without);
             let text = match (problems.iter().all(holds), labels.len()) {
@@ -221,23 +233,18 @@ impl Causes {
         run: &Run,
         lang: Lang,
     ) -> Vec<String> {
-        let mut steps = self.steps_of(problem, run, lang);
-        // One typed command can send several requests, each of which is a step.
-        steps.dedup_by(|later, earlier| {
-            later.text == earlier.text && later.at.since(earlier.at).as_secs() == 0
-        });
-        let steps = steps.into_iter().map(|step| {
+        let steps = self.steps_of(problem, run, lang).into_iter().map(|step| {
             let at = compact_timestamp(lang, step.at);
             CauseText::Step.fill(lang, &[("at", at), ("step", step.text)])
         });
         let text = match attribution {
-            Attribution::Steps(_) => return steps.collect(),
+            Attribution::Recorded(_) | Attribution::Steps(_) => return steps.collect(),
             Attribution::HidingStep(_) => {
                 return steps
                     .map(|cause| CauseText::Hides.fill(lang, &[("cause", cause)]))
                     .collect();
             }
-            Attribution::NotReproduced | Attribution::NeverHappens => return Vec::new(),
+            Attribution::Unproven | Attribution::NeverHappens => return Vec::new(),
             Attribution::NoStep => CauseText::NoStep,
             Attribution::NoSingleStep => CauseText::NoSingleStep,
             Attribution::Chance => CauseText::Chance,
@@ -264,7 +271,7 @@ impl Causes {
         };
         let step_of = |link: &Link| {
             let fact = observation.facts.get(link.fact).filter(|_| link.is_fact)?;
-            let step = self.steps.iter().find(|step| is_started_by(fact, step));
+            let step = self.steps.iter().find(|step| step.has_started(fact));
             step.filter(|_| observation.facts.is_beginning(link.fact)).map(|step| step.number)
         };
         let contributing = contributions.iter().map(|contribution| contribution.step);
@@ -275,9 +282,13 @@ impl Causes {
         let is_misleading = match attribution {
             Attribution::OverLimit
             | Attribution::OverBudget
-            | Attribution::NotReproduced
+            | Attribution::Unproven
             | Attribution::Chance => return,
-            Attribution::Steps(_) | Attribution::HidingStep(_) => !reaches_cause,
+            // No replay has cleared the other steps of a chain that reaches the recorded cause.
+            Attribution::Recorded(_) if reaches_cause => return,
+            Attribution::Recorded(_) | Attribution::Steps(_) | Attribution::HidingStep(_) => {
+                !reaches_cause
+            }
             Attribution::NoStep | Attribution::NeverHappens => chain.iter().any(is_cleared),
             // Any of several steps may cause the problem alone, so keep the chain from its step to the
             // effect.

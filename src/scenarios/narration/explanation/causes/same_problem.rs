@@ -3,8 +3,42 @@
 use std::mem::{Discriminant, discriminant};
 
 use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject, explain};
+use crate::kernel::Slot;
+use crate::observe::{Fact, FactKind};
 use crate::runner::{HostFailure, Run, VerdictCause};
 use crate::simulation_texts::Lang;
+use crate::wire::Note;
+
+/// The exit of a process that no step asked for, such as that of a removed etcd member.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct ProcessExit {
+    name: &'static str,
+    process: Slot,
+}
+
+impl ProcessExit {
+    fn of_fact(fact: &Fact) -> Option<ProcessExit> {
+        let FactKind::Noted(Note::Fault { name, actors, .. }) = &fact.what else { return None };
+        actors.contains(&fact.actor).then_some(ProcessExit { name, process: fact.actor })
+    }
+
+    pub(super) fn of(run: &Run, finding: &Finding) -> Option<ProcessExit> {
+        let cause = finding.cause.filter(|_| finding.is_about_process())?;
+        ProcessExit::of_fact(run.seen()?.facts.get(cause)?)
+    }
+
+    /// Whether a process of a replay is down after such an exit. A step that targets the leader may hit another
+    /// process there, so any process counts that did not exit in that way in the original run too.
+    pub(super) fn is_in(self, original: &Run, replay: &Run) -> bool {
+        let is_original = |exit: ProcessExit| {
+            let mut facts = original.seen().into_iter().flat_map(|seen| seen.facts.iter());
+            facts.any(|(_, fact)| ProcessExit::of_fact(fact) == Some(exit))
+        };
+        let findings = explain(replay, &Subject::Cluster, Lang::En).diagnosis;
+        let mut exits = findings.iter().filter_map(|finding| ProcessExit::of(replay, finding));
+        exits.any(|exit| exit == self || exit.name == self.name && !is_original(exit))
+    }
+}
 
 /// Whether a finding reports that no scheduler or no controller manager leads.
 pub(super) const fn is_leaderless(finding: &Finding) -> bool {

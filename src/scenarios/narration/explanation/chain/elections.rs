@@ -1,6 +1,5 @@
 //! Explains the periods in which etcd, the schedulers or the controller managers have no leader.
 
-use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use crate::api::Lease;
@@ -88,11 +87,13 @@ impl Explainer<'_> {
             return Some(Step::to(cause?).after(wait));
         }
         let since = self.time_of(fault.or(cause).map_or(previous, |start| start.max(previous)));
-        let (votes, transfer) =
-            self.describe_votes((member, term), self.time_of(previous), fact.at);
+        let Some(votes) = self.describe_votes(term, fact.at) else {
+            return Some(Step::to(cause?).after(wait));
+        };
         let recorded =
             || self.graph_step(id).cause.filter(|cause| self.is_direct_cause(*cause, id));
-        let mut step = if let Some(transfer) = transfer {
+        let mut step = if is_transfer_term(self.observation, term) {
+            let transfer = self.text(ChainText::Transfer, &[("process", &member_name(member))]);
             Step::to(self.transfer_request(id))
                 .reason(fact.at, votes, None)
                 .reason(fact.at, transfer, None)
@@ -111,7 +112,7 @@ impl Explainer<'_> {
     }
 
     /// The command or graceful stop that made the leader transfer its leadership just before the fact `effect`.
-    fn transfer_request(&self, effect: FactId) -> Option<FactId> {
+    pub(crate) fn transfer_request(&self, effect: FactId) -> Option<FactId> {
         let request = self.latest_note(effect, |note| {
             matches!(note, Note::Fault { name: "stop_member", .. })
                 || matches!(note, Note::Kubectl { command, outcome: None } if command.contains("move-leader"))
@@ -120,33 +121,19 @@ impl Explainer<'_> {
         (delay <= MAX_UNEXPLAINED_DELAY).then_some(request)
     }
 
-    /// Names the voters of a member that won a term at `to`, and says if the previous leader transferred to it.
-    fn describe_votes(
-        &self,
-        (member, term): (u64, u64),
-        from: SimTime,
-        to: SimTime,
-    ) -> (String, Option<String>) {
-        let granted = self.votes_between(from, to).map(|record| &record.note).filter(|vote| {
-            (vote.candidate.0, vote.term, vote.kind, vote.refusal)
-                == (member, term, VoteKind::Vote, None)
-        });
-        let (mut voters, mut is_transfer) = (BTreeSet::from([member_name(member)]), false);
-        for vote in granted {
-            voters.insert(member_name(vote.voter.0));
-            is_transfer |= vote.is_transfer;
-        }
+    /// Names the votes that the leader of a term reported when it won at `at`.
+    fn describe_votes(&self, term: u64, at: SimTime) -> Option<String> {
+        let victory = self.observation.elections.victory(at, term)?;
+        let mut voters: Vec<String> = victory.votes.iter().map(|id| member_name(id.0)).collect();
+        voters.sort_unstable();
         let args: Args<'_> = &[
-            ("process", &member_name(member)),
+            ("process", &member_name(victory.leader.0)),
             ("term", &term),
             ("votes", &voters.len()),
-            ("voters", &Vec::from_iter(voters.iter().map(String::as_str)).join(", ")),
-            ("all", &self.voters().len().max(voters.len())),
+            ("voters", &voters.join(", ")),
+            ("all", &victory.voter_count),
         ];
-        (
-            self.text(ChainText::Votes, args),
-            is_transfer.then(|| self.text(ChainText::Transfer, args)),
-        )
+        Some(self.text(ChainText::Votes, args))
     }
 
     /// The shortest and the longest election timeout.
@@ -294,10 +281,11 @@ impl Explainer<'_> {
         let takeover = takeovers
             .find(|(_, change)| change.key.name == *lease)
             .and_then(|(other, _)| self.updated::<Lease>(other));
-        let since = takeover
-            .and_then(|(old, _)| old.spec.renew_time)
+        let expired = takeover.map(|(old, _)| old);
+        let since = expired
+            .and_then(|old| old.spec.renew_time)
             .map_or(self.time_of(cause), |renewed| renewed.0);
-        let (mut wait, at) = (self.lease_wait(lease, since), self.time_of(id));
+        let (mut wait, at) = (self.lease_wait(lease, expired, since), self.time_of(id));
         // After an outage, the duration counts from the time at which the candidate can read the Lease again.
         let needed =
             [vec![self.fact(id)?.actor], self.api_servers(), self.members(ElectionGroup::Etcd)]
@@ -308,7 +296,7 @@ impl Explainer<'_> {
         });
         let mut outage = None;
         if let Some(recovery) = recovery.filter(|id| *id > cause && self.is_overdue(&wait, at)) {
-            wait = self.lease_wait(lease, self.time_of(recovery));
+            wait = self.lease_wait(lease, expired, self.time_of(recovery));
             let blocked = self.wait(WaitKind::Blocked, since, DelayText::NoCandidate, &[]);
             let blocked = Wait { ended_by: Some(recovery), ..blocked };
             if wait.until > Some(at) {
@@ -316,7 +304,7 @@ impl Explainer<'_> {
             }
             outage = Some(blocked.ended(wait.since));
         }
-        if self.api_servers().len() == 1 {
+        if self.api_servers().len() == 1 && wait.setting.is_some() {
             let length = self.duration_setting(&format!("{lease}.leader-elect-lease-duration"));
             wait.reason = self.text(WaitText::LeaseAfterStart, &[("value", &self.span(length))]);
         }

@@ -7,13 +7,12 @@ use crate::kernel::{ActorState, Slot, Span};
 use crate::observe::FactId;
 use crate::runner::{ControlPlaneOutage, control_plane_outage};
 use crate::simulation_texts::diagnosis::ControlPlaneDiagnosis;
-use crate::simulation_texts::waits::WaitText;
 use crate::wire::FaultEffect;
 use crate::wire::Note;
 use crate::wire::api::StatusReason;
 use crate::wire::observer_notes::{RaftNote, RaftRole};
 
-use super::waits::WaitKind;
+use super::recorded_faults::earliest_causes;
 use super::{Args, Condition, Explainer, Finding, FindingLevel, STARTUP_TIME};
 
 const SCHEDULER: &str = "kube-scheduler";
@@ -84,7 +83,7 @@ impl Explainer<'_> {
         if state == ActorState::Running {
             return None;
         }
-        let fault = self.process_fault(&[slot], self.end());
+        let fault = self.stop_fault(slot);
         let key = match fault.and_then(|id| self.note(id)) {
             _ if state == ActorState::Paused => ControlPlaneDiagnosis::ProcessPaused,
             Some(Note::Fault { name: "member_stopped", .. }) => {
@@ -102,6 +101,7 @@ impl Explainer<'_> {
             }
             _ => Condition::Other,
         };
+        let finding = finding.recorded(fault.and_then(|fault| self.requested_stop(fault, slot)));
         Some(finding.caused_by(fault).classified(condition).because(self.way_to_rejoin(slot)))
     }
 
@@ -138,10 +138,13 @@ impl Explainer<'_> {
         }
         let args: Args<'_> = &[("alive", &alive), ("all", &voters.len()), ("quorum", &quorum)];
         let problems = self.member_problems();
-        // Attribute the loss of quorum to the most recent member fault.
-        let cause = problems.iter().filter_map(|problem| problem.cause).max();
-        let finding =
-            self.problem(ControlPlaneDiagnosis::NoQuorum, args).caused_by(cause).because(problems);
+        // A slow member still votes, and a member that fails after the quorum is lost does not cause that.
+        let absent = problems.iter().filter(|one| !matches!(one.condition, Condition::SlowDisk(_)));
+        let recorded = earliest_causes(absent, voters.len() - quorum + 1);
+        let latest_fault = || problems.iter().filter_map(|problem| problem.cause).max();
+        let cause = recorded.iter().max().copied().or_else(latest_fault);
+        let finding = self.problem(ControlPlaneDiagnosis::NoQuorum, args);
+        let finding = finding.caused_by(cause).recorded(recorded).because(problems);
         Some(finding.classified(Condition::NoQuorum { alive, voters: voters.len() }))
     }
 
@@ -163,19 +166,28 @@ impl Explainer<'_> {
             .in_progress(ControlPlaneDiagnosis::NoEtcdLeader, &[])
             .classified(Condition::NoEtcdLeader);
         if let Some(transfer) = self.leadership_transfer() {
-            return Some(finding.because([transfer]));
+            return Some(finding.recorded(self.transfer_request(self.end())).because([transfer]));
         }
         let since = self.observation.metrics.leaderless_since;
         let wait = since.and_then(|since| self.election_wait(since, self.now));
         // A quorum runs, so the election does not need a stopped member that was only a follower.
         let is_win =
             |note: &Note| matches!(note, Note::Raft(RaftNote::Role { role: RaftRole::Leader, .. }));
-        let last = self.latest_note(self.end(), is_win).and_then(|id| self.fact(id));
-        let stopped = last.and_then(|fact| self.stopped_process(fact.actor));
+        let won = self.latest_note(self.end(), is_win);
+        let leader = won.and_then(|id| self.fact(id)).map(|fact| fact.actor);
+        let stopped = leader.and_then(|slot| self.stopped_process(slot));
+        let isolation = leader
+            .and_then(|slot| self.impaired_member(slot))
+            .filter(|problem| matches!(problem.condition, Condition::MemberIsolated(_)));
+        let recorded = match won.and_then(|won| self.stop_of_leader(won)) {
+            Some(stop) => vec![stop],
+            None => isolation.map(|problem| problem.recorded).unwrap_or_default(),
+        };
         let impaired = voters.iter().filter_map(|slot| self.impaired_member(*slot));
         Some(
             finding
                 .waiting(wait)
+                .recorded(recorded)
                 .because(self.deposed_leader(self.end()))
                 .because(stopped)
                 .because(impaired),
@@ -189,7 +201,10 @@ impl Explainer<'_> {
             let finding = self
                 .problem(ControlPlaneDiagnosis::NoApiServer, &[])
                 .classified(Condition::NoApiServer);
-            return Some(finding.because(self.stopped_processes(&servers)));
+            let stopped = self.stopped_processes(&servers);
+            return Some(
+                finding.recorded(earliest_causes(&stopped, servers.len())).because(stopped),
+            );
         }
         self.etcd_outage().or_else(|| {
             let is_cut_off = control_plane_outage(self.run) == Some(ControlPlaneOutage::Writes);
@@ -201,7 +216,7 @@ impl Explainer<'_> {
     }
 
     /// Why no scheduler or no controller manager is working. `None` if at least one is.
-    pub(super) fn group_outage(&self, group: ElectionGroup) -> Option<Finding> {
+    pub(crate) fn group_outage(&self, group: ElectionGroup) -> Option<Finding> {
         let members = self.members(group);
         if members.is_empty() || self.leader(group).is_some() {
             return None;
@@ -236,24 +251,32 @@ impl Explainer<'_> {
         // A leader that missed its deadline waits for its container's restart, and is no standby until then.
         let has_standby =
             stopped.len().max(usize::from(exit.is_some())) < members.len() && blockers.is_empty();
-        let renewed = last_renewal.filter(|_| has_standby);
-        // A process that has just started has not observed the Lease before, so it waits for the whole Lease
-        // duration.
         let start = restart.filter(|_| has_standby && members.len() == 1);
-        let wait = match start {
-            Some(start) => {
-                let name = format!("{component}.leader-elect-lease-duration");
-                Some(self.timer(
-                    (WaitKind::Lease, WaitText::LeaseAfterStart),
-                    self.time_of(start),
-                    &name,
-                ))
-            }
-            None => renewed.map(|at| self.lease_wait(component, at)),
-        };
-        let finding =
-            self.in_progress(key, &[]).waiting(wait).caused_by(start).classified(condition);
-        Some(finding.because(blockers).because(stopped).because(exit))
+        let started_at = start.map(|start| self.time_of(start));
+        let wait = self.open_lease_wait(group, component, started_at).filter(|_| has_standby);
+
+        let mut recorded = earliest_causes(&stopped, members.len());
+        if recorded.is_empty() {
+            recorded = self.causes_of_lost_lease(component, &blockers);
+        }
+        let finding = self.in_progress(key, &[]).waiting(wait).caused_by(start).recorded(recorded);
+        Some(finding.classified(condition).because(blockers).because(stopped).because(exit))
+    }
+
+    /// The recorded causes of a component's loss of its leader: the stop of that leader, or else an outage in
+    /// which nobody can renew a Lease.
+    fn causes_of_lost_lease(&self, component: &str, blockers: &[Finding]) -> Vec<FactId> {
+        let won = self.latest_note(
+            self.end(),
+            |note| matches!(note, Note::Leading { lease, leads: true, .. } if lease == component),
+        );
+        if let Some(stop) = won.and_then(|won| self.stop_of_leader(won)) {
+            return vec![stop];
+        }
+        let outage = blockers.iter().find(|blocker| {
+            matches!(blocker.condition, Condition::NoApiServer | Condition::NoQuorum { .. })
+        });
+        outage.map(|outage| outage.recorded.clone()).unwrap_or_default()
     }
 
     /// Says why a leader exited, if this fact records the loss of its Lease.

@@ -34,21 +34,22 @@ impl<'r> Explainer<'r> {
             ("span", &self.span(fsync.median())),
             ("usual", &self.span(usual.median())),
         ];
-        let (key, condition, cause) = if !self.is_running(slot) || !voters.contains(&slot) {
+        let (key, condition, faults) = if !self.is_running(slot) || !voters.contains(&slot) {
             return None;
         } else if voters.iter().filter(is_severed).count() * 2 >= voters.len() {
-            let cause = self.process_fault(&voters, self.end());
-            (ControlPlaneDiagnosis::MemberIsolated, Condition::MemberIsolated(slot), cause)
+            let cuts = self.cutting_faults(slot, &voters, voters.len().div_ceil(2));
+            (ControlPlaneDiagnosis::MemberIsolated, Condition::MemberIsolated(slot), cuts)
         } else if fsync != usual {
             (
                 ControlPlaneDiagnosis::SlowDisk,
                 Condition::SlowDisk(slot),
-                self.slow_disk(slot, self.end()),
+                Vec::from_iter(self.slow_disk(slot, self.end())),
             )
         } else {
             return None;
         };
-        Some(self.problem(key, args).classified(condition).caused_by(cause))
+        let finding = self.problem(key, args).classified(condition);
+        Some(finding.caused_by(faults.last().copied()).recorded(faults))
     }
 
     /// The fault that slowed a member's disk just before `before`.

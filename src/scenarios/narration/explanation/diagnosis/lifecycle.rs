@@ -32,7 +32,8 @@ impl Explainer<'_> {
         };
         let args: Args<'_> =
             &[("object", &name(kind, key)), ("namespace", &key.namespace), ("other", &other)];
-        self.problem(text, args).caused_by(deleted)
+        let command = deleted.and_then(|_| self.deleting_command(kind, key));
+        self.problem(text, args).caused_by(deleted).recorded(command)
     }
 
     pub(super) fn restore_remark(&self, kind: Kind, key: &ObjectKey) -> Option<Finding> {

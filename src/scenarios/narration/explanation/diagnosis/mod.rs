@@ -4,6 +4,7 @@
 //! | File | Subject |
 //! |---|---|
 //! | `requests` `request_failures` | a client and its lost requests; NetworkPolicies |
+//! | `past_reasons` | the reasons of lost requests that no longer hold |
 //! | `services` | Services and Ingresses |
 //! | `workloads` `jobs` `autoscalers` | what should have pods, and how many |
 //! | `rollouts` `cluster_autoscaler` | the recorded reasons of controllers and of the cluster autoscaler |
@@ -40,6 +41,7 @@ mod lifecycle;
 mod name_resolution;
 mod nodes;
 mod overload;
+mod past_reasons;
 mod pod_creation;
 mod pods;
 mod probes;
@@ -61,7 +63,7 @@ use crate::verdict::describe_unhealthy;
 
 use super::explainer::{self, Args, Explainer, list, name};
 use super::finding::{Finding, FindingLevel, flatten, worst};
-use super::{Condition, Subject, waits};
+use super::{Condition, Subject, recorded_faults, waits};
 
 pub(super) use containers::containers_of;
 pub(super) use control_plane::group_of_lease;

@@ -125,10 +125,51 @@ impl<'r> Explainer<'r> {
             MachineFault::RuntimeDead => NodeDiagnosis::RuntimeDown,
             MachineFault::ProxyDead => NodeDiagnosis::ProxyDown,
         };
-        let cause = self.process_fault(&self.node_agents(node), self.end());
+        let faults = self.faults_behind(node, fault).unwrap_or_default();
         self.problem(key, &[("node", node)])
             .classified(Condition::Machine(fault))
-            .caused_by(cause.or_else(|| self.observation.facts.fault_on(node)))
+            .caused_by(faults.last().copied().or_else(|| self.observation.facts.fault_on(node)))
+            .recorded(faults)
+    }
+
+    /// The recorded faults that put a machine into this state, earliest first.
+    fn faults_behind(&self, node: &str, fault: MachineFault) -> Option<Vec<FactId>> {
+        let directory = &self.observation.directory;
+        let mut roles = directory.machine(node)?.slots.iter().map(|slot| directory.role(*slot));
+        let number = roles.find_map(|role| match role {
+            Some(ActorRole::Runtime(number)) => Some(number),
+            Some(_) | None => None,
+        })?;
+        let runtime = directory.slot(ActorRole::Runtime(number));
+        let kubelet = directory.slot(ActorRole::Kubelet(number));
+        let stop = match fault {
+            MachineFault::Dead | MachineFault::Frozen => self.stop_fault(runtime),
+            MachineFault::KubeletFrozen | MachineFault::KubeletDead => self.stop_fault(kubelet),
+            MachineFault::RuntimeDead => self.daemon_fault(runtime),
+            MachineFault::ProxyDead => self.stop_fault(directory.slot(ActorRole::Proxy(number))),
+            MachineFault::Cut => return Some(self.cuts_from_api_servers(kubelet)),
+        };
+        Some(vec![stop?])
+    }
+
+    /// The partitions that cut a kubelet off from all running API servers, or else from their load balancer.
+    fn cuts_from_api_servers(&self, kubelet: Slot) -> Vec<FactId> {
+        let mut servers = self.api_servers();
+        servers.retain(|server| self.is_running(*server));
+        let cuts = self.cutting_faults(kubelet, &servers, servers.len());
+        if !cuts.is_empty() {
+            return cuts;
+        }
+        self.cutting_faults(kubelet, &[self.observation.directory.slot(ActorRole::Balancer)], 1)
+    }
+
+    /// The recorded faults that silenced a node before it was marked Unknown, and are still in force. A machine
+    /// that is cut off and then crashes is Unknown because of the partition.
+    fn silencing_faults(&self, node: &str, marked: Option<FactId>) -> Vec<FactId> {
+        let states = [MachineFault::KubeletDead, MachineFault::Cut];
+        let faults = states.into_iter().filter_map(|state| self.faults_behind(node, state));
+        let earlier = faults.filter(|faults| faults.last().is_some_and(|id| Some(*id) < marked));
+        earlier.min_by_key(|faults| faults.last().copied()).unwrap_or_default()
     }
 
     /// The latest note of the cloud provider that satisfies `matches`.
@@ -166,6 +207,7 @@ impl<'r> Explainer<'r> {
         let finding =
             self.problem(NodeDiagnosis::Deleted, &[("node", &key.name)]).caused_by(Some(deletion));
         let condition = if fault.is_some() { Condition::Other } else { Condition::NodeDeleted };
+        let finding = finding.recorded(self.deleting_command(Kind::Node, key));
         let finding = finding.because(fault.map(|fault| self.fault_finding(&key.name, fault)));
         (exists && fault != Some(MachineFault::Dead))
             .then(|| finding.about(Kind::Node, key).classified(condition))
@@ -206,7 +248,12 @@ impl<'r> Explainer<'r> {
         };
         let finding = match status {
             Some(ConditionStatus::Unknown) => {
-                self.unknown_node(node_name, machine()).caused_by(changed())
+                let marked = changed();
+                // Heartbeats need neither containerd nor kube-proxy.
+                let silence = machine().filter(|_| fault < Some(MachineFault::RuntimeDead));
+                let faults = silence.as_ref().map(|_| self.silencing_faults(node_name, marked));
+                let finding = self.unknown_node(node_name, silence).caused_by(marked);
+                finding.recorded(faults.unwrap_or_default())
             }
             Some(ConditionStatus::False) | None => {
                 let message = ready.map(|condition| condition.message.as_str()).unwrap_or_default();

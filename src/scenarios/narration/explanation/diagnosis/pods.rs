@@ -342,14 +342,16 @@ impl Explainer<'_> {
     pub(super) fn failed_dependency(&self, pod: &Pod, since: SimTime) -> Option<Finding> {
         let key = pod.metadata.key();
         let mut notes = self.notes(self.end()).take_while(|(id, _)| self.time_of(*id) >= since);
-        let service = notes.find_map(|(_, note)| {
+        let service = notes.find_map(|(id, note)| {
             let Note::Waits { pod: waiting, service, barred, .. } = note else { return None };
             if *waiting != key {
                 return None;
             }
             let (dependency, problem) = self.dependency_problem(&key.namespace, service);
             let reason = match barred {
-                Some(denial) => self.policy_denial(denial, Some(pod), service),
+                Some(denial) => self
+                    .past_denial(denial, service, self.time_of(id))
+                    .unwrap_or_else(|| self.policy_denial(denial, Some(pod), service)),
                 None => problem?,
             };
             let finding =

@@ -126,12 +126,12 @@ impl<'r> Explainer<'r> {
             return None;
         }
         let is_recent = |(id, _): &(FactId, _)| self.now.since(self.time_of(*id)) <= RECENT_LOSS;
-        let other = self.notes(id).take_while(is_recent).find_map(|(_, note)| {
+        let (other_id, other) = self.notes(id).take_while(is_recent).find_map(|(id, note)| {
             let Note::Request(other) = note else { return None };
             let lacks_endpoint = other.lost == Some(RequestLossReason::NoEndpoint);
-            (other.client == last.client && lacks_endpoint).then_some(other)
+            (other.client == last.client && lacks_endpoint).then_some((id, other))
         })?;
-        self.loss_reason(other).filter(|finding| finding.level == FindingLevel::Problem)
+        self.loss_reason(other_id, other).filter(|finding| finding.level == FindingLevel::Problem)
     }
 
     /// What the pod recorded about a lost request, without the present state of the cluster.
@@ -170,7 +170,7 @@ impl<'r> Explainer<'r> {
         if let Some(problem) = self.rules_of_deleted_node(request) {
             return vec![problem];
         }
-        let current = self.loss_reason(request);
+        let current = self.loss_reason(id, request);
         let is_lasting =
             current.as_ref().is_some_and(|finding| finding.level == FindingLevel::Problem);
         let is_lasting = is_lasting && self.service_problem(request.told_of()).is_some();
@@ -200,18 +200,20 @@ impl<'r> Explainer<'r> {
         self.problem(text, args).about(Kind::Service, service).field(field).caused_by(cause)
     }
 
-    fn loss_reason(&self, request: &RequestNote) -> Option<Finding> {
+    fn loss_reason(&self, id: FactId, request: &RequestNote) -> Option<Finding> {
         let mut clients = self.run.sim().world().clients().iter().map(|traffic| traffic.client());
         let client = clients
             .find(|client| client.name == request.client && self.run.plan().by_hand.is_none())?;
         let service = request.told_of();
+        let sent = self.time_of(id).saturating_sub(request.took);
         if let Some(denial) = &request.barred {
             let hops: Vec<&ObjectKey> =
                 [&client.service].into_iter().chain(client.through.iter()).collect();
             let caller = hops.windows(2).find(|pair| pair[1] == service).map(|pair| pair[0]);
             let caller = caller
                 .and_then(|caller| self.model.pods_of(Kind::Service, caller).into_iter().next());
-            return Some(self.policy_denial(denial, caller, service));
+            let past = self.past_denial(denial, service, sent);
+            return Some(past.unwrap_or_else(|| self.policy_denial(denial, caller, service)));
         }
         let address = self.run.sim().world().client_address(&client.name, service);
         let missing = address.and_then(|address| address.missing.as_ref());
@@ -234,10 +236,7 @@ impl<'r> Explainer<'r> {
                 self.service_problem(&dns_service_key()).or_else(entry_node)
             }
             RequestLossReason::Closed => {
-                let finding = self.problem(
-                    RequestDiagnosis::NotExposed,
-                    &[("service", &name(Kind::Service, service))],
-                );
+                let finding = self.unexposed_service(service, sent);
                 Some(finding.about(Kind::Service, service).field("spec.type"))
             }
             RequestLossReason::Pending => {
@@ -264,15 +263,18 @@ impl<'r> Explainer<'r> {
                     .or_else(pod)
                     .or_else(entry_node)
                     .or_else(local)
-                    .or_else(|| self.stale_rules(request))
+                    .or_else(|| self.stale_rules(request, sent))
                     .or_else(|| self.timeout_in_backlog(request))
             }
         }
     }
 
     /// Reports a request that a node's stale proxy rules sent to a pod that no longer exists.
-    fn stale_rules(&self, request: &RequestNote) -> Option<Finding> {
+    fn stale_rules(&self, request: &RequestNote, sent: SimTime) -> Option<Finding> {
         let key = request.pod.as_ref().filter(|key| self.model.get(Kind::Pod, key).is_none())?;
+        if let Some(past) = self.past_rules(request, key, sent) {
+            return Some(past);
+        }
         let proxy = ObjectKey::new("kube-system", "kube-proxy");
         let reason = match self.model.get(Kind::DaemonSet, &proxy) {
             Some(_) => self.object_problem(Kind::DaemonSet, &proxy).or_else(|| self.write_outage()),

@@ -4,11 +4,31 @@ use saphyr_parser::ScanError;
 
 use super::{CollectionFrame, ParseOutcome, TreeBuilder};
 use crate::diagnostic::Diagnostic;
-use crate::simulation_texts::diagnostics::{SecondaryLabel, yaml_syntax};
+use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::diagnostics::{CodeText, SecondaryLabel, yaml_syntax};
 use crate::source::Span;
 use crate::yaml::missing_space::{MISSING_SPACE, find_missing_space};
 use crate::yaml::rewrite_lenient_syntax::SyntaxFixups;
 use crate::yaml::{syntax_error_codes, text_prescan};
+
+/// A value such as `*/2 * * * *` or `*.example.com`, which YAML reads as an alias.
+static UNQUOTED_STAR: CodeText = CodeText {
+    message: LocalizedText {
+        tr: "`*` ile başlayan bir değer tırnak içine alınmalı",
+        en: "a value that begins with `*` needs quotes",
+    },
+    help: Some(LocalizedText {
+        tr: "değeri tırnak içinde yazın; örneğin `schedule: \"*/2 * * * *\"`",
+        en: "put the value in quotes, as in `schedule: \"*/2 * * * *\"`",
+    }),
+    ..yaml_syntax::YAML_UNKNOWN_ANCHOR
+};
+
+/// Whether a text begins with a `*` that no anchor's name follows.
+fn is_unquoted_star(text: &str) -> bool {
+    text.strip_prefix('*')
+        .is_some_and(|rest| !rest.starts_with(|ch: char| ch.is_alphabetic() || ch == '_'))
+}
 
 impl TreeBuilder<'_> {
     /// Applies a fixup for the parser error if possible, and otherwise reports it.
@@ -68,6 +88,11 @@ impl TreeBuilder<'_> {
         let mut span = self.char_span(offset);
         if std::ptr::eq(code, &yaml_syntax::YAML_TOO_BIG) {
             return text_prescan::object_too_large_error(self.location(span));
+        }
+        if (info.contains("anchor") || info.contains("alias"))
+            && is_unquoted_star(&self.file.text[offset..self.part.end])
+        {
+            return Diagnostic::error(&UNQUOTED_STAR, self.location(span));
         }
         // Include the previous line, because the parser may detect the problem one line late.
         let nbsp =

@@ -44,6 +44,15 @@ fn anchors_and_merge_keys_are_expanded() {
 }
 
 #[test]
+fn value_that_begins_with_a_star_is_told_to_use_quotes() {
+    for line in ["schedule: */2 * * * *", "schedule: * * * * *", "host: *.a.com", "verbs: [*]"] {
+        let (_, output, _) = parse(&format!("{line}\n"));
+        assert!(output.contains("needs quotes") && !output.contains("anchor"), "{output}");
+    }
+    assert!(parse("labels: *common\n").1.contains("unknown anchor"));
+}
+
+#[test]
 fn parsing_continues_after_an_invalid_document() {
     let (documents, output, _) = parse("a: 'x\n---\nb: 1\nb: 2\n---\n- c: 1\n d: 2\n---\ne: 1\n");
     assert_eq!(documents.len(), 2, "{output}");

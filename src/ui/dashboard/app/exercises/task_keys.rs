@@ -7,7 +7,8 @@ use crate::dashboard::cells::paging;
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
-use crate::kernel::SimTime;
+use crate::dashboard::views::VIEWS;
+use crate::kernel::{SimTime, Span};
 use crate::ui_texts::dashboard::command_labels;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -17,6 +18,8 @@ use super::Exercises;
 
 /// The wall-clock duration of the playback that follows a prediction.
 const PLAYBACK_SECONDS: u64 = 12;
+/// How long before the first step a playback begins that skips the start of the cluster.
+const LEAD_IN: Span = Span::secs(5);
 
 impl Exercises {
     pub(crate) fn task_key_hints(
@@ -107,7 +110,10 @@ impl Exercises {
         if !std::mem::take(&mut exercise_session.has_unplayed_run) {
             return false;
         }
-        session.timeline_mut().seek(SimTime::ZERO);
+        // The Raft view stops at every election. The cluster's first one precedes the steps that were asked about.
+        let first_step = session.timeline().run().plan().steps.iter().map(|step| step.at).min();
+        let start = first_step.filter(|_| VIEWS[session.view].id == "raft");
+        session.timeline_mut().seek(start.map_or(SimTime::ZERO, |at| at.saturating_sub(LEAD_IN)));
         session.pace = PlaybackSpeed::Hundredths(
             (session.timeline().end().as_secs() * 100 / PLAYBACK_SECONDS).max(100),
         );

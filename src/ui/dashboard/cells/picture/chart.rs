@@ -9,6 +9,7 @@ use crate::ui_texts::{Key as _, wrap_words};
 
 use super::canvas::PictureCanvas;
 use super::chart_plot::{self, TimeScale};
+use super::headline_fit::leading_clauses;
 use super::view_frame::PictureBounds;
 
 /// The width reserved for the labels of the value axis.
@@ -78,8 +79,8 @@ pub(super) fn draw_chart(
     }
 }
 
-/// Wraps a formula's outcome, between its sentences if possible. If the chart is too low for all of it, the
-/// last row is truncated.
+/// Wraps a formula's outcome, between its sentences if possible. If the chart is too low for that, the rows
+/// are filled, and then the last clauses are dropped.
 fn wrap_outcome(formula: &ScalingFormula, width: usize, height: usize) -> Vec<String> {
     let width = width.saturating_sub(OUTCOME_MARGIN).max(1);
     let mut rows: Vec<String> = Vec::new();
@@ -93,10 +94,17 @@ fn wrap_outcome(formula: &ScalingFormula, width: usize, height: usize) -> Vec<St
         }
     }
     let max_rows = (height / ROWS_PER_OUTCOME_ROW).max(1);
-    if rows.len() > max_rows {
-        let rest = rows.split_off(max_rows - 1).join(" ");
-        rows.push(truncate(&rest, width));
+    if rows.len() <= max_rows {
+        return rows;
     }
+
+    let forms = std::iter::once(formula.outcome.clone()).chain(leading_clauses(&formula.outcome));
+    let mut wrapped = forms.map(|form| wrap_words(&form, width));
+    if let Some(filled) = wrapped.find(|filled| filled.len() <= max_rows) {
+        return filled;
+    }
+    let rest = rows.split_off(max_rows - 1).join(" ");
+    rows.push(truncate(&rest, width));
     rows
 }
 

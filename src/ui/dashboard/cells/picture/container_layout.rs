@@ -1,10 +1,11 @@
 //! Lays out the containers layer: each pod as a box, with its containers in the order in which they start.
 
-use crate::dashboard::cells::styled_line::truncate;
+use crate::dashboard::cells::styled_line::{display_width, truncate};
 use crate::dashboard::color_palette::Tint;
 use crate::dashboard::picture::{ConnectionChain, LayerChains, ObjectCard};
-use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::cluster_picture::PictureLabel;
+use crate::ui_texts::dashboard::views::map_layers::LayerLabel;
+use crate::ui_texts::{Key as _, Lang};
 
 use super::canvas::PictureCanvas;
 use super::layer_shapes::{BorderChars, draw_card, state_tint, tile_style};
@@ -51,6 +52,33 @@ fn card_grid(width: usize, pod: &ConnectionChain) -> (usize, usize, usize) {
     (per_row, card_height, count.div_ceil(per_row) * card_height)
 }
 
+/// A container's card as one line. To fit, it drops the container's role, then what each probe calls, and then
+/// the last exit, so that the probes and their results stay.
+fn single_line(card: &ObjectCard, width: usize, lang: Lang) -> String {
+    let probes = [LayerLabel::StartupProbe, LayerLabel::ReadinessProbe, LayerLabel::LivenessProbe];
+    let without_target = |line: &String| {
+        let mut words = line.split(' ');
+        let label = words.next().unwrap_or_default();
+        if !probes.iter().any(|probe| probe.text(lang) == label) {
+            return line.clone();
+        }
+        match words.next() {
+            Some(result @ ("✔" | "✖")) => format!("{label} {result}"),
+            Some(_) | None => label.to_owned(),
+        }
+    };
+    let mut parts: Vec<String> = card.lines.iter().map(without_target).collect();
+    let whole = card.lines.join(" · ");
+    let forms = [format!("{whole} · {}", card.kind), whole, parts.join(" · ")];
+    if let Some(line) = forms.into_iter().find(|form| display_width(form) <= width) {
+        return line;
+    }
+
+    let exit_label = LayerLabel::LastExit.text(lang).split('{').next().unwrap_or_default();
+    parts.retain(|part| !part.starts_with(exit_label));
+    truncate(&parts.join(" · "), width)
+}
+
 /// Draws a pod's box and returns its height. If the cards of all pods do not fit, each container is drawn as
 /// a single line instead of a card.
 fn draw_pod(
@@ -88,8 +116,7 @@ fn draw_pod(
                 BorderChars::THIN,
             );
         } else if index + 2 < height {
-            let line =
-                truncate(&format!("{} · {}", card.lines.join(" · "), card.kind), inner_width);
+            let line = single_line(&card, inner_width, canvas.lang);
             canvas.draw_text(x + 2, y + 1 + index, &line, state_tint(card.state, Tint::Text));
         }
     }

@@ -7,6 +7,8 @@ use crate::dashboard::cells::styled_line::{display_width, truncate};
 /// The conjunctions before which a sentence is complete, in Turkish and English.
 const CONJUNCTIONS: [&str; 8] =
     [", çünkü ", ", ama ", ", yani ", ", ancak ", ", because ", ", but ", ", so ", ", and "];
+/// The ends of the labels that announce a quotation, in Turkish and English.
+const QUOTATION_LABELS: [&str; 2] = [" satırı", " is"];
 /// The width of the second row in an 80-column terminal, for which the headlines are written.
 const FULL_ROW_COLUMNS: usize = 77;
 
@@ -69,7 +71,7 @@ impl HeadlineRoom {
 }
 
 /// The beginnings of a text that end with a whole clause, longest first.
-fn leading_clauses(text: &str) -> Vec<String> {
+pub(super) fn leading_clauses(text: &str) -> Vec<String> {
     let mut clauses = Vec::new();
     // The dots in a field path are not clause boundaries.
     for (offset, _) in text.rmatch_indices(['.', ':', ';']) {
@@ -85,12 +87,16 @@ fn leading_clauses(text: &str) -> Vec<String> {
 }
 
 /// Whether `offset` is the colon of a label, which is meaningless without its value. A label has fewer than three
-/// words, as in "Lost requests", or its value is only a number.
+/// words, as in "Lost requests", follows a semicolon or announces a quotation, or its value is only a number.
 fn is_label_colon(text: &str, offset: usize) -> bool {
     let Some(rest) = text[offset..].strip_prefix(": ") else { return false };
     let clause = text[..offset].rsplit(' ').take_while(|word| !word.ends_with(['.', ';']));
     let value = rest.split(' ').next().unwrap_or_default();
-    clause.count() < 3 || value.starts_with(char::is_numeric) && value.ends_with(['.', ';'])
+    let sentence = text[..offset].rsplit(". ").next().unwrap_or_default();
+    clause.count() < 3
+        || sentence.contains("; ")
+        || QUOTATION_LABELS.iter().any(|label| sentence.ends_with(label))
+        || value.starts_with(char::is_numeric) && value.ends_with(['.', ';'])
 }
 
 /// Whether `offset` is the dot of a Turkish ordinal, as in "2. dönem". A name such as `n2` or `etcd-1` after the
@@ -161,6 +167,17 @@ pub(super) fn truncate_at_clause(text: &str, width: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn headline_never_ends_in_a_label_without_its_value() {
+        for (text, expected) in [
+            ("Program çıktı; logunun son satırı: bütün faturalar gönderildi", "Program çıktı."),
+            ("It exited; the last line of its log is: all invoices were sent", "It exited."),
+        ] {
+            assert_eq!(leading_clauses(text), [expected]);
+        }
+        assert!(leading_clauses("logunun son satırı: bütün faturalar gönderildi").is_empty());
+    }
 
     #[test]
     fn long_headline_wraps_or_drops_a_clause_but_keeps_the_end_of_its_sentence() {

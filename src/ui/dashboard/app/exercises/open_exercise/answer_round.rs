@@ -73,6 +73,15 @@ impl Exercises {
         overlay.text.push(Text::new(Role::Faint, given));
     }
 
+    /// Closes the answer box of an exercise that its last answer has solved.
+    pub(super) fn end_answer_round(&mut self, ui: &mut UiState) {
+        let Some(session) = &mut self.exercise_session else { return };
+        session.round.remaining.clear();
+        if ui.overlay.take_if(|overlay| matches!(overlay.kind, PromptKind::Answer(_))).is_some() {
+            session.round.is_over = true;
+        }
+    }
+
     /// Whether `press` asks for a hint and cannot be the first letter of an answer.
     fn is_hint_key(&self, ui: &UiState, press: KeyPress) -> bool {
         let starts_answer =

@@ -89,6 +89,9 @@ impl Exercises {
                 self.open_graded_runs(ui, opened, old, cases, passed);
             }
         }
+        if saved && passed {
+            self.end_answer_round(ui);
+        }
         if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
             // Acknowledge a save regardless of which panel has focus.
             let solved = self.is_solved();

@@ -1,0 +1,59 @@
+//! The states of a replay in which a problem cannot show.
+//!
+//! Without the recovery of its node, a database never starts, and so never misses an order. That replay lacks
+//! the problem, but does not prove that the recovery caused it.
+
+use crate::api::Str;
+use crate::cluster::ElectionGroup;
+use crate::explanation::Condition;
+use crate::explanation::explainer::Explainer;
+use crate::runner::Run;
+use crate::simulation_texts::Lang;
+
+use super::problem::Sighting;
+
+/// What may keep a replay from showing a problem.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Obstacles {
+    /// The control plane does not work, so commands fail and statuses are stale.
+    pub(super) has_outage: bool,
+    /// The diagnosis of the problem's object reports something that would hide the problem.
+    pub(super) has_other_problem: bool,
+    /// The problem is a loss of requests, and no request has ended.
+    pub(super) lacks_requests: bool,
+}
+
+impl Obstacles {
+    pub(super) const fn is_any(self) -> bool {
+        self.has_outage || self.has_other_problem || self.lacks_requests
+    }
+}
+
+impl Sighting {
+    /// Whether this replay has an obstacle that the unchanged replay, which shows the problem, does not have.
+    pub(super) fn has_new_obstacle(&self, unchanged: &Sighting) -> bool {
+        let (own, usual) = (self.obstacles, unchanged.obstacles);
+        own.has_outage && !usual.has_outage
+            || own.has_other_problem && self.class != unchanged.class
+            || own.lacks_requests && !usual.lacks_requests
+    }
+}
+
+/// Whether the control plane has an outage that no election will end.
+pub(super) fn has_lasting_outage(run: &Run) -> bool {
+    let Some(explainer) = Explainer::new(run, Lang::En) else { return false };
+    let has_no_process = |group| {
+        let members = explainer.members(group);
+        !members.is_empty() && !members.iter().any(|slot| explainer.is_running(*slot))
+    };
+    explainer.write_outage().is_some_and(|outage| outage.condition != Condition::NoEtcdLeader)
+        || has_no_process(ElectionGroup::Scheduler)
+        || has_no_process(ElectionGroup::Controllers)
+}
+
+/// The number of requests of a client, or of all clients, that were served or lost.
+pub(super) fn finished_requests(run: &Run, client: Option<&Str>) -> u64 {
+    let clients = run.seen().into_iter().flat_map(|observation| &observation.metrics.clients);
+    let counted = clients.filter(|(name, _)| client.is_none_or(|client| client == *name));
+    counted.map(|(_, counts)| counts.served + counts.lost()).sum()
+}

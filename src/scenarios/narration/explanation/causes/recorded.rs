@@ -1,0 +1,77 @@
+//! The causes that need no replay: a step stopped the process, cut the link or deleted the object with which a
+//! diagnosis ends.
+
+use std::mem::discriminant;
+
+use crate::cluster::ElectionGroup;
+use crate::explanation::diagnose_object;
+use crate::explanation::explainer::Explainer;
+use crate::explanation::failed_verdict::losses_between;
+use crate::explanation::{Condition, Explanation, Finding, FindingLevel, Subject};
+use crate::observe::FactId;
+use crate::runner::{ControlPlaneOutage, Run, VerdictCause};
+use crate::simulation_texts::Lang;
+
+use super::commands::Command;
+
+/// The recorded causes of `finding`, which is the first problem in an explanation of `subject`.
+pub(super) fn of_finding(
+    run: &Run,
+    subject: &Subject,
+    explanation: &Explanation,
+    finding: &Finding,
+) -> Vec<FactId> {
+    // The problem of a component is that of all its processes. The cluster lists each of them on its own.
+    let is_of_component = matches!(subject, Subject::Group(_) | Subject::ApiServers);
+    let causes = if is_of_component && finding.condition.is_per_process() {
+        let alike = explanation.diagnosis.iter().filter(|other| {
+            other.level == FindingLevel::Problem
+                && discriminant(&other.condition) == discriminant(&finding.condition)
+        });
+        alike.map(Finding::recorded_causes).collect::<Option<Vec<_>>>().map(|all| all.concat())
+    } else {
+        finding.recorded_causes()
+    };
+    let causes = causes.unwrap_or_default();
+
+    // A lost request is explained by the present state, which may have arisen only after the loss.
+    let Some(&latest) = causes.iter().max() else { return causes };
+    let is_too_late = if let Subject::Fact(loss) = subject {
+        latest > *loss
+    } else if finding.condition == Condition::RequestsLost {
+        let client = if let Subject::Client(name) = subject { Some(name.as_str()) } else { None };
+        let fact = run.seen().and_then(|observation| observation.facts.get(latest));
+        fact.is_none_or(|fact| losses_between(run, client, fact.at, explanation.at).is_empty())
+    } else {
+        false
+    };
+    if is_too_late { Vec::new() } else { causes }
+}
+
+/// The recorded causes of a state that fails a run at its end.
+pub(super) fn of_failure(run: &Run, cause: &VerdictCause) -> Vec<FactId> {
+    let finding = if let VerdictCause::Object(kind, key, _) = cause {
+        diagnose_object(run, (*kind, key), Lang::En)
+    } else if let VerdictCause::ControlPlane(outage) = cause {
+        Explainer::new(run, Lang::En).and_then(|explainer| match outage {
+            ControlPlaneOutage::Writes => explainer.write_outage(),
+            ControlPlaneOutage::Controllers => explainer.group_outage(ElectionGroup::Controllers),
+            ControlPlaneOutage::Scheduler => explainer.group_outage(ElectionGroup::Scheduler),
+        })
+    } else {
+        None
+    };
+    finding.and_then(|finding| finding.recorded_causes()).unwrap_or_default()
+}
+
+/// The numbers of the commands that started these facts. `None` if there is no fact, or no step started one.
+pub(super) fn steps(run: &Run, facts: &[FactId], commands: &[Command]) -> Option<Vec<usize>> {
+    let mut numbers = Vec::new();
+    for id in facts {
+        let fact = run.seen()?.facts.get(*id)?;
+        numbers.push(commands.iter().find(|command| command.has_started(fact))?.number);
+    }
+    numbers.sort_unstable();
+    numbers.dedup();
+    (!numbers.is_empty()).then_some(numbers)
+}

@@ -1,0 +1,143 @@
+//! Looks up the causes that a run records: the fault that stopped a process or cut a link, and the command that
+//! deleted an object.
+//!
+//! Invariant: a fact is returned only if it changed the state. A second crash of a dead process, or a partition
+//! of a machine that is already cut off, is never returned.
+
+use crate::api::{Kind, Object, ObjectKey};
+use crate::kernel::{KernelNote, Slot};
+use crate::observe::{FactId, FactKind};
+use crate::wire::{FaultEffect, Note};
+
+use super::Finding;
+use super::explainer::Explainer;
+
+/// The exits that an etcd member reports itself, each with the faults that ask for it.
+const REQUESTED_EXITS: [(&str, &[&str]); 2] =
+    [("member_stopped", &["stop_member", "shut_down"]), ("write_torn", &["torn_write"])];
+
+/// The recorded causes of the first `count` findings to arise. Empty if fewer findings have recorded causes.
+pub(super) fn earliest_causes<'f>(
+    findings: impl IntoIterator<Item = &'f Finding>,
+    count: usize,
+) -> Vec<FactId> {
+    let mut causes: Vec<&[FactId]> = findings.into_iter().map(|one| &one.recorded[..]).collect();
+    causes.retain(|facts| !facts.is_empty());
+    causes.sort_unstable_by_key(|facts| (facts.iter().max().copied(), *facts));
+    if causes.len() < count { Vec::new() } else { causes[..count].concat() }
+}
+
+impl Explainer<'_> {
+    /// The fault, or the process's own report of its exit, with which a process stopped. `None` if it runs.
+    pub(super) fn stop_fault(&self, slot: Slot) -> Option<FactId> {
+        for (id, note) in self.notes(self.end()) {
+            let Note::Kernel(note) = note else { continue };
+            if [KernelNote::Crashed(slot), KernelNote::Paused(slot)].contains(note) {
+                return self.fault_behind_stop(id, slot);
+            } else if [KernelNote::Restarted(slot), KernelNote::Resumed(slot)].contains(note) {
+                break;
+            }
+        }
+        None
+    }
+
+    /// A fault is reported just before it stops its processes.
+    fn fault_behind_stop(&self, stop: FactId, slot: Slot) -> Option<FactId> {
+        let at = self.time_of(stop);
+        let mut simultaneous = self.notes(stop).take_while(|(id, _)| self.time_of(*id) == at);
+        let fault = simultaneous.find(|(_, note)| {
+            matches!(note, Note::Fault { effect: FaultEffect::Silences, actors, .. } if actors.contains(&slot))
+        });
+        fault.map(|(id, _)| id)
+    }
+
+    /// The fault of the step that led to `stop`. `None` if the process exited without being asked to.
+    pub(super) fn requested_stop(&self, stop: FactId, slot: Slot) -> Option<FactId> {
+        if self.fact(stop)?.actor != slot {
+            return Some(stop);
+        }
+        let Note::Fault { name: exit, .. } = self.note(stop)? else { return None };
+        let (_, requests) = REQUESTED_EXITS.iter().find(|(name, _)| name == exit)?;
+
+        // The first request since the process started is the one that it acted on.
+        let life = self.notes(stop).take_while(
+            |(_, note)| !matches!(note, Note::Kernel(KernelNote::Restarted(other)) if *other == slot),
+        );
+        let requested = life.filter(|(_, note)| {
+            matches!(note, Note::Fault { name, actors, .. } if requests.contains(name) && actors.contains(&slot))
+        });
+        requested.last().map(|(id, _)| id)
+    }
+
+    /// The fault that stopped the winner of the election `won` while it still led.
+    pub(super) fn stop_of_leader(&self, won: FactId) -> Option<FactId> {
+        let slot = self.fact(won)?.actor;
+        let mut later: Vec<_> = self.notes(self.end()).take_while(|(id, _)| *id > won).collect();
+        later.reverse();
+
+        let mut pause = None;
+        for (id, note) in later {
+            if let Note::Kernel(note) = note {
+                if *note == KernelNote::Crashed(slot) {
+                    return self
+                        .requested_stop(self.fault_behind_stop(pause.unwrap_or(id), slot)?, slot);
+                } else if *note == KernelNote::Paused(slot) {
+                    pause = Some(id);
+                } else if *note == KernelNote::Resumed(slot) {
+                    pause = None;
+                }
+            } else if matches!(note, Note::Leading { .. } | Note::Raft(_))
+                && self.fact(id)?.actor == slot
+            {
+                // It stepped down by itself.
+                return None;
+            }
+        }
+        self.fault_behind_stop(pause?, slot)
+    }
+
+    /// The fault that stopped containerd. Its actor keeps running, because it also models the containers.
+    pub(super) fn daemon_fault(&self, runtime: Slot) -> Option<FactId> {
+        let mut first = None;
+        for (id, note) in self.notes(self.end()) {
+            let Note::Fault { name, effect, actors, .. } = note else { continue };
+            if *effect == FaultEffect::Mends && actors.contains(&runtime) {
+                break;
+            } else if *name == "crash" && actors.contains(&runtime) {
+                first = Some(id);
+            }
+        }
+        first
+    }
+
+    /// The partitions that first cut a process off from `count` of its peers, and have not healed. Empty if it
+    /// is cut off from fewer.
+    pub(super) fn cutting_faults(&self, slot: Slot, peers: &[Slot], count: usize) -> Vec<FactId> {
+        let mut events: Vec<_> =
+            peers.iter().filter_map(|peer| self.run.partition_between(slot, *peer)).collect();
+        if events.len() < count {
+            return Vec::new();
+        }
+        events.sort_unstable();
+        events.truncate(count);
+        events.dedup();
+
+        let faults = events.into_iter().map(|event| {
+            let found = self.facts(self.end()).find(|(_, fact)| {
+                fact.event == event && matches!(fact.what, FactKind::Noted(Note::Fault { .. }))
+            });
+            found.map(|(id, _)| id)
+        });
+        faults.collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// The command that deleted an object. `None` if a controller did.
+    pub(super) fn deleting_command(&self, kind: Kind, key: &ObjectKey) -> Option<FactId> {
+        let is_live = |object: &Object| !object.meta().is_terminating();
+        let deletion = self.latest_change(self.end(), (kind, key), |change| {
+            change.old.as_ref().is_some_and(is_live) && !change.new.as_ref().is_some_and(is_live)
+        })?;
+        let mut causes = self.observation.facts.causes(deletion);
+        causes.find(|id| matches!(self.note(*id), Some(Note::Kubectl { outcome: None, .. })))
+    }
+}

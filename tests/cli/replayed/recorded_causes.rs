@@ -1,0 +1,166 @@
+//! Tests that a step which stopped a process, cut a link or deleted an object is named from the run's record, and
+//! that a replay which cannot show a problem names nothing.
+
+use rand::{Rng as _, SeedableRng as _};
+use rand_chacha::ChaCha8Rng;
+use serde_json::json;
+
+use super::{Scenario, deployment, items, kubectl, service};
+
+const THREE_MEMBERS: &str = r#"until: "70s", cluster: (control_planes: 3, etcd: 3)"#;
+const STOPPED_AT: u64 = 40;
+
+/// Steps that stop a process, each with its `TARGET` and the subject to explain. `#` is a random number.
+const STOPS: [(&str, &str, &str); 10] = [
+    ("crash(TARGET)", "etcd(#)", "etcd-#"),
+    ("pause(TARGET)", "etcd(#)", "etcd-#"),
+    ("stop_member(TARGET)", "etcd(#)", "etcd-#"),
+    ("crash(TARGET)", "scheduler(#)", "scheduler-#"),
+    ("crash(TARGET)", "controller_manager(#)", "controller-manager-#"),
+    ("crash(TARGET)", "apiserver(#)", "apiserver-#"),
+    ("crash(MACHINE)", "etcd(#)", "etcd-#"),
+    ("crash(TARGET)", r#"node("n#")"#, "node/n#"),
+    ("crash(TARGET)", r#"kubelet("n#")"#, "node/n#"),
+    (r#"shut_down("n#")"#, r#"node("n#")"#, "node/n#"),
+];
+/// Steps whose effect has ended before the stop. Several of them change which process leads.
+const EARLIER_STEPS: [&str; 7] = [
+    r#"stop_member(etcd(#), for: "3s")"#,
+    r#"stop_member(leader(etcd), for: "3s")"#,
+    r#"crash(leader(etcd), for: "3s")"#,
+    r#"crash(TARGET, for: "3s")"#,
+    r#"pause(scheduler(#), for: "3s")"#,
+    r#"kubectl("create configmap unused-TIME")"#,
+    r#"restart("deployment/web")"#,
+];
+/// Steps that leave the process stopped. `AGAIN` repeats the step that stopped it.
+const LATER_STEPS: [&str; 6] = [
+    "AGAIN",
+    r#"partition([MACHINE], [OTHERS], for: "15s")"#,
+    "partition([MACHINE], [OTHERS])",
+    "heal()",
+    r#"kubectl("create configmap unused-TIME")"#,
+    r#"scale("deployment/web", 3)"#,
+];
+
+fn below(rng: &mut ChaCha8Rng, count: usize) -> usize {
+    rng.next_u32() as usize % count
+}
+
+fn web(name: &str, fields: &str) -> Scenario {
+    Scenario::new(name, vec![deployment("web", &json!({})), service("web", "web", 80)], fields)
+}
+
+/// A scenario that stops a process between random steps, and the subject that stands for that process.
+fn random_stop(rng: &mut ChaCha8Rng, kind: usize) -> (Scenario, String) {
+    let (stop, target, subject) = STOPS[kind];
+    let number = 1 + below(rng, 3);
+    let own = |text: &str| text.replace('#', &number.to_string());
+    let is_node = subject.starts_with("node/");
+    let machine = own(if is_node { r#"node("n#")"# } else { "control_plane(#)" });
+    let others = (1..=3).filter(|other| is_node || *other != number);
+    let others: Vec<String> = others.map(|other| format!("control_plane({other})")).collect();
+    let fill = |step: &str, at: u64| {
+        step.replace("AGAIN", &own(stop))
+            .replace("TARGET", &own(target))
+            .replace("MACHINE", &machine)
+            .replace("OTHERS", &others.join(", "))
+            .replace("TIME", &at.to_string())
+    };
+
+    let mut scenario = web("random-stop", THREE_MEMBERS).step(STOPPED_AT, &fill("AGAIN", 0));
+    for at in [10, 20, 30].into_iter().take(1 + below(rng, 3)) {
+        let step = fill(EARLIER_STEPS[below(rng, EARLIER_STEPS.len())], at);
+        scenario = scenario.step(at, &step.replace('#', &(1 + below(rng, 3)).to_string()));
+    }
+    for at in [46, 50, 54].into_iter().take(1 + below(rng, 3)) {
+        scenario = scenario.step(at, &fill(LATER_STEPS[below(rng, LATER_STEPS.len())], at));
+    }
+    (scenario, own(subject))
+}
+
+/// The times, in seconds, of the steps that are named for a subject's present problem.
+fn present_causes(scenario: &Scenario, subject: &str, at: u64) -> Vec<u64> {
+    let explanation = scenario.json(&["explain", subject, "--at", &format!("{at}s")]);
+    let Some(cause) = items(&explanation["causes"]).first() else { return Vec::new() };
+    let times = items(&cause["steps"]).iter().map(|step| step["at_ns"].as_u64().unwrap());
+    times.map(|nanos| nanos / 1_000_000_000).collect()
+}
+
+#[test]
+fn cause_of_a_stopped_process_is_the_step_that_stopped_it() {
+    let mut wrong = Vec::new();
+    for (case, kind) in (0..crate::size::cases(10, 200)).zip((0..STOPS.len()).cycle()) {
+        let mut rng = ChaCha8Rng::seed_from_u64(crate::size::seed() * 1_000_000 + case);
+        let (scenario, subject) = random_stop(&mut rng, kind);
+        for at in [41, 56] {
+            let causes = present_causes(&scenario, &subject, at);
+            if causes != [STOPPED_AT] {
+                wrong.push(format!("{subject} at {at} s: {causes:?} in {:?}", scenario.steps));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{} wrong causes:\n{}", wrong.len(), wrong.join("\n"));
+}
+
+#[test]
+fn cause_of_a_cut_is_the_oldest_partition_that_has_not_healed() {
+    let cut = |name: &str| format!(r#"partition([etcd(1)], [etcd(2), etcd(3)], name: "{name}")"#);
+    let scenario = web("cuts", THREE_MEMBERS)
+        .step(10, r#"partition([node("n1")], [node("n2")])"#)
+        .step(20, &cut("first"))
+        .step(30, &cut("second"))
+        .step(40, r#"heal("first")"#);
+    assert_eq!(present_causes(&scenario, "etcd-1", 35), [20]);
+    assert_eq!(present_causes(&scenario, "etcd-1", 45), [30]);
+}
+
+#[test]
+fn member_that_stops_after_the_quorum_is_lost_is_no_cause_of_that() {
+    let steps = [(20, "crash(etcd(1))"), (30, "crash(etcd(2))"), (40, "crash(etcd(3))")];
+    let scenario =
+        steps.iter().fold(web("quorum", THREE_MEMBERS), |one, (at, step)| one.step(*at, step));
+    assert_eq!(present_causes(&scenario, "etcd", 45), [20, 30]);
+}
+
+#[test]
+fn node_that_was_cut_off_is_not_unknown_because_of_a_later_crash() {
+    let scenario = web("unknown", r#"until: "2m""#)
+        .step(20, r#"partition([node("n1")], [control_plane(1)])"#)
+        .step(90, r#"crash(node("n1"))"#);
+    assert_eq!(present_causes(&scenario, "node/n1", 95), [20]);
+}
+
+#[test]
+fn cause_of_a_deleted_object_is_the_command_that_found_it() {
+    let fields = r#"until: "1m", traffic: [(name: "users", service: "web", rate: constant(5), start: "15s")]"#;
+    let delete = kubectl("delete service web --ignore-not-found");
+    let scenario = web("deleted", fields).step(20, &delete).step(30, &delete);
+    assert_eq!(present_causes(&scenario, "users", 45), [20]);
+    let explanation = scenario.json(&["explain", "users", "--at", "45s"]);
+    assert_eq!(explanation["causes"][0]["recorded"], true, "{explanation}");
+}
+
+#[test]
+fn recovery_without_which_no_command_works_is_no_cause() {
+    let scenario = web("blind", r#"until: "2m""#)
+        .step(20, "crash(apiserver(1))")
+        .step(25, "crash(apiserver(1))")
+        .step(30, "recover(apiserver(1))")
+        .step(60, &kubectl("set resources deployment web --requests=cpu=12"))
+        .step(70, &kubectl("set resources deployment web --requests=cpu=13"));
+    let text = scenario.text(&["explain", "deployment/web", "--at", "100s"]);
+    assert!(text.contains("cpu") && !text.contains("cause: "), "{text}");
+}
+
+#[test]
+fn leader_reports_its_votes_among_the_members_of_that_time() {
+    let remove = r#"etcdctl("member remove etcd-5")"#;
+    let fields = r#"until: "60s", cluster: (control_planes: 1, etcd: 5, external_etcd: true)"#;
+    let scenario = Scenario::new("votes", Vec::new(), fields)
+        .step(20, r#"crash(leader(etcd), for: "5s")"#)
+        .step(40, remove);
+    assert!(scenario.text(&["run"]).contains("3 of 5 votes"));
+    let chain = scenario.text(&["explain", "etcd", "--at", "50s"]);
+    assert!(chain.contains("(3 of 5)"), "{chain}");
+}
