@@ -83,23 +83,16 @@ fn recovery_without_which_the_database_never_runs_is_not_the_cause_of_lost_data(
 
 #[test]
 fn command_with_several_requests_is_one_cause() {
-    let lines = [(20, "kubectl delete pod -l tier=backend --wait=false")];
-    let lines = read(&mut play("leader-election", &lines, 21).app, "end : verdict enter");
+    let lines = [
+        (65, "do crash(controller_manager(1))"),
+        (66, "do crash(controller_manager(2))"),
+        (67, "do crash(controller_manager(3))"),
+        (80, "kubectl delete pod -l tier=backend --wait=false"),
+        (120, "do recover(controller_manager(1))"),
+    ];
+    let lines = read(&mut play("leader-election", &lines, 121).app, "end : verdict enter");
     let causes = causes(&lines);
     assert!(causes.contains("delete pod -l") && !causes.contains("no single step"), "{lines:#?}");
-}
-
-#[test]
-fn cause_on_the_card_of_a_healthy_cluster_names_its_problem() {
-    let lines = [(20, "kubectl delete pod -l tier=backend --wait=false")];
-    for second in [58, 180] {
-        let lines = [&lines[..], &[(61, "do recover(etcd(3))"), (130, "do recover(scheduler(3))")]];
-        let lines: Vec<_> = lines.concat().into_iter().filter(|(at, _)| *at < second).collect();
-        let lines = read(&mut play("leader-election", &lines, second).app, "w");
-        assert!(lines.iter().any(|line| line.contains("Nothing is wrong")), "{lines:#?}");
-        let is_named = |line: &str| line.contains("(problem: ") || line.contains("expectation");
-        assert!(causes(&lines).lines().all(is_named), "{lines:#?}");
-    }
 }
 
 #[test]
@@ -110,12 +103,4 @@ fn wait_of_a_standby_follows_the_edited_lease() {
         text.contains("50 s (spec.leaseDurationSeconds)") && !text.contains("for 15 s"),
         "{text}"
     );
-}
-
-#[test]
-fn deleted_policy_is_told_in_the_past_tense() {
-    let policy = r#"echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{"matchLabels":{"tier":"backend"}}}}' | kubectl apply -f -"#;
-    let lines = [(20, policy), (40, "kubectl delete networkpolicy deny")];
-    let text = read(&mut play("node-failure", &lines, 45).app, "w").join("\n");
-    assert!(text.contains("until it was deleted at 40") && !text.contains(" drops "), "{text}");
 }

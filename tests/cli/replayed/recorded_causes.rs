@@ -142,6 +142,18 @@ fn cause_of_a_deleted_object_is_the_command_that_found_it() {
 }
 
 #[test]
+fn deleted_policy_is_told_in_the_past_tense() {
+    let fields = r#"until: "1m", traffic: [(name: "users", service: "web", rate: constant(5), start: "15s")]"#;
+    let mut scenario =
+        web("deleted-policy", fields).step(40, &kubectl("delete networkpolicy deny"));
+    scenario.objects.push(json!({"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy",
+        "metadata": {"name": "deny"}, "spec": {"podSelector": {}, "policyTypes": ["Ingress"]}}));
+    let diagnosis = |at| scenario.json(&["explain", "users", "--at", at])["diagnosis"].to_string();
+    assert!(diagnosis("35s").contains("deny drops"), "{}", diagnosis("35s"));
+    assert!(diagnosis("43s").contains("until it was deleted at 40"), "{}", diagnosis("43s"));
+}
+
+#[test]
 fn recovery_without_which_no_command_works_is_no_cause() {
     let scenario = web("blind", r#"until: "2m""#)
         .step(20, "crash(apiserver(1))")
@@ -151,6 +163,30 @@ fn recovery_without_which_no_command_works_is_no_cause() {
         .step(70, &kubectl("set resources deployment web --requests=cpu=13"));
     let text = scenario.text(&["explain", "deployment/web", "--at", "100s"]);
     assert!(text.contains("cpu") && !text.contains("cause: "), "{text}");
+}
+
+#[test]
+fn cause_on_the_card_of_a_healthy_cluster_names_its_problem() {
+    let card = |scenario: Scenario| {
+        scenario.write();
+        let input = scenario.dir.join("input.txt");
+        std::fs::write(&input, "end\n1\nw\n").unwrap();
+        let mut command = crate::program::command();
+        command.args(["dashboard", "s.ron", "--plain", "--lang", "en"]).current_dir(&scenario.dir);
+        let output = command.stdin(std::fs::File::open(input).unwrap()).output().unwrap();
+        let text = crate::stdout_text(&output);
+        text.rsplit_once("Nothing is wrong in the cluster").expect(&text).1.to_owned()
+    };
+    let empty = || Scenario::new("healthy-card", Vec::new(), r#"until: "60s""#);
+
+    let create = kubectl("create configmap a");
+    let failed_command = card(empty().step(10, &create).step(20, &create));
+    assert!(!failed_command.contains("cause: "), "{failed_command}");
+
+    let run = kubectl("run a --image=nginx:1.27 --restart=Never");
+    let taint = kubectl("taint node n1 n2 n3 a=b:NoExecute");
+    let lost_pod = card(empty().step(10, &run).step(30, &taint));
+    assert!(lost_pod.contains("NoExecute (problem: pod/a)"), "{lost_pod}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 
 use std::mem::discriminant;
 
+use crate::api::Kind;
 use crate::cluster::ElectionGroup;
 use crate::explanation::diagnose_object;
 use crate::explanation::explainer::Explainer;
@@ -13,6 +14,19 @@ use crate::runner::{ControlPlaneOutage, Run, VerdictCause};
 use crate::simulation_texts::Lang;
 
 use super::commands::Command;
+
+/// The recorded causes of a finding. An outage that keeps a node's failure from being noticed matters to the
+/// node's pods and their clients, but is no cause of that failure.
+fn own_causes(finding: &Finding) -> Option<Vec<FactId>> {
+    if finding.recorded.is_empty()
+        && matches!(finding.object, Some((Kind::Node, _)))
+        && let Some(machine) = finding.reasons.first()
+        && matches!(machine.condition, Condition::Machine(_))
+    {
+        return machine.recorded_causes();
+    }
+    finding.recorded_causes()
+}
 
 /// The recorded causes of `finding`, which is the first problem in an explanation of `subject`.
 pub(super) fn of_finding(
@@ -30,7 +44,7 @@ pub(super) fn of_finding(
         });
         alike.map(Finding::recorded_causes).collect::<Option<Vec<_>>>().map(|all| all.concat())
     } else {
-        finding.recorded_causes()
+        own_causes(finding)
     };
     let causes = causes.unwrap_or_default();
 
@@ -61,7 +75,7 @@ pub(super) fn of_failure(run: &Run, cause: &VerdictCause) -> Vec<FactId> {
     } else {
         None
     };
-    finding.and_then(|finding| finding.recorded_causes()).unwrap_or_default()
+    finding.as_ref().and_then(own_causes).unwrap_or_default()
 }
 
 /// The numbers of the commands that started these facts. `None` if there is no fact, or no step started one.

@@ -1,6 +1,10 @@
 //! The key bar of an exercise's task panel.
 
+use crate::cluster::ElectionGroup;
+use crate::course::Exercise;
+use crate::course::exercise_schema::ExpectedAnswer;
 use crate::dashboard::app::kubectl_prompt::KubectlPrompt;
+use crate::dashboard::app::open_scenario_state::OpenScenario;
 use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
 use crate::dashboard::app::ui_state::UiState;
 use crate::dashboard::cells::paging;
@@ -8,6 +12,7 @@ use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::KeyPress;
 use crate::dashboard::screen_model::KeyHint;
 use crate::dashboard::views::VIEWS;
+use crate::dashboard::views::elections::{Election, result_times};
 use crate::kernel::{SimTime, Span};
 use crate::ui_texts::dashboard::command_labels;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -20,6 +25,29 @@ use super::Exercises;
 const PLAYBACK_SECONDS: u64 = 12;
 /// How long before the first step a playback begins that skips the start of the cluster.
 const LEAD_IN: Span = Span::secs(5);
+
+/// Where the playback after a prediction begins. The Raft view stops at every election, so it begins after the
+/// cluster's first one: at the next election if a question counts elections, and else before the first step.
+fn playback_start(session: &mut OpenScenario, exercise: &Exercise) -> SimTime {
+    let first_step = session.timeline().run().plan().steps.iter().map(|step| step.at).min();
+    let Some(first_step) = first_step.filter(|_| VIEWS[session.view].id == "raft") else {
+        return SimTime::ZERO;
+    };
+    let asks_about_election = exercise.questions.iter().any(
+        |question| matches!(&question.is, ExpectedAnswer::Measure(name) if name == "elections"),
+    );
+    if asks_about_election {
+        let end = session.timeline().end();
+        session.timeline_mut().seek(end);
+        let result =
+            result_times(session.observation(), ElectionGroup::Etcd).find(|at| *at > first_step);
+        if let Some(result) = result {
+            session.timeline_mut().seek(result);
+            return Election::shown(session.observation()).phase.opened;
+        }
+    }
+    first_step.saturating_sub(LEAD_IN)
+}
 
 impl Exercises {
     pub(crate) fn task_key_hints(
@@ -110,10 +138,8 @@ impl Exercises {
         if !std::mem::take(&mut exercise_session.has_unplayed_run) {
             return false;
         }
-        // The Raft view stops at every election. The cluster's first one precedes the steps that were asked about.
-        let first_step = session.timeline().run().plan().steps.iter().map(|step| step.at).min();
-        let start = first_step.filter(|_| VIEWS[session.view].id == "raft");
-        session.timeline_mut().seek(start.map_or(SimTime::ZERO, |at| at.saturating_sub(LEAD_IN)));
+        let start = playback_start(session, &exercise_session.exercise);
+        session.timeline_mut().seek(start);
         session.pace = PlaybackSpeed::Hundredths(
             (session.timeline().end().as_secs() * 100 / PLAYBACK_SECONDS).max(100),
         );
