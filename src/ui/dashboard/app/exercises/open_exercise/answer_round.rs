@@ -74,7 +74,10 @@ impl Exercises {
     }
 
     /// Closes the answer box of an exercise that its last answer has solved.
-    pub(super) fn end_answer_round(&mut self, ui: &mut UiState) {
+    pub(super) fn end_answer_round_if_solved(&mut self, ui: &mut UiState) {
+        if !self.is_solved() {
+            return;
+        }
         let Some(session) = &mut self.exercise_session else { return };
         session.round.remaining.clear();
         if ui.overlay.take_if(|overlay| matches!(overlay.kind, PromptKind::Answer(_))).is_some() {

@@ -89,9 +89,6 @@ impl Exercises {
                 self.open_graded_runs(ui, opened, old, cases, passed);
             }
         }
-        if saved && passed {
-            self.end_answer_round(ui);
-        }
         if saved && (passed || !kubectl.has_keyboard_focus(ui)) {
             // Acknowledge a save regardless of which panel has focus.
             let solved = self.is_solved();
@@ -106,6 +103,7 @@ impl Exercises {
                 ui.notify(toast.0, toast.1);
             }
             ui.close_hint(solved);
+            self.end_answer_round_if_solved(ui);
         }
     }
 
