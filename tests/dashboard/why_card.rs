@@ -65,3 +65,42 @@ fn verdict_dates_its_diagnosis_and_names_a_crash_that_had_to_wait() {
     let causes = causes(&lines);
     assert!(causes.contains("container crashes") && !causes.contains("at 104"), "{causes}");
 }
+
+#[test]
+fn simultaneous_actions_are_told_apart() {
+    let lines = [(30, "do crash(apiserver(1))"), (30, "do crash(etcd(2))")];
+    let causes = causes(&read(&mut play("leader-election", &lines, 33).app, "w"));
+    assert!(causes.contains("etcd-2") && !causes.contains("apiserver"), "{causes}");
+}
+
+#[test]
+fn recovery_without_which_the_database_never_runs_is_not_the_cause_of_lost_data() {
+    let lines = [(430, r#"do recover(node("n2"))"#), (460, "kubectl rollout restart deployment")];
+    let lines = read(&mut play("node-failure", &lines, 485).app, "w");
+    assert!(lines.iter().any(|line| line.contains("earlier orders are lost")), "{lines:#?}");
+    assert!(!causes(&lines).contains("at 430"), "{lines:#?}");
+}
+
+#[test]
+fn command_with_several_requests_is_one_cause() {
+    let lines = [
+        (65, "do crash(controller_manager(1))"),
+        (66, "do crash(controller_manager(2))"),
+        (67, "do crash(controller_manager(3))"),
+        (80, "kubectl delete pod -l tier=backend --wait=false"),
+        (120, "do recover(controller_manager(1))"),
+    ];
+    let lines = read(&mut play("leader-election", &lines, 121).app, "end : verdict enter");
+    let causes = causes(&lines);
+    assert!(causes.contains("delete pod -l") && !causes.contains("no single step"), "{lines:#?}");
+}
+
+#[test]
+fn wait_of_a_standby_follows_the_edited_lease() {
+    let line = r#"kubectl patch lease kube-scheduler -n kube-system --type=merge -p '{"spec":{"leaseDurationSeconds":50}}'"#;
+    let text = read(&mut play("leader-election", &[(102, line)], 125).app, "w").join("\n");
+    assert!(
+        text.contains("50 s (spec.leaseDurationSeconds)") && !text.contains("for 15 s"),
+        "{text}"
+    );
+}

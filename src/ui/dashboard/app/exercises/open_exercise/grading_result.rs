@@ -103,6 +103,7 @@ impl Exercises {
                 ui.notify(toast.0, toast.1);
             }
             ui.close_hint(solved);
+            self.end_answer_round_if_solved(ui);
         }
     }
 
