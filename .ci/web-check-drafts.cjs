@@ -182,6 +182,32 @@ function grade(program, folder, input) {
   return report.students.map(({ name, exercises }) => [name, ...exercises.map(({ result }) => result)].join(" "));
 }
 
+/**
+ * Grades an export, whose right answer was saved at `savedAt`, beside a wrong answer from a terminal that is ten minutes
+ * older or newer. @param {string} program @param {string} folder @param {string} archive @param {number} savedAt
+ */
+function gradeBesideTerminal(program, folder, archive, savedAt) {
+  const starter = fs.readFileSync(path.join(__dirname, "../scenarios/exercises", TICKETS.id, "start", TICKETS.file), "utf8");
+  for (const [student, minutes] of Object.entries({ newer: 10, older: -10 })) {
+    const file = path.join(folder, "both", student, "alistirmalar", TICKETS.id, TICKETS.file);
+    const time = new Date(savedAt + minutes * 60_000);
+    fs.mkdirSync(path.dirname(file), { recursive: true });
+    fs.writeFileSync(file, starter.replace("replicas: 1", "replicas: 2"));
+    fs.utimesSync(file, time, time);
+    fs.copyFileSync(archive, path.join(folder, "both", student, "prova.zip"));
+  }
+  assert.deepEqual(grade(program, folder, "both"), ["newer failed passed", "older passed passed"]);
+}
+
+/** Moves the stored time of an answer one hour back, so that it differs from that of an export. @param {Tab} page @param {Exercise} exercise */
+async function backdate(page, { id, file }) {
+  const key = `prova:saved:alistirmalar/${id}/${file}`;
+  const savedAt = Number(await page.evaluate((name) => localStorage.getItem(name), key));
+  assert.ok(Math.abs(Date.now() - savedAt) < 600_000, "the time of the save is stored");
+  await page.evaluate(([name, time]) => localStorage.setItem(name, time), [key, String(savedAt - 3_600_000)]);
+  return savedAt - 3_600_000;
+}
+
 /** @param {Tab} page @param {string} base @param {string} hasText */
 async function badgeShows(page, base, hasText) {
   await page.goto(`${base}01-orkestra-sefi.html`);
@@ -211,9 +237,14 @@ async function handInWork(visitor, base, program) {
   const [solved, edited] = ["ada.zip", "ben.zip"].map((name) => path.join(folder, "class", name));
   try {
     for (const exercise of [TICKETS, SERVICE]) await saveAnswer(page, base, exercise, "solution");
+    const savedAt = await backdate(page, TICKETS);
     await exportWork(page, solved);
     if (program) assert.deepEqual(grade(program, folder, solved), ["ada passed passed"]);
     console.log(program ? "  solved two exercises, and prova grade passed the untouched export" : "  nothing is graded: no native program was named");
+    if (program) {
+      gradeBesideTerminal(program, folder, solved, savedAt);
+      console.log("  the export beat an older answer from a terminal, and lost to a newer one");
+    }
     await badgeShows(page, base, "✓ solved");
 
     await saveAnswer(page, base, TICKETS, "start");
@@ -224,6 +255,8 @@ async function handInWork(visitor, base, program) {
     console.log("  broke a solved answer, and was warned by the export and by the badge");
 
     await importSolution(page, base, solved);
+    const importedAt = await page.evaluate((key) => localStorage.getItem(key), `prova:saved:alistirmalar/${TICKETS.id}/${TICKETS.file}`);
+    assert.ok(Math.abs(Number(importedAt) - savedAt) < 1000, "an imported answer keeps its time");
     await badgeShows(page, base, "✓ solved");
     console.log("  got the solution back from an import, whose warning stayed until it was closed");
   } finally {

@@ -2,6 +2,10 @@
 "use strict";
 (globalThis.Prova ??= {}).Files = ({ $, make, words, send, message, storage, frame, focus, playIfOpened }) => {
   const BYTES_MAX = 64 << 20;
+  /** The signatures of a zip file's directory entry and of its end, and the ID of the extended timestamp. */
+  const ZIP_ENTRY = 0x02014b50;
+  const ZIP_END = 0x06054b50;
+  const ZIP_TIMESTAMP = 0x5455;
   /** The manifest that the reader types. */
   const TYPED = "manifest.yaml";
   const EXAMPLE = `apiVersion: apps/v1
@@ -33,6 +37,39 @@ spec:
     setTimeout(() => URL.revokeObjectURL(href), 60_000);
   };
 
+  /** A zip entry's options for the time of a file. `prova grade` treats a date in 1980 as unknown. */
+  const zipTime = (millis) => {
+    if (millis === null) return { mtime: new Date(1980, 0, 2) };
+    // An entry's own date is local time. This extra field adds the time in UTC, which compares with that of any file.
+    const field = new DataView(new ArrayBuffer(5));
+    field.setUint8(0, 1);
+    field.setUint32(1, millis / 1000, true);
+    return { mtime: new Date(millis), extra: { [ZIP_TIMESTAMP]: new Uint8Array(field.buffer) } };
+  };
+
+  /** The times of a zip file's entries, in the order of its central directory. The zip library does not report them. */
+  const zipTimes = (bytes) => {
+    const data = new DataView(bytes.buffer);
+    const short = (at) => data.getUint16(at, true);
+    const long = (at) => data.getUint32(at, true);
+    let end = bytes.length - 22;
+    while (long(end) !== ZIP_END) end--;
+    const times = [];
+    // In a Zip64 file, the offset of the directory may be a placeholder. Its times are then unknown.
+    for (let at = long(end + 16); at < end && long(at) === ZIP_ENTRY;) {
+      const [clock, date] = [short(at + 12), short(at + 14)];
+      let time = new Date(1980 + (date >> 9), ((date >> 5) & 15) - 1, date & 31, clock >> 11, (clock >> 5) & 63, (clock & 31) * 2);
+      const fields = at + 46 + short(at + 28);
+      const fieldsEnd = fields + short(at + 30);
+      for (let field = fields; field + 9 <= fieldsEnd; field += 4 + short(field + 2)) {
+        if (short(field) === ZIP_TIMESTAMP && bytes[field + 4] & 1) time = new Date(long(field + 5) * 1000);
+      }
+      times.push(time.getFullYear() > 1980 && time.getFullYear() < 2100 ? time.getTime() : null);
+      at = fieldsEnd + short(at + 32);
+    }
+    return times;
+  };
+
   const upload = (name, content) => new Promise((resolve, reject) => {
     const reader = new FileReader();
     reader.onload = () => resolve({ name, bytes: reader.result.split(",")[1] ?? "" });
@@ -42,12 +79,17 @@ spec:
 
   const unzip = async (file) => {
     let room = BYTES_MAX;
+    const names = [];
     const filter = ({ name, originalSize }) => {
+      names.push(name);
       if (/\/$|(^|\/)(__MACOSX\/|target\/|lock$)/.test(name)) return false;
       if ((room -= originalSize) < 0) throw new Error(`${file.name}. ${words.tooLarge}`);
       return true;
     };
-    const entries = (await tools()).unzipSync(new Uint8Array(await file.arrayBuffer()), { filter });
+    const archive = new Uint8Array(await file.arrayBuffer());
+    const entries = (await tools()).unzipSync(archive, { filter });
+    const times = zipTimes(archive);
+    names.forEach((name, place) => entries[name] && storage.importedTimes.set(new TextDecoder().decode(entries[name]), times[place] ?? null));
     return Promise.all(Object.entries(entries).map(([name, bytes]) => upload(name, bytes)));
   };
 
@@ -62,6 +104,8 @@ spec:
       if (plain.length > 0 && purpose !== "import") await playIfOpened(() => send({ add: { files: plain, purpose } }));
     } catch (error) {
       failed(error);
+    } finally {
+      storage.importedTimes.clear();
     }
   };
 
@@ -203,7 +247,7 @@ spec:
 
   const exportAll = async () => {
     const loaded = await tools().catch(failed);
-    const entries = [...storage.files].map(([name, text]) => [name, new TextEncoder().encode(text)]);
+    const entries = [...storage.files].map(([name, text]) => [name, [new TextEncoder().encode(text), zipTime(storage.savedAt(name))]]);
     if (!loaded) return;
     download(words.archive, loaded.zipSync(Object.fromEntries(entries)));
     // The dialog would hide the warning about solved exercises that no longer pass.
