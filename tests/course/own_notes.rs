@@ -22,6 +22,20 @@ fn folder_of_notes_follows_the_run_and_names_what_it_skips() {
 }
 
 #[test]
+fn documents_beside_notes_are_named_as_skipped() {
+    let dir = test_dir("notes-documents");
+    for name in ["a.pdf", "b.DOCX", "c.pdf", "d.pdf", "e.pdf", "f.pdf", "g.pdf", "h.png"] {
+        write_file(&dir, &format!("vault/{name}"), "walnut");
+    }
+    let (exit, text) = run_prova(FRAME, &["vault"], &dir);
+    assert!(exit == 3 && text.contains("a.pdf was skipped"), "{text}");
+    write_file(&dir, "vault/notes.md", "# Apricot");
+    let (exit, text) = run_prova(FRAME, &["vault"], &dir);
+    assert!(exit == 0 && text.contains("b.DOCX was skipped: only .md and .txt"), "{text}");
+    assert!(text.contains("2 more documents were skipped") && !text.contains("h.png"), "{text}");
+}
+
+#[test]
 fn folder_without_notes_or_beyond_a_limit_is_refused() {
     let dir = test_dir("notes-limits");
     write_file(&dir, "empty/a.md", "\n");

@@ -113,8 +113,8 @@ fn playback_pauses_at_each_passage_with_its_caption_on_a_small_screen() {
         }
         wait_for_seek(&mut app);
         let text = screen_text(&mut app);
-        assert!(text.contains(&format!("▌ {title}: My words on {title}.")), "{text}");
-        assert!(text.contains("n2") && !text.contains("More."), "{text}");
+        assert!(text.contains(&format!("▌ {title}: My words on {title}. More.")), "{text}");
+        assert!(text.contains("n2"), "{text}");
     }
     keys(&mut app, "tab");
     assert!(shows(&mut app, "▌ My words on Service. More."));
@@ -155,6 +155,151 @@ fn scrolling_stops_the_following_until_playing_or_seeking() {
 #[test]
 fn notes_without_a_passage_keep_their_position_during_playback() {
     let mut app = open_with_notes("node-failure", &[], WIDE);
-    keys(&mut app, "down down g 104s enter");
+    keys(&mut app, "down down down g 104s enter");
     assert!(shows(&mut app, "Filler.") && !shows(&mut app, "Preface."));
+}
+
+fn notes_from(text: &str) -> PlainNotes {
+    PlainNotes::from_file(NotesFile::new("mine.md", text.to_owned()))
+}
+
+/// The title and the opening of each passage.
+fn passages_of(text: &str) -> String {
+    let notes = notes_from(text);
+    let passages = notes.passages().map(|passage| format!("{}|{}", passage.title, passage.opening));
+    passages.collect::<Vec<_>>().join("\n")
+}
+
+#[test]
+fn plain_line_with_only_a_name_is_a_title() {
+    for text in [
+        "Kubelet\nIt runs the pods.\nContainer Runtime\nIt starts the containers.",
+        "Worker node\nKubelet\n\nIt runs the pods.\n\nPod\nOne or more containers.",
+        "They all have an address.\n==Kubelet==\n- It runs the pods.\nWhat is a pod?\nOne or more containers.",
+    ] {
+        assert_eq!(passages_of(text), "Kubelet|It runs the pods.", "{text}");
+    }
+    for text in [
+        "Kubelet\n\nPod\nOne or more containers together.",
+        "kubelet\netcd\nThese run on different machines.",
+        "API server\nDashboard\netcd\nThese run on different machines.",
+        "All of this work is done by the\nkubelet\non each of the nodes.",
+        "Kubelet flags\nThere are many of them.",
+        "runs pods (kubelet)\nThere are many of them.",
+        "[Service]\nThis section has the command.",
+        "#kubelet\nThis line has a tag.",
+    ] {
+        assert_eq!(passages_of(text), "", "{text}");
+    }
+}
+
+#[test]
+fn list_item_with_an_extra_word_and_a_bare_eviction_are_no_titles() {
+    assert_eq!(passages_of("1. **Enable leader election**: only one copy should act."), "");
+    assert_eq!(passages_of("# Eviction\nThe kubelet ends pods under pressure."), "");
+    assert_eq!(
+        passages_of("# Raft algorithm\nIt elects one leader."),
+        "Raft algorithm|It elects one leader."
+    );
+}
+
+#[test]
+fn caption_has_the_following_prose_without_the_markup_of_obsidian() {
+    for (body, expected) in [
+        (
+            "It runs the pods.\n\n- Starts them\n- Stops them",
+            "It runs the pods. Starts them; Stops them",
+        ),
+        ("It runs the pods:\n```\nls\n```\nIt reports.", "It runs the pods: … It reports."),
+        ("> [!abstract]- In short\n> It ==runs== the pods. %%ask%%", "It runs the pods."),
+        ("It runs the pods.\n> [!tip] Note\n> It reports.", "It runs the pods. Note; It reports."),
+        (
+            "It runs the pods. %%ask\nabout this\nlater%% It reports.",
+            "It runs the pods. It reports.",
+        ),
+        (
+            "It tests a==b and c == d with `==e==` to 100%%",
+            "It tests a==b and c == d with ==e== to 100%%",
+        ),
+    ] {
+        assert_eq!(passages_of(&format!("# Kubelet\n{body}")), format!("Kubelet|{expected}"));
+    }
+}
+
+#[test]
+fn caption_fills_its_second_row_and_prefers_the_end_of_a_sentence_there() {
+    for (rest, ending) in [
+        ("word ".repeat(40), "word…"),
+        ("word ".repeat(20) + "end. Cut " + &"word ".repeat(20), "end."),
+    ] {
+        let mut app = open("node-failure", English::options());
+        app.show_own_notes(
+            notes_from(&format!("# Kubelet\nIt runs the pods.\n\nThen {rest}")),
+            Vec::new(),
+        );
+        keys(&mut app, "g 61s enter");
+        let text = screen_text(&mut app);
+        let rows = Vec::from_iter(text.lines().filter(|row| row.contains('▌')).map(str::trim_end));
+        assert!(rows.len() == 2 && rows[1].ends_with(ending), "{text}");
+    }
+}
+
+#[test]
+fn notes_without_a_title_say_so() {
+    assert!(shows(&mut open_with_notes("node-failure", &[], (80, 24)), "No title was recognized"));
+    assert!(!shows(&mut open_with_notes("node-failure", &TITLES, WIDE), "No title was recognized"));
+}
+
+/// Focused notes of 20,000 numbered lines, which is more than one page holds, and a paused clock at 50 s.
+fn open_long_notes() -> App {
+    let text: String = (0..20_000).map(|number| format!("Line <{number}>.\n")).collect();
+    let mut app = open("node-failure", English::options());
+    app.show_own_notes(
+        notes_from(&text.replace("Line <7000>", "DÜĞÜM one").replace("Line <19000>", "düğüm two")),
+        Vec::new(),
+    );
+    keys(&mut app, "g 50s enter");
+    app
+}
+
+#[test]
+fn paging_keys_move_the_focused_notes_and_not_the_clock() {
+    let mut app = open_long_notes();
+    for (key, shown, hidden) in [
+        ("pgdn pgdn pgdn", "<30>", "<20>"),
+        ("pgup", "<20>", "<10>"),
+        ("end", "<19999>", "<20>"),
+        ("pgup pgup pgup", "<19970>", "<19999>"),
+        ("home", "No title", "<19970>"),
+    ] {
+        keys(&mut app, key);
+        let text = screen_text(&mut app);
+        assert!(
+            text.contains(shown) && !text.contains(hidden) && text.contains("50.0 s"),
+            "{key}: {text}"
+        );
+    }
+    keys(&mut app, "tab pgdn");
+    assert!(shows(&mut app, "60.0 s"));
+}
+
+#[test]
+fn search_goes_from_match_to_match_in_the_focused_notes() {
+    let mut app = open_long_notes();
+    for (key, shown, notice) in [
+        ("n", "<0>", "Search for a word first"),
+        ("/ dugum enter", "DÜĞÜM one", "Found: dugum"),
+        ("n", "düğüm two", "Found: dugum"),
+        ("n", "DÜĞÜM one", "continued at the start"),
+        ("N", "düğüm two", "continued at the end"),
+        ("/ walnut esc N", "DÜĞÜM one", "Found: dugum"),
+        ("/ walnut enter", "DÜĞÜM one", "Not found in the notes: walnut"),
+    ] {
+        keys(&mut app, key);
+        let text = screen_text(&mut app);
+        assert!(
+            text.contains(shown) && text.contains(notice) && text.contains("50.0 s"),
+            "{key}: {text}"
+        );
+    }
 }

@@ -15,6 +15,33 @@ crate::texts! {
         },
         Skipped { tr: "{file} atlandı: {reason}", en: "{file} was skipped: {reason}" },
         Binary { tr: "metin dosyası değil", en: "it is not a text file" },
+        Document {
+            tr: "yalnızca .md ve .txt dosyaları okunur; bu biçimlerden biriyle kaydedin",
+            en: "only .md and .txt files are read; save it as one of those",
+        },
+        MoreDocuments {
+            tr: "Aynı nedenle {count} belge daha atlandı.",
+            en: "{count} more document(s) (was|were) skipped for the same reason.",
+        },
+        NoTitles {
+            tr: "Hiçbir başlık tanınmadı; bu yüzden notlar koşuyu izlemiyor. Bileşenin adını (örneğin Kubelet) onu anlatan paragrafın üstüne, ayrı bir satıra yazın.",
+            en: "No title was recognized, so these notes do not follow the run. Write a component's name, such as Kubelet, on a line of its own above its passage.",
+        },
+        BarPage { tr: "sayfa", en: "page" },
+        Search { tr: "ara", en: "search" },
+        SearchTitle { tr: "Notlarda ara", en: "Search the notes" },
+        SearchHow {
+            tr: "Enter, yazdığınız sözcüklerin hepsini içeren ilk satıra gider.\n{key_next_match} ve {key_previous_match} ile eşleşmeler arasında gezilir.",
+            en: "Enter goes to the next line that has all these words.\n{key_next_match} and {key_previous_match} then go from match to match.",
+        },
+        SearchFirst { tr: "Önce {key_filter} ile bir sözcük arayın.", en: "Search for a word first, with {key_filter}." },
+        Found {
+            tr: "Bulundu: {text} · {key_next_match} sonraki, {key_previous_match} önceki",
+            en: "Found: {text} · {key_next_match} next, {key_previous_match} previous",
+        },
+        FoundFromStart { tr: "Arama notların başından sürdü: {text}", en: "The search continued at the start: {text}" },
+        FoundFromEnd { tr: "Arama notların sonundan sürdü: {text}", en: "The search continued at the end: {text}" },
+        NotFound { tr: "Notlarda bulunamadı: {text}", en: "Not found in the notes: {text}" },
         NoNotes {
             tr: "{folder} klasöründe not yok; içinde metin olan .md ya da .txt dosyalarının bulunduğu bir klasör seçin",
             en: "the folder {folder} has no notes; name a folder that has .md or .txt files with text in them",

@@ -7,14 +7,20 @@
 //! |---|---|
 //! | `line_kinds` | splits a file into headings, list items, code and text |
 //! | `inline_markup` | the markup within a line: emphasis, links and images |
+//! | `obsidian_markup` | callouts, highlights and comments, which a caption leaves out |
 //! | `subjects` | the components that notes explain, and the titles that name them |
 //! | `passages` | finds the passage on each subject |
+//! | `plain_titles` | titles that are plain lines, and the end of their passages |
+//! | `opening` | the start of a passage's prose, for a caption |
 //! | `cues` `turns` | the facts that call for a passage; the time at which each passage is shown |
 
 mod cues;
 mod inline_markup;
 mod line_kinds;
+mod obsidian_markup;
+mod opening;
 mod passages;
+mod plain_titles;
 mod subjects;
 mod turns;
 

@@ -25,6 +25,9 @@ const NOTES_FILES_MAX: usize = 5_000;
 /// The limit on files and folders of any kind, which ends the search of a whole disk early.
 const ENTRIES_MAX: usize = 50_000;
 const EXTENSIONS: [&str; 3] = ["md", "markdown", "txt"];
+/// Documents that may hold notes, so that the user should know that they are not read.
+const DOCUMENT_EXTENSIONS: [&str; 7] = ["pdf", "doc", "docx", "odt", "rtf", "ppt", "pptx"];
+const NAMED_DOCUMENTS_MAX: usize = 5;
 /// A file with more NUL characters than this is rejected as binary. Otherwise they are shown as escape sequences.
 const STRAY_NULS_MAX: usize = 2;
 
@@ -69,13 +72,15 @@ impl FolderReader<'_> {
     /// Errors: the message that there are too many files.
     fn find_notes(&mut self) -> Result<Vec<FoundFile>, String> {
         let mut found = Vec::new();
+        let mut documents = Vec::new();
         let mut pending = VecDeque::from([PathBuf::from(self.folder)]);
         // Links can form a circle, or lead to a file that is also in the folder.
         let mut visited = OrderedSet::new();
         let mut entries_left = ENTRIES_MAX;
         while let Some(path) = pending.pop_front() {
-            let is_note = has_notes_extension(&path);
+            let is_note = has_extension(&path, &EXTENSIONS);
             if !is_note && !path.is_dir() {
+                documents.extend(has_extension(&path, &DOCUMENT_EXTENSIONS).then_some(path));
                 continue;
             }
             let resolved = std::fs::metadata(&path).map(|metadata| {
@@ -103,7 +108,20 @@ impl FolderReader<'_> {
             }
         }
         found.stable_sort_by(|left, right| left.path.cmp(&right.path));
+        self.skip_documents(documents);
         Ok(found)
+    }
+
+    /// Names the first few documents, and counts the others.
+    fn skip_documents(&mut self, mut documents: Vec<PathBuf>) {
+        documents.stable_sort();
+        for path in documents.iter().take(NAMED_DOCUMENTS_MAX) {
+            self.skip(path, OwnNotesText::Document.text(self.lang));
+        }
+        if documents.len() > NAMED_DOCUMENTS_MAX {
+            let count = (documents.len() - NAMED_DOCUMENTS_MAX).to_string();
+            self.warnings.push(OwnNotesText::MoreDocuments.fill(self.lang, &[("count", count)]));
+        }
     }
 
     /// Errors: the message that the notes are too large, or that there are none.
@@ -192,8 +210,8 @@ fn list_folder(
     Ok(())
 }
 
-fn has_notes_extension(path: &Path) -> bool {
+fn has_extension(path: &Path, extensions: &[&str]) -> bool {
     path.extension().is_some_and(|extension| {
-        EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
+        extensions.iter().any(|known| extension.eq_ignore_ascii_case(known))
     })
 }

@@ -1,5 +1,6 @@
 //! Shows a user's own notes in the lesson panel, and makes them follow the run. No progress is recorded.
 
+mod keyboard;
 mod notes_layout;
 
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use super::open_scenario_state::OpenScenario;
 use super::playback::playback_controls::PlaybackSpeed;
 use super::screen::build_screen::PageCache;
 use super::ui_state::UiState;
+pub(super) use keyboard::SearchStart;
 use notes_layout::{MarkedPassage, NotesLayout, NotesView};
 
 /// The columns of a caption's row that its mark, its margins and an ellipsis take.
@@ -123,19 +125,25 @@ impl UiState {
 }
 
 impl OpenScenario {
-    /// The title and the first sentence of the marked passage, for a screen with this many columns.
+    /// The title and the start of the marked passage, in two rows of a screen with this many columns.
     pub(super) fn own_notes_caption(&self, columns: u16) -> Option<String> {
         let passage = self.own_notes.as_ref()?.notes.turns(self.timeline().run()).last()?.passage?;
-        let sentence = split_sentences(&passage.opening).next().unwrap_or_default();
         let colon = if passage.title.ends_with(['?', '!', '.']) { "" } else { ":" };
-        let caption = format!("{}{colon} {}", passage.title, sentence.trim_end_matches(':'));
+        let caption = format!("{}{colon} {}", passage.title, passage.opening.trim_end_matches(':'));
 
-        // The picture would shorten the sentence by clauses, which can change what the user wrote.
+        // The picture would shorten the text by clauses, which can change what the user wrote.
         let rows = wrap_words(&caption, usize::from(columns).saturating_sub(CAPTION_MARGIN));
-        Some(match rows.as_slice() {
-            [first, second, _, ..] => format!("{first} {second}…"),
-            _ => caption,
-        })
+        let [first, second, _, ..] = rows.as_slice() else { return Some(caption) };
+        let second = second.trim_end_matches([' ', '…']);
+        if second.ends_with(['.', '!', '?']) {
+            return Some(format!("{first} {second}"));
+        }
+        let shortened = format!("{first} {second}…");
+
+        // A sentence that ends in the second row is a better place to stop than the end of that row.
+        let sentences = Vec::from_iter(split_sentences(&shortened));
+        let whole = sentences[..sentences.len().saturating_sub(1)].join(" ");
+        Some(if whole.chars().count() > usize::from(columns) { whole } else { shortened })
     }
 
     /// The turns in all of the run that has been simulated. There are none while the notes are closed.

@@ -4,8 +4,9 @@ use std::ops::Range;
 
 use crate::kernel::OrderedMap;
 
-use super::inline_markup::{LinkStyle, render_markup, to_single_line};
 use super::line_kinds::{looks_like_code, without_marker, yaml_value};
+use super::obsidian_markup::strip_obsidian_markup;
+use super::opening::plain_text;
 use super::subjects::{Fit, Subject, TitleMatcher, names_task};
 use super::{LineKind, NoteLine, PlainNotes, heading_text};
 
@@ -13,8 +14,6 @@ use super::{LineKind, NoteLine, PlainNotes, heading_text};
 const PROSE_WORDS_MIN: usize = 4;
 /// The length of a title, including the address of a link in it.
 const TITLE_BYTES_MAX: usize = 240;
-/// A caption has two rows, so a passage's opening needs no more text than this.
-const OPENING_CHARS_MAX: usize = 600;
 const SEPARATORS: [&str; 8] = [":", "-->", "->", "=>", "→", "—", " - ", " – "];
 
 /// A heading with its section, or a list item or paragraph with a title.
@@ -24,7 +23,7 @@ pub struct NotePassage {
     pub lines: Range<usize>,
     /// The title, without its numbering.
     pub title: String,
-    /// The start of the prose, which holds its first sentence.
+    /// The start of the prose, which is enough for a caption.
     pub opening: String,
 }
 
@@ -38,6 +37,8 @@ enum TitleForm {
     Lead,
     /// A bold line, or a list item with only nested lines below it.
     WholeLine,
+    /// A line without markup that has only a name.
+    PlainLine,
 }
 
 struct Title<'t> {
@@ -57,7 +58,11 @@ impl PlainNotes {
         for (index, line) in self.lines.iter().enumerate() {
             let level = section_level(line);
             headings.retain(|(outer, _)| level.is_none_or(|level| *outer < level));
-            let Some(title) = self.title_at(index) else { continue };
+            let plain_title = || {
+                let text = self.plain_title_at(index, &matcher)?;
+                Some(Title { text, form: TitleForm::PlainLine, body: "" })
+            };
+            let Some(title) = self.title_at(index).or_else(plain_title) else { continue };
             let parent = headings.last().map_or("", |(_, text)| *text);
             // Level 0 is the name of a file, which says too little about each of its lines.
             let is_below_heading =
@@ -72,7 +77,7 @@ impl PlainNotes {
                 if ranks.get(&subject).is_some_and(|best| *best <= rank) {
                     continue;
                 }
-                let Some(passage) = self.passage_at(index, &title) else { break };
+                let Some(passage) = self.passage_at(index, &title, &matcher) else { break };
                 ranks.insert(subject, rank);
                 passages.insert(subject, passage);
             }
@@ -115,7 +120,7 @@ impl PlainNotes {
     }
 
     /// Whether a line is the rest of a sentence that was wrapped.
-    fn continues_sentence(&self, index: usize) -> bool {
+    pub(super) fn continues_sentence(&self, index: usize) -> bool {
         let (Some(before), line) = (self.lines[..index].last(), &self.lines[index]) else {
             return false;
         };
@@ -130,9 +135,15 @@ impl PlainNotes {
     }
 
     /// Returns `None` if the title has too little prose below it.
-    fn passage_at(&self, index: usize, title: &Title<'_>) -> Option<NotePassage> {
+    fn passage_at(
+        &self,
+        index: usize,
+        title: &Title<'_>,
+        matcher: &TitleMatcher,
+    ) -> Option<NotePassage> {
         let mut end = match section_level(&self.lines[index]) {
             Some(level) => self.section_end(index, level),
+            None if title.form == TitleForm::PlainLine => self.plain_section_end(index, matcher),
             None => self.item_end(index, title),
         };
         while matches!(self.lines[end - 1].kind, LineKind::Blank | LineKind::Rule) {
@@ -154,7 +165,7 @@ impl PlainNotes {
             })
         };
         let first = starts_with(3).or_else(|| starts_with(1))?;
-        let opening = self.opening(prose_at(first), first + 1..end);
+        let opening = self.opening(prose_at(first), first..end);
         Some(NotePassage { lines: index..end, title: title.shown(), opening })
     }
 
@@ -196,7 +207,7 @@ impl PlainNotes {
     }
 
     /// The text of a line without its bullet, or nothing if it is a heading or code.
-    fn prose(&self, index: usize) -> &str {
+    pub(super) fn prose(&self, index: usize) -> &str {
         let line = &self.lines[index];
         if !matches!(line.kind, LineKind::Text | LineKind::Item) {
             return "";
@@ -205,36 +216,16 @@ impl PlainNotes {
         let is_nested_field = line.indent > 0 && yaml_value(source).is_some();
         if is_nested_field || looks_like_code(source) { "" } else { without_marker(source) }
     }
-
-    /// Joins `start` with the following lines that continue it, or that its colon announces.
-    fn opening(&self, start: &str, following: Range<usize>) -> String {
-        let mut opening = plain_text(start);
-        for index in following {
-            let kind = self.lines[index].kind;
-            let is_announced = opening.ends_with(':');
-            if is_announced && kind == LineKind::Blank {
-                continue;
-            }
-            let prose = self.prose(index);
-            let is_wrapped = kind == LineKind::Text && !opening.ends_with(['.', '!', '?']);
-            if prose.is_empty() || opening.len() > OPENING_CHARS_MAX || !is_announced && !is_wrapped
-            {
-                break;
-            }
-            opening = format!("{opening} {}", plain_text(prose));
-        }
-        opening
-    }
 }
 
 impl Title<'_> {
     fn subjects(&self, matcher: &TitleMatcher, parent: &str) -> Vec<(Subject, Fit)> {
         // Other markup is punctuation, which the matcher drops by itself.
-        let has_address = self.text.bytes().any(|byte| matches!(byte, b'[' | b'<' | b'&'));
+        let has_address = self.text.bytes().any(|byte| matches!(byte, b'[' | b'<' | b'&' | b'%'));
         let text: &str = if has_address { &plain_text(self.text) } else { self.text };
         let mut found = matcher.subjects_of(text, parent);
         match self.form {
-            TitleForm::FileName | TitleForm::WholeLine => {
+            TitleForm::FileName | TitleForm::Lead | TitleForm::WholeLine | TitleForm::PlainLine => {
                 found.retain(|(_, fit)| *fit == Fit::Exact);
             }
             // Either half of "Part 3: Kubelet" or "Kubelet: the node agent" can be the name.
@@ -255,7 +246,7 @@ impl Title<'_> {
                     }
                 }
             }
-            TitleForm::Heading | TitleForm::Lead => {}
+            TitleForm::Heading => {}
         }
         found
     }
@@ -263,7 +254,7 @@ impl Title<'_> {
     fn shown(&self) -> String {
         let text = plain_text(self.text).replace("**", "");
         let text = text.trim_start_matches(|ch: char| !ch.is_alphabetic());
-        text.trim_end_matches([':', '*', '_', '`', ' ']).to_owned()
+        text.trim_end_matches([':', '*', '_', '=', '`', ' ']).to_owned()
     }
 }
 
@@ -276,7 +267,7 @@ fn section_level(line: &NoteLine) -> Option<usize> {
 }
 
 /// Splits a line into its title and the rest, at the first separator that follows a letter.
-fn split_title(text: &str) -> Option<(&str, &str)> {
+pub(super) fn split_title(text: &str) -> Option<(&str, &str)> {
     let start = text.find(char::is_alphabetic)?;
     let bytes = text.as_bytes();
     for at in start..bytes.len().min(TITLE_BYTES_MAX) {
@@ -296,13 +287,14 @@ fn split_title(text: &str) -> Option<(&str, &str)> {
         if bytes[at] == b':' && rest.starts_with(|ch: char| ch == '/' || ch.is_ascii_digit()) {
             continue;
         }
-        return Some((&text[..at], rest.trim_start_matches(['*', '_']).trim_start()));
+        return Some((&text[..at], rest.trim_start_matches(['*', '_', '=']).trim_start()));
     }
     None
 }
 
-/// Counts the words of a line outside code, links, images and tags, up to the number that a passage needs.
+/// Counts the words of a line outside code, links, images, tags and comments, up to the number that a passage needs.
 fn count_prose_words(text: &str) -> usize {
+    let text = strip_obsidian_markup(text).text;
     let mut count = 0;
     let mut closing: Option<char> = None;
     // A bracket that is never closed, as in a terminal's color codes, hides no words.
@@ -326,13 +318,6 @@ fn count_prose_words(text: &str) -> usize {
         }
     }
     count
-}
-
-/// The start of a line, without its markup.
-fn plain_text(text: &str) -> String {
-    let start: String = text.chars().take(OPENING_CHARS_MAX).collect();
-    let plain = to_single_line(&render_markup(&start, LinkStyle::LabelOnly));
-    plain.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -361,6 +346,9 @@ mod tests {
             "**Kubelet**\n\nIt runs the pods.",
             "Kubelet:\n- It runs the pods.",
             "- Kubelet\n  - It runs the pods.",
+            "==Kubelet:== It runs the pods.",
+            "> [!abstract] Kubelet: It runs the pods.",
+            "# Kubelet %%to do%%\nIt runs the pods.",
         ] {
             let found = caption(&notes_of(text), Subject::Kubelet);
             assert_eq!(found.as_deref(), Some("Kubelet|It runs the pods."), "{text}");
@@ -391,6 +379,8 @@ mod tests {
             "# Questions\n- Scheduler: which of these is the default one?",
             "## CPU Scheduler\nIt picks the next thread.",
             "Schedule: every day at five",
+            "1. **Enable leader election**: only one copy should act.",
+            "## Kubelet\nSoon %%write this part after the exam%%",
             "## Troubleshooting: kubelet\nRead the journal first, always.",
             "## Autoscaling: the cluster's nodes\nIt adds more machines.",
         ] {

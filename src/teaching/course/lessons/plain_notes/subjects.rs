@@ -34,7 +34,7 @@ const SUBJECTS: &[(Subject, &str, &str)] = &[
     (Subject::NodeController, "node controller, node lifecycle controller", "cloud bulut"),
     (Subject::ControllerManager, "controller manager", "cloud bulut ingress"),
     (Subject::Kubelet, "kubelet", "virtual"),
-    (Subject::Eviction, "eviction, taint eviction controller, taint based eviction", "api cache hard memory pressure signal soft threshold"),
+    (Subject::Eviction, "taint eviction controller, taint based eviction", ""),
     (Subject::Taint, "taint, taint and toleration, taint ve toleration, leke ve tolerans", "terraform"),
     (Subject::LeaderElection, "leader election, lider seçimi", "controller denetleyici kira lease operator schedul zamanlayici"),
     (Subject::LogReplication, "log replication, log replikasyonu", ""),
@@ -250,7 +250,7 @@ mod tests {
             ("Controller Manger", Subject::ControllerManager, Exact),
             ("🔧 What is the kubelet?", Subject::Kubelet, Exact),
             ("Kubelet'in Görevleri", Subject::Kubelet, Loose),
-            ("Kubernetes'te Tahliye Nedir?", Subject::Eviction, Exact),
+            ("Kubernetes'te Tahliye Denetleyicisi Nedir?", Subject::Eviction, Exact),
             ("Taints and Tolerations", Subject::Taint, Exact),
             ("3.LİDER(Leader) SEÇİMİ", Subject::LeaderElection, Exact),
             ("Raft Algoritması", Subject::Raft, Loose),
@@ -272,7 +272,8 @@ mod tests {
         let titles = "Cloud Controller Manager (cloud-controller-manager), Service Account, Servis Hesabı, \
             Service Mesh, Reverse Proxy, API Endpoint, Cluster Autoscaling, Dikey Otomatik Ölçekleme, Schedule, \
             Kubeless, kubectl, Node, Controller, Controller Node, Draft, Üç, Uçlar, Restart Kubelet, etcd Kurulumu, \
-            Logs (kubelet), Deployment Platform, Leader Election (Lease), How we broke etcd, Paint, ()";
+            Logs (kubelet), Deployment Platform, Leader Election (Lease), How we broke etcd, Paint, (), \
+            Eviction, Tahliye, Pod Eviction";
         for title in titles.split(", ") {
             assert_eq!(matcher.subjects_of(title, ""), [], "{title}");
         }

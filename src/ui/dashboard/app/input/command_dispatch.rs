@@ -9,6 +9,7 @@ use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::dashboard::app::lessons::LessonNavigator;
+use crate::dashboard::app::own_notes::SearchStart;
 use crate::dashboard::app::{App, HostEffect};
 
 impl App {
@@ -46,6 +47,11 @@ impl App {
             Command::Again => self.begin_again(),
             Command::Solution => self.exercises.show_solution(&mut self.ui),
             Command::Skip => self.exercises.skip_exercise(&mut self.ui, &mut self.kubectl),
+            Command::Filter | Command::NextMatch | Command::PreviousMatch
+                if self.ui.are_own_notes_focused() =>
+            {
+                self.handle_notes_command(command)
+            }
             Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
                 self.handle_task_command(command);
             }
@@ -99,6 +105,17 @@ impl App {
             self.leave_task();
         } else {
             self.execute_run_command(command);
+        }
+    }
+
+    /// In a user's own notes, the commands of the filter search the text.
+    fn handle_notes_command(&mut self, command: Command) {
+        if command == Command::NextMatch {
+            self.ui.search_own_notes(SearchStart::NextLine);
+        } else if command == Command::PreviousMatch {
+            self.ui.search_own_notes(SearchStart::PreviousLine);
+        } else {
+            self.ui.open_notes_search();
         }
     }
 

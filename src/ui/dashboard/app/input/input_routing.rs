@@ -80,7 +80,7 @@ impl App {
             let page = self.focused_page();
             return self.scroll_page(&page, press.key == Key::PageDown);
         }
-        if self.try_scroll_causes(press.key) {
+        if self.try_scroll_causes(press.key) || self.try_scroll_own_notes(press.key) {
             return;
         }
         let command = self.ui.keys.command_of(press);

@@ -148,7 +148,7 @@ impl App {
     }
 
     /// Scrolls the focused panel, which shows `page`, by almost a full screen.
-    pub(super) fn scroll_page(&mut self, page: &Page, is_down: bool) {
+    pub(in crate::app) fn scroll_page(&mut self, page: &Page, is_down: bool) {
         let size = self.ui.display.size;
         let pane = match &mut self.ui.session {
             Some(session) => session.focused_pane_mut(),

@@ -15,6 +15,7 @@ use crate::ui_texts::dashboard::general::DashboardText;
 
 use super::palette_line::PaletteLine;
 use super::prompt_overlay::{MenuItem, PromptKind};
+use crate::dashboard::app::own_notes::SearchStart;
 use crate::dashboard::app::playback::goto_parser;
 use crate::dashboard::app::playback::incremental_seek::PendingSeek;
 use crate::dashboard::app::ui_state::UiState;
@@ -117,7 +118,8 @@ impl App {
         }
         match (&overlay.kind, item) {
             (_, Some(action)) => self.execute_menu_action(action),
-            (PromptKind::Text | PromptKind::Hint | PromptKind::Filter, None) => {}
+            (PromptKind::Text | PromptKind::Hint, None) => {}
+            (PromptKind::Filter, None) => self.ui.search_own_notes(SearchStart::CurrentLine),
             (_, None) if input.is_empty() => {}
             (kind, None) => {
                 let kind = kind.clone();
@@ -195,6 +197,7 @@ impl App {
                 if let Some(session) = &mut self.ui.session {
                     input.clone_into(&mut session.focused_pane_mut().filter.text);
                 }
+                self.ui.search_own_notes(SearchStart::CurrentLine);
                 Ok(())
             }
             PromptKind::Answer(name) => {

@@ -28,7 +28,7 @@ const WARNINGS_MAX: usize = 100;
 const TITLE_CHARS_MAX: usize = 27;
 
 /// The passage for the cursor's time.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct MarkedPassage {
     pub(super) lines: Range<usize>,
     /// When the passage's turn began.
@@ -37,7 +37,7 @@ pub(super) struct MarkedPassage {
 }
 
 /// All that a page depends on.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct NotesView {
     /// The index of the section at the top of the panel.
     pub(super) section: usize,
@@ -93,9 +93,27 @@ impl NotesLayout {
         Some(index / paragraph_line_index(1, 0))
     }
 
-    /// Selects the first line of a passage.
     pub(super) fn selection_of(&self, line: usize) -> LineSelection {
-        LineSelection::Line(0, paragraph_line_index(self.section_of(line), 1))
+        let section = self.section_of(line);
+        let start = self.sections.get(section).map_or(line, |section| section.lines.start);
+        LineSelection::Line(0, paragraph_line_index(section, line - start + 1))
+    }
+
+    /// The line of the notes that is selected. The warnings count as the first line. Returns `None` for the time
+    /// above the marked passage.
+    pub(super) fn line_of_selection(&self, selection: &LineSelection) -> Option<usize> {
+        let LineSelection::Line(_, index) = selection else { return None };
+        let lines = &self.sections.get(NotesLayout::section_of_selection(selection)?)?.lines;
+        let offset = (index % paragraph_line_index(1, 0)).min(lines.len());
+        Some(lines.start + offset.saturating_sub(1))
+    }
+
+    /// Selects the first warning, or else the first line.
+    pub(super) fn top(&self, notes: &PlainNotes) -> LineSelection {
+        if self.warnings.is_empty() && notes.passages().next().is_some() {
+            return self.selection_of(0);
+        }
+        LineSelection::Line(0, paragraph_line_index(0, 1))
     }
 
     pub(super) fn page(&self, notes: &PlainNotes, view: &NotesView) -> Page {
@@ -134,6 +152,8 @@ impl NotesLayout {
             passage.lines.extend(warnings.map(|warning| Text::new(Role::Warning, warning)));
             if notes.lines().is_empty() {
                 passage.lines.push(Text::new(Role::Faint, OwnNotesText::Empty.text(lang)));
+            } else if notes.passages().next().is_none() {
+                passage.lines.push(Text::new(Role::Warning, OwnNotesText::NoTitles.text(lang)));
             }
             return passage;
         }

@@ -305,7 +305,8 @@ impl App {
             title = title.and(Role::Faint, "  ");
             title.0.extend(page.title.0.iter().cloned());
         }
-        if !pane.filter.text.is_empty() {
+        // The lesson panel hides no lines. Its filter is what the user searches their own notes for.
+        if !pane.filter.text.is_empty() && focus != Focus::Lesson {
             let args = [("text", pane.filter.text.as_str())];
             title =
                 title.and(Role::Accent, format!("  {}", DashboardText::Filtered.fill(lang, &args)));

@@ -5,6 +5,7 @@ use crate::dashboard::screen_model::{Focus, KeyHint};
 use crate::ui_texts::dashboard::command_labels;
 use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::own_notes::OwnNotesText;
 use crate::ui_texts::dashboard::views::compare::BranchOutcomeText;
 use crate::ui_texts::{Key as TextKey, LocalizedText};
 
@@ -140,6 +141,7 @@ impl App {
                     .collect()
             }
             Some(session) if session.focus == Focus::Why => self.causes_key_hints(),
+            Some(_) if self.ui.are_own_notes_focused() => self.own_notes_key_hints(),
             Some(session) if session.focus == Focus::Lesson => {
                 let first = [Command::Play, Command::Panel];
                 let rest = BINDINGS
@@ -187,6 +189,19 @@ impl App {
         let hints = first.into_iter().chain(rest).filter_map(|key| self.command_hint(key, None));
         let mut hints: Vec<KeyHint> = hints.collect();
         hints.insert(hints.len().min(1), self.ui.fixed_key_hint("↑↓", DashboardText::BarScroll));
+        hints
+    }
+
+    /// The key hints for a user's own notes, beginning with the keys that read them.
+    fn own_notes_key_hints(&self) -> Vec<KeyHint> {
+        let mut hints = Vec::from_iter(self.command_hint(Command::Play, None));
+        hints.push(self.ui.fixed_key_hint("↑↓", DashboardText::BarRead));
+        hints.push(self.ui.fixed_key_hint("PgDn", OwnNotesText::BarPage));
+        hints.extend(self.command_hint(Command::Filter, Some(OwnNotesText::Search.pair())));
+        hints.extend(self.command_hint(Command::Panel, None));
+        let listed = [Command::Play, Command::Filter, Command::Panel];
+        let rest = BINDINGS.iter().map(|row| row.command).filter(|key| !listed.contains(key));
+        hints.extend(rest.filter_map(|key| self.command_hint(key, None)));
         hints
     }
 
