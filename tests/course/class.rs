@@ -25,14 +25,18 @@ fn create_submissions_dir(name: &str) -> std::path::PathBuf {
 #[test]
 fn csv_grades_escape_formula_like_names() {
     let (code, output) = run_prova("grade sinif --csv", &[], &create_submissions_dir("class-csv"));
-    let expected = format!(
-        "\u{feff}student,passed,of,{QUESTION},{PROGRAM},ungraded\n\
-         \"'=1+1, x;'@y\",0,2,failed,missing,0\n\
-         Ayşe,1,2,passed,missing,0\n\
-         can,0,2,invalid,not-graded,1\n\
-         deniz,0,2,missing,missing,0\n"
-    );
-    let remarks = output.strip_prefix(&expected).expect(&output);
+    let expected = [
+        &format!("\u{feff}student,passed,of,{QUESTION},{PROGRAM},ungraded,remarks\n"),
+        "\"'=1+1, x;'@y\",0,2,failed,missing,0,",
+        "Ayşe,1,2,passed,missing,0,",
+        "can,0,2,invalid,not-graded,1,\"05-b: ",
+        "deniz,0,2,missing,missing,0,",
+    ];
+    let mut remarks = output.as_str();
+    for start in expected {
+        assert!(remarks.starts_with(start), "{output}");
+        remarks = remarks.split_once('\n').expect(&output).1;
+    }
     let subjects = Vec::from_iter(remarks.lines().filter_map(|line| line.split(':').next()));
     assert_eq!(code, 0);
     assert!(subjects.ends_with(&["can, 05-b", "can, 05-d", "deniz"]), "{output}");

@@ -185,7 +185,9 @@ fn an_exercise_that_is_not_unpacked_is_not_graded() {
     ];
     std::fs::write(dir.join("all.zip"), zip_of(entries)).unwrap();
     let (_, printed) = run_prova("grade all.zip --csv", &[], &dir);
-    assert!(printed.contains("ada,0,1,not-graded,1\ncan,0,1,not-graded,1\n"), "{printed}");
+    for row in ["\nada,0,1,not-graded,1,", "\ncan,0,1,not-graded,1,"] {
+        assert!(printed.contains(row), "{printed}");
+    }
 }
 
 #[test]
@@ -196,10 +198,9 @@ fn a_workspace_that_is_too_deep_or_unreadable_is_not_graded() {
     write_file(&dir, &format!("in/can/1/2/3/{answer}"), "(");
     write_file(&dir, "in/ece/1/2/3/4/5/notes.txt", "");
     let (_, printed) = run_prova("grade in --csv --lang en", &[], &dir);
-    assert!(
-        printed.contains("ada,0,1,not-graded,1\ncan,0,1,invalid,0\nece,0,1,missing,0\n"),
-        "{printed}"
-    );
+    for row in ["\nada,0,1,not-graded,1,", "\ncan,0,1,invalid,0,", "\nece,0,1,missing,0,"] {
+        assert!(printed.contains(row), "{printed}");
+    }
     assert!(printed.contains("/1: not read, because it is nested too deeply"), "{printed}");
     #[cfg(unix)]
     for locked in ["can", "can/1/2/3/alistirmalar", &format!("can/1/2/3/{answer}")] {

@@ -13,7 +13,7 @@ use zip::write::SimpleFileOptions;
 use crate::class_files::{entry, zip_of};
 use crate::teachers::{run_prova, test_dir, write_file};
 
-const EXERCISE: &str = "01-b-gece-nobeti";
+pub(crate) const EXERCISE: &str = "01-b-gece-nobeti";
 /// Uploads under the students' own names.
 const OWN_NAMES: [&str; 5] = ["ayse.zip", "burak", "Çağla Er.zip", "deniz.k", "2604.zip"];
 /// Uploads that are named after the workspace or the exercise.
@@ -29,7 +29,7 @@ const OTHER_NAMES: [&str; 7] = [
 
 type File = (String, Vec<u8>);
 
-fn answer(is_right: bool) -> String {
+pub(crate) fn answer(is_right: bool) -> String {
     let path = embedded_assets::exercise_file_path(EXERCISE, "solution.ron");
     let right = embedded_assets::text(&path).unwrap();
     if is_right { right.to_owned() } else { right.replace("siz", "küme") }
@@ -68,7 +68,7 @@ fn write_all(files: &[File], dir: &Path) {
 }
 
 /// Each student's name and first result, and all that was printed.
-fn grade(line: &str, dir: &Path) -> (Vec<String>, String) {
+pub(crate) fn grade(line: &str, dir: &Path) -> (Vec<String>, String) {
     let (exit, printed) = run_prova(line, &["--json", "--lang", "en"], dir);
     assert_eq!(exit, 0, "{printed}");
     let report: Value = serde_json::from_str(printed.lines().next().unwrap()).unwrap();
@@ -225,7 +225,7 @@ fn an_unpacked_answer_has_the_time_of_its_zip_unless_it_was_changed() {
 }
 
 /// A zip file whose answer was saved at this minute after ten o'clock.
-fn dated_zip(text: &str, minute: u8) -> Vec<u8> {
+pub(crate) fn dated_zip(text: &str, minute: u8) -> Vec<u8> {
     let time = zip::DateTime::from_date_and_time(2026, 3, 2, 10, minute, 0).unwrap();
     let options = SimpleFileOptions::default().compression_method(zip::CompressionMethod::Stored);
     let mut archive = zip::ZipWriter::new(Cursor::new(Vec::new()));
@@ -284,17 +284,17 @@ fn the_table_is_in_turkish_order_and_explains_its_zeros() {
 }
 
 #[test]
-fn a_table_with_or_without_the_count_of_ungraded_exercises_is_replaced() {
+fn a_table_of_any_release_is_replaced_by_one_that_ends_with_the_remarks() {
     let dir = test_dir("layouts-out");
     write_all(&upload("ada", true), &dir.join("class"));
     write_file(&dir, "class/ben.rar", "Rar!");
-    write_file(&dir, "marks.csv", &format!("student,passed,of,{EXERCISE}\n"));
-    for _ in 0..2 {
+    for ending in ["", ",ungraded", ",ungraded,remarks"] {
+        write_file(&dir, "marks.csv", &format!("student,passed,of,{EXERCISE}{ending}\n"));
         assert_eq!(run_prova("grade class --out marks.csv", &[], &dir).0, 0);
     }
+    assert_eq!(run_prova("grade class --out marks.csv", &[], &dir).0, 0);
     let table = std::fs::read_to_string(dir.join("marks.csv")).unwrap();
-    assert!(
-        table.ends_with(";Notlandırılmayan\r\nada;1;1;geçti;0\r\nben;0;1;notlandırılmadı;1\r\n"),
-        "{table}"
-    );
+    let rows = ";Notlandırılmayan;Açıklama\r\nada;1;1;geçti;0;\r\nben;0;1;notlandırılmadı;1;";
+    let (_, remarks) = table.split_once(rows).expect(&table);
+    assert!(remarks.contains("class/ben.rar: "), "{table}");
 }

@@ -8,6 +8,7 @@ mod appeals;
 mod book;
 mod certifications;
 mod class;
+mod class_copies;
 mod class_files;
 mod class_layouts;
 mod class_lists;

@@ -47,6 +47,10 @@ crate::texts! {
             tr: "yanıtı daha sonra kaydedildiği için {graded} klasörünün notu geçerli; yanıtı farklı olan şu eski kopyalar notlandırılmadı: {others}",
             en: "the mark is that of {graded}, whose answer was saved later; these earlier copies have a different answer, and were not graded: {others}",
         },
+        LaterScratchCopies {
+            tr: "{graded} klasörünün notu geçerli; şu kopyalar daha sonra kaydedilmiş, ancak adları değiştirildiği ya da bir alt klasörde durdukları için notlandırılmadı: {others}",
+            en: "the mark is that of {graded}; these copies were saved later, but were not graded because they are renamed or nested: {others}",
+        },
         TakenAsClass {
             tr: "{folder} sınıfın klasörü, içindeki her klasör ve arşiv de ayrı bir öğrenci sayıldı; hepsi tek bir öğrenciye aitse şöyle notlandırın: {command}",
             en: "{folder} was taken as the class, and each folder or archive in it as a student; if they are all one student's, run: {command}",

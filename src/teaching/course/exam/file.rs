@@ -25,7 +25,10 @@ const SCHEMA: &str = "prova.exam/1";
 pub struct ExamFile {
     code: ExamCode,
     started: u64,
+    /// The latest time at which any command was recorded. The time limit is never measured from an earlier one.
     saved: u64,
+    /// When a write was last recorded, or a part was reset. Invariant: this is not later than `saved`.
+    changed: u64,
     /// Set once the time is up, so that setting the clock back does not reopen the exam.
     is_closed: bool,
     /// A hash of the selected causes. It detects that a cause has changed since the exam began, which could
@@ -50,6 +53,9 @@ struct StoredExam {
     code: String,
     started: u64,
     saved: u64,
+    /// Absent if it equals `saved`. The checksum leaves it out, so that earlier releases can read the file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    changed: Option<u64>,
     closed: bool,
     incidents: String,
     /// The lines of each journal.
@@ -66,7 +72,15 @@ impl ExamFile {
     pub fn start(code: ExamCode, now: u64) -> ExamFile {
         let incidents = hash_incidents(code).unwrap_or_default();
         let journals = vec![String::new(); code.part_count()];
-        ExamFile { code, started: now, saved: now, is_closed: false, incidents, journals }
+        ExamFile {
+            code,
+            started: now,
+            saved: now,
+            changed: now,
+            is_closed: false,
+            incidents,
+            journals,
+        }
     }
 
     pub fn parse(text: &str) -> Result<ExamFile, ExamError> {
@@ -84,6 +98,7 @@ impl ExamFile {
             code: ExamCode::parse(&stored.code)?,
             started: stored.started,
             saved: stored.saved,
+            changed: stored.changed.unwrap_or(stored.saved).min(stored.saved),
             is_closed: stored.closed,
             incidents: stored.incidents,
             journals: stored.parts.iter().map(|lines| lines.join("\n")).collect(),
@@ -100,6 +115,7 @@ impl ExamFile {
             code: self.code.to_string(),
             started: self.started,
             saved: self.saved,
+            changed: (self.changed != self.saved).then_some(self.changed),
             closed: self.is_closed,
             incidents: self.incidents.clone(),
             parts: self.journals.iter().map(lines).collect(),
@@ -111,7 +127,7 @@ impl ExamFile {
     /// A checksum that detects corruption and manual edits. It is not a signature, because a program on the
     /// student's machine cannot keep a key secret from the student.
     fn checksum(&self) -> String {
-        let ExamFile { code, started, saved, is_closed, incidents, journals } = self;
+        let ExamFile { code, started, saved, changed: _, is_closed, incidents, journals } = self;
         let header = format!("file {code} {started} {saved} {is_closed} {incidents}");
         let fields: Vec<&str> = [&header].into_iter().chain(journals).map(String::as_str).collect();
         format!("{:032x}", hash_fields(&fields))
@@ -128,6 +144,27 @@ impl ExamFile {
     /// When a journal last changed.
     pub fn saved(&self) -> u64 {
         self.saved
+    }
+
+    /// When a write was last recorded, or a part was reset. Reading and waiting do not move this time.
+    #[doc(hidden)]
+    pub fn changed(&self) -> u64 {
+        self.changed
+    }
+
+    /// Orders the files of one student: by their last write, and within a second by their number of writes.
+    #[doc(hidden)]
+    pub fn recency(&self) -> (u64, usize) {
+        (self.changed, self.journals.iter().map(|journal| review::count_writes(journal)).sum())
+    }
+
+    /// Takes over the later clock of another copy of this sitting, so that going back to a file gains no time.
+    #[doc(hidden)]
+    pub fn keep_clock_of(&mut self, other: &ExamFile) {
+        if other.started == self.started && other.saved > self.saved {
+            self.saved = other.saved;
+            self.is_closed |= other.is_closed;
+        }
     }
 
     /// The remaining time in seconds, or `None` if there is no time limit.
@@ -167,7 +204,11 @@ impl ExamFile {
         let count = self.journals.len();
         let stored = self.journals.get_mut(part).ok_or(ExamError::NoSuchPart { count })?;
         if stored != journal {
-            (*stored, self.saved) = (journal.to_owned(), self.saved.max(now));
+            self.saved = self.saved.max(now);
+            if !review::adds_only_reads(stored, journal) {
+                self.changed = self.saved;
+            }
+            journal.clone_into(stored);
         }
         Ok(())
     }

@@ -9,9 +9,11 @@ use crate::grader::grading::start_run;
 use crate::kernel::{SimTime, Span};
 use crate::observe::FactKind;
 use crate::runner::Run;
+use crate::scenario::load::parse_action;
 use crate::scenario::plan::PlannedStep;
 use crate::scenario::steps::Action;
 use crate::scenario::steps::request::SendRequest;
+use crate::simulation_texts::Lang;
 use crate::wire::Note;
 
 use super::commands::Journal;
@@ -41,6 +43,41 @@ pub(crate) fn has_work(exercise: &Exercise, journal: &str) -> Option<bool> {
         }
     }
     Some(false)
+}
+
+/// The number of a journal's requests and script lines that may change the cluster. Nothing is replayed, so a
+/// refused write counts too.
+pub fn count_writes(journal: &str) -> usize {
+    journal_lines(journal).filter(|line| may_write(line)).count()
+}
+
+/// Whether the journal `new` is `old`, followed by nothing but waiting and reading. Both are then the same answer.
+pub fn adds_only_reads(old: &str, new: &str) -> bool {
+    let mut old_lines = Vec::from_iter(journal_lines(old));
+    // Each save replaces the last line, which holds the time.
+    old_lines.pop_if(|line| line.starts_with("at "));
+    let mut new_lines = journal_lines(new);
+    old_lines.into_iter().all(|line| new_lines.next() == Some(line)) && !new_lines.any(may_write)
+}
+
+/// A journal's lines, without comments and blank lines.
+fn journal_lines(journal: &str) -> impl Iterator<Item = &str> {
+    let lines = journal.trim_start_matches('\u{feff}').lines().map(str::trim);
+    lines.filter(|line| !line.is_empty() && !line.starts_with('#'))
+}
+
+/// `book/theme/dashboard-storage.js` has the same rule, because the page keeps the times of its files itself.
+fn may_write(line: &str) -> bool {
+    if line.starts_with("at ") || line.starts_with("sleep ") {
+        return false;
+    }
+    if line.starts_with("request(")
+        && let Ok(Action::Request(request)) = parse_action(line, Lang::En)
+    {
+        // An `exec` is recorded only if it changes its container, which may be the repair.
+        return may_store(&request) || request.path.value.contains("/exec?");
+    }
+    true
 }
 
 fn may_store(request: &SendRequest) -> bool {

@@ -310,7 +310,7 @@ fn write_grades(
             screen,
         )?;
     } else if is_csv {
-        table_file::write_table(&table::to_csv(ids, &rows), &[&folder], matches, screen)?;
+        table_file::write_table(&table::to_csv(ids, &rows, lang), &[&folder], matches, screen)?;
         for remark in rows.iter().flat_map(|row| table::remarks(row, lang)) {
             screen.error(&remark);
         }

@@ -110,7 +110,8 @@ impl OutputKind {
             }
             (_, ["student", "passed", "of", ids @ ..]) => {
                 let known = embedded_assets::exercise_ids();
-                let ids = ids.strip_suffix(&["ungraded"]).unwrap_or(ids);
+                let endings: [&[&str]; 2] = [&["ungraded", "remarks"], &["ungraded"]];
+                let ids = endings.iter().find_map(|end| ids.strip_suffix(*end)).unwrap_or(ids);
                 ids.iter()
                     .all(|id| known.contains(id))
                     .then_some(OutputKind::Table(Graded::Exercises))

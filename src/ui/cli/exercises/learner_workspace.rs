@@ -6,7 +6,9 @@ use std::path::Path;
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_schema::Exercise;
+use crate::course::incident_journal;
 use crate::course::learner_progress::{LearnerProgress, parse};
+use crate::course::review::adds_only_reads;
 use crate::course::shown_solutions::MARKER_FILE;
 use crate::dashboard::effective_keymap::Keymap;
 use crate::dashboard::hosting::{self, FileStore};
@@ -279,11 +281,18 @@ pub(crate) fn merge_progress(progress: &LearnerProgress) -> Result<(), FileAcces
     update_progress(|stored| stored.merge(progress))
 }
 
-/// Atomically replaces a file under the current directory.
+/// Atomically replaces a file under the current directory. A journal that gains no write to the cluster keeps its
+/// modification time, because `prova grade` chooses among a student's copies by that time.
 ///
 /// Errors: the file cannot be written.
 pub(crate) fn write_file(name: &str, text: &str) -> std::io::Result<()> {
-    atomic_write::replace_file(validate_workspace_path(name)?, text.as_bytes())
+    let path = validate_workspace_path(name)?;
+    let is_same_answer = path.ends_with(incident_journal::FILE)
+        && crate::cli::read_text_file::read(path).is_ok_and(|old| adds_only_reads(&old, text));
+    if is_same_answer {
+        return atomic_write::replace_keeping_time(path, text.as_bytes());
+    }
+    atomic_write::replace_file(path, text.as_bytes())
 }
 
 /// Rejects a name, derived from an exercise id, that would escape the current directory.

@@ -30,6 +30,7 @@ use crate::ui_texts::{Key as _, Lang};
 
 use crate::cli::exercises::learner_workspace;
 use crate::cli::input_sources::InputSources;
+use crate::cli::read_text_file;
 
 /// Watches the files of the open exercise, if any.
 #[derive(Debug)]
@@ -140,6 +141,11 @@ impl ExerciseWatcher {
         self.open.iter_mut().for_each(|open| open.modified = file_stamp(&open.exercise));
     }
 
+    /// Makes the next poll grade the learner's file, even if a write has left it as it was.
+    pub(crate) fn expect_save(&mut self) {
+        self.open.iter_mut().for_each(|open| open.modified = None);
+    }
+
     /// Checks for a new save and forwards grading events. Returns whether a redraw is needed.
     pub(crate) fn poll(&mut self, app: &mut App) -> bool {
         let mut dirty = false;
@@ -246,12 +252,17 @@ impl GradingJob {
 }
 
 /// Returns the combined modification time and size of the learner's files, or `None` if any file is missing.
+/// A journal can change without a new time or size, so a hash of its text stands for its size.
 pub(crate) fn file_stamp(exercise: &Exercise) -> Option<FileStamp> {
     let stamp = |file: &String| {
         let metadata = std::fs::metadata(file).ok()?;
-        Some((metadata.modified().ok()?, metadata.len()))
+        let size = match exercise.incident {
+            Some(_) => crate::kernel::fnv::hash_64(&read_text_file::read(file).unwrap_or_default()),
+            None => metadata.len(),
+        };
+        Some((metadata.modified().ok()?, size))
     };
     exercise.learner_paths().iter().try_for_each(|file| stamp(file).map(drop))?;
     let stamps = exercise.watched_files().into_iter().filter_map(|file| stamp(&file));
-    stamps.reduce(|combined, next| (combined.0.max(next.0), combined.1 + next.1))
+    stamps.reduce(|combined, next| (combined.0.max(next.0), combined.1.wrapping_add(next.1)))
 }

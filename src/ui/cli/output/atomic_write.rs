@@ -110,6 +110,19 @@ pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     with_parent_dirs(path, || replace_with(path, |file| file.write_all(bytes)))
 }
 
+/// Replaces an existing file, and keeps its modification time.
+///
+/// Errors: any I/O error.
+pub(crate) fn replace_keeping_time(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let modified = fs::metadata(path).and_then(|metadata| metadata.modified());
+    replace_with(path, |file| {
+        file.write_all(bytes)?;
+        // Some file systems cannot set a time. The content matters more.
+        let _ = modified.and_then(|time| file.set_modified(time));
+        Ok(())
+    })
+}
+
 /// Creates a file and its parent directories.
 ///
 /// Errors: `AlreadyExists` if the path exists, or any other I/O error.

@@ -241,6 +241,7 @@ impl TerminalHost {
     fn write(&mut self, app: &mut App, file: &str, text: &str) {
         let result = learner_workspace::write_file(file, text).map_err(write_error_mapper(file));
         if self.record_write_result(app, WriteTarget::Work(file.to_owned()), result) {
+            self.watch.expect_save();
             self.watch.poll(app);
         }
     }

@@ -24,7 +24,7 @@ fn copy_path(code: ExamCode) -> Option<PathBuf> {
     user_data::user_copy_path(&format!("exams/{}", code.file_name()))
 }
 
-/// Reads the exam file or its copy, whichever was saved later, unless only the earlier one has work. `None`
+/// Reads the exam file or its copy, whichever has the later write, unless only the earlier one has work. `None`
 /// means that the exam has not begun.
 pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, String> {
     let name = code.file_name();
@@ -40,8 +40,17 @@ pub(super) fn load(code: ExamCode, lang: Lang) -> Result<Option<ExamFile>, Strin
     };
     let copy = copy_path(code).and_then(|path| parse(read_text_file::read(path).ok()?).ok());
     let differ = copy.as_ref().zip(local.as_ref()).is_some_and(|(copy, local)| copy != local);
-    let rank = |file: &ExamFile| (differ && file.has_work(), file.saved(), file.to_text().len());
-    Ok(copy.into_iter().chain(local).max_by_key(rank))
+    let rank = |file: &&ExamFile| {
+        let work = differ.then(|| (file.has_work(), file.recency()));
+        (work, file.saved(), file.to_text().len())
+    };
+    let Some(mut newest) = copy.iter().chain(&local).max_by_key(rank).cloned() else {
+        return Ok(None);
+    };
+    for file in copy.iter().chain(&local) {
+        newest.keep_clock_of(file);
+    }
+    Ok(Some(newest))
 }
 
 /// Whether a student can still work on this exam on this computer. For an exam without a time limit, the file

@@ -84,15 +84,15 @@ impl HandIn {
         }
     }
 
-    /// Of several files, keeps the one saved last among those with work, and adds a remark on each other one.
-    /// `points` has the maximum of each part.
+    /// Of several files, keeps the one with the last write among those with work, and adds a remark on each
+    /// other one. `points` has the maximum of each part.
     pub(super) fn choose_file(&mut self, grader: &SubprocessGrader, points: &[usize]) {
         let lang = grader.lang;
         if self.others.is_empty() {
             return;
         }
         let mut files: Vec<_> = self.file.take().into_iter().chain(self.others.drain(..)).collect();
-        files.stable_sort_by_key(|(_, file)| Reverse((file.saved(), file.to_text().len())));
+        files.stable_sort_by_key(|(_, file)| Reverse((file.recency(), file.to_text().len())));
         let chosen = files.iter().position(|(_, file)| file.has_work()).unwrap_or(0);
         self.file = Some(files.remove(chosen));
         let (mut graded, mut ungraded) = (Vec::new(), Vec::new());

@@ -436,6 +436,7 @@ impl ExamGrade {
             "result": self.result(), "points": self.total(), "parts": self.parts, "remarks": self.remarks,
             "file": file.map(|(path, _)| &path.shown),
             "started": file.map(|(_, file)| file.started()), "saved": file.map(|(_, file)| file.saved()),
+            "changed": file.map(|(_, file)| file.changed()),
         })
     }
 }

@@ -10,7 +10,7 @@ use crate::course::Exercise;
 use crate::course::embedded_assets::{self, WORKSPACE_DIR};
 use crate::course::exercise_revision::{FINGERPRINT_FILE, TASK_FILE, fingerprint, is_current_task};
 use crate::course::exercise_schema::{load_embedded_exercise, localized_exercise};
-use crate::course::review::SOLVED_FILE;
+use crate::course::review::{SOLVED_FILE, count_writes};
 use crate::dashboard::hosting::PROGRESS_FILE;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::ui_texts::Lang;
@@ -109,8 +109,12 @@ pub(super) fn has_work(submissions: &Submissions, folder: &str, exercise: &Exerc
         .any(|text| is_work(&text, exercise))
 }
 
-/// Whether a text differs from the starter files of both languages in more than its comments.
+/// Whether a text differs from the starter files of both languages in more than its comments. A journal must
+/// have a write to the cluster.
 pub(super) fn is_work(text: &str, exercise: &Exercise) -> bool {
+    if exercise.incident.is_some() && count_writes(text) == 0 {
+        return false;
+    }
     let lines = code_lines(text);
     if lines.is_empty() || exercise.is_starter_text(text) {
         return false;

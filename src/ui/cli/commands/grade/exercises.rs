@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_revision::FINGERPRINT_FILE;
+use crate::course::review::adds_only_reads;
 use crate::course::{Exercise, incident_journal};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::ui_texts::Key as _;
@@ -173,26 +174,42 @@ impl StudentGrader<'_> {
 
     /// For a copy in the folder `X`, the copy in `X.zip` that has the same answer.
     fn zipped_original(&self, folder: &str, exercise: &Exercise) -> Option<&str> {
-        let (submissions, names) = (self.submissions, answer_files(exercise));
+        let submissions = self.submissions;
         let ancestors = (1..=folder.split('/').count()).map(|depth| leading(folder, depth));
         let zips: Vec<&str> = ancestors.filter_map(|path| zip_beside(submissions, path)).collect();
         let copies = self.student.folders.get(exercise.id.as_str())?;
         copies.iter().copied().find(|copy| {
             zips.iter().any(|zip| Path::new(copy).starts_with(zip))
-                && names
-                    .iter()
-                    .all(|name| submissions.read(copy, name) == submissions.read(folder, name))
+                && self.has_same_answer(copy, folder, exercise)
         })
     }
 
-    /// Moves the first copy whose answer is not older than that of another to the front.
+    /// Whether two copies have the same files. An incident's journals may differ in the reading at their ends.
+    fn has_same_answer(&self, left: &str, right: &str, exercise: &Exercise) -> bool {
+        answer_files(exercise).iter().all(|name| {
+            match (self.submissions.read(left, name), self.submissions.read(right, name)) {
+                (Some(left), Some(right)) if exercise.incident.is_some() => {
+                    adds_only_reads(&left, &right) || adds_only_reads(&right, &left)
+                }
+                (left, right) => left == right,
+            }
+        })
+    }
+
+    /// Moves the first copy whose answer is not older than that of another to the front. Scratch copies are left
+    /// out of the comparison.
     fn move_latest_to_front(&self, copies: &mut [&str], exercise: &Exercise) {
         if copies.len() < 2 {
             return;
         }
-        let times = Vec::from_iter(copies.iter().map(|folder| self.saved_time(folder, exercise)));
-        let is_latest = |time: &SavedTime| !times.iter().any(|other| other.is_later_than(*time));
-        if let Some(index) = times.iter().position(is_latest) {
+        let time_of = |folder: &&str| {
+            let is_scratch = copies.iter().any(|own| is_scratch_copy(folder, own, &exercise.id));
+            (!is_scratch).then(|| self.saved_time(folder, exercise))
+        };
+        let times = Vec::from_iter(copies.iter().map(time_of));
+        let is_latest =
+            |time: SavedTime| !times.iter().flatten().any(|other| other.is_later_than(time));
+        if let Some(index) = times.iter().position(|time| time.is_some_and(is_latest)) {
             copies[..=index].rotate_right(1);
         }
     }
@@ -201,15 +218,27 @@ impl StudentGrader<'_> {
     fn remarks_on_copies(&self, copies: &[&str], exercise: &Exercise) -> Vec<String> {
         let (submissions, mut remarks) = (self.submissions, Vec::new());
         let [graded, others @ ..] = copies else { return remarks };
-        let names = answer_files(exercise);
-        let (same, different): (Vec<&str>, Vec<&str>) = others.iter().copied().partition(|other| {
-            names.iter().all(|name| submissions.read(other, name) == submissions.read(graded, name))
-        });
-        let (earlier, different): (Vec<&str>, Vec<&str>) =
-            different.into_iter().partition(|other| {
-                self.saved_time(graded, exercise).is_later_than(self.saved_time(other, exercise))
-            });
+        if others.is_empty() {
+            return remarks;
+        }
+        let graded_time = self.saved_time(graded, exercise);
+        let [mut same, mut earlier, mut later, mut different] = [const { Vec::new() }; 4];
+        for other in others.iter().copied() {
+            let time = self.saved_time(other, exercise);
+            if self.has_same_answer(other, graded, exercise) {
+                same.push(other);
+            } else if graded_time.is_later_than(time) {
+                earlier.push(other);
+            } else if time.is_later_than(graded_time) {
+                // Only a scratch copy can be later than the graded one.
+                later.push(other);
+            } else {
+                different.push(other);
+            }
+        }
+
         for (text, folders) in [
+            (GradeCommandText::LaterScratchCopies, later),
             (GradeCommandText::EarlierCopies, earlier),
             (GradeCommandText::DifferentCopies, different),
             (GradeCommandText::SeveralCopies, same),
@@ -302,9 +331,25 @@ impl StudentGrader<'_> {
 /// Orders the copies of an exercise that were saved at the same time: `alistirmalar/ID` before other names, plain
 /// folders before zip files, and a workspace before those inside it.
 fn precedence<'f>(folder: &'f str, id: &str) -> (bool, bool, Vec<&'f str>) {
-    let is_renamed = file_name(folder) != id || file_name(parent(folder)) != WORKSPACE_DIR;
-    let is_zipped = folder.split('/').any(|name| has_extension(name, &["zip"]));
-    (is_renamed, is_zipped, parent(parent(folder)).split('/').collect())
+    (is_renamed(folder, id), is_zipped(folder), parent(parent(folder)).split('/').collect())
+}
+
+/// Whether `own` is the `alistirmalar/ID` of a workspace, and `folder` is a renamed or nested copy in that
+/// workspace. Prova has told the student only the result of `own`. A zip file is a hand-in of its own.
+fn is_scratch_copy(folder: &str, own: &str, id: &str) -> bool {
+    if folder == own || is_renamed(own, id) {
+        return false;
+    }
+    let relative = Path::new(folder).strip_prefix(parent(parent(own)));
+    relative.is_ok_and(|relative| !is_zipped(&relative.to_string_lossy()))
+}
+
+fn is_renamed(folder: &str, id: &str) -> bool {
+    file_name(folder) != id || file_name(parent(folder)) != WORKSPACE_DIR
+}
+
+fn is_zipped(path: &str) -> bool {
+    path.split('/').any(|name| has_extension(name, &["zip"]))
 }
 
 fn is_unread_source(entry: &Entry) -> bool {

@@ -12,6 +12,8 @@ const MIN_DIFFERENCE_SECONDS: i64 = 120;
 const MAX_ZONE_OFFSET_SECONDS: i64 = 14 * 3_600;
 /// An entry of a zip file has a date in this year if its writer gave it none.
 const FIRST_ZIP_YEAR: u16 = 1980;
+/// The end of that year. Unpacking such an entry gives a file an earlier time, which is unknown too.
+const FIRST_KNOWN_SECONDS: i64 = 347_155_200;
 /// NTFS counts intervals of 100 ns since 1601.
 const NTFS_TICKS_PER_SECOND: u64 = 10_000_000;
 
@@ -29,7 +31,7 @@ impl SavedTime {
             let modified = file.metadata().ok()?.modified().ok()?;
             i64::try_from(modified.duration_since(std::time::UNIX_EPOCH).ok()?.as_secs()).ok()
         };
-        SavedTime { utc: seconds(), local: None }
+        SavedTime { utc: seconds().filter(|time| *time >= FIRST_KNOWN_SECONDS), local: None }
     }
 
     pub(super) fn of_zip_entry<'f>(
@@ -48,7 +50,7 @@ impl SavedTime {
             let minutes = (days * 24 + i64::from(time.hour())) * 60 + i64::from(time.minute());
             minutes * 60 + i64::from(time.second())
         });
-        SavedTime { utc, local }
+        SavedTime { utc: utc.filter(|time| *time >= FIRST_KNOWN_SECONDS), local }
     }
 
     /// Whether this time is certainly the later one. An unknown time is neither later nor earlier.

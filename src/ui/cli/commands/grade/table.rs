@@ -35,21 +35,34 @@ pub(super) fn remarks(row: &StudentGrades, lang: Lang) -> Vec<String> {
     let name = &row.name;
     let on_files = limit_remarks(&row.file_remarks, lang);
     let mut lines: Vec<String> = on_files.iter().map(|text| format!("{name}: {text}")).collect();
+    lines.extend(remarks_on_grades(row, &format!("{name}, ")));
+    lines.iter().map(|line| replace_control_chars(line)).collect()
+}
+
+/// A student's remarks as one cell of a table, which has their name in another.
+fn remarks_cell(row: &StudentGrades, lang: Lang) -> String {
+    let remarks = [row.file_remarks.clone(), remarks_on_grades(row, "")].concat();
+    limit_remarks(&remarks, lang).join("; ")
+}
+
+/// The remarks on a student's grades. `prefix` precedes the exercise's ID in each.
+fn remarks_on_grades(row: &StudentGrades, prefix: &str) -> Vec<String> {
+    let mut lines = Vec::new();
     let listed = &row.file_remarks[..row.file_remarks.len().min(MAX_REMARKS)];
     for grade in &row.grades {
         let (id, reason) = (text_of(&grade["id"]), text_of(&grade["why"]));
         let remarks: Vec<&str> = items(&grade["remarks"]).map(text_of).collect();
         if !remarks.is_empty() {
             let mark = if needs_review(grade) { "* " } else { "" };
-            lines.push(format!("{mark}{name}, {id}: {}", remarks.join("; ")));
+            lines.push(format!("{mark}{prefix}{id}: {}", remarks.join("; ")));
         }
         if let Some(first_line) = reason.lines().next()
             && !listed.iter().any(|remark| remark == reason)
         {
-            lines.push(format!("{name}, {}: {first_line}", short_id(id)));
+            lines.push(format!("{prefix}{}: {first_line}", short_id(id)));
         }
     }
-    lines.iter().map(|line| replace_control_chars(line)).collect()
+    lines
 }
 
 fn passed_count(row: &StudentGrades) -> usize {
@@ -136,15 +149,15 @@ pub(super) fn to_html(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> Strin
 }
 
 /// Formats the grades as CSV with a byte order mark, which Excel needs to read UTF-8.
-pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades]) -> String {
+pub(super) fn to_csv(ids: &[&str], rows: &[StudentGrades], lang: Lang) -> String {
     let mut text = String::from('\u{feff}')
-        + &csv_line([&["student", "passed", "of"], ids, &["ungraded"]].concat());
+        + &csv_line([&["student", "passed", "of"], ids, &["ungraded", "remarks"]].concat());
     for row in rows {
         let (passed, total) = (passed_count(row).to_string(), ids.len().to_string());
         let start = [row.name.as_str(), &passed, &total];
-        let ungraded = ungraded_count(row).to_string();
+        let end = [ungraded_count(row).to_string(), remarks_cell(row, lang)];
         let results = row.grades.iter().map(grade_result);
-        text += &csv_line(start.into_iter().chain(results).chain([ungraded.as_str()]));
+        text += &csv_line(start.into_iter().chain(results).chain(end.iter().map(String::as_str)));
     }
     text
 }
