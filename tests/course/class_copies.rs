@@ -68,16 +68,16 @@ fn looking_at_an_incident_changes_no_mark_but_a_write_does() {
 #[test]
 fn the_own_workspace_beats_only_the_copies_inside_it() {
     let dir = test_dir("copies-scratch");
-    for (name, own, later) in [
+    for (name, workspace, later) in [
         ("ada", "", "alistirmalar/01-b"),
         ("ben", "", "alistirmalar/alistirmalar/ID"),
         ("can", "", "backup/alistirmalar/ID"),
         ("ece", "odev/", "odev/alistirmalar - Copy/ID"),
         ("gul", "odev/", "odev_son/alistirmalar/ID"),
     ] {
-        let own = format!("class/{name}/{own}alistirmalar/{EXERCISE}/answer.ron");
-        write_file(&dir, &own, &answer(true));
-        set_hour(&dir.join(own), 1);
+        let original = format!("class/{name}/{workspace}alistirmalar/{EXERCISE}/answer.ron");
+        write_file(&dir, &original, &answer(true));
+        set_hour(&dir.join(original), 1);
         let later = format!("class/{name}/{}/answer.ron", later.replace("ID", EXERCISE));
         write_file(&dir, &later, &answer(false));
     }

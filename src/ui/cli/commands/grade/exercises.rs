@@ -203,7 +203,8 @@ impl StudentGrader<'_> {
             return;
         }
         let time_of = |folder: &&str| {
-            let is_scratch = copies.iter().any(|own| is_scratch_copy(folder, own, &exercise.id));
+            let is_scratch =
+                copies.iter().any(|other| is_scratch_copy(folder, other, &exercise.id));
             (!is_scratch).then(|| self.saved_time(folder, exercise))
         };
         let times = Vec::from_iter(copies.iter().map(time_of));
@@ -334,13 +335,13 @@ fn precedence<'f>(folder: &'f str, id: &str) -> (bool, bool, Vec<&'f str>) {
     (is_renamed(folder, id), is_zipped(folder), parent(parent(folder)).split('/').collect())
 }
 
-/// Whether `own` is the `alistirmalar/ID` of a workspace, and `folder` is a renamed or nested copy in that
-/// workspace. Prova has told the student only the result of `own`. A zip file is a hand-in of its own.
-fn is_scratch_copy(folder: &str, own: &str, id: &str) -> bool {
-    if folder == own || is_renamed(own, id) {
+/// Whether `original` is the `alistirmalar/ID` of a workspace, and `folder` is a renamed or nested copy in that
+/// workspace. Prova has told the student only the result of `original`. A zip file is a hand-in of its own.
+fn is_scratch_copy(folder: &str, original: &str, id: &str) -> bool {
+    if folder == original || is_renamed(original, id) {
         return false;
     }
-    let relative = Path::new(folder).strip_prefix(parent(parent(own)));
+    let relative = Path::new(folder).strip_prefix(parent(parent(original)));
     relative.is_ok_and(|relative| !is_zipped(&relative.to_string_lossy()))
 }
 

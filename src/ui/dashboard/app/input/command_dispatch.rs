@@ -9,7 +9,6 @@ use crate::ui_texts::dashboard::general::DashboardText;
 use crate::ui_texts::{Key as _, Lang};
 
 use crate::dashboard::app::lessons::LessonNavigator;
-use crate::dashboard::app::own_notes::SearchStart;
 use crate::dashboard::app::{App, HostEffect};
 
 impl App {
@@ -47,11 +46,6 @@ impl App {
             Command::Again => self.begin_again(),
             Command::Solution => self.exercises.show_solution(&mut self.ui),
             Command::Skip => self.exercises.skip_exercise(&mut self.ui, &mut self.kubectl),
-            Command::Filter | Command::NextMatch | Command::PreviousMatch
-                if self.ui.are_own_notes_focused() =>
-            {
-                self.handle_notes_command(command)
-            }
             Command::Goto | Command::Why | Command::Compare | Command::Out if is_in_task => {
                 self.handle_task_command(command);
             }
@@ -108,17 +102,6 @@ impl App {
         }
     }
 
-    /// In a user's own notes, the commands of the filter search the text.
-    fn handle_notes_command(&mut self, command: Command) {
-        if command == Command::NextMatch {
-            self.ui.search_own_notes(SearchStart::NextLine);
-        } else if command == Command::PreviousMatch {
-            self.ui.search_own_notes(SearchStart::PreviousLine);
-        } else {
-            self.ui.open_notes_search();
-        }
-    }
-
     /// Starts the open kubectl step, figure or exercise again.
     fn begin_again(&mut self) {
         match self.lessons.kubectl_step_index().or(self.lessons.figure_step_index()) {
@@ -170,6 +153,9 @@ impl App {
     /// Executes a command that needs an open scenario. In an exercise it also opens the run, so that its effect
     /// is visible. On a narrow screen, returning to the task closes the run.
     fn execute_run_command(&mut self, command: Command) {
+        if self.ui.try_search_command(command) {
+            return;
+        }
         let was_in_task = self.exercises.is_task_focused(&self.ui);
         self.execute_session_command(command);
         let is_closed = !was_in_task && self.ui.is_screen_narrow();

@@ -119,7 +119,7 @@ impl App {
         match (&overlay.kind, item) {
             (_, Some(action)) => self.execute_menu_action(action),
             (PromptKind::Text | PromptKind::Hint, None) => {}
-            (PromptKind::Filter, None) => self.ui.search_own_notes(SearchStart::CurrentLine),
+            (PromptKind::Filter, None) => self.ui.search_own_notes(SearchStart::Current),
             (_, None) if input.is_empty() => {}
             (kind, None) => {
                 let kind = kind.clone();
@@ -197,7 +197,7 @@ impl App {
                 if let Some(session) = &mut self.ui.session {
                     input.clone_into(&mut session.focused_pane_mut().filter.text);
                 }
-                self.ui.search_own_notes(SearchStart::CurrentLine);
+                self.ui.search_own_notes(SearchStart::Current);
                 Ok(())
             }
             PromptKind::Answer(name) => {

@@ -1,5 +1,6 @@
 //! Pages and searches a user's own notes while they have the focus.
 
+use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::Key;
 use crate::dashboard::page_model::{Role, Text};
 use crate::dashboard::screen_model::Focus;
@@ -10,12 +11,12 @@ use super::notes_layout::NotesView;
 use crate::dashboard::app::App;
 use crate::dashboard::app::ui_state::UiState;
 
-/// Where a search of the notes looks first.
+/// The line at which a search of the notes begins.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::app) enum SearchStart {
-    CurrentLine,
-    NextLine,
-    PreviousLine,
+    Current,
+    Next,
+    Previous,
 }
 
 impl App {
@@ -52,8 +53,25 @@ impl UiState {
         session.focus == Focus::Lesson && session.own_notes.is_some()
     }
 
+    /// In the focused notes, the commands of the filter search the text. Returns whether the command was handled.
+    pub(in crate::app) fn try_search_command(&mut self, command: Command) -> bool {
+        if !self.are_own_notes_focused() {
+            return false;
+        }
+        if command == Command::Filter {
+            self.open_notes_search();
+        } else if command == Command::NextMatch {
+            self.search_own_notes(SearchStart::Next);
+        } else if command == Command::PreviousMatch {
+            self.search_own_notes(SearchStart::Previous);
+        } else {
+            return false;
+        }
+        true
+    }
+
     /// Asks for the words to search for, which are kept as the filter of the notes' pane.
-    pub(in crate::app) fn open_notes_search(&mut self) {
+    fn open_notes_search(&mut self) {
         self.open_filter_prompt();
         let help = self.words().text(OwnNotesText::SearchHow);
         let lang = self.display.lang;
@@ -79,9 +97,9 @@ impl UiState {
 
         let lines = state.notes.lines();
         let matches = |line: &usize| pane.filter.lets_through(state.notes.source(&lines[*line]));
-        let split = (current + usize::from(start == SearchStart::NextLine)).min(lines.len());
+        let split = (current + usize::from(start == SearchStart::Next)).min(lines.len());
         let (mut above, mut below) = (0..split, split..lines.len());
-        let found = if start == SearchStart::PreviousLine {
+        let found = if start == SearchStart::Previous {
             let wrapped = || below.rfind(matches).map(|line| (line, OwnNotesText::FoundFromEnd));
             above.rfind(matches).map(|line| (line, OwnNotesText::Found)).or_else(wrapped)
         } else {
