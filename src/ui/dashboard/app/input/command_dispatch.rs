@@ -153,6 +153,9 @@ impl App {
     /// Executes a command that needs an open scenario. In an exercise it also opens the run, so that its effect
     /// is visible. On a narrow screen, returning to the task closes the run.
     fn execute_run_command(&mut self, command: Command) {
+        if self.ui.try_search_command(command) {
+            return;
+        }
         let was_in_task = self.exercises.is_task_focused(&self.ui);
         self.execute_session_command(command);
         let is_closed = !was_in_task && self.ui.is_screen_narrow();
