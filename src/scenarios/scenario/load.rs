@@ -326,6 +326,7 @@ impl<'s> ScenarioLoader<'s> {
         let file = self.files.get(id)?.clone();
         let root = ron::parse_ron_file(&file, id, &mut self.diagnostics)?;
         let mut cx = DeserializeContext::new(&file, id);
+        cx.scalar_rules = Some(check::check_amount);
         let scenario: Option<Scenario> = deserializer::deserialize_node(&root, "scenario", &mut cx);
         // For a newer format version, report the version instead of the parse errors.
         let later = NewerFormatVersion::from_tree(&root, LANGUAGE_VERSION);

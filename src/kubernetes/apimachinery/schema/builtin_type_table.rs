@@ -151,6 +151,12 @@ impl StructField {
         self.numbers.is_empty() || self.has_marker("pointer")
     }
 
+    /// Whether an absent field has the zero value of its type, such as 0 or `false`.
+    #[doc(hidden)]
+    pub fn is_zero_when_omitted(&self) -> bool {
+        !self.is_pointer() && self.server_default.is_none()
+    }
+
     /// Whether the field has a marker such as `required`.
     pub(crate) fn has_marker(&self, flag: &str) -> bool {
         self.marks.split(';').any(|mark| mark == flag)

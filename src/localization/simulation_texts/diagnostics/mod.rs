@@ -12,6 +12,8 @@ pub mod contradictions;
 pub mod course;
 #[doc(hidden)]
 pub mod etcd_alone;
+#[doc(hidden)]
+pub mod implausible_values;
 pub mod input;
 pub mod key_bindings;
 pub mod prerequisite_command_hints;
@@ -83,6 +85,7 @@ pub fn all() -> impl Iterator<Item = &'static CodeText> {
         component_flags::ALL,
         contradictions::ALL,
         etcd_alone::ALL,
+        implausible_values::ALL,
         cluster_dump::ALL,
         course::ALL,
         key_bindings::ALL,

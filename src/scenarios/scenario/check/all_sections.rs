@@ -17,6 +17,7 @@ use crate::simulation_texts::diagnostics::{
     SecondaryLabel, api_validation, contradictions, unknown_names,
 };
 use crate::source::Span;
+use crate::steps::Action;
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::FaultTarget;
 use crate::wire::ingress_routing_table::Url;
@@ -45,6 +46,9 @@ pub(crate) fn check_scenario(
             check.push_diagnostic(late);
         }
         step.action.value.check(check);
+        if let Action::Resize(resize) = &step.action.value {
+            check.check_resize_amounts(resize);
+        }
         if SimTime::ZERO + step.at.value.0 < APPLY_AT && step.action.value.is_of_objects() {
             let early =
                 Diagnostic::warning(&contradictions::STEP_TOO_EARLY, check.location(step.at.span));

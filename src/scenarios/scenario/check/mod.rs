@@ -4,6 +4,7 @@
 //! manifests. Each diagnostic points at the token to change.
 
 mod all_sections;
+mod constant_bounds;
 mod contradictory_steps;
 mod etcd_alone;
 mod etcd_operations;
@@ -14,6 +15,8 @@ mod name_inventory;
 mod name_resolution;
 mod numeric_limits;
 mod partition_sides;
+mod plausible_amounts;
+mod predicate_values;
 mod unsatisfiable_predicates;
 mod webhooks;
 mod without_kubernetes;
@@ -30,6 +33,7 @@ use name_inventory::initial_node_count;
 pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
 pub(crate) use name_resolution::split_namespace_and_name;
 pub(crate) use numeric_limits::check_limits;
+pub(crate) use plausible_amounts::check_amount;
 pub(crate) use webhooks::check_webhooks;
 
 use crate::api::Kind;

@@ -8,6 +8,7 @@ use crate::caveats::missing_service_account_tokens::ADD_ON_ACCOUNTS;
 use crate::caveats::simulated_operator_outputs;
 use crate::cluster::{KubernetesVersion, SYSTEM_PODS, kube_system_objects};
 use crate::dump::ClusterDump;
+use crate::expect::subject::bound_subjects;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::manifest::Manifest;
 use crate::scalar_types::Duration;
@@ -35,6 +36,8 @@ pub(crate) struct NameInventory {
     /// Ports of each Service.
     pub(crate) ports: OrderedMap<(String, String), Vec<i32>>,
     pub(crate) images: OrderedSet<String>,
+    /// The subjects of the RoleBindings and ClusterRoleBindings, such as `user/ayse`.
+    pub(crate) subjects: OrderedSet<String>,
     pub(crate) traffic: OrderedSet<String>,
     /// Names of partitions and slow links.
     pub(crate) faults: OrderedSet<String>,
@@ -216,6 +219,7 @@ impl NameInventory {
         if let Object::Node(_) = object {
             self.nodes.insert(name.clone());
         }
+        self.subjects.extend(bound_subjects(object));
         self.objects.entry(object.kind()).or_default().insert((namespace, name));
     }
 

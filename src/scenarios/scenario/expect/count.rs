@@ -46,7 +46,7 @@ impl ExpectationSpec for Count {
     fn check(&self, check: &mut ScenarioChecker<'_>) {
         let Events::Event(filter) = &self.of;
         filter.check(check);
-        check.bounds([self.at_least, self.at_most, self.exactly]);
+        check.check_count_bounds([self.at_least, self.at_most, self.exactly]);
         check.window(&self.from, self.until.as_ref().map(|until| (until, false)));
     }
 

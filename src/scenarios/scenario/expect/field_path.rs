@@ -106,6 +106,10 @@ impl FieldPath {
         })
     }
 
+    pub(super) fn segments(&self) -> &[FieldPathSegment] {
+        &self.steps
+    }
+
     /// The path to the enclosing map or struct, and the key in it.
     #[doc(hidden)]
     pub fn split_last_key(&self) -> Option<(FieldPath, &str)> {

@@ -97,7 +97,8 @@ pub enum EtcdState {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Access")]
 pub struct AccessCheck {
-    /// The user name. For a service account, use `system:serviceaccount:NAMESPACE:NAME`.
+    /// The subject: `ayse`, `user/ayse`, `group/dev`, `serviceaccount/shop/robot` or
+    /// `system:serviceaccount:shop:robot`.
     pub user: String,
     /// The API verb to check, such as `get`, `list`, `create` or `delete`.
     pub verb: String,
@@ -231,7 +232,7 @@ pub struct FieldPredicate {
     /// The field path: `status.readyReplicas`, `spec.template.spec.containers[0].image`,
     /// `metadata.annotations['deployment.kubernetes.io/revision']`.
     pub path: Spanned<FieldPath>,
-    /// The expected value, as text.
+    /// The expected value, which is compared according to the field's type.
     pub is: crate::schema::Scalar,
 }
 
@@ -239,7 +240,7 @@ pub struct FieldPredicate {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
 pub struct Audited {
-    /// The authenticated or impersonated user name.
+    /// The authenticated or impersonated subject, written as for `can`.
     pub user: Option<String>,
     /// The API verb to match, such as `get`, `create`, `patch` or `delete`.
     pub verb: Option<String>,
@@ -290,14 +291,33 @@ pub struct FileContentPredicate {
 }
 
 impl Predicate {
+    /// The RBAC subjects that this predicate itself names, as they are written.
+    #[doc(hidden)]
+    pub fn subjects(&self) -> &[String] {
+        if let Predicate::Can(spec) = self {
+            // Without a user, the predicate asks about its `groups` alone.
+            let is_about_groups = spec.user.is_empty() && !spec.groups.is_empty();
+            if is_about_groups { &[] } else { std::slice::from_ref(&spec.user) }
+        } else if let Predicate::WhoCan(spec) = self {
+            &spec.are
+        } else if let Predicate::Audited(spec) = self {
+            // The entry of a caller who could not be authenticated has an empty user.
+            if spec.user.as_deref() == Some("") { &[] } else { spec.user.as_slice() }
+        } else {
+            &[]
+        }
+    }
+
     /// Checks every name in the predicate.
     pub(crate) fn check(&self, check: &mut ScenarioChecker<'_>) {
         if check.reject_kubernetes_predicate(self) {
             return;
         }
+        self.subjects().iter().for_each(|subject| check.check_subject(subject));
         match self {
             Predicate::Ready(args) | Predicate::Available(args) => {
-                check.check_readiness_target(&args.of)
+                check.check_readiness_target(&args.of);
+                check.check_replica_bound(args.replicas);
             }
             Predicate::RolledOut(args) => check.rolling(&args.of),
             Predicate::Exists(args) | Predicate::Encrypted(args) => check.object(&args.of),
@@ -308,12 +328,16 @@ impl Predicate {
                 if let Some(node) = &pods.on {
                     check.node(node);
                 }
-                check.bounds([pods.at_least, pods.at_most, pods.exactly]);
+                check.check_count_bounds([pods.at_least, pods.at_most, pods.exactly]);
             }
             Predicate::Condition(condition) => check.check_condition_target(&condition.of),
             Predicate::Endpoints(endpoints) => {
                 check.service(&endpoints.service);
-                check.bounds([endpoints.at_least, endpoints.at_most, endpoints.exactly]);
+                check.check_count_bounds([
+                    endpoints.at_least,
+                    endpoints.at_most,
+                    endpoints.exactly,
+                ]);
             }
             Predicate::Leader(_) | Predicate::Answer(_) | Predicate::Linearizable(_) => {}
             Predicate::Holds(args) => {
@@ -332,8 +356,10 @@ impl Predicate {
             Predicate::Field(field) => {
                 check.object(&field.of);
                 check.field(&field.of, &field.path);
+                check.check_field_value(field);
             }
             Predicate::All(parts) | Predicate::Any(parts) => {
+                check.check_operand_count(matches!(self, Predicate::All(_)), parts.len());
                 parts.iter().for_each(|part| part.check(check));
             }
             Predicate::Not(part) => part.check(check),

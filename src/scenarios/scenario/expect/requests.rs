@@ -56,6 +56,7 @@ impl ExpectationSpec for Requests {
         let pods = self.pods_at_least.or(self.pods_at_most);
         let near = self.near_at_least.map(|share| u64::from(share.0));
         check.bounds([self.lost_at_most, self.lost_at_least, share, time, pods, near]);
+        check.check_request_bounds(self);
         check.window(&self.from, self.until.as_ref().map(|until| (until, false)));
     }
 

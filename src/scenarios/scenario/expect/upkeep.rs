@@ -47,6 +47,7 @@ impl ExpectationSpec for Upkeep {
             span(self.downtime_at_least),
             self.databases,
         ]);
+        check.check_upkeep_bounds(self);
         check.window(
             &Spanned::bare(Duration::default()),
             self.until.as_ref().map(|until| (until, false)),

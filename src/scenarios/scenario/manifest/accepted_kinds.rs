@@ -63,6 +63,11 @@ pub(super) fn find_kind(kind: &str, api_version: Option<&str>) -> Option<&'stati
     all_kinds().iter().find(matches)
 }
 
+/// The schema of a built-in kind.
+pub(crate) fn schema_of(kind: Kind) -> Option<&'static BuiltinType> {
+    Some(find_kind(kind.name(), Some(kind.api_version()))?.schema)
+}
+
 /// Whether the kind's schema has the field. Always true for custom kinds, whose schema is unknown.
 ///
 /// Works by strictly validating an object that contains only this field.

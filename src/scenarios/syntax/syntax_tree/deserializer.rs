@@ -330,6 +330,9 @@ impl<'n> de::Deserializer<'n> for NodeDeserializer<'n, '_, '_> {
         if error_code_for_format(name).is_some() {
             reader = reader.unwrap_single_arg()?;
             reader.format = Some(name);
+            if let Some(rules) = reader.cx.scalar_rules {
+                rules(name, reader.node, reader.path, &mut *reader.cx);
+            }
         }
         let text = reader.node.text().filter(|text| name == "Quantity" && !is_quantity(text));
         if let Some(text) = text {

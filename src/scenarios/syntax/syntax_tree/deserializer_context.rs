@@ -22,6 +22,9 @@ pub struct DeserializeContext<'t> {
     pub yaml: bool,
     /// Additional validation for structs, selected by struct name.
     pub rules: Option<StructValidator>,
+    /// Additional validation for scalars such as `Duration`, selected by type name.
+    #[doc(hidden)]
+    pub scalar_rules: Option<StructValidator>,
     pub(super) invalid: OrderedSet<u32>,
     unknown_fields: OrderedSet<(Span, u32)>,
 }
@@ -39,6 +42,7 @@ impl<'t> DeserializeContext<'t> {
             found,
             yaml: false,
             rules: None,
+            scalar_rules: None,
             invalid: OrderedSet::new(),
             unknown_fields: OrderedSet::new(),
         }

@@ -17,7 +17,7 @@ pub use crate::api::name_syntax::{
 pub(super) use empty_fields::check_empty;
 pub(super) use missing_name::check_name;
 pub(super) use node_port_range::check_node_ports;
-pub(super) use secret_data::is_base64;
+pub(crate) use secret_data::is_base64;
 
 use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::schema_mismatch;

@@ -17,7 +17,7 @@ pub(super) fn check_secret_data(secret: &SyntaxNode, cx: &mut DeserializeContext
 }
 
 /// Whether the text is padded standard base64.
-pub(in crate::manifest) fn is_base64(text: &str) -> bool {
+pub(crate) fn is_base64(text: &str) -> bool {
     base64::decode_wrapped(text).is_some()
 }
 
