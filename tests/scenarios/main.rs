@@ -14,6 +14,7 @@ mod explanations;
 mod growth;
 mod intervals;
 mod judge;
+mod language_predicates;
 mod misspelt_expectations;
 mod nonexistent_images;
 mod rows;

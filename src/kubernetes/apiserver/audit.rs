@@ -104,6 +104,37 @@ impl AuditPolicy {
         };
         rule.filter(|rule| !is_omitted(rule)).map_or(AuditLevel::None, |rule| rule.level)
     }
+
+    /// Whether the policy logs no request for objects of this kind, whoever sends it.
+    #[doc(hidden)]
+    pub fn omits_kind(&self, kind: Kind) -> bool {
+        let names_kind = |pattern: &Str| {
+            let resource = pattern.split('/').next();
+            resource == Some("*") || resource == Some(kind.plural())
+        };
+        for rule in &self.rules {
+            let mut entries = rule.resources.iter().filter(|entry| entry.has_group_of(kind));
+            let is_for_all_kinds =
+                rule.resources.is_empty() && (rule.paths.is_empty() || !rule.namespaces.is_empty());
+            if rule.level != AuditLevel::None {
+                let may_match = |entry: &GroupResources| {
+                    entry.resources.is_empty() || entry.resources.iter().any(names_kind)
+                };
+                if is_for_all_kinds || entries.any(may_match) {
+                    return false;
+                }
+                continue;
+            }
+            // A rule of level `None` hides the later rules only if it matches every request for the kind.
+            let filters = [&rule.users, &rule.user_groups, &rule.verbs, &rule.namespaces];
+            if filters.iter().all(|filter| filter.is_empty())
+                && (is_for_all_kinds || entries.any(|entry| entry.has_all_objects_of(kind)))
+            {
+                return true;
+            }
+        }
+        true
+    }
 }
 
 impl AuditRule {
@@ -123,6 +154,18 @@ impl AuditRule {
 }
 
 impl GroupResources {
+    fn has_group_of(&self, kind: Kind) -> bool {
+        self.group == "*" || self.group == kind.group()
+    }
+
+    fn has_all_objects_of(&self, kind: Kind) -> bool {
+        let is_kind = |pattern: &Str| {
+            pattern == "*" || pattern.strip_suffix("/*").unwrap_or(pattern) == kind.plural()
+        };
+        self.resources.is_empty()
+            || self.resource_names.is_empty() && self.resources.iter().any(is_kind)
+    }
+
     fn matches(&self, attrs: &AuditAttributes<'_>) -> bool {
         let (plural, subresource) = (attrs.kind.plural(), attrs.subresource);
         let matches_resource = |pattern: &Str| match pattern.split_once('/') {
@@ -135,7 +178,7 @@ impl GroupResources {
         };
         let matches_name =
             || self.resource_names.is_empty() || self.resource_names.contains(&attrs.key.name);
-        (self.group == "*" || self.group == attrs.kind.group())
+        self.has_group_of(attrs.kind)
             && (self.resources.is_empty()
                 || self.resources.iter().any(matches_resource) && matches_name())
     }

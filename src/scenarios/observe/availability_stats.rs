@@ -303,12 +303,14 @@ impl Metrics {
 
     /// Clears the recorded holder of a Lease if the holder was the process that crashed on `host`.
     pub fn holder_lost(&mut self, host: &str, lease: &str) {
-        let is_on_host = |identity: &Str| {
-            identity.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
-        };
-        if self.lease_holders.get(lease).is_some_and(is_on_host) {
+        if self.is_lease_held_on(host, lease) {
             self.lease_holders.remove(lease);
         }
+    }
+
+    pub(super) fn is_lease_held_on(&self, host: &str, lease: &str) -> bool {
+        let rest = self.lease_holders.get(lease).and_then(|identity| identity.strip_prefix(host));
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
     }
 
     /// Records a member's crash, for which Raft emits no role change.

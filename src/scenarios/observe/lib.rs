@@ -18,6 +18,7 @@
 //! | `finished_requests` `request_cpu_waits` | what is recorded of a client's request, and how long it waited for CPU |
 //! | `request_network_paths` | the network paths of each client's latest requests |
 //! | `active_faults` | the faults that make processes and pods unresponsive |
+//! | `stopped_leaders` | the leaders that have crashed, or have been paused for too long |
 //! | `fact_fields` | structured descriptions of facts |
 //! | `message_log` `timer_names` | recent messages and API calls; timer names |
 //! | `election_log` | the steps of the latest elections, by Raft and by Lease |
@@ -85,6 +86,7 @@ mod reason_log;
 mod request_cpu_waits;
 mod request_network_paths;
 mod service_requests_per_second;
+mod stopped_leaders;
 mod timer_names;
 mod unsettled_workloads;
 mod written_volume_data;
@@ -95,7 +97,8 @@ pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_wi
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
 #[doc(hidden)]
 pub use etcd_checks::{
-    EtcdChecks, Evidence, InspectMember, LoadOutcomeCounts, ObservedMemberState, StoreBaseline,
+    EtcdChecks, Evidence, InspectMember, LoadOutcomeCounts, LoadSamples, ObservedMemberState,
+    StoreBaseline,
 };
 pub use etcd_checks::{PropertyViolation, Situation};
 #[doc(hidden)]
@@ -122,10 +125,9 @@ pub use written_volume_data::WrittenFileStore;
 use std::sync::Arc;
 
 use crate::api::Str;
-use crate::cluster::{ActorRole, Cluster, Directory};
+use crate::cluster::{Cluster, Directory};
 use crate::kernel::{
-    ChunkedList, Event, KernelNote, NoteDetailLevel, NoteRecord, Observer, SharedMap, Sim, SimTime,
-    Slot,
+    ChunkedList, Event, NoteDetailLevel, NoteRecord, Observer, SharedMap, Sim, SimTime, Slot,
 };
 use crate::wire::audit_event::AuditEvent;
 use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
@@ -186,6 +188,9 @@ pub struct Observation {
     journal: InvalidationJournal,
     cpu_waits: request_cpu_waits::RequestCpuWaits,
     pending_commands: Vec<(SimTime, Str)>,
+    /// The time of each entry of `answers`.
+    answer_times: ChunkedList<SimTime>,
+    pauses: stopped_leaders::PausedCandidates,
     alarm: etcd_nospace_alarm::NoSpaceAlarm,
     last_receiver: Slot,
     etcd_checks: Option<Box<EtcdChecks>>,
@@ -222,6 +227,8 @@ impl Observation {
             journal: InvalidationJournal::default(),
             cpu_waits: request_cpu_waits::RequestCpuWaits::default(),
             pending_commands: Vec::new(),
+            answer_times: ChunkedList::default(),
+            pauses: stopped_leaders::PausedCandidates::default(),
             alarm: etcd_nospace_alarm::NoSpaceAlarm::default(),
             last_receiver: Slot::OUTSIDE,
             etcd_checks: None,
@@ -271,6 +278,12 @@ impl Observation {
         &self.pending_commands
     }
 
+    /// The time at which each of the commands in `answers` finished.
+    #[doc(hidden)]
+    pub fn answer_times(&self) -> impl Iterator<Item = SimTime> {
+        self.answer_times.iter().copied()
+    }
+
     /// The actor that handled the latest event.
     #[doc(hidden)]
     #[inline]
@@ -300,34 +313,6 @@ impl Observation {
         self.folders.insert(PrefixCounts::default()).apply(initial);
     }
 
-    /// Clears any leadership held by a crashed process, before the cluster detects the crash.
-    fn clear_leadership_on_crash(&mut self, at: SimTime, slot: Slot) {
-        let host = self.directory.machine_of(slot).map(|machine| machine.name.clone());
-        let host = host.unwrap_or_default();
-        match self.directory.role(slot) {
-            // Raft member IDs start at 1.
-            Some(ActorRole::Etcd(number)) => self.metrics.leader_lost(at, u64::from(number) + 1),
-            Some(ActorRole::Scheduler(_)) => self.metrics.holder_lost(&host, "kube-scheduler"),
-            Some(ActorRole::Controllers(_)) => {
-                self.metrics.holder_lost(&host, "kube-controller-manager");
-            }
-            Some(
-                ActorRole::Kubectl
-                | ActorRole::Balancer
-                | ActorRole::Metrics
-                | ActorRole::ApiServer(_)
-                | ActorRole::Kubelet(_)
-                | ActorRole::Runtime(_)
-                | ActorRole::Proxy(_)
-                | ActorRole::Traffic(_)
-                | ActorRole::Autoscaler
-                | ActorRole::Authorizer
-                | ActorRole::Cloud,
-            )
-            | None => {}
-        }
-    }
-
     /// A counter that increases whenever a predicate's result may have changed.
     #[inline]
     pub fn changes(&self) -> u64 {
@@ -348,6 +333,7 @@ impl Observation {
             return self.pending_commands.push((at, command.clone()));
         };
         self.answers.push((command.clone(), outcome.clone()));
+        self.answer_times.push(at);
         if let Some(index) = self.pending_commands.iter().position(|(_, other)| other == command) {
             self.pending_commands.remove(index);
         }
@@ -405,10 +391,7 @@ impl Observation {
             self.journal.push(JournalEntry::Audit(event.clone()));
             self.trail.push((record.at, event.clone()));
         }
-        if let Note::Kernel(KernelNote::Crashed(slot)) = &record.note {
-            self.clear_leadership_on_crash(record.at, *slot);
-            self.journal.push(JournalEntry::Leaders);
-        }
+        self.track_stopped_leaders(record.at, &record.note);
         if let Note::Restored(restored) = &record.note {
             let changes = self.model.restore(record.at, restored);
             for change in &changes {

@@ -7,10 +7,13 @@
 mod cached_predicate;
 mod cpu_delays;
 mod expectation_state;
+mod monitored_expectation;
 mod partial_match;
 pub(super) mod predicate_dependencies;
+mod prior_state;
 mod provisional_result;
 mod requests_expectation;
+mod samples;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -20,10 +23,15 @@ use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::scenario::expect::Expectation;
+use crate::scenario::expect::predicate::Predicate;
 
 pub use cpu_delays::{CpuDelay, SlowRequests};
 use expectation_state::{ExpectationState, WindowEdge};
+use monitored_expectation::MonitoredExpectation;
+pub(crate) use monitored_expectation::Startup;
 use predicate_dependencies::StateTopic;
+pub(crate) use prior_state::{EndedState, StepImpact};
+pub(crate) use samples::MissingSample;
 
 /// The result of one expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,7 +82,7 @@ struct DependencyIndex {
 /// Evaluates all expectations of a run.
 #[derive(Clone, Debug)]
 pub struct ExpectationEvaluator {
-    cases: Vec<ExpectationState>,
+    cases: Vec<MonitoredExpectation>,
     index: Arc<DependencyIndex>,
     /// The number of window boundaries already processed.
     edges_passed: usize,
@@ -85,9 +93,9 @@ pub struct ExpectationEvaluator {
 }
 
 impl DependencyIndex {
-    fn new(cases: &[ExpectationState]) -> DependencyIndex {
+    fn new(cases: &[MonitoredExpectation]) -> DependencyIndex {
         let mut index = DependencyIndex::default();
-        for (number, case) in cases.iter().enumerate() {
+        for (number, case) in cases.iter().map(|case| &case.state).enumerate() {
             index.edges.extend(case.window_boundaries().map(|(at, edge)| (at, edge, number)));
             index.request_readers.extend(case.counts_requests().then_some(number));
             for (watch, leaves) in case.predicates.iter().map(|cached| &cached.leaves).enumerate() {
@@ -140,8 +148,8 @@ impl DependencyIndex {
 impl ExpectationEvaluator {
     /// Creates an evaluator for these expectations.
     pub fn new(expectations: impl IntoIterator<Item = Expectation>) -> Self {
-        let cases: Vec<ExpectationState> =
-            expectations.into_iter().map(ExpectationState::new).collect();
+        let cases: Vec<MonitoredExpectation> =
+            expectations.into_iter().map(MonitoredExpectation::new).collect();
         let index = Arc::new(DependencyIndex::new(&cases));
         ExpectationEvaluator {
             cases,
@@ -172,16 +180,13 @@ impl ExpectationEvaluator {
             for entry in entries {
                 if let JournalEntry::Request(request) = entry {
                     for number in &self.index.request_readers {
-                        self.cases[*number].record_request(request);
+                        self.cases[*number].state.record_request(request);
                     }
                     continue;
                 }
                 for (number, watch, leaf) in self.index.affected_leaves(entry, observation) {
                     let case = &mut self.cases[number];
-                    if case.is_open_and_undecided()
-                        && case.predicates[watch].leaves[leaf]
-                            .apply_journal_entry(entry, &observation.model)
-                    {
+                    if case.apply_journal_entry((watch, leaf), entry, &observation.model) {
                         stale.push(number);
                     }
                 }
@@ -198,11 +203,30 @@ impl ExpectationEvaluator {
         // `Run` has already processed the boundaries before the event, but other callers may not have.
         self.process_due_window_edges(now, observation);
         for number in stale {
-            if self.cases[number].is_open_and_undecided() {
-                self.evaluations += 1;
-                self.cases[number].evaluate(now, observation);
-            }
+            self.evaluations += u64::from(self.cases[number].state.is_open_and_undecided());
+            self.cases[number].evaluate(now, observation);
         }
+    }
+
+    /// Call this just before a step is executed, so that its effects can be told from the earlier state.
+    pub(super) fn before_step(
+        &mut self,
+        now: SimTime,
+        impact: StepImpact,
+        observation: &Observation,
+    ) {
+        if self.is_due(now, observation) {
+            self.evaluate(now, observation);
+        }
+        self.cases.iter_mut().for_each(|case| case.before_step(now, impact, observation));
+    }
+
+    fn states(&self) -> impl Iterator<Item = &ExpectationState> {
+        self.cases.iter().map(|case| &case.state)
+    }
+
+    fn state(&self, number: usize) -> Option<&ExpectationState> {
+        Some(&self.cases.get(number)?.state)
     }
 
     /// Opens and closes the expectation time windows that start or end before the events at time `next`.
@@ -229,7 +253,7 @@ impl ExpectationEvaluator {
         let mut judge = self.clone();
         judge.evaluate(end, observation);
         judge.process_due_window_edges(end + Span::nanos(1), observation);
-        judge.cases.iter().map(|case| case.outcome(end, observation)).collect()
+        judge.states().map(|case| case.outcome(end, observation)).collect()
     }
 
     /// Drops the expectations outside `range`. The others keep their state and are numbered from zero.
@@ -247,18 +271,18 @@ impl ExpectationEvaluator {
         now: SimTime,
         observation: &Observation,
     ) -> Option<usize> {
-        self.cases.iter().position(|case| case.has_failed(now, observation))
+        self.states().position(|case| case.has_failed(now, observation))
     }
 
     /// Whether the expectation at index `number` has been met and its outcome is final.
     pub(super) fn has_held(&self, number: usize) -> bool {
-        self.cases.get(number).is_some_and(ExpectationState::has_held)
+        self.state(number).is_some_and(ExpectationState::has_held)
     }
 
     /// Returns the time and the object of the first partial match of the expectation at index `number`: the
     /// object satisfied a predicate while other objects that match the same pattern did not.
     pub(super) fn partial_match(&self, number: usize) -> Option<&(SimTime, Str)> {
-        self.cases.get(number)?.partial_match.as_ref()
+        self.state(number)?.partial_match.as_ref()
     }
 
     /// Returns a command that was updating a workload when the expectation at index `number` became true, and
@@ -268,36 +292,62 @@ impl ExpectationEvaluator {
         number: usize,
         observation: &Observation,
     ) -> Option<&Str> {
-        self.cases.get(number)?.pending_updates.first_unconfirmed(observation)
+        self.state(number)?.pending_updates.first_unconfirmed(observation)
     }
 
     /// Returns a client that measured too few latencies for the expectation at index `number`, with its
     /// numbers of lost and total requests.
     pub(super) fn unmeasured_client(&self, number: usize) -> Option<(&Str, u64, u64)> {
-        self.cases.get(number)?.counters.unmeasured_client()
+        self.state(number)?.counters.unmeasured_client()
     }
 
     /// The slow requests of the expectation at index `number`, if they violate its latency bound.
     pub(super) fn slow_requests(&self, number: usize) -> Option<SlowRequests> {
-        self.cases.get(number)?.slow_requests()
+        self.state(number)?.slow_requests()
     }
 
-    /// Whether the expectation at index `number` has recorded at least one request.
-    pub(super) fn has_requests(&self, number: usize) -> bool {
-        self.cases.get(number).is_some_and(|case| !case.counters.is_empty())
+    /// What the expectation at index `number` had no sample of.
+    pub(super) fn missing_sample(
+        &self,
+        number: usize,
+        now: SimTime,
+        observation: &Observation,
+    ) -> Option<MissingSample> {
+        self.cases.get(number)?.missing_sample(now, observation)
+    }
+
+    /// Returns the `event`, `answer` or `audited` whose match from before the window alone decides the expectation
+    /// at index `number`.
+    pub(super) fn deciding_earlier_match(
+        &self,
+        number: usize,
+        now: SimTime,
+        observation: &Observation,
+    ) -> Option<&Predicate> {
+        self.cases.get(number)?.deciding_earlier_match(now, observation)
+    }
+
+    /// Returns the state from before a step, if only that met the `eventually` at index `number`, and it has ended.
+    pub(super) fn ended_prior_state(&self, number: usize) -> Option<EndedState> {
+        self.cases.get(number)?.ended_prior_state()
+    }
+
+    /// What followed if the expectation at index `number` failed at the very start of the run.
+    pub(super) fn startup(&self, number: usize) -> Startup {
+        self.cases.get(number).map_or(Startup::NoFailure, MonitoredExpectation::startup)
     }
 
     /// Stops counting the requests that begin at `end` or later.
     pub(super) fn end_request_windows(&mut self, end: SimTime) {
-        for case in self.cases.iter_mut().filter(|case| case.counts_requests()) {
-            case.end = case.end.min(end);
+        for case in self.cases.iter_mut().filter(|case| case.state.counts_requests()) {
+            case.state.end = case.state.end.min(end);
         }
     }
 
     /// Copies the request counters from `other`, which is a clone of this evaluator.
     pub(super) fn copy_request_counters(&mut self, other: &ExpectationEvaluator) {
         for (case, other) in self.cases.iter_mut().zip(&other.cases) {
-            case.counters.continue_with(&other.counters);
+            case.state.counters.continue_with(&other.state.counters);
         }
     }
 
@@ -309,6 +359,6 @@ impl ExpectationEvaluator {
     /// Whether an expectation needs details that are not normally recorded for large clusters.
     pub(super) fn needs_details(&self) -> bool {
         [Kind::Event, Kind::Lease].iter().any(|kind| self.index.kinds.contains(kind))
-            || self.cases.iter().any(ExpectationState::needs_details)
+            || self.states().any(ExpectationState::needs_details)
     }
 }

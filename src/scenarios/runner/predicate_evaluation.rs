@@ -6,32 +6,38 @@
 pub(super) mod access;
 pub(super) mod command_answers;
 pub(super) mod incremental_counts;
+pub(super) mod past_matches;
 pub(super) mod resource_names;
+pub(super) mod scenario_syntax;
 pub(super) mod short_labels;
 
 use crate::api::{
     Deployment, EndpointSlice, Kind, Node, Object, ObjectKey, Pod, PodPhase, Service,
     WorkloadProgress,
 };
-use crate::kernel::{OrderedSet, SimTime};
+use crate::cluster::ElectionGroup;
+use crate::kernel::OrderedSet;
 use crate::observe::{CommittedState, Observation, is_system_pod};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
-    Audited, CommandOutputPredicate, EndpointsPredicate, FieldPredicate, FileContentPredicate,
-    HasCondition, PodsPredicate, Predicate, Replicas,
+    EndpointsPredicate, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate,
+    Predicate, Replicas,
 };
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::target::Election;
-use crate::wire::audit_event::AuditEvent;
 
 use super::cluster_spec::service_key;
 pub use access::{build_rbac_policy, check_access};
 use incremental_counts::MatchCount;
+use past_matches::WHOLE_RUN;
 pub use resource_names::parse_rbac_target;
 use short_labels::predicate_label;
 
 /// Whether a predicate holds, and the observed value.
 pub(super) type Evaluation = (bool, String);
+
+/// The observed value of a `data` predicate that had no pod to read.
+pub(super) const NO_READY_POD: &str = "no ready pod";
 
 /// Returns whether `predicate` holds, with a short description of the observed value.
 pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String) {
@@ -68,22 +74,22 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
         Predicate::Can(spec) => check_access(spec, model),
         Predicate::WhoCan(spec) => access::check_permitted_subjects(spec, model),
         Predicate::Event(filter) => {
-            let fits = |event: &crate::api::Event| event_matches(filter, event);
-            // Expired Events still count.
-            let event = observation.metrics.event_beyond(0, (SimTime::ZERO, SimTime::MAX), fits);
-            event_result(event.is_some() || model.of::<crate::api::Event>().any(fits))
+            // Expired Events still count, and so do those of a dump, which were never written in this run.
+            let is_stored =
+                || model.of::<crate::api::Event>().any(|event| event_matches(filter, event));
+            event_result(past_matches::has_event(filter, WHOLE_RUN, observation) || is_stored())
         }
         Predicate::Field(spec) => {
             check_all_matches(&spec.of.value, model, |object| check_field(spec, object))
         }
         Predicate::Data(spec) => check_file_data(spec, observation),
-        Predicate::Answer(spec) => check_command_output(spec, observation),
+        Predicate::Answer(spec) => past_matches::find_answer(spec, WHOLE_RUN, observation),
         Predicate::Linearizable(spec) => {
             super::linearizability_check::check_linearizable(spec, observation.history.requests())
         }
         Predicate::Holds(spec) => super::etcd_properties::evaluate_property(spec, observation),
         Predicate::Etcd(state) => super::etcd_properties::evaluate_state(*state, observation),
-        Predicate::Audited(spec) => check_audited(spec, observation),
+        Predicate::Audited(spec) => past_matches::find_audit_entry(spec, WHOLE_RUN, observation),
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
             evaluate_composite(predicate, &mut |leaf| holds(leaf, observation))
         }
@@ -382,59 +388,18 @@ fn check_endpoints(spec: &EndpointsPredicate, model: &CommittedState) -> (bool, 
 }
 
 fn check_leader(election: Election, observation: &Observation) -> (bool, String) {
-    let leader = match election {
-        Election::Etcd => observation.metrics.raft_leader_known(),
-        Election::Scheduler => observation.metrics.lease_leader("kube-scheduler"),
-        Election::ControllerManager => observation.metrics.lease_leader("kube-controller-manager"),
+    let metrics = &observation.metrics;
+    let (group, leader) = match election {
+        Election::Etcd => (ElectionGroup::Etcd, metrics.raft_leader_known()),
+        Election::Scheduler => (ElectionGroup::Scheduler, metrics.lease_leader("kube-scheduler")),
+        Election::ControllerManager => {
+            (ElectionGroup::Controllers, metrics.lease_leader("kube-controller-manager"))
+        }
     };
-    match leader {
+    match leader.filter(|_| !observation.has_leader_timed_out(group)) {
         Some(name) => (true, format!("leader {name}")),
         None => (false, "no leader".into()),
     }
-}
-
-/// Whether the audit log has a matching entry.
-fn check_audited(spec: &Audited, observation: &Observation) -> Evaluation {
-    let found = observation.trail.iter().find_map(|(_, event)| evaluate_audit_event(spec, event));
-    found.unwrap_or_else(|| (false, "no such entry".into()))
-}
-
-/// The result of an audit predicate, if this event satisfies it.
-pub(super) fn evaluate_audit_event(spec: &Audited, event: &AuditEvent) -> Option<Evaluation> {
-    let matches = |expected: &Option<String>, found: &str| {
-        expected.as_ref().is_none_or(|value| value == found)
-    };
-    let user_matches =
-        matches(&spec.user, &event.user) || spec.user.as_deref() == event.acts_as.as_deref();
-    let (namespace, name) = (&event.key.namespace, &event.key.name);
-    let fits = user_matches
-        && matches(&spec.verb, event.verb)
-        && spec.of.as_ref().is_none_or(|target| target.value.matches(event.kind, namespace, name))
-        && spec.code.is_none_or(|code| code == event.code);
-    fits.then(|| (true, format!("{} {} {name}", event.user, event.verb)))
-}
-
-/// Whether a command got the expected response. Otherwise reports its last response.
-fn check_command_output(
-    spec: &CommandOutputPredicate,
-    observation: &Observation,
-) -> (bool, String) {
-    let mut last = None;
-    for (command, outcome) in observation.answers.iter() {
-        let Some(outcome) = command_answers::named_answer(&spec.to, command, outcome) else {
-            continue;
-        };
-        let (failed, text) = match outcome {
-            Ok(text) => (false, text),
-            Err(text) => (true, text),
-        };
-        let text_matches = spec.says.as_ref().is_none_or(|part| text.contains(part.as_str()));
-        if text_matches && spec.failed.is_none_or(|expected| expected == failed) {
-            return (true, text.to_string());
-        }
-        last = Some(text);
-    }
-    (false, last.map_or_else(|| "not seen".to_owned(), ToString::to_string))
 }
 
 /// Checks a file's contents in every ready pod and reports the first mismatch.
@@ -448,13 +413,11 @@ fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> (b
         let text = found.map_or_else(|| "no such file".to_owned(), |text| format!("{text:?}"));
         (is_met, format!("{}: {text}", pod.metadata.name))
     });
-    let Some(first) = all.next() else { return (false, "no ready pod".into()) };
+    let Some(first) = all.next() else { return (false, NO_READY_POD.into()) };
     if first.0 { all.find(|(is_met, _)| !is_met).unwrap_or(first) } else { first }
 }
 
 fn check_field(spec: &FieldPredicate, object: &Object) -> Evaluation {
-    let json = object.to_json();
-    let value = spec.path.value.find(&json);
-    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    (text == spec.is.0, format!("{} = {text}", spec.path.value))
+    let (is_equal, text) = spec.compare(&object.to_json());
+    (is_equal, format!("{} = {text}", spec.path.value))
 }

@@ -4,6 +4,7 @@
 //! agenda, observation and expectation state.
 
 mod api_requests_from_pods;
+mod expectation_inputs;
 mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;
@@ -23,7 +24,7 @@ mod unlimited_cpu;
 use std::sync::{Arc, OnceLock};
 
 use crate::api::Object;
-use crate::cluster::{ActorRole, BuildError, Cluster, build};
+use crate::cluster::{ActorRole, BuildError, Cluster, Configs, build};
 use crate::kernel::{
     Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot,
     Span, intervention,
@@ -157,6 +158,7 @@ impl Run {
         }
         if let Some(observation) = observation.as_mut().filter(|_| spec.etcd_members > 0) {
             observation.know(&sim.world().everything());
+            observation.set_leader_timeouts(&Configs::of(&spec).unwrap_or_default());
             observation.set_lease_read_setting(etcd_properties::lease_read_setting(&plan));
             if etcd_properties::plan_needs_checks(&plan) {
                 observation.enable_etcd_checks(sim.world());
@@ -404,8 +406,14 @@ impl Run {
         self.evaluate_changes();
     }
 
-    /// Opens and closes the time windows that start or end before the events at time `next`.
+    /// Handles what is due for the expectations before the events at time `next`.
     fn advance_windows(&mut self, next: SimTime) {
+        self.pass_leader_timeouts(next);
+        self.open_and_close_windows(next);
+    }
+
+    /// Opens and closes the time windows that start or end before the events at time `next`.
+    fn open_and_close_windows(&mut self, next: SimTime) {
         let Some(observation) = &self.observation else { return };
         self.evaluator.process_due_window_edges(next, observation);
         if let Some(guarantees) = &mut self.guarantees {

@@ -230,7 +230,7 @@ fn availability_expectation_does_not_pass_without_requests() {
         "s.ron",
         &text,
         &[],
-        Failed(": 0 requests served, 0 lost"),
+        ExpectedOutcome::Inconclusive("no request was sent in the window"),
     );
 }
 

@@ -84,6 +84,10 @@ impl EtcdChecks {
             self.leases.on_revoke_requested(*lease);
         }
         let txn = request_to_txn(request);
+        match as_single_read(&txn) {
+            Some(read) => self.samples.sent.linearizable_reads += u64::from(!read.serializable),
+            None => self.samples.sent.writes += u64::from(!txn.success.is_empty()),
+        }
         for value in values_written_by_txn(&txn) {
             self.history.attempts.insert(Arc::clone(value), WriteAttempt::default());
         }
@@ -101,6 +105,7 @@ impl EtcdChecks {
         };
         self.requests.answered += 1;
         if let EtcdResponse::LeaseGrant(granted) = response {
+            self.samples.granted_leases += 1;
             self.leases.extend_deadline(granted.id, pending.sent, granted.ttl);
         } else if let EtcdResponse::LeaseKeepAlive(renewed) = response {
             if self.leases.was_leader_stable(pending.sent) && self.leaders().count() == 1 {
@@ -152,6 +157,9 @@ impl EtcdChecks {
             ("revision", &revision),
             ("floor", &pending.min_revision),
         ];
+        self.samples.linearizable_responses += u64::from(!is_serializable);
+        self.samples.snapshot_reads += u64::from(is_serializable || at.is_some());
+        self.samples.acknowledged_writes += u64::from(wrote);
         if !answer.0 {
             self.results.mark_situation_reached(Situation::TxnConflict);
         }

@@ -11,6 +11,7 @@
 //! | `logs` | log matching, leader completeness, the committed log |
 //! | `reference_store` `stores` | a reference model that replays the committed log; store comparisons |
 //! | `client_history` `watches` `leases` | the responses to load clients |
+//! | `samples` | how many of those responses were examined |
 //! | `violations` | property violations and rare situations |
 
 mod client_history;
@@ -20,6 +21,7 @@ mod logs;
 mod member_state;
 mod observation;
 mod reference_store;
+mod samples;
 mod stores;
 mod violations;
 mod watches;
@@ -34,6 +36,7 @@ use crate::wire::etcd_properties::Property;
 
 pub use member_state::{InspectMember, ObservedMemberState};
 pub use reference_store::StoreBaseline;
+pub use samples::LoadSamples;
 pub use violations::{Evidence, PropertyViolation, Situation};
 
 use client_history::ClientHistory;
@@ -72,6 +75,7 @@ pub struct EtcdChecks {
     /// Whether a write and a linearizable read sent after `last_fault` have succeeded.
     served: (bool, bool),
     requests: LoadOutcomeCounts,
+    samples: LoadSamples,
     last_summary: (usize, bool, bool),
     elected_at: ChunkedList<SimTime>,
     /// The time at which the first candidate started an election in each term.
@@ -169,6 +173,10 @@ impl EtcdChecks {
         self.requests
     }
 
+    pub fn samples(&self) -> LoadSamples {
+        self.samples
+    }
+
     /// The number of elections started and won since `from`.
     pub fn election_counts_since(&self, from: SimTime) -> (usize, usize) {
         let since =
@@ -243,6 +251,7 @@ impl EtcdChecks {
             ClientHistoryEvent::Ended(id, result) => self.on_result(*id, result.as_ref()),
             ClientHistoryEvent::Watches(request) => self.watches.open(request),
             ClientHistoryEvent::Heard(response) => {
+                self.samples.watch_events += response.events.len() as u64;
                 self.watches.check_response(response, &self.store, &mut self.results);
             }
             ClientHistoryEvent::Unwatches(id) => self.watches.close(*id),

@@ -176,6 +176,7 @@ impl EtcdChecks {
         let Note::Fault { name, effect, actors, target, .. } = &record.note else { return false };
         if *effect != FaultEffect::Changes {
             (self.last_fault, self.served) = (record.at, (false, false));
+            self.samples.sent_before_fault = self.samples.sent;
         }
         for index in actors.iter().filter_map(|slot| index_of(*slot)) {
             self.on_fault(index, name);

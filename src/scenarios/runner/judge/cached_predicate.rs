@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use crate::api::{Object, Str};
+use crate::kernel::SimTime;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
 use crate::predicate_evaluation::incremental_counts::MatchCount;
+use crate::predicate_evaluation::past_matches::{evaluate_audit_event, evaluate_within};
 use crate::predicate_evaluation::{
-    Evaluation, evaluate_audit_event, evaluate_composite, event_matches, event_result, holds,
-    signed_leaves,
+    Evaluation, NO_READY_POD, evaluate_composite, event_matches, event_result, holds, signed_leaves,
 };
 use crate::scenario::expect::predicate::Predicate;
 
@@ -17,7 +18,7 @@ use super::predicate_dependencies::pattern_of;
 
 #[derive(Clone, Debug)]
 pub(super) struct CachedPredicate {
-    predicate: Arc<Predicate>,
+    pub(super) predicate: Arc<Predicate>,
     /// The leaves, in left-to-right order.
     pub(super) leaves: Vec<CachedLeaf>,
 }
@@ -30,6 +31,10 @@ pub(super) struct CachedLeaf {
     result: Option<Evaluation>,
     tally: Option<MatchCount>,
     fitting: Option<Box<FittingMatches>>,
+    /// If set, a predicate about the past ignores the matches from before this time.
+    since: Option<SimTime>,
+    /// Whether a `data` predicate has had a ready pod to read since the window opened.
+    pub(super) has_read_a_pod: bool,
 }
 
 impl CachedPredicate {
@@ -39,7 +44,14 @@ impl CachedPredicate {
         evaluate_composite(&predicate, &mut |leaf| {
             let is_root = std::ptr::eq(leaf, predicate.as_ref());
             let predicate = if is_root { predicate.clone() } else { Arc::new(leaf.clone()) };
-            leaves.push(CachedLeaf { predicate, result: None, tally: None, fitting: None });
+            leaves.push(CachedLeaf {
+                predicate,
+                result: None,
+                tally: None,
+                fitting: None,
+                since: None,
+                has_read_a_pod: false,
+            });
             Evaluation::default()
         });
         CachedPredicate { predicate, leaves }
@@ -82,6 +94,18 @@ impl CachedPredicate {
         (holds != wanted).then_some(name)
     }
 
+    /// Forgets what was evaluated before the window.
+    pub(super) fn open(&mut self) {
+        self.invalidate();
+        self.leaves.iter_mut().for_each(|leaf| leaf.has_read_a_pod = false);
+    }
+
+    /// Makes the predicates about the past ignore the matches from before `start`.
+    pub(super) fn ignore_matches_before(&mut self, start: SimTime) {
+        self.invalidate();
+        self.leaves.iter_mut().for_each(|leaf| leaf.since = Some(start));
+    }
+
     /// Drops every cached result.
     pub(super) fn invalidate(&mut self) {
         for leaf in &mut self.leaves {
@@ -100,7 +124,11 @@ impl CachedLeaf {
             .tally
             .or_else(|| MatchCount::count_from_scratch(&self.predicate, &observation.model));
         let counted = self.tally.and_then(|tally| tally.evaluate_from_counts(&self.predicate));
-        self.result.insert(counted.unwrap_or_else(|| holds(&self.predicate, observation))).clone()
+        let result = counted
+            .or_else(|| evaluate_within(&self.predicate, (self.since?, SimTime::MAX), observation))
+            .unwrap_or_else(|| holds(&self.predicate, observation));
+        self.has_read_a_pod |= result.1 != NO_READY_POD;
+        self.result.insert(result).clone()
     }
 
     fn invalidate(&mut self) {

@@ -27,12 +27,12 @@ pub(super) enum WindowEdge {
 #[derive(Clone, Debug)]
 pub(super) struct ExpectationState {
     /// The expectation's definition, which is shared by all checkpoints.
-    expectation: Arc<Expectation>,
-    start: SimTime,
+    pub(super) expectation: Arc<Expectation>,
+    pub(super) start: SimTime,
     pub(super) end: SimTime,
     /// The cached predicates. A `before` expectation has two, and a counting expectation has none.
     pub(super) predicates: Vec<CachedPredicate>,
-    is_open: bool,
+    pub(super) is_open: bool,
     /// The outcome, once it is final.
     decided: Option<ExpectationOutcome>,
     /// The time since which each predicate has been true. For a `before` expectation, this is the time at
@@ -150,6 +150,10 @@ impl ExpectationState {
         {
             self.counters.catch_up(spec, observation);
         }
+    }
+
+    pub(super) fn is_decided(&self) -> bool {
+        self.decided.is_some()
     }
 
     pub(super) fn has_held(&self) -> bool {

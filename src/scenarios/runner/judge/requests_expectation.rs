@@ -7,6 +7,7 @@ use crate::observe::{LatencyHistogram, Observation};
 use crate::scenario::expect::requests::Requests;
 
 use super::cpu_delays::{CpuDelays, SlowRequests};
+use super::samples::MissingSample;
 
 /// The request statistics for the time window of one expectation.
 #[derive(Clone, Debug, Default)]
@@ -66,8 +67,21 @@ impl RequestCounters {
         *self = RequestCounters { at_end: Some((self.served, self.lost)), ..later.clone() };
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.served + self.lost == 0
+    /// Returns what a bound had no sample of, unless another bound fails on the samples that there are.
+    pub(super) fn missing_sample(&self, spec: &Requests) -> Option<MissingSample> {
+        if self.served + self.lost == 0 {
+            return Some(MissingSample::Request);
+        }
+        if self.served > 0 {
+            return None;
+        }
+        // A lost request is a sample of how few pods answer, and one that timed out is a sample of the latency.
+        let mut others = spec.clone();
+        let pods = others.pods_at_most.take_if(|max| *max > 0).map(|_| "pods_at_most");
+        let near = others.near_at_least.take().map(|_| "near_at_least");
+        let latency = others.p99_at_most.take_if(|_| self.latencies.is_empty());
+        let bound = pods.or(near).or(latency.map(|_| "p99_at_most"))?;
+        self.describe_violation(&others).is_none().then_some(MissingSample::Answer(bound))
     }
 
     pub(super) fn has_lost_too_many(&self, spec: &Requests) -> bool {

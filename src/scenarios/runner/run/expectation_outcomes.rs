@@ -3,7 +3,7 @@
 use crate::api::Object;
 use crate::final_health::jobs::{JobState, job_state};
 use crate::final_health::stale_status::is_down_with_node;
-use crate::judge::{ExpectationEvaluator, ExpectationOutcome, SlowRequests};
+use crate::judge::{ExpectationEvaluator, ExpectationOutcome, MissingSample, SlowRequests};
 use crate::kernel::{SimTime, Span};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::verdict::expectation_subject::subject_of;
@@ -83,6 +83,17 @@ impl Run {
 
     pub(crate) fn evaluator(&self) -> &ExpectationEvaluator {
         &self.evaluator
+    }
+
+    /// What the expectation at index `number` had no sample of. A request in flight at the end can still be one.
+    pub(crate) fn missing_sample(&self, number: usize) -> Option<MissingSample> {
+        let missing = self.evaluator.missing_sample(number, self.now(), self.seen()?)?;
+        let expectation = &self.plan.expect.get(number)?.value;
+        if self.requests_in_flight(expectation, self.now()) == 0 {
+            return Some(missing);
+        }
+        let later = self.finish_client_requests()?;
+        later.evaluator.missing_sample(number, later.now(), later.seen()?)
     }
 
     pub(crate) fn ends_before_window(&self, expectation: &Expectation) -> bool {

@@ -168,6 +168,7 @@ impl Run {
 
     pub(super) fn execute_next(&mut self) {
         let Some(((at, _, _), due)) = self.agenda.pop_first() else { return };
+        self.announce_step(&due);
         let mut step = None;
         let follow_ups = match due {
             AgendaEntry::Apply(number, before) => {

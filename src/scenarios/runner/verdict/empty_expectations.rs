@@ -1,11 +1,15 @@
-//! Finds the expectations that passed only because they had nothing to evaluate, and those that waited for an
-//! Event that is not simulated.
+//! Finds the expectations whose outcome says nothing about their window: they had nothing to evaluate, were decided
+//! by something from before it, or waited for an Event that is not simulated.
 //!
 //! Invariant: expectations and predicates are matched exhaustively here and in `predicates`, so a new variant
 //! does not compile until a check is added for it.
 
+mod before_window;
+mod failure_hints;
+mod impossible_values;
 mod known_names;
 mod messages;
+mod missing_samples;
 mod object_history;
 mod permissions;
 mod predicates;
@@ -24,6 +28,7 @@ use crate::scenario::scalar_types::Duration;
 use crate::scenario::syntax_tree::spanned::Spanned;
 
 use super::{Untested, pending_requests, unknown_objects};
+pub(super) use failure_hints::explain_failure;
 use object_history::ObjectHistory;
 pub use permissions::find_unknown_permission;
 use predicates::{Period, PredicateInputs, check_reason};
@@ -38,10 +43,15 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
     let all = run.plan().expect.iter().zip(outcomes).enumerate();
     all.filter_map(|(number, (Spanned { value: expectation, .. }, outcome))| {
         let ExpectationOutcome::Held(met_at) = outcome else {
-            return Some(check_awaited_events(expectation, &history)?.of_expectation(number));
+            let found = check_failure((number, expectation), &history)?;
+            return Some(found.of_expectation(number));
         };
         let found = check_window(expectation, run)
-            .or_else(|| check_inputs((number, expectation), *met_at, &history))?;
+            .or_else(|| impossible_values::check(expectation, &history))
+            .or_else(|| check_inputs((number, expectation), *met_at, &history))
+            .or_else(|| missing_samples::check(number, &history))
+            .or_else(|| before_window::check_earlier_match((number, expectation), &history))
+            .or_else(|| before_window::check_prior_state((number, expectation), run))?;
         // Unknown objects and overdue clients are already reported with their own verdict causes, which are
         // part of the released API.
         let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
@@ -51,12 +61,21 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
     .collect()
 }
 
-/// Reports an expectation that cannot pass because it needs an Event that no simulated component emits.
-fn check_awaited_events(
-    expectation: &Expectation,
+/// Reports an expectation whose failure says nothing about the cluster.
+fn check_failure(
+    (number, expectation): (usize, &Expectation),
     history: &ObjectHistory<'_>,
 ) -> Option<Untested> {
-    let leaves = match expectation {
+    check_awaited_events(expectation, history)
+        .or_else(|| impossible_values::check(expectation, history))
+        .or_else(|| before_window::check_earlier_match((number, expectation), history))
+        // Until the run is over, the samples may still come.
+        .or_else(|| history.run.is_over().then(|| missing_samples::check(number, history))?)
+}
+
+/// The leaf predicates of an expectation, each with the value that it needs for the expectation to hold.
+fn leaves_of(expectation: &Expectation) -> Vec<(&Predicate, bool)> {
+    match expectation {
         Expectation::Always(spec) => signed_leaves(&spec.that, true),
         Expectation::Never(spec) => signed_leaves(&spec.that, false),
         Expectation::Eventually(spec) | Expectation::Settles(spec) => {
@@ -65,15 +84,23 @@ fn check_awaited_events(
         Expectation::Before(spec) => {
             [signed_leaves(&spec.first, true), signed_leaves(&spec.then, true)].concat()
         }
-        Expectation::Count(spec) => {
-            let Events::Event(filter) = &spec.of;
-            return check_reason(filter, history);
-        }
-        Expectation::Guarantee(_) | Expectation::Requests(_) | Expectation::Upkeep(_) => {
-            return None;
-        }
-    };
-    leaves.into_iter().find_map(|leaf| {
+        Expectation::Count(_)
+        | Expectation::Guarantee(_)
+        | Expectation::Requests(_)
+        | Expectation::Upkeep(_) => Vec::new(),
+    }
+}
+
+/// Reports an expectation that cannot pass because it needs an Event that no simulated component emits.
+fn check_awaited_events(
+    expectation: &Expectation,
+    history: &ObjectHistory<'_>,
+) -> Option<Untested> {
+    if let Expectation::Count(spec) = expectation {
+        let Events::Event(filter) = &spec.of;
+        return check_reason(filter, history);
+    }
+    leaves_of(expectation).into_iter().find_map(|leaf| {
         let (Predicate::Event(filter), true) = leaf else { return None };
         check_reason(filter, history)
     })
@@ -144,14 +171,10 @@ fn check_inputs(
             )
         }
         Expectation::Requests(spec) => match run.requests_without_result(expectation) {
-            0 if run.evaluator().has_requests(number) => check_latencies(number, spec, run),
-            0 => (run.requests_in_flight(expectation, end) == 0)
-                .then(|| messages::NO_REQUEST.with(&[])),
+            0 => check_latencies(number, spec, run),
             count => Some(messages::REQUESTS_WAITING.with(&[("count", &count)])),
         },
-        Expectation::Upkeep(spec) => (spec.downtime_at_most.is_some()
-            && history.observation.metrics.all_requests() == (0, 0))
-            .then(|| messages::NO_REQUEST.with(&[])),
+        Expectation::Upkeep(_) => None,
         Expectation::Guarantee(spec) => {
             let kind = missing_subject(spec.property()?, history)?;
             // Report this only if none of the plan's guarantees applied to any object, because a generated

@@ -13,13 +13,6 @@ pub(super) const TAINTS: &str = "node.kubernetes.io/not-ready node.kubernetes.io
     node.kubernetes.io/pid-pressure node.kubernetes.io/network-unavailable node.kubernetes.io/out-of-service \
     node-role.kubernetes.io/control-plane ToBeDeletedByClusterAutoscaler DeletionCandidateOfClusterAutoscaler";
 
-pub(super) const PHASES: [(Kind, &str); 4] = [
-    (Kind::Pod, "Pending Running Succeeded Failed Unknown"),
-    (Kind::Namespace, "Active Terminating"),
-    (Kind::PersistentVolume, "Pending Available Bound Released Failed"),
-    (Kind::PersistentVolumeClaim, "Pending Bound Lost"),
-];
-
 /// The reasons of Events that are emitted for pods and never for their workloads.
 pub(super) const POD_EVENT_REASONS: &str = "BackOff Created Evicted Failed FailedAttachVolume FailedMount \
     FailedScheduling Killing Preempted Pulled Pulling Scheduled Started TaintManagerEviction Unhealthy";
@@ -104,10 +97,6 @@ pub(super) const EVENTS_OF_STATUSES: [(&str, &str); 6] = [
     ("Pending", "FailedScheduling"),
     ("Terminating", "Killing"),
 ];
-
-/// The name prefixes of the etcd properties that are checked only on the requests of an `etcd_load` step.
-pub(super) const LOAD_PROPERTIES: [&str; 4] =
-    ["linearizability", "serializable-reads", "watch-", "lease-expiry"];
 
 /// The condition types and reasons of each kind, by its name.
 const CONDITIONS: [(&str, &str, &str); 13] = [

@@ -31,6 +31,19 @@ impl Message {
     }
 }
 
+const SEPARATE_EXPECTATION: LocalizedText = LocalizedText {
+    tr: "{text}. Bu parçayı ayrı bir beklentiyle sınayın: `{expectation}`",
+    en: "{text}. Test this part with an expectation of its own: `{expectation}`",
+};
+
+/// Adds the expectation that should replace one operand of `all` or `any`.
+pub(super) fn with_separate_expectation(found: &Untested, expectation: &str) -> Untested {
+    Untested::new(found.code, |lang| {
+        SEPARATE_EXPECTATION
+            .fill(lang, &[("text", found.text(lang).as_str()), ("expectation", expectation)])
+    })
+}
+
 macro_rules! messages {
     ($($name:ident $code:literal { tr: $tr:literal, en: $en:literal })+) => {
         $(pub(super) const $name: Message = Message($code, LocalizedText { tr: $tr, en: $en });)+
@@ -49,6 +62,32 @@ messages! {
     NO_REQUEST "no-request" {
         tr: "zaman penceresinde hiç istek gönderilmedi; `traffic` altındaki istemcileri, `start` ve `rate` değerlerini gözden geçirin",
         en: "no request was sent in the window; check the clients in `traffic`, and their `start` and `rate`"
+    }
+    NO_ANSWER "no-request" {
+        tr: "zaman penceresindeki bütün istekler kayboldu, bu yüzden `{name}` hiçbir yanıtı ölçmedi; kayıpları `lost_at_most` ya da \
+             `availability_at_least` ile sınayın",
+        en: "every request in the window was lost, so `{name}` measured no answer; test for losses with `lost_at_most` or \
+             `availability_at_least`"
+    }
+    PRIOR_STATE "before-window" {
+        tr: "beklenti yalnızca {step} anındaki adımdan önceki durum sayesinde tuttu. Bu durum {at} anında sona erdi ve \
+             zaman penceresi bitene dek geri gelmedi",
+        en: "the expectation held only on the state from before the step at {step}. That state ended at {at}, and did not \
+             return by the end of the window"
+    }
+    EARLIER_EVENT "before-window" {
+        tr: "sonucu yalnızca {from} anından önce yazılmış bir olay belirliyor: `{predicate}` bir kez doğru olunca hep doğru kalır",
+        en: "only an Event from before {from} decides the expectation: once `{predicate}` is true, it stays true"
+    }
+    EARLIER_MATCH "before-window" {
+        tr: "sonucu yalnızca {from} anından önceki bir eşleşme belirliyor: `{predicate}` bir kez doğru olunca hep doğru kalır. \
+             Sonraki bir komutu sınamak için koşulu, yalnızca ona uyacak biçimde daraltın",
+        en: "only a match from before {from} decides the expectation: once `{predicate}` is true, it stays true. To test a \
+             later command, narrow the predicate so that it matches only that one"
+    }
+    MISSING_FROM "missing-from" {
+        tr: "`from` yazılmamış; bu yüzden beklenti, küme açılmadan ve bildirimler uygulanmadan önce, 0s anında denetlendi",
+        en: "`from` is missing, so the expectation was checked at 0s, before the cluster had started and the manifests were applied"
     }
     REQUESTS_WAITING "requests-waiting" {
         tr: "koşu bittiğinde {count} istek hâlâ yanıt bekliyor; koşuyu uzatın ya da `timeout` değerini kısaltın",
@@ -142,9 +181,9 @@ messages! {
         tr: "nesnenin hiç `{name}` öğesi olmadı; liste öğeleri 0'dan başlayarak sayılır",
         en: "the object never had the item `{name}`; list indices begin at 0"
     }
-    UNKNOWN_PHASE "unknown-name" {
-        tr: "`{name}` diye bir evre yok",
-        en: "there is no phase `{name}`"
+    NOT_A_USER "unknown-name" {
+        tr: "`{name}` bir kullanıcı adı sayılır, ama bu ad yalnızca bir ServiceAccount ya da grup için geçiyor",
+        en: "`{name}` is read as a user, but the bindings have only a service account or group of that name"
     }
     UNKNOWN_CONTAINER "unknown-name" {
         tr: "`{name}` adlı bir konteyner yok",
@@ -162,8 +201,31 @@ messages! {
         tr: "hiçbir `etcdctl` komutu `{name}` anahtarını okumadı",
         en: "no `etcdctl` command read the key `{name}`"
     }
+    NO_READ_YET "no-request" {
+        tr: "{at} anına dek hiçbir `etcdctl` komutu `{name}` anahtarını okuyamadı",
+        en: "by {at}, no `etcdctl` command had read the key `{name}`"
+    }
+    NO_READY_POD "no-object" {
+        tr: "zaman penceresinde {name} için dosyası okunabilecek hazır bir pod yoktu",
+        en: "{name} had no ready pod in the window whose file could be read"
+    }
+    NO_PROPERTY_SAMPLE "no-request" {
+        tr: "{at} anına dek `etcd_load`, `{name}` özelliğinin denetlenebileceği hiçbir yanıt almadı; yükün zamanını, `mix` ve \
+             `watchers` değerlerini gözden geçirin",
+        en: "by {at}, the `etcd_load` had got no response on which `{name}` could be checked; check its time, `mix` and `watchers`"
+    }
+    NO_SERVING_SAMPLE "no-request" {
+        tr: "`{name}`, son arızadan sonra gönderilmiş bir yazma ve bir okuma (`get`) gerektirir; `etcd_load` \
+             {at} anına dek bunları göndermedi. Yükün zamanını ve `mix` değerini gözden geçirin",
+        en: "`{name}` needs a write and a linearizable read after the last fault, and by {at} the `etcd_load` had not sent \
+             them; check its time and `mix`"
+    }
+    OMITTED_KIND "no-request" {
+        tr: "denetim politikası {kind} nesnelerine gelen hiçbir isteği kaydetmiyor; `audit-policy-file` ayarına bir kural ekleyin",
+        en: "the audit policy logs no request for a {kind}; add a rule to `audit-policy-file`"
+    }
     NO_LOAD "no-request" {
-        tr: "`{name}` özelliği `etcd_load` istekleri üzerinde denetlenir; koşuda böyle bir adım yok",
+        tr: "`{name}`, `etcd_load` istekleri üzerinde denetlenir; koşuda böyle bir adım yok",
         en: "`{name}` is checked on the requests of an `etcd_load`, and the run has none"
     }
     EMPTY_AUDIT_LOG "no-request" {

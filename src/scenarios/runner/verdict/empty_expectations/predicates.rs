@@ -7,17 +7,19 @@
 use serde_json::Value;
 
 use crate::api::{Kind, Node, Resource as _};
-use crate::cluster_spec::service_key;
+use crate::cluster::Configs;
+use crate::cluster_spec::{build_cluster_spec, service_key};
 use crate::kernel::{OrderedSet, SimTime};
-use crate::predicate_evaluation::access::service_account_of;
 use crate::predicate_evaluation::command_answers::names_command;
-use crate::predicate_evaluation::{holds, is_within_bounds};
+use crate::predicate_evaluation::is_within_bounds;
+use crate::predicate_evaluation::past_matches::WHOLE_RUN;
 use crate::scenario::check::EVENT_REASONS;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::field_path::FieldPath;
 use crate::scenario::expect::predicate::{
     Audited, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate, Predicate,
 };
+use crate::scenario::expect::subject::Subject;
 use crate::scenario::scalar_types::ObjectRef;
 use crate::scenario::steps::Action;
 use crate::scenario::syntax_tree::spanned::Spanned;
@@ -25,9 +27,8 @@ use crate::verdict::Untested;
 use crate::verdict::expectation_subject::referenced_object;
 
 use super::object_history::{ObjectHistory, is_typo};
-use super::{find_unknown_permission, known_names, messages};
+use super::{find_unknown_permission, impossible_values, known_names, messages};
 
-const WHOLE_RUN: (SimTime, SimTime) = (SimTime::ZERO, SimTime::MAX);
 const OOM_PREDICATE: &str =
     r#"field("pod/NAME", "status.containerStatuses[0].state.terminated.reason", "OOMKilled")"#;
 
@@ -35,7 +36,12 @@ const OOM_PREDICATE: &str =
 #[derive(Clone, Copy)]
 pub(super) enum Period {
     Throughout(SimTime, SimTime),
-    By { at: SimTime, deadline: SimTime },
+    By {
+        at: SimTime,
+        deadline: SimTime,
+    },
+    /// The expectation failed, so only the names are checked.
+    Failed,
 }
 
 /// What a predicate requires of the object that it names.
@@ -86,7 +92,11 @@ pub(super) fn check_reason(filter: &EventFilter, history: &ObjectHistory<'_>) ->
 
 impl PredicateInputs<'_> {
     pub(super) fn check(&self) -> Option<Untested> {
-        self.leaves.iter().find_map(|(leaf, wanted)| self.check_leaf(leaf, *wanted))
+        self.findings().next()
+    }
+
+    pub(super) fn findings(&self) -> impl Iterator<Item = Untested> {
+        self.leaves.iter().filter_map(|(leaf, wanted)| self.check_leaf(leaf, *wanted))
     }
 
     fn check_leaf(&self, leaf: &Predicate, wanted: bool) -> Option<Untested> {
@@ -110,8 +120,6 @@ impl PredicateInputs<'_> {
                 find_unknown_permission(&spec.verb, &spec.resource, run)
                     .or_else(|| self.check_namespace(&spec.namespace))
             }
-            (Predicate::Linearizable(spec), true) => self.check_reads(leaf, &spec.key),
-            (Predicate::Holds(spec), true) => self.check_load(spec.property.as_ref()?),
             (Predicate::RolledOut(spec), false) => self.check_object(&spec.of, Need::Name),
             (Predicate::Encrypted(spec), false) => self.check_object(&spec.of, Need::Content),
             (Predicate::Exists(spec), false) => self.check_absence(&spec.of),
@@ -151,10 +159,11 @@ impl PredicateInputs<'_> {
                 | Predicate::Audited(_)
                 | Predicate::Answer(_),
                 true,
-            )
-            | (Predicate::Linearizable(_) | Predicate::Holds(_), false) => None,
+            ) => None,
+            // The evaluator counts the samples of these predicates.
+            (Predicate::Linearizable(_) | Predicate::Holds(_) | Predicate::Etcd(_), _) => None,
             // The arguments of these predicates were all validated when the scenario was loaded.
-            (Predicate::Leader(_) | Predicate::Cordoned(_) | Predicate::Etcd(_), _) => None,
+            (Predicate::Leader(_) | Predicate::Cordoned(_), _) => None,
             // These only combine other predicates, which are checked individually.
             (Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_), _) => None,
         }
@@ -166,6 +175,7 @@ impl PredicateInputs<'_> {
             return self.report_missing(target, need).map(|found| found.at(reference.span));
         }
         let found = match self.period {
+            Period::Failed => None,
             Period::Throughout(start, end) => (need == Need::Content
                 && !history.existed(target, (start, end)))
             .then(|| messages::NO_OBJECT_IN_WINDOW.with(&[("name", target)])),
@@ -187,7 +197,8 @@ impl PredicateInputs<'_> {
         // Do not report the name of a node that never existed. The loader accepts such a name only if the
         // cluster autoscaler could have added the node.
         let is_spare_node = target.kind == Kind::Node && !target.is_pattern();
-        if need != Need::Content && (is_spare_node || self.history.was_requested(target)) {
+        let needs_content = need == Need::Content && !matches!(self.period, Period::Failed);
+        if !needs_content && (is_spare_node || self.history.was_requested(target)) {
             return None;
         }
         let similar = self.history.similar_reference(target);
@@ -211,7 +222,9 @@ impl PredicateInputs<'_> {
     }
 
     fn check_user(&self, user: &str) -> Option<Untested> {
-        let (namespace, name) = service_account_of(user)?;
+        let Subject::ServiceAccount { namespace, name } = Subject::read(user) else {
+            return impossible_values::check_bare_name(user, self.history);
+        };
         self.check_spelling(&reference(Kind::ServiceAccount, namespace, name).value)
     }
 
@@ -226,7 +239,7 @@ impl PredicateInputs<'_> {
                 self.check_object(target, Need::Name)
             }
             Period::Throughout(..) => None,
-            Period::By { .. } => self.check_object(target, Need::Spelling),
+            Period::By { .. } | Period::Failed => self.check_object(target, Need::Spelling),
         }
     }
 
@@ -282,14 +295,9 @@ impl PredicateInputs<'_> {
         (!is_elsewhere).then(|| messages::UNKNOWN_INDEX.with(&[("name", &missing)]))
     }
 
-    /// Checks the map keys and the value of a field predicate. The loader has validated only the field names
-    /// of the path.
+    /// Checks the map keys of a field predicate. The loader has validated only the field names of the path.
     fn check_field(&self, spec: &FieldPredicate) -> Option<Untested> {
         let target = &spec.of.value;
-        if spec.path.value.to_string() == "status.phase" {
-            let (_, phases) = known_names::PHASES.iter().find(|(kind, _)| *kind == target.kind)?;
-            return messages::UNKNOWN_PHASE.unless_known(&spec.is.0, phases.split(' '));
-        }
         let (parent, key) = spec.path.value.split_last_key()?;
         let mut keys = OrderedSet::new();
         for (object, _) in self.history.versions(target) {
@@ -390,6 +398,14 @@ impl PredicateInputs<'_> {
                 (trail.is_empty() && *spec != Audited::default())
                     .then(|| messages::EMPTY_AUDIT_LOG.with(&[]))
             })
+            .or_else(|| self.check_audit_policy(spec.of.as_ref()?))
+    }
+
+    fn check_audit_policy(&self, target: &Spanned<ObjectRef>) -> Option<Untested> {
+        let configs = Configs::of(&build_cluster_spec(self.history.run.plan())).ok()?;
+        let kind = target.value.kind;
+        let found = messages::OMITTED_KIND.with(&[("kind", &kind)]).at(target.span);
+        configs.apiserver.audit.omits_kind(kind).then_some(found)
     }
 
     fn check_command(&self, prefix: &str) -> Option<Untested> {
@@ -401,21 +417,5 @@ impl PredicateInputs<'_> {
             command.match_indices(' ').nth(spaces).map_or(command, |(end, _)| &command[..end])
         });
         messages::NO_COMMAND.unless_known(prefix, beginnings)
-    }
-
-    /// Reports a linearizability check on a key without a completed read, because it passes trivially.
-    fn check_reads(&self, leaf: &Predicate, key: &str) -> Option<Untested> {
-        let commands = self.history.commands().filter(|command| command.starts_with("etcdctl "));
-        let others =
-            commands.flat_map(|command| command.split(' ').skip(2)).filter(|word| *word != key);
-        (holds(leaf, self.history.observation).1 == "not seen")
-            .then(|| messages::NO_READ.unless_known(key, others))?
-    }
-
-    fn check_load(&self, property: &Spanned<String>) -> Option<Untested> {
-        let needs_load =
-            known_names::LOAD_PROPERTIES.iter().any(|prefix| property.value.starts_with(prefix));
-        (needs_load && !self.history.actions().any(|action| matches!(action, Action::EtcdLoad(_))))
-            .then(|| messages::NO_LOAD.with(&[("name", &property.value)]).at(property.span))
     }
 }
