@@ -15,6 +15,7 @@ mod growth;
 mod intervals;
 mod judge;
 mod language_faults;
+mod language_predicates;
 mod misspelt_expectations;
 mod nonexistent_images;
 mod rollout_losses;

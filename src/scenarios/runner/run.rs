@@ -6,6 +6,7 @@
 mod active_partitions;
 mod api_requests_from_pods;
 mod command_effects;
+mod expectation_inputs;
 mod expectation_outcomes;
 mod forget_facts;
 mod in_flight_steps;
@@ -25,7 +26,7 @@ mod unlimited_cpu;
 use std::sync::{Arc, OnceLock};
 
 use crate::api::Object;
-use crate::cluster::{ActorRole, BuildError, Cluster, build};
+use crate::cluster::{ActorRole, BuildError, Cluster, Configs, build};
 use crate::kernel::{
     Digest, Livelock, NoopObserver, NoteDetailLevel, Observer, OrderedMap, Sim, SimTime, Slot,
     Span, intervention,
@@ -159,6 +160,7 @@ impl Run {
         }
         if let Some(observation) = observation.as_mut().filter(|_| spec.etcd_members > 0) {
             observation.know(&sim.world().everything());
+            observation.set_leader_timeouts(&Configs::of(&spec).unwrap_or_default());
             observation.set_lease_read_setting(etcd_properties::lease_read_setting(&plan));
             if etcd_properties::plan_needs_checks(&plan) {
                 observation.enable_etcd_checks(sim.world());
@@ -406,8 +408,14 @@ impl Run {
         self.evaluate_changes();
     }
 
-    /// Opens and closes the time windows that start or end before the events at time `next`.
+    /// Handles what is due for the expectations before the events at time `next`.
     fn advance_windows(&mut self, next: SimTime) {
+        self.pass_leader_timeouts(next);
+        self.open_and_close_windows(next);
+    }
+
+    /// Opens and closes the time windows that start or end before the events at time `next`.
+    fn open_and_close_windows(&mut self, next: SimTime) {
         let Some(observation) = &self.observation else { return };
         self.evaluator.process_due_window_edges(next, observation);
         if let Some(guarantees) = &mut self.guarantees {
