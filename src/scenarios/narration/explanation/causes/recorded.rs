@@ -23,7 +23,8 @@ fn own_causes(finding: &Finding) -> Option<Vec<FactId>> {
         && let Some(machine) = finding.reasons.first()
         && matches!(machine.condition, Condition::Machine(_))
     {
-        return machine.recorded_causes();
+        // The node has a cause of its own if it was silent before its machine came into this state.
+        return finding.cause.map(|cause| vec![cause]).or_else(|| machine.recorded_causes());
     }
     finding.recorded_causes()
 }

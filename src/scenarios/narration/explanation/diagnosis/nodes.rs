@@ -163,6 +163,16 @@ impl<'r> Explainer<'r> {
         self.cutting_faults(kubelet, &[self.observation.directory.slot(ActorRole::Balancer)], 1)
     }
 
+    /// The fault that had stopped a node's kubelet, and so its heartbeats, before the node was cut off.
+    fn stop_before_cut(&self, node: &str, fault: Option<MachineFault>) -> Option<FactId> {
+        if fault != Some(MachineFault::Cut) {
+            return None;
+        }
+        let stop = self.faults_behind(node, MachineFault::KubeletDead)?.pop()?;
+        let cut = self.faults_behind(node, MachineFault::Cut)?.pop()?;
+        (stop < cut).then_some(stop)
+    }
+
     /// The recorded faults that silenced a node before it was marked Unknown, and are still in force. A machine
     /// that is cut off and then crashes is Unknown because of the partition.
     fn silencing_faults(&self, node: &str, marked: Option<FactId>) -> Vec<FactId> {
@@ -274,6 +284,7 @@ impl<'r> Explainer<'r> {
                     .filter(|_| outage.is_none())
                     .map(|at| self.node_grace_wait(at, self.end()));
                 self.problem(NodeDiagnosis::Undetected, &[("node", node_name)])
+                    .caused_by(self.stop_before_cut(node_name, fault))
                     .waiting(wait)
                     .because(machine())
                     .because(outage)
