@@ -58,6 +58,7 @@ crate::texts! {
     /// The values that a field can hold.
     pub enum FieldValuesText {
         Integer { tr: "tam sayılar", en: "an integer" },
+        IntOrString { tr: "tam sayılar, yüzdeler ya da adlar", en: "an integer, a percentage or a name" },
         Number { tr: "sayılar", en: "a number" },
         Boolean { tr: "`true` ya da `false`", en: "`true` or `false`" },
         Quantity { tr: "`500m` ya da `1Gi` gibi miktarlar", en: "a quantity such as `500m` or `1Gi`" },

@@ -10,7 +10,8 @@ use crate::kernel::SimTime;
 pub(crate) enum StepImpact {
     /// It only reads, like `kubectl get`.
     None,
-    /// It can change the state, but is neither a fault nor a write: the end of a fault, or `kubectl exec`.
+    /// It can change the state, but is neither a fault nor a write: the end of a fault, a change of load, or
+    /// `kubectl exec`.
     Indirect,
     /// It is a fault or a write.
     Direct,

@@ -30,7 +30,7 @@ use super::{
 const MAX_ERROR_CHARS: usize = 300;
 
 /// The global flags of kubectl, and those of `wait` and `rollout undo`, whose value may be a separate word.
-pub(super) const FLAGS_WITH_VALUE: [&str; 16] = [
+pub(crate) const FLAGS_WITH_VALUE: [&str; 16] = [
     "-n",
     "--namespace",
     "--as",
@@ -294,8 +294,12 @@ impl<'r> CommandLog<'r> {
                 arguments().names_unknown_revision(self.run, self.observation)
             }
             Some(FailureCause::Refused | FailureCause::Invalid) => false,
-            // These succeed without printing anything if their selector matches no workload.
-            None if matches!(command.verb(), ["rollout", "status" | "history"]) => {
+            // These succeed without printing anything if their selector matches no object.
+            None if matches!(
+                command.verb(),
+                ["rollout", "status" | "history" | "undo"] | ["taint", _]
+            ) =>
+            {
                 matches!(command.answer, Some(Ok(output)) if output.is_empty())
             }
             None => {

@@ -3,6 +3,7 @@
 
 use crate::judge::StepImpact;
 use crate::kernel::SimTime;
+use crate::missed_steps::FLAGS_WITH_VALUE;
 use crate::scenario::steps::Action;
 use crate::wire::etcd::{AlarmAction, EtcdRequest};
 use crate::wire::etcdctl_commands::{EtcdctlCommandLine, EtcdctlRequest};
@@ -19,7 +20,11 @@ const READING_SUBCOMMANDS: [&str; 4] = ["can-i", "history", "status", "whoami"];
 
 fn kubectl_impact(command: &str) -> StepImpact {
     let words: Vec<&str> = command.split_whitespace().take_while(|word| *word != "--").collect();
-    let verb = words.iter().copied().find(|word| prova_kubectl::is_verb(word)).unwrap_or_default();
+    // The value of a flag can be spelled like a verb, as in `-n logs`.
+    let is_flag_value = |index: usize| index > 0 && FLAGS_WITH_VALUE.contains(&words[index - 1]);
+    let position = (0..words.len())
+        .find(|index| !is_flag_value(*index) && prova_kubectl::is_verb(words[*index]));
+    let verb = position.map_or("", |index| words[index]);
     let is_dry_run = |word: &&str| word.starts_with("--dry-run") && *word != "--dry-run=none";
     let has_reading_subcommand = matches!(verb, "auth" | "rollout")
         && words.iter().any(|word| READING_SUBCOMMANDS.contains(word));
@@ -61,7 +66,9 @@ fn impact_of(action: &Action) -> StepImpact {
         || matches!(action, Action::Etcdctl(etcdctl) if is_etcdctl_read(&etcdctl.command.value))
     {
         StepImpact::None
-    } else if matches!(action, Action::Recover(_) | Action::Resume(_) | Action::Heal(_)) {
+    } else if matches!(action, Action::Recover(_) | Action::Resume(_) | Action::Heal(_))
+        || matches!(action, Action::LoadChange(_) | Action::SetMetric(_) | Action::EtcdLoad(_))
+    {
         StepImpact::Indirect
     } else {
         StepImpact::Direct

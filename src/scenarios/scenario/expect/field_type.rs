@@ -186,7 +186,11 @@ impl FieldPredicate {
             }
             BuiltinType::Map(_) => (is_object(), FieldValuesText::Map),
             BuiltinType::Struct(_) => (is_object(), FieldValuesText::Struct),
-            BuiltinType::IntOrText | BuiltinType::Any | BuiltinType::Either(..) => return None,
+            BuiltinType::IntOrText => {
+                let is_allowed = |ch: char| ch.is_ascii_alphanumeric() || ch == '-' || ch == '%';
+                (expected.chars().all(is_allowed), FieldValuesText::IntOrString)
+            }
+            BuiltinType::Any | BuiltinType::Either(..) => return None,
         };
         if is_possible {
             return None;

@@ -21,7 +21,8 @@ pub(super) fn check_prior_state(
     let settles = expectation_of("settles", &spec.that)
         .time("from", Some(spec.from.value.0))
         .time("within", spec.within.as_ref().map(|within| within.value.0));
-    let found = messages::PRIOR_STATE.with(&[("step", &state.step_at), ("at", &state.ended_at)]);
+    let found =
+        messages::PRIOR_STATE.with_times(&[("step", state.step_at), ("at", state.ended_at)]);
     Some(found.suggest([settles.finish()]))
 }
 

@@ -2,8 +2,9 @@
 
 use std::fmt::Display;
 
+use crate::kernel::SimTime;
 use crate::scenario::did_you_mean::find_similar_words;
-use crate::simulation_texts::LocalizedText;
+use crate::simulation_texts::{LocalizedText, localize_decimal};
 use crate::verdict::Untested;
 
 pub(super) struct Message(&'static str, LocalizedText);
@@ -12,6 +13,19 @@ impl Message {
     pub(super) fn with(&self, args: &[(&str, &dyn Display)]) -> Untested {
         let args: Vec<_> = args.iter().map(|(name, value)| (*name, value.to_string())).collect();
         Untested::new(self.0, |lang| self.1.fill(lang, &args))
+    }
+
+    /// Like `with`, for times, which are written in seconds with the language's decimal separator.
+    pub(super) fn with_times(&self, times: &[(&str, SimTime)]) -> Untested {
+        Untested::new(self.0, |lang| {
+            let format = |at: SimTime| {
+                let seconds = format!("{}.{:03}", at.as_secs(), at.as_nanos() / 1_000_000 % 1000);
+                let seconds = seconds.trim_end_matches('0').trim_end_matches('.');
+                format!("{} s", localize_decimal(lang, seconds))
+            };
+            let args: Vec<_> = times.iter().map(|(name, at)| (*name, format(*at))).collect();
+            self.1.fill(lang, &args)
+        })
     }
 
     /// Returns a finding that suggests a likely spelling, unless `name` is one of the known names.
