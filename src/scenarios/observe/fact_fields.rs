@@ -244,8 +244,12 @@ fn format_last_termination(old: &Pod, new: &Pod) -> String {
     };
     let restarted =
         statuses(new).into_iter().find(|status| status.restart_count > count(&status.name));
-    let terminated =
-        restarted.and_then(|status| status.last_state.terminated.or(status.state.terminated));
+    // An init container that runs again after a reboot has no last state, so its earlier status is read.
+    let terminated = restarted.and_then(|status| {
+        let earlier = before.iter().find(|earlier| earlier.name == status.name);
+        let earlier = earlier.and_then(|earlier| earlier.state.terminated.clone());
+        status.last_state.terminated.or(status.state.terminated).or(earlier)
+    });
     terminated
         .map(|terminated| format!("{}, {}", terminated.reason, terminated.exit_code))
         .unwrap_or_default()

@@ -91,6 +91,8 @@ pub use etcd_properties::LeaderStability;
 pub use etcd_properties::describe_violation as etcd_evidence;
 #[doc(hidden)]
 pub use final_health::liveness_probes::container_with_unknown_probe_port;
+#[doc(hidden)]
+pub use final_health::pod_faults::exit_before_reboot;
 pub use final_health::{
     CommandFailure, ControlPlaneOutage, MissingReference, UnhealthyReason, control_plane_outage,
     failed_commands, unhealthy_objects,

@@ -237,6 +237,7 @@ impl Verdict {
         if run.plan().is_bare {
             verdict.check_final_health(run, outcomes, &mut caveats);
         }
+        verdict.add_probe_errors(run);
         for caveat in caveats.finish(run, verdict.status) {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::Caveat(caveat.clone()));
         }

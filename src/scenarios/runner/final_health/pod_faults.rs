@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::Run;
 use crate::api::pod::RestartPolicy;
-use crate::api::pod_status::ContainerStatus;
+use crate::api::pod_status::{ContainerStateTerminated, ContainerStatus};
 use crate::api::{Container, Kind, Node, ObjectKey, Pod, Resource as _, Str};
 use crate::kernel::{SimTime, Span};
 use crate::observe::{CommittedState, FactKind};
@@ -12,7 +12,7 @@ use crate::runtime::{CommandProgress, PodActivity};
 use crate::scenario::steps::Action;
 use crate::wire::Note;
 
-use super::has_restarted_recently;
+use super::{add_run_time_margin, has_restarted_recently};
 
 /// A pod whose requests queue for longer than this is overloaded. The value is specific to Prova.
 pub const OVERLOAD_LATENCY: Span = Span::millis(250);
@@ -78,8 +78,7 @@ fn is_of_job(pod: &Pod) -> bool {
 
 /// The containers that have restarted and have not yet run for longer than they did before.
 pub(crate) fn recent_restarts(pod: &Pod, now: SimTime) -> impl Iterator<Item = &ContainerStatus> {
-    let all = pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses);
-    all.filter(move |container| {
+    statuses(pod).filter(move |container| {
         container.restart_count > 0 && has_restarted_recently(container, now)
     })
 }
@@ -104,6 +103,37 @@ pub(crate) fn steps_before_restart(run: &Run, container: &ContainerStatus) -> Ve
     steps.map(|(number, _)| number).collect()
 }
 
+/// A container whose last run a reboot has ended, with its exit before that, if it has not run longer since. Its
+/// status no longer shows that exit, so the earlier versions of the pod are searched.
+pub fn exit_before_reboot<'r>(
+    run: &'r Run,
+    pod: &Pod,
+) -> Option<(&'r Str, &'r ContainerStateTerminated)> {
+    statuses(pod).find_map(|status| {
+        let running = status.state.running.as_ref()?;
+        status.last_state.terminated.as_ref().filter(|exit| exit.is_unknown_exit())?;
+
+        let versions = run.seen()?.facts.iter().filter_map(|(_, fact)| {
+            let FactKind::Changed(change) = &fact.what else { return None };
+            Pod::of(change.new.as_ref()?).filter(|old| old.metadata.uid == pod.metadata.uid)
+        });
+        let exits = versions.filter_map(|old| {
+            let old = statuses(old).find(|old| old.name == status.name)?;
+            let exit =
+                old.last_state.terminated.as_deref().filter(|exit| !exit.is_unknown_exit())?;
+            Some((&old.name, exit))
+        });
+        let (name, exit) = exits.last()?;
+        let run_time = exit.finished_at.0.since(exit.started_at.0);
+        (run.now().since(running.started_at.0) <= add_run_time_margin(run_time))
+            .then_some((name, exit))
+    })
+}
+
+fn statuses(pod: &Pod) -> impl Iterator<Item = &ContainerStatus> {
+    pod.status.init_container_statuses.iter().chain(&pod.status.container_statuses)
+}
+
 /// Whether a container has restarted recently. A step may have killed a server on purpose, so its first
 /// restart after a step does not count here. The verdict checks that with a replay.
 pub fn has_recent_restart(run: &Run, pod: &Pod) -> bool {
@@ -111,7 +141,7 @@ pub fn has_recent_restart(run: &Run, pod: &Pod) -> bool {
         container.restart_count > 1
             || is_of_job(pod)
             || steps_before_restart(run, container).is_empty()
-    })
+    }) || exit_before_reboot(run, pod).is_some()
 }
 
 /// For a Job's pod, names the first container whose command is in the state `progress`. Sidecars are skipped,

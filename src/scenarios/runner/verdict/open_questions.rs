@@ -4,7 +4,7 @@
 use prova_shell::{Guess, GuessKind};
 
 use crate::api::stateful_set::UpdateStrategyType;
-use crate::api::{Job, Kind, Object, ObjectKey, Pod};
+use crate::api::{Job, Kind, Object, ObjectKey, Pod, Str};
 use crate::final_health::jobs::{JobQuestion, JobState, cron_job_question, job_state, recent_jobs};
 use crate::final_health::liveness_probes::{
     container_completed_by_kill, container_with_unknown_probe_port,
@@ -104,6 +104,21 @@ impl Verdict {
         }
     }
 
+    /// Unless the verdict has failed, marks it inconclusive for each workload with a liveness probe that cannot run.
+    /// This applies with expectations too, because the pod then stays ready whatever its program does.
+    pub(super) fn add_probe_errors(&mut self, run: &Run) {
+        let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
+            return;
+        };
+        let findings =
+            container_findings(&observation.model, "probe-error", UNKNOWN_PROBE_PORT, |pod| {
+                Some(container_with_unknown_probe_port(run, pod)?.name.clone())
+            });
+        for finding in findings.into_values() {
+            self.add_reason(VerdictStatus::Inconclusive, VerdictCause::Untested(finding));
+        }
+    }
+
     /// Unless the verdict has failed, marks it inconclusive for each workload whose outcome is not yet known.
     pub(super) fn add_unfinished_workloads(&mut self, run: &Run) {
         let Some(observation) = run.seen().filter(|_| self.status != VerdictStatus::Failed) else {
@@ -127,7 +142,7 @@ impl Verdict {
             Some(Untested::new("rollout-held", |lang| HELD.fill(lang, &args)).about(&object.key()))
         });
         let mut open = failing_liveness_probes(run, model);
-        open.extend(probe_mistakes(run, model));
+        open.extend(completions_by_kill(run, model));
         open.extend(undecided_jobs(run, model));
         for remark in &self.remarks {
             if let VerdictCause::DownInDump(exempt) = remark {
@@ -203,18 +218,23 @@ fn failing_liveness_probes(run: &Run, model: &CommittedState) -> Findings {
     failing.collect()
 }
 
-/// The workloads with a liveness probe that cannot run, or that completed only because a probe killed a container.
-fn probe_mistakes(run: &Run, model: &CommittedState) -> Findings {
+/// The workloads that completed only because a probe killed a container.
+fn completions_by_kill(run: &Run, model: &CommittedState) -> Findings {
+    container_findings(model, "completed-by-kill", COMPLETED_BY_KILL, |pod| {
+        container_completed_by_kill(run, pod).cloned()
+    })
+}
+
+/// One finding for each workload with a pod in which `find_container` names a container.
+fn container_findings(
+    model: &CommittedState,
+    code: &'static str,
+    text: LocalizedText,
+    find_container: impl Fn(&Pod) -> Option<Str>,
+) -> Findings {
     let mut findings = Findings::new();
     for pod in model.of::<Pod>().filter(|pod| !pod.metadata.is_terminating()) {
-        let (code, text, name) =
-            if let Some(container) = container_with_unknown_probe_port(run, pod) {
-                ("probe-error", UNKNOWN_PROBE_PORT, &container.name)
-            } else if let Some(name) = container_completed_by_kill(run, pod) {
-                ("completed-by-kill", COMPLETED_BY_KILL, name)
-            } else {
-                continue;
-            };
+        let Some(name) = find_container(pod) else { continue };
         let id = root_owner(pod, model);
         let args = [("object", object_name(id.0, &id.1)), ("name", name.to_string())];
         findings

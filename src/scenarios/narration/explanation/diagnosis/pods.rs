@@ -249,6 +249,10 @@ impl Explainer<'_> {
         };
         let reason = if !self.run.plan().is_bare {
             return None;
+        } else if let Some((name, exit)) = crate::runner::exit_before_reboot(self.run, pod) {
+            let (container, _) =
+                containers_of(pod).find(|(container, _)| container.name == *name)?;
+            self.exit_finding((pod, container), exit)
         } else if has_recent_restart(self.run, pod) || self.run.is_over() && is_in_verdict() {
             // After a fault that is over, the restart matters only if the verdict will still count it.
             containers_of(pod).find(|(container, status)| {
