@@ -24,13 +24,15 @@ pub(super) fn is_reported_as_missed(run: &Run, executed: &ExecutedStep) -> bool 
     let (Some(outcome), Some(step)) = (outcome, step) else { return false };
 
     let action = &step.action.value;
-    is_fault(action) && reason_for(outcome, action, run).is_some_and(|reason| !reason.is_remark())
+    is_fault(action)
+        && !restarts_target(step, run)
+        && reason_for(outcome, action, run).is_some_and(|reason| !reason.is_remark())
 }
 
 /// Returns why a fault of a finished run did not strike. `None` if it did, or if the step is not a fault.
 pub(super) fn find_miss(step: &PlannedStep, executed: &ExecutedStep, run: &Run) -> Option<Miss> {
     let action = &step.action.value;
-    if !is_fault(action) {
+    if !is_fault(action) || restarts_target(step, run) {
         return None;
     }
 
@@ -40,6 +42,13 @@ pub(super) fn find_miss(step: &PlannedStep, executed: &ExecutedStep, run: &Run) 
         None => reason_without_report(step, run.now()),
     };
     Some(Miss::new(reason, target_of(action)))
+}
+
+/// Whether the step is a crash that ends within the run. It restarts its target, so it has an effect even if that
+/// was already down.
+fn restarts_target(step: &PlannedStep, run: &Run) -> bool {
+    let Action::Crash(crash) = &step.action.value else { return false };
+    crash.lasting.is_some_and(|duration| step.at + duration.0 < run.plan().until)
 }
 
 /// Whether the step is one of several that give the same fault to every process that may have survived an earlier

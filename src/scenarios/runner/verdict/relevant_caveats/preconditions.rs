@@ -41,7 +41,7 @@ pub(super) fn is_superseded(caveat: &Caveat, run: &Run) -> bool {
     let is_awaited = |object: &Object| {
         object.kind() == Kind::Service
             && object.meta().namespace == key.namespace
-            && caveat.field.ends_with(&format!(".command ({})", object.meta().name))
+            && caveat.field.ends_with(&format!(".command (host {})", object.meta().name))
     };
     caveat.is_prediction()
         && run.seen().is_some_and(|seen| !seen.model.pods_of(subject.kind, &key).is_empty())
