@@ -6,6 +6,7 @@
 use super::common_mistake_hints::text_argument;
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::simulation_texts::Lang;
+use crate::simulation_texts::diagnostics::implausible_values::{ALWAYS_MET, NEVER_MET};
 use crate::simulation_texts::diagnostics::{
     api_validation, ron_syntax, schema_mismatch, unknown_names,
 };
@@ -45,7 +46,15 @@ pub(super) fn remove_follow_on_errors(
     let follows = |error: &Diagnostic| {
         causes.iter().any(|cause| cause != error && follows_from(error, cause, files))
     };
-    all.into_iter().filter(|error| error.severity != Severity::Error || !follows(error)).collect()
+    // A syntax error can cut a number short, so that `0,9` would look like the constant bound 0.
+    let has_syntax_error = causes.iter().any(|cause| stage(cause) == Stage::Syntax);
+    let is_follow_on = |diagnostic: &Diagnostic| {
+        if diagnostic.severity == Severity::Error {
+            return follows(diagnostic);
+        }
+        has_syntax_error && (diagnostic.code == &ALWAYS_MET || diagnostic.code == &NEVER_MET)
+    };
+    all.into_iter().filter(|diagnostic| !is_follow_on(diagnostic)).collect()
 }
 
 fn follows_from(error: &Diagnostic, cause: &Diagnostic, files: &SourceFiles) -> bool {
