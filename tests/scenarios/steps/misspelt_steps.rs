@@ -149,6 +149,6 @@ fn no_scenario_passes_with_a_misspelt_name_in_a_step() {
 fn guessed_field_for_manifests_suggests_apply() {
     let sources = InMemorySources::new().with("s.ron", r#"(title: "t", manifests: ["a.yaml"])"#);
     let loaded = load(&["s.ron"], &Overrides::default(), &sources);
-    let first = loaded.diagnostics.iter().next().expect("an error");
+    let first = loaded.diagnostics.first().expect("an error");
     assert_eq!(first.suggestions, ["apply"]);
 }

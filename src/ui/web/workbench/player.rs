@@ -147,8 +147,8 @@ impl Workbench {
 
     /// Whether the open run is a lesson's step whose buttons change the load of an autoscaler.
     fn is_scaling_step(&self) -> bool {
-        let Source::Scene(scene) = &self.open.source else { return false };
-        scene.script == Script::Cut && !scene.buttons.is_empty() && self.open.spec.kind == "chart"
+        let Source::Scene(source) = &self.open.source else { return false };
+        source.script == Script::Cut && !source.buttons.is_empty() && self.open.spec.kind == "chart"
     }
 
     fn scaling_stop_after(&self, after: SimTime) -> Option<SimTime> {

@@ -32,10 +32,9 @@ impl Obstacles {
 impl Sighting {
     /// Whether this replay has an obstacle that the unchanged replay, which shows the problem, does not have.
     pub(super) fn has_new_obstacle(&self, unchanged: &Sighting) -> bool {
-        let (own, usual) = (self.obstacles, unchanged.obstacles);
-        own.has_outage && !usual.has_outage
-            || own.has_other_problem && self.class != unchanged.class
-            || own.lacks_requests && !usual.lacks_requests
+        self.obstacles.has_outage && !unchanged.obstacles.has_outage
+            || self.obstacles.has_other_problem && self.class != unchanged.class
+            || self.obstacles.lacks_requests && !unchanged.obstacles.lacks_requests
     }
 }
 
