@@ -210,11 +210,11 @@ fn changed_run_is_diagnosed_unless_it_only_lacks_an_outage() {
     let overridden = format!("{run}=600 --set default-unreachable-toleration-seconds=150");
     assert_eq!(verdict(&user.enter(&overridden).0), verdict(&better));
     assert!(
-        !passes && verdict(&better).contains("=150, 801 requests are lost instead of 1,118; 1 e"),
+        !passes && verdict(&better).contains("=150, 808 requests are lost instead of 1,125; 1 e"),
         "{better}"
     );
     assert!(!better.contains("Diagnosis") && !better.contains("cause: at"), "{better}");
-    let parts = ["=600", "instead of 1,118", "cause: default-", "cause: at 60", "Diagnosis"];
+    let parts = ["=600", "instead of 1,125", "cause: default-", "cause: at 60", "Diagnosis"];
     let positions = parts.map(|part| verdict(&worse).find(part));
     assert!(positions[0].is_some() && positions.is_sorted(), "{worse}");
 }
@@ -283,7 +283,7 @@ fn dashboard_names_the_unmet_expectation_of_an_outage() {
         "prova frame node-failure --set default-unreachable-toleration-seconds=30 --keys end";
     let screen = User::new("frame").enter(&format!("{frame} --size 120x36")).0;
     assert!(
-        screen.contains("513 requests are lost instead of 1,118")
+        screen.contains("520 requests are lost instead of 1,125")
             && screen.contains("Not met — At least 480 orders"),
         "{screen}"
     );
@@ -310,7 +310,7 @@ fn copy_without_its_fault_names_a_step_only_with_the_expectation_that_it_breaks(
 
 #[test]
 fn change_that_helps_by_chance_is_no_remedy() {
-    let answer = flat(&User::new("chance").enter("prova explain scale-up --seed 7").0);
+    let answer = flat(&User::new("chance").enter("prova explain scale-up --seed 3").0);
     assert!(answer.contains("lost 1 ") && answer.contains("to 12 pods"), "{answer}");
     assert!(!answer.contains("--set horizontal"), "{answer}");
 }

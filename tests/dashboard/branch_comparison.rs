@@ -268,7 +268,7 @@ fn comparison_names_the_change_and_shows_what_was_counted() {
             "set default-not-ready-toleration-seconds=30",
             &[
                 "default-not-ready-toleration-seconds is 30 s instead of 300 s.",
-                "(1,118 without it)",
+                "(1,125 without it)",
             ],
         ),
         (

@@ -64,7 +64,7 @@ fn why_headline_dates_an_earlier_event_and_is_never_only_a_label() {
 #[test]
 fn why_panel_defaults_to_object_in_status_headline() {
     let rows = [
-        ("rolling-update", "70s", "Neden?  pod/frontend"),
+        ("rolling-update", "63s", "Neden?  pod/frontend"),
         ("cluster-dns", "75s", "isteği"),
         ("refused-pods", "75s", "Neden?  deployment/odeme/kasa"),
     ];

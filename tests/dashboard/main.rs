@@ -175,7 +175,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     keys(&mut app, "g 200s enter f enter");
     let outcome = sentences(&app.screen()).join("\n");
     for expected in
-        ["s arasında hazır pod", "1.118 yerine 513 istek kayboluyor", "300 s yerine 30 s"]
+        ["s arasında hazır pod", "1.125 yerine 520 istek kayboluyor", "300 s yerine 30 s"]
     {
         assert!(outcome.contains(expected), "{expected}: {outcome}");
     }

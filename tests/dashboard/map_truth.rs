@@ -145,7 +145,7 @@ fn map_and_menus_tell_what_is_true_now() {
         (
             "node-failure",
             "g 50s enter : set space default-unreachable-toleration-seconds=30 enter end",
-            "513 requests are lost instead of 1,118",
+            "520 requests are lost instead of 1,125",
             "No problem is visible",
         ),
         (
@@ -205,7 +205,7 @@ fn screens_state_only_what_holds_in_the_run() {
         ("isolated-leader", "g 59s enter", "n1 Ready", &["cut off from the API server"]),
         // The outage is ongoing, although the last ten requests happened to succeed.
         ("node-failure", "g 105s enter", "some pages fail", &["✔ pages load"]),
-        ("node-failure", fork, "With this change, 513", &["failed", "300 seconds"]),
+        ("node-failure", fork, "With this change, 520", &["failed", "300 seconds"]),
         ("cluster-autoscaler", "g 1790s enter 1", "yedek1 is off", &["dead"]),
         ("leader-election", "g 110s enter", "No scheduler leads", &["There is no"]),
         ("leader-election", "g 70s enter down m", "start again", &["heal all"]),

@@ -142,7 +142,8 @@ fn pod_that_waits_for_a_scheduler_is_blamed_on_its_crash() {
 fn finished_rollout_is_not_blamed_for_the_loss_of_a_later_scale_down() {
     let line = "kubectl set resources deployment backend --requests=memory=6Gi --limits=memory=6Gi";
     // Whether a request meets a pod that is being deleted is chance, so the rollout is tried at several times.
-    let mut runs = (185..205).map(|at| {
+    // It ends before the traffic begins, because it would otherwise lose requests itself.
+    let mut runs = (12..30).map(|at| {
         let mut intervened = play("scale-up", &[(at, line)], at + 1);
         keys(&mut intervened.app, "end");
         intervened

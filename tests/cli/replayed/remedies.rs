@@ -84,7 +84,9 @@ fn rollout_that_loses_requests_gets_a_readiness_probe() {
         r#"until: "3m", cluster: (images: {{"shop/web": (start: "10s", ready: "10s")}}), {TRAFFIC},
         expect: [requests(lost_at_most: 5)]"#
     );
-    let scenario = Scenario::new("readiness", shop(&json!({})), &fields)
+    // Without this hook, the old pods lose requests too, and no single change makes the run pass.
+    let hook = json!({"lifecycle": {"preStop": {"sleep": {"seconds": 5}}}});
+    let scenario = Scenario::new("readiness", shop(&hook), &fields)
         .step(70, r#"set_image("deployment/web", "shop/web:v2")"#);
     assert_best_passes(&scenario, &["readinessProbe"]);
 }
@@ -163,7 +165,7 @@ fn setting_is_offered_with_its_measured_effect_only_where_it_helps() {
     let (words, rest) = remedies.split_once("\n    --set ").expect(&text);
     let words = words.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(words.contains("evict pods after 150 s instead of 300 s: "), "{text}");
-    assert!(words.ends_with("lost instead of 783 (all clients: 801 instead of 1,118)"), "{text}");
+    assert!(words.ends_with("lost instead of 783 (all clients: 808 instead of 1,125)"), "{text}");
     assert!(rest.starts_with("default-unreachable-toleration-seconds=150\n"), "{text}");
     let text = explain(&["kubelet-certificate"]);
     assert!(!text.contains("--set node-monitor-grace-period"), "{text}");

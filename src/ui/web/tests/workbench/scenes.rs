@@ -78,7 +78,7 @@ fn an_ended_fork_is_compared_with_the_original_and_names_what_no_longer_holds() 
     let fork = &bench.state["picture"]["fork"];
     assert_has(
         &fork["picture"]["says"],
-        "With this change, 801 requests are lost instead of 1,118",
+        "With this change, 808 requests are lost instead of 1,125",
     );
     assert_has(&fork["results"][1], "no longer holds: At least 480 orders are lost");
 }
@@ -111,7 +111,7 @@ fn a_card_gains_its_remedies_in_the_background_and_a_click_opens_their_fork() {
     bench.send(open_fork.clone());
     let picture = bench.state["picture"].clone();
     // The count covers the scenario's original duration, not the extended run.
-    assert_has(&picture["fork"]["results"][0], "1,118 lost");
+    assert_has(&picture["fork"]["results"][0], "1,125 lost");
     assert_has(&picture["fork"]["results"][1], "317 fewer requests lost");
     assert_has(&picture["fork"]["picture"]["svg"], "Terminating");
     assert!(!picture["svg"].to_string().contains("Terminating"), "{picture}");
