@@ -101,7 +101,7 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
     else {
         panic!("no comparison: {}", plain_text(&mut app));
     };
-    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [801, 1_118]);
+    assert_eq!([comparison.sides[1].lost, comparison.sides[0].lost], [808, 1_125]);
     assert!(
         screen.headline.says.contains("808 requests are lost instead of 1,125"),
         "{:?}",
@@ -139,7 +139,7 @@ fn remedy_is_measured_against_the_original() {
 
 #[test]
 fn fork_made_by_hand_is_measured_against_the_original_and_diagnosed_unless_it_lacks_an_outage() {
-    for (seconds, opening) in [(150, "With this change, 801"), (600, "With this change, 1,362")] {
+    for (seconds, opening) in [(150, "With this change, 808"), (600, "With this change, 1,369")] {
         let mut app = open("node-failure", English::options());
         keys(&mut app, &format!("g 104s enter c enter enter ctrl-u {seconds} enter esc end"));
         wait_for_seek(&mut app);

@@ -55,14 +55,14 @@ fn web(name: &str, fields: &str) -> Scenario {
 fn random_stop(rng: &mut ChaCha8Rng, kind: usize) -> (Scenario, String) {
     let (stop, target, subject) = STOPS[kind];
     let number = 1 + below(rng, 3);
-    let own = |text: &str| text.replace('#', &number.to_string());
+    let numbered = |text: &str| text.replace('#', &number.to_string());
     let is_node = subject.starts_with("node/");
-    let machine = own(if is_node { r#"node("n#")"# } else { "control_plane(#)" });
+    let machine = numbered(if is_node { r#"node("n#")"# } else { "control_plane(#)" });
     let others = (1..=3).filter(|other| is_node || *other != number);
     let others: Vec<String> = others.map(|other| format!("control_plane({other})")).collect();
     let fill = |step: &str, at: u64| {
-        step.replace("AGAIN", &own(stop))
-            .replace("TARGET", &own(target))
+        step.replace("AGAIN", &numbered(stop))
+            .replace("TARGET", &numbered(target))
             .replace("MACHINE", &machine)
             .replace("OTHERS", &others.join(", "))
             .replace("TIME", &at.to_string())
@@ -76,7 +76,7 @@ fn random_stop(rng: &mut ChaCha8Rng, kind: usize) -> (Scenario, String) {
     for at in [46, 50, 54].into_iter().take(1 + below(rng, 3)) {
         scenario = scenario.step(at, &fill(LATER_STEPS[below(rng, LATER_STEPS.len())], at));
     }
-    (scenario, own(subject))
+    (scenario, numbered(subject))
 }
 
 /// The times, in seconds, of the steps that are named for a subject's present problem.
