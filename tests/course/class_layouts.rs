@@ -294,7 +294,23 @@ fn a_table_of_any_release_is_replaced_by_one_that_ends_with_the_remarks() {
     }
     assert_eq!(run_prova("grade class --out marks.csv", &[], &dir).0, 0);
     let table = std::fs::read_to_string(dir.join("marks.csv")).unwrap();
-    let rows = ";Notlandırılmayan;Açıklama\r\nada;1;1;geçti;0;\r\nben;0;1;notlandırılmadı;1;";
+    let rows =
+        ";Notlandırılmayan;Açıklama (Prova)\r\nada;1;1;geçti;0;\r\nben;0;1;notlandırılmadı;1;";
     let (_, remarks) = table.split_once(rows).expect(&table);
     assert!(remarks.contains("class/ben.rar: "), "{table}");
+}
+
+#[test]
+fn an_older_table_with_a_teachers_own_remarks_is_not_replaced() {
+    let dir = test_dir("layouts-out-own-remarks");
+    write_all(&upload("ada", true), &dir.join("class"));
+    for headings in [
+        format!("Ad Soyad;geçti;Alıştırma Sayısı;{EXERCISE};Notlandırılmayan;Açıklama"),
+        format!("student;passed;of;{EXERCISE};ungraded;remarks"),
+    ] {
+        let table = format!("\u{feff}{headings}\r\nada;1;1;passed;0;late\r\n");
+        write_file(&dir, "marks.csv", &table);
+        assert_eq!(run_prova("grade class --out marks.csv", &[], &dir).0, 6, "{headings}");
+        assert_eq!(std::fs::read_to_string(dir.join("marks.csv")).unwrap(), table);
+    }
 }

@@ -25,9 +25,13 @@ use crate::cli::read_text_file;
 use crate::cli::serving::boot_served_cluster::report_failure;
 use crate::cli::shared_options::string_value;
 
+/// The last heading of the exercises' table for a spreadsheet. A table of an earlier release lacks this column, so a
+/// plain `remarks` there is a column that the teacher has added.
+const EXERCISE_REMARKS: &str = "remarks (Prova)";
+
 /// The Turkish translations of the tables' headings and result values. The class list parser accepts these
 /// headings, so an exported list of exam codes can be read back.
-const TURKISH: [(&str, &str); 17] = [
+const TURKISH: [(&str, &str); 18] = [
     ("student", "Ad Soyad"),
     ("idnumber", "Öğrenci No"),
     ("email", "E-posta"),
@@ -38,6 +42,7 @@ const TURKISH: [(&str, &str); 17] = [
     ("ungraded", "Notlandırılmayan"),
     ("result", "Sonuç"),
     ("remarks", "Açıklama"),
+    (EXERCISE_REMARKS, "Açıklama (Prova)"),
     ("passed", "geçti"),
     ("failed", "kaldı"),
     ("graded", "notlandırıldı"),
@@ -94,6 +99,7 @@ impl OutputKind {
     }
 
     fn of_table(headings: &str) -> Option<OutputKind> {
+        let remarks = if headings.contains(';') { EXERCISE_REMARKS } else { "remarks" };
         let headings = headings.split([',', ';']).map(|cell| cell.trim_matches('"')).map(|cell| {
             TURKISH
                 .iter()
@@ -110,7 +116,7 @@ impl OutputKind {
             }
             (_, ["student", "passed", "of", ids @ ..]) => {
                 let known = embedded_assets::exercise_ids();
-                let endings: [&[&str]; 2] = [&["ungraded", "remarks"], &["ungraded"]];
+                let endings: [&[&str]; 2] = [&["ungraded", remarks], &["ungraded"]];
                 let ids = endings.iter().find_map(|end| ids.strip_suffix(*end)).unwrap_or(ids);
                 ids.iter()
                     .all(|id| known.contains(id))
@@ -248,7 +254,12 @@ pub(super) fn write_table(
         return write_text(file, csv, inputs, screen);
     }
     let mut text = String::from('\u{feff}');
-    let rows = split_rows(csv, b',');
+    let mut rows = split_rows(csv, b',');
+    if OutputKind::of(csv) == Some(OutputKind::Table(Graded::Exercises))
+        && let Some(heading) = rows.first_mut().and_then(|(_, headings)| headings.last_mut())
+    {
+        EXERCISE_REMARKS.clone_into(heading);
+    }
     let is_students_text = |column: usize| {
         rows[0].1.get(column).is_some_and(|heading| STUDENT_COLUMNS.contains(&heading.as_str()))
     };
