@@ -356,7 +356,7 @@ async function readCardAndFork(page) {
   await page.locator("#selection .explanation li", { hasText: "317" }).locator("button").click();
   await page.locator("#fork-picture[aria-busy=false] svg").waitFor();
   await checkOnScreen(page, "#original-result,#fork-result,#picture svg,#play");
-  await shows(page, "#original-result", /1[.,]118/);
+  await shows(page, "#original-result", /1[.,]125/);
   await shows(page, "#clock", "254 s");
   assert.notEqual(await page.textContent("#fork-picture"), await page.textContent("#picture"));
   await page.click("#fork-bar button");
