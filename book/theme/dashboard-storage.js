@@ -7,7 +7,7 @@
   /** Under this prefix and a file's name is the time of its last change, in milliseconds since 1970. */
   const TIME_PREFIX = "prova:saved:";
   /** The lines of a journal that change nothing in the cluster, as in `may_write` of review/work.rs. */
-  const READING = /^(#|at |sleep |$)|^request\(method: "\w+", path: "(?!\/api)|^request\(method: "\w+", path: "[^"]*([?&]dryRun=All|\/(pods|services|serviceaccounts)\/[^/]+\/(attach|portforward|proxy|token)\b)|^request\(method: "DELETE".*"dryRun":\["All"/;
+  const READING = /^(#|at |sleep |$)|^request\(method: "\w+", path: "(?!\/api)|^request\(method: "\w+", path: "[^"]*([?&]dryRun=All|\/(pods|services|serviceaccounts)\/[^/]+\/(attach|exec|portforward|proxy|token)\b)|^request\(method: "(DELETE"|POST", path: "[^"]*\/eviction\b).*"dryRun":\["All"/;
   const MERGED = [".prova/ilerleme.ron", ".prova/dersler.ron"];
   /** What this tab works with, whether or not the browser has taken it. */
   const files = new Map();

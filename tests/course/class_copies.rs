@@ -15,6 +15,8 @@ use crate::teachers::{run_prova, test_dir, write_file};
 
 const WRITE: &str = r#"request(method: "DELETE", path: "/api/v1/namespaces/default/pods/a")"#;
 const READS: [&str; 2] = ["get pods", "create configmap a --dry-run=server"];
+/// This command is recorded, because the server logs the request.
+const EXEC: &str = "exec deployment/kampanya -- curl -s localhost";
 
 /// Dates a file to this hour of a day in 2023.
 fn set_hour(file: &Path, hour: u64) {
@@ -40,7 +42,8 @@ fn only_a_write_makes_a_journal_another_answer() {
         (request("namespaces/default/configmaps?dryRun=All"), true),
         (request("namespaces/default/serviceaccounts/default/token"), true),
         (request("namespaces/default/configmaps"), false),
-        (request("namespaces/default/pods/a/exec?command=kill&command=1"), false),
+        (request("namespaces/default/pods/a/exec?command=kill&command=1"), true),
+        (request("namespaces/default/pods/a/eviction"), false),
         ("kubectl delete pod b".to_owned(), false),
     ] {
         let new = format!("# head\nat 60s\n{WRITE}\n\n# typed\nat 63s\n{line}\nat 70s\n");
@@ -59,10 +62,32 @@ fn looking_at_an_incident_changes_no_mark_but_a_write_does() {
         run_in_incident(read, &first);
         run_in_incident(read, &untouched);
     }
+    for read in [EXEC, "drain n1 --dry-run=server --ignore-daemonsets"] {
+        run_in_incident("rollout status deployment/kampanya", &first);
+        run_in_incident(read, &first);
+    }
+    let journal = std::fs::read_to_string(run_in_incident(READS[0], &first)).unwrap();
+    assert!(journal.contains("/exec?") && journal.contains("/eviction"), "{journal}");
     assert_eq!(grade("grade class --students-in .", &dir).0, ["ada passed"]);
 
     run_in_incident("create configmap later", &first);
     assert_eq!(grade("grade class --students-in .", &dir).0, ["ada failed"]);
+}
+
+#[test]
+fn of_two_copies_with_one_time_the_one_with_a_further_exec_is_graded() {
+    let dir = test_dir("copies-exec");
+    for name in ["a", "b", "c"] {
+        let workspace = dir.join("class/ada").join(name);
+        run_in_incident("set image deployment/kampanya kampanya=nginx:alpine", &workspace);
+        set_hour(&run_in_incident("rollout status deployment/kampanya", &workspace), 1);
+    }
+    run_in_incident(EXEC, &dir.join("class/ada/b"));
+
+    let printed = run_prova("grade class 03-x --students-in . --json", &[], &dir).1;
+    let report: Value = serde_json::from_str(printed.lines().next().unwrap()).expect(&printed);
+    let folder = report["students"][0]["exercises"][0]["folder"].as_str().unwrap();
+    assert!(folder.contains("ada/b/"), "{printed}");
 }
 
 #[test]
@@ -87,11 +112,17 @@ fn the_own_workspace_beats_only_the_copies_inside_it() {
     set_hour(&dir.join("class/nil").join(&path), 1);
     let later = dated_zip(&answer(true), 0);
     std::fs::write(dir.join("class/nil/prova.zip"), later).unwrap();
+    // A zip file inside `alistirmalar` is a nested copy.
+    write_file(&dir, &format!("class/oya/{path}"), &answer(true));
+    set_hour(&dir.join("class/oya").join(&path), 1);
+    let later = dated_zip(&answer(false), 0);
+    std::fs::write(dir.join("class/oya/alistirmalar/backup.zip"), later).unwrap();
 
     let (rows, printed) = grade("grade class", &dir);
-    let expected = "ada passed, ben passed, can passed, ece passed, gul failed, nil passed";
+    let expected =
+        "ada passed, ben passed, can passed, ece passed, gul failed, nil passed, oya passed";
     assert_eq!(rows.join(", "), expected);
-    assert_eq!(printed.matches("because they are renamed or nested").count(), 4, "{printed}");
+    assert_eq!(printed.matches("because they are renamed or nested").count(), 5, "{printed}");
 }
 
 fn exam_settings(minutes: Option<u64>) -> ExamSettings {

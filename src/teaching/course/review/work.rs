@@ -60,6 +60,13 @@ pub fn adds_only_reads(old: &str, new: &str) -> bool {
     old_lines.into_iter().all(|line| new_lines.next() == Some(line)) && !new_lines.any(may_write)
 }
 
+/// Whether the journal `new` is `old`, followed by reading that includes an `exec`. An `exec` stores nothing in the
+/// cluster, but may be the repair, as when it stops a container's process.
+pub fn adds_exec(old: &str, new: &str) -> bool {
+    let count = |journal| journal_lines(journal).filter(|line| line.contains("/exec?")).count();
+    count(new) > count(old) && adds_only_reads(old, new)
+}
+
 /// A journal's lines, without comments and blank lines.
 fn journal_lines(journal: &str) -> impl Iterator<Item = &str> {
     let lines = journal.trim_start_matches('\u{feff}').lines().map(str::trim);
@@ -74,8 +81,7 @@ fn may_write(line: &str) -> bool {
     if line.starts_with("request(")
         && let Ok(Action::Request(request)) = parse_action(line, Lang::En)
     {
-        // An `exec` is recorded only if it changes its container, which may be the repair.
-        return may_store(&request) || request.path.value.contains("/exec?");
+        return may_store(&request);
     }
     true
 }
@@ -86,10 +92,15 @@ fn may_store(request: &SendRequest) -> bool {
     let subresource =
         path.strip_prefix("/api/v1/namespaces/").and_then(|rest| rest.split('/').nth(3));
     let body = request.body.as_ref().and_then(|body| body.value.parse::<Value>().ok());
+    // A deletion and an eviction may ask for a dry run in their bodies.
+    let options = body.as_ref().and_then(|body| match subresource {
+        Some("eviction") => body.get("deleteOptions"),
+        Some(_) | None => (request.method.value == "DELETE").then_some(body),
+    });
     path.starts_with("/api")
         && !subresource.is_some_and(|name| UNSTORED_SUBRESOURCES.contains(&name))
         && !query.split('&').any(|pair| pair == "dryRun=All")
-        && (request.method.value != "DELETE" || body.is_none_or(|body| body["dryRun"][0] != "All"))
+        && options.is_none_or(|options| options["dryRun"][0] != "All")
 }
 
 /// Plays a step until `end`. Returns false if it is known to have changed nothing.

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::course::embedded_assets::WORKSPACE_DIR;
 use crate::course::exercise_revision::FINGERPRINT_FILE;
-use crate::course::review::adds_only_reads;
+use crate::course::review::{adds_exec, adds_only_reads};
 use crate::course::{Exercise, incident_journal};
 use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use crate::ui_texts::Key as _;
@@ -210,9 +210,17 @@ impl StudentGrader<'_> {
         let times = Vec::from_iter(copies.iter().map(time_of));
         let is_latest =
             |time: SavedTime| !times.iter().flatten().any(|other| other.is_later_than(time));
-        if let Some(index) = times.iter().position(|time| time.is_some_and(is_latest)) {
-            copies[..=index].rotate_right(1);
+        let mut latest = (0..copies.len()).filter(|index| times[*index].is_some_and(is_latest));
+        let Some(mut chosen) = latest.next() else { return };
+
+        // An `exec` gives a journal no new time, so only the text shows that such a copy is the later one.
+        let journal = |index: usize| self.submissions.read(copies[index], incident_journal::FILE);
+        for index in latest {
+            if journal(chosen).zip(journal(index)).is_some_and(|(old, new)| adds_exec(&old, &new)) {
+                chosen = index;
+            }
         }
+        copies[..=chosen].rotate_right(1);
     }
 
     /// Names the copies after the first, which is the graded one.
@@ -336,10 +344,14 @@ fn precedence<'f>(folder: &'f str, id: &str) -> (bool, bool, Vec<&'f str>) {
 }
 
 /// Whether `original` is the `alistirmalar/ID` of a workspace, and `folder` is a renamed or nested copy in that
-/// workspace. Prova has told the student only the result of `original`. A zip file is a hand-in of its own.
+/// workspace. Prova has told the student only the result of `original`. A zip file is a hand-in of its own,
+/// unless it is inside that `alistirmalar`.
 fn is_scratch_copy(folder: &str, original: &str, id: &str) -> bool {
     if folder == original || is_renamed(original, id) {
         return false;
+    }
+    if Path::new(folder).starts_with(parent(original)) {
+        return true;
     }
     let relative = Path::new(folder).strip_prefix(parent(parent(original)));
     relative.is_ok_and(|relative| !is_zipped(&relative.to_string_lossy()))
