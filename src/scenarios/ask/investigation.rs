@@ -62,7 +62,11 @@ impl Investigation {
         let shown: usize = explanations.iter().map(|one| one.diagnosis.len()).sum();
         let is_labeled = is_cluster && (problems.is_empty() || shown > 1);
         if problems.is_empty() {
-            let losses = Problem::of_losses(run, None).filter(|_| is_cluster && past.is_empty());
+            // All losses so far may have other causes than the present one, whose recorded cause must be named.
+            let is_recorded_loss =
+                explained.first().is_some_and(|one| one.is_loss(run) && one.has_recorded_cause());
+            let losses = Problem::of_losses(run, None)
+                .filter(|_| is_cluster && past.is_empty() && !is_recorded_loss);
             let first = explained.first().filter(|first| losses.is_none() || !first.is_loss(run));
             problems.extend(first.cloned().into_iter().chain(losses).chain(earlier.clone()));
         }

@@ -132,6 +132,55 @@ fn node_that_was_cut_off_is_not_unknown_because_of_a_later_crash() {
 }
 
 #[test]
+fn node_is_silent_because_of_the_first_fault_also_before_it_is_unknown() {
+    for first in [r#"crash(kubelet("n1"))"#, r#"partition([node("n1")], [control_plane(1)])"#] {
+        for later in [r#"crash(node("n1"))"#, r#"pause(node("n1"))"#] {
+            let scenario = web("silent", r#"until: "1m""#).step(20, first).step(25, later);
+            assert_eq!(present_causes(&scenario, "node/n1", 45), [20], "{first}, {later}");
+        }
+    }
+}
+
+#[test]
+fn partition_from_one_api_server_silences_a_node_only_with_the_stops_of_the_others() {
+    let scenario = web("last-server", THREE_MEMBERS)
+        .step(10, r#"partition([control_plane(1)], [node("n1")])"#)
+        .step(20, "crash(apiserver(2))")
+        .step(21, "crash(apiserver(3))");
+    assert_eq!(present_causes(&scenario, "node/n1", 45), [10, 20, 21]);
+}
+
+#[test]
+fn crash_of_a_leader_is_no_cause_of_an_election_that_other_faults_block() {
+    let without_quorum = |crashed_at: u64| {
+        web("blocked-election", THREE_MEMBERS)
+            .step(crashed_at, r#"crash(leader(scheduler), for: "2s")"#)
+            .step(22, "crash(etcd(1))")
+            .step(23, "crash(etcd(2))")
+    };
+    assert_eq!(present_causes(&without_quorum(18), "scheduler", 65), [22, 23]);
+    assert_eq!(present_causes(&without_quorum(25), "scheduler", 65), [22, 23]);
+
+    let mut slow_disks =
+        web("slow-election", THREE_MEMBERS).step(20, r#"crash(leader(etcd), for: "500ms")"#);
+    for member in 1..=3 {
+        slow_disks = slow_disks.step(20, &format!(r#"slow_disk(etcd({member}), fsync: "5s")"#));
+    }
+    let explanation = slow_disks.json(&["explain", "etcd", "--at", "65s"]);
+    assert_eq!(explanation["causes"][0]["recorded"], false, "{explanation}");
+}
+
+#[test]
+fn present_loss_of_the_cluster_has_its_recorded_cause_whatever_was_lost_before() {
+    let fields = r#"until: "2m", traffic: [(name: "users", service: "web", rate: constant(5), start: "15s")]"#;
+    let scenario = web("two-losses", fields)
+        .step(20, r#"scale("deployment/web", 0)"#)
+        .step(30, &kubectl("delete service web"));
+    let text = scenario.text(&["explain", "--at", "60s"]);
+    assert!(text.contains("cause: at 30 s: kubectl delete service web"), "{text}");
+}
+
+#[test]
 fn cause_of_a_deleted_object_is_the_command_that_found_it() {
     let fields = r#"until: "1m", traffic: [(name: "users", service: "web", rate: constant(5), start: "15s")]"#;
     let delete = kubectl("delete service web --ignore-not-found");

@@ -272,6 +272,11 @@ impl Problem {
         Problem::of_explanation(run, &Subject::Cluster, &explanation)
     }
 
+    /// Whether the run recorded a fault or a command as the problem's cause.
+    pub const fn has_recorded_cause(&self) -> bool {
+        !self.recorded.is_empty()
+    }
+
     /// Whether the problem is a reason for which the run fails.
     pub const fn is_failure(&self) -> bool {
         matches!(self.symptom, Symptom::Verdict(_))

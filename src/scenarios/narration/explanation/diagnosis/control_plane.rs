@@ -179,11 +179,14 @@ impl Explainer<'_> {
         let isolation = leader
             .and_then(|slot| self.impaired_member(slot))
             .filter(|problem| matches!(problem.condition, Condition::MemberIsolated(_)));
-        let recorded = match won.and_then(|won| self.stop_of_leader(won)) {
+        let impaired: Vec<Finding> =
+            voters.iter().filter_map(|slot| self.impaired_member(*slot)).collect();
+        // If the old leader runs again, the impaired members may be what keeps the election from ending.
+        let stop = won.and_then(|won| self.stop_of_leader(won));
+        let recorded = match stop.filter(|_| stopped.is_some() || impaired.is_empty()) {
             Some(stop) => vec![stop],
             None => isolation.map(|problem| problem.recorded).unwrap_or_default(),
         };
-        let impaired = voters.iter().filter_map(|slot| self.impaired_member(*slot));
         Some(
             finding
                 .waiting(wait)
@@ -263,20 +266,27 @@ impl Explainer<'_> {
         Some(finding.classified(condition).because(blockers).because(stopped).because(exit))
     }
 
-    /// The recorded causes of a component's loss of its leader: the stop of that leader, or else an outage in
-    /// which nobody can renew a Lease.
+    /// The recorded causes of a component's loss of its leader: an outage in which nobody can renew a
+    /// Lease, or the stop of that leader. Empty if another fault has blocked the standbys since that stop, because
+    /// the record does not show whether they would have taken over by now.
     fn causes_of_lost_lease(&self, component: &str, blockers: &[Finding]) -> Vec<FactId> {
         let won = self.latest_note(
             self.end(),
             |note| matches!(note, Note::Leading { lease, leads: true, .. } if lease == component),
         );
-        if let Some(stop) = won.and_then(|won| self.stop_of_leader(won)) {
-            return vec![stop];
-        }
         let outage = blockers.iter().find(|blocker| {
             matches!(blocker.condition, Condition::NoApiServer | Condition::NoQuorum { .. })
         });
-        outage.map(|outage| outage.recorded.clone()).unwrap_or_default()
+        let outage_causes = outage.map(|outage| outage.recorded.clone()).unwrap_or_default();
+        let Some(stop) = won.and_then(|won| self.stop_of_leader(won)) else { return outage_causes };
+        if outage_causes.iter().max().is_some_and(|last| *last <= stop) {
+            return outage_causes;
+        }
+
+        let has_other_blocker = blockers.iter().any(|blocker| {
+            blocker.level == FindingLevel::Problem && !blocker.recorded.contains(&stop)
+        });
+        if has_other_blocker { Vec::new() } else { vec![stop] }
     }
 
     /// Says why a leader exited, if this fact records the loss of its Lease.

@@ -152,33 +152,39 @@ impl<'r> Explainer<'r> {
         Some(vec![stop?])
     }
 
-    /// The partitions that cut a kubelet off from all running API servers, or else from their load balancer.
+    /// The partitions that cut a kubelet off from all running API servers, with the stops of the servers that it
+    /// could still reach. Otherwise the partitions that cut it off from their load balancer.
     fn cuts_from_api_servers(&self, kubelet: Slot) -> Vec<FactId> {
-        let mut servers = self.api_servers();
-        servers.retain(|server| self.is_running(*server));
-        let cuts = self.cutting_faults(kubelet, &servers, servers.len());
-        if !cuts.is_empty() {
-            return cuts;
+        let (running, stopped): (Vec<Slot>, Vec<Slot>) =
+            self.api_servers().into_iter().partition(|server| self.is_running(*server));
+        let mut faults = self.cutting_faults(kubelet, &running, running.len());
+        if faults.is_empty() {
+            let balancer = self.observation.directory.slot(ActorRole::Balancer);
+            return self.cutting_faults(kubelet, &[balancer], 1);
         }
-        self.cutting_faults(kubelet, &[self.observation.directory.slot(ActorRole::Balancer)], 1)
+
+        let links = self.run.sim().links();
+        for server in stopped.into_iter().filter(|server| !links.severs(kubelet, *server)) {
+            let Some(stop) = self.stop_fault(server) else { return Vec::new() };
+            faults.push(stop);
+        }
+        faults.sort_unstable();
+        faults.dedup();
+        faults
     }
 
-    /// The fault that had stopped a node's kubelet, and so its heartbeats, before the node was cut off.
-    fn stop_before_cut(&self, node: &str, fault: Option<MachineFault>) -> Option<FactId> {
-        if fault != Some(MachineFault::Cut) {
-            return None;
-        }
-        let stop = self.faults_behind(node, MachineFault::KubeletDead)?.pop()?;
-        let cut = self.faults_behind(node, MachineFault::Cut)?.pop()?;
-        (stop < cut).then_some(stop)
+    /// The fault that had already stopped a node's heartbeats when its machine came into this state.
+    fn earlier_silence(&self, node: &str, fault: Option<MachineFault>) -> Option<FactId> {
+        let present = self.faults_behind(node, fault?)?.pop()?;
+        self.silencing_faults(node, Some(present)).pop()
     }
 
-    /// The recorded faults that silenced a node before it was marked Unknown, and are still in force. A machine
+    /// The recorded faults that first silenced a node, if they precede `before` and are still in force. A machine
     /// that is cut off and then crashes is Unknown because of the partition.
-    fn silencing_faults(&self, node: &str, marked: Option<FactId>) -> Vec<FactId> {
+    fn silencing_faults(&self, node: &str, before: Option<FactId>) -> Vec<FactId> {
         let states = [MachineFault::KubeletDead, MachineFault::Cut];
         let faults = states.into_iter().filter_map(|state| self.faults_behind(node, state));
-        let earlier = faults.filter(|faults| faults.last().is_some_and(|id| Some(*id) < marked));
+        let earlier = faults.filter(|faults| faults.last().is_some_and(|id| Some(*id) < before));
         earlier.min_by_key(|faults| faults.last().copied()).unwrap_or_default()
     }
 
@@ -284,7 +290,7 @@ impl<'r> Explainer<'r> {
                     .filter(|_| outage.is_none())
                     .map(|at| self.node_grace_wait(at, self.end()));
                 self.problem(NodeDiagnosis::Undetected, &[("node", node_name)])
-                    .caused_by(self.stop_before_cut(node_name, fault))
+                    .caused_by(self.earlier_silence(node_name, fault))
                     .waiting(wait)
                     .because(machine())
                     .because(outage)
