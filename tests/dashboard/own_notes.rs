@@ -194,6 +194,15 @@ fn plain_line_with_only_a_name_is_a_title() {
 }
 
 #[test]
+fn name_in_lower_case_between_list_items_is_a_title() {
+    let passages =
+        passages_of("Kubelet\n- runs the pods of one node\netcd\n- stores all of the data");
+    assert!(passages.contains("etcd|stores all of the data"), "{passages}");
+    assert!(!passages.contains("one node etcd"), "{passages}");
+    assert_eq!(passages_of("- the data is stored in\n  etcd\n- and nowhere else at all"), "");
+}
+
+#[test]
 fn list_item_with_an_extra_word_and_a_bare_eviction_are_no_titles() {
     assert_eq!(passages_of("1. **Enable leader election**: only one copy should act."), "");
     assert_eq!(passages_of("# Eviction\nThe kubelet ends pods under pressure."), "");

@@ -23,7 +23,7 @@ impl PlainNotes {
         // One other title may stand directly above, as "Worker node" does above "Kubelet".
         let is_listed = previous.is_some_and(|previous| is_name(previous, matcher))
             || is_title_before(1) && is_title_before(2);
-        (!is_listed && !self.continues_sentence(index)).then_some(text)
+        (!is_listed && !self.is_wrapped_line(index, matcher)).then_some(text)
     }
 
     /// The passage of a plain title ends at the next line that may be a title, whatever its subject.
@@ -54,7 +54,20 @@ impl PlainNotes {
         let is_capitalized =
             !text.split_whitespace().any(|word| word.starts_with(char::is_lowercase));
         (is_short || is_capitalized || text.ends_with('?') || is_name(text, matcher))
-            && !self.continues_sentence(index)
+            && !self.is_wrapped_line(index, matcher)
+    }
+
+    /// Whether a line continues the sentence above it. A name such as `etcd` is in lower case also as a title, so
+    /// it continues nothing if it stands unindented between two list items.
+    fn is_wrapped_line(&self, index: usize, matcher: &TitleMatcher) -> bool {
+        if !self.continues_sentence(index) {
+            return false;
+        }
+        let Some([before, line, after]) = self.lines.get(index - 1..index + 2) else { return true };
+        let is_between_items = before.kind == LineKind::Item
+            && after.kind == LineKind::Item
+            && line.indent <= before.indent;
+        !(is_between_items && self.short_line(index).is_some_and(|text| is_name(text, matcher)))
     }
 
     /// The text of a line that has only a few words, and is neither a sentence nor code.
