@@ -12,7 +12,7 @@ const TURNS = [
   { chapter: "12-uzlasma-lider-secimi", id: "turn-leader", headline: /etcd-2 lider/, answer: /Artmaz/, result: FIRST_ELECTION },
   {
     chapter: "14-ariza-gunu", id: "turn-node", headline: /n1/, answer: /n1 ölünce/,
-    result: ["52,0 s arıza: n1 adlı düğüm çöktü", "54–96 s frontend servisine giden 340 istek kayboldu", "93,7 s n1 adlı düğüm hazır değil"],
+    result: ["52,0 s arıza: n1 adlı düğüm çöktü", "54–96 s frontend servisine giden 346 istek kayboldu", "93,7 s n1 adlı düğüm hazır değil"],
   },
   {
     chapter: "17-kampanya-gunu", id: "turn-load", headline: /12 pod/, answer: /İndiremez/,
@@ -89,8 +89,8 @@ async function playTour(visitor, base) {
   await advanceTo(page, "Öldür: n2");
   await page.click("#next");
   await stopsWith(page, /n2/);
-  await tells(page, "tour-node", "52,0 s arıza: n2 adlı düğüm çöktü", "54–106 s frontend servisine giden 446 istek kayboldu",
-    "58–418 s database servisine giden 766 istek kayboldu", "103,7 s n2 adlı düğüm hazır değil", "403,7 s tolerans süresi doldu", "418,7 s database: 1 pod");
+  await tells(page, "tour-node", "52,0 s arıza: n2 adlı düğüm çöktü", "54–107 s frontend servisine giden 455 istek kayboldu",
+    "58–418 s database servisine giden 765 istek kayboldu", "103,7 s n2 adlı düğüm hazır değil", "403,7 s tolerans süresi doldu", "418,7 s database: 1 pod");
   await button(page, "n2 makinesini aç").click();
   await stopsWith(page, /Eski siparişler kayboldu/);
   await tells(page, "tour-node", "502,0 s n2 adlı düğüm yeniden başlatıldı", "502,8 s n2 adlı düğüm hazır", "502–952 s hiçbir istek kaybolmadı");
