@@ -15,7 +15,7 @@ use crate::teachers::{run_prova, test_dir, write_file};
 
 const WRITE: &str = r#"request(method: "DELETE", path: "/api/v1/namespaces/default/pods/a")"#;
 const READS: [&str; 2] = ["get pods", "create configmap a --dry-run=server"];
-/// This command is recorded, because the server logs the request.
+/// The journal records this `exec` although it only reads, because the request adds a line to the container's log.
 const EXEC: &str = "exec deployment/kampanya -- curl -s localhost";
 
 /// Dates a file to this hour of a day in 2023.
@@ -112,7 +112,7 @@ fn the_own_workspace_beats_only_the_copies_inside_it() {
     set_hour(&dir.join("class/nil").join(&path), 1);
     let later = dated_zip(&answer(true), 0);
     std::fs::write(dir.join("class/nil/prova.zip"), later).unwrap();
-    // A zip file inside `alistirmalar` is a nested copy.
+    // A later backup that is zipped inside `alistirmalar` does not take the mark from the student's own answer.
     write_file(&dir, &format!("class/oya/{path}"), &answer(true));
     set_hour(&dir.join("class/oya").join(&path), 1);
     let later = dated_zip(&answer(false), 0);

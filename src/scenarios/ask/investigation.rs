@@ -62,7 +62,8 @@ impl Investigation {
         let shown: usize = explanations.iter().map(|one| one.diagnosis.len()).sum();
         let is_labeled = is_cluster && (problems.is_empty() || shown > 1);
         if problems.is_empty() {
-            // All losses so far may have other causes than the present one, whose recorded cause must be named.
+            // The requests lost since the start of the run are normally replayed as one problem. That replay can
+            // blame an earlier step, so it is skipped if the cause of the current losses is recorded.
             let is_recorded_loss =
                 explained.first().is_some_and(|one| one.is_loss(run) && one.has_recorded_cause());
             let losses = Problem::of_losses(run, None)

@@ -92,7 +92,7 @@ fn may_store(request: &SendRequest) -> bool {
     let subresource =
         path.strip_prefix("/api/v1/namespaces/").and_then(|rest| rest.split('/').nth(3));
     let body = request.body.as_ref().and_then(|body| body.value.parse::<Value>().ok());
-    // A deletion and an eviction may ask for a dry run in their bodies.
+    // A DELETE request and an Eviction carry `dryRun` in the DeleteOptions of their body, and not only in the query.
     let options = body.as_ref().and_then(|body| match subresource {
         Some("eviction") => body.get("deleteOptions"),
         Some(_) | None => (request.method.value == "DELETE").then_some(body),

@@ -181,7 +181,8 @@ impl Explainer<'_> {
             .filter(|problem| matches!(problem.condition, Condition::MemberIsolated(_)));
         let impaired: Vec<Finding> =
             voters.iter().filter_map(|slot| self.impaired_member(*slot)).collect();
-        // If the old leader runs again, the impaired members may be what keeps the election from ending.
+        // If the old leader has restarted and a member is impaired, for example by a slow disk, that member may be
+        // what blocks the election. The leader's stop is then not named as the cause.
         let stop = won.and_then(|won| self.stop_of_leader(won));
         let recorded = match stop.filter(|_| stopped.is_some() || impaired.is_empty()) {
             Some(stop) => vec![stop],
@@ -266,9 +267,9 @@ impl Explainer<'_> {
         Some(finding.classified(condition).because(blockers).because(stopped).because(exit))
     }
 
-    /// The recorded causes of a component's loss of its leader: an outage in which nobody can renew a
-    /// Lease, or the stop of that leader. Empty if another fault has blocked the standbys since that stop, because
-    /// the record does not show whether they would have taken over by now.
+    /// The recorded causes of a component's loss of its leader: an outage of the API servers or of etcd, or the
+    /// stop of that leader, whichever came first. Empty if another fault has blocked the standbys since that stop,
+    /// because the run does not record whether they would have acquired the Lease by now.
     fn causes_of_lost_lease(&self, component: &str, blockers: &[Finding]) -> Vec<FactId> {
         let won = self.latest_note(
             self.end(),

@@ -173,14 +173,15 @@ impl<'r> Explainer<'r> {
         faults
     }
 
-    /// The fault that had already stopped a node's heartbeats when its machine came into this state.
+    /// The fault, if any, that had stopped a node's heartbeats before `fault` occurred. For example, the kubelet
+    /// crashed before its machine did.
     fn earlier_silence(&self, node: &str, fault: Option<MachineFault>) -> Option<FactId> {
         let present = self.faults_behind(node, fault?)?.pop()?;
         self.silencing_faults(node, Some(present)).pop()
     }
 
-    /// The recorded faults that first silenced a node, if they precede `before` and are still in force. A machine
-    /// that is cut off and then crashes is Unknown because of the partition.
+    /// The recorded faults that first stopped a node's heartbeats, if they precede `before` and are still in force.
+    /// A machine that is cut off and then crashes is Unknown because of the partition.
     fn silencing_faults(&self, node: &str, before: Option<FactId>) -> Vec<FactId> {
         let states = [MachineFault::KubeletDead, MachineFault::Cut];
         let faults = states.into_iter().filter_map(|state| self.faults_behind(node, state));

@@ -57,8 +57,8 @@ impl PlainNotes {
             && !self.is_wrapped_line(index, matcher)
     }
 
-    /// Whether a line continues the sentence above it. A name such as `etcd` is in lower case also as a title, so
-    /// it continues nothing if it stands unindented between two list items.
+    /// Whether a line continues the sentence above it. A lower-case first letter normally shows that, but
+    /// a name such as `etcd` has one as a title too. So an unindented name between two list items is a title.
     fn is_wrapped_line(&self, index: usize, matcher: &TitleMatcher) -> bool {
         if !self.continues_sentence(index) {
             return false;

@@ -213,7 +213,8 @@ impl StudentGrader<'_> {
         let mut latest = (0..copies.len()).filter(|index| times[*index].is_some_and(is_latest));
         let Some(mut chosen) = latest.next() else { return };
 
-        // An `exec` gives a journal no new time, so only the text shows that such a copy is the later one.
+        // Recording an `exec` keeps the journal's modification time. So if two copies have the same time, and one
+        // journal is the other plus an `exec`, that one is the later copy.
         let journal = |index: usize| self.submissions.read(copies[index], incident_journal::FILE);
         for index in latest {
             if journal(chosen).zip(journal(index)).is_some_and(|(old, new)| adds_exec(&old, &new)) {
