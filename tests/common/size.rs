@@ -2,10 +2,11 @@
 //!
 //! Test programs declare this module `pub`, because each uses only a part of it.
 //!
-//! Both sizes run all unit, regression and compatibility tests, and check every scenario's expectations and digest,
-//! the golden files, and the outputs and numbers in the manual and the book. The small size samples the exercises,
-//! the book's claims, the dashboard's runs, the scenarios' runs with 20 other seeds, the checks of determinism and
-//! the differential test, and draws fewer random cases. It skips the event counts of the largest runs and of dumps.
+//! `PROVA_TEST_SIZE` is `small` (the default) or `full`. Both sizes run all unit, regression and compatibility
+//! tests, and check every scenario's expectations and digest, the golden files, and the outputs and numbers in the
+//! manual and the book. The small size samples the exercises, the book's claims, the dashboard's runs, the checks of
+//! determinism and the differential test. It runs scenarios with 2 other seeds instead of 20, and draws fewer random
+//! cases. It skips the event counts of the largest runs and of dumps.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;

@@ -1,25 +1,28 @@
 //! Normalizes objects, Events and responses by removing everything that depends on randomness or timing.
 //!
-//! In a record, these are written as follows:
+//! A record, which is the normalized result of a test case, writes these values as follows:
 //!
 //! - Template and revision hashes: `hash1`, `hash2`, … in the order of their first appearance.
 //! - Generated name suffixes: `xxxxx`. Objects that are then equal are counted in `copies`. `uidsSeen` shows that
 //!   an object was replaced.
 //! - UIDs, times, allocated addresses and node ports: `<uid>`, `<time>`, `<ip>`, `<port>`.
-//! - A pod's node: `<node>`, unless only one node is possible. For a DaemonSet, the set of its pods' nodes.
+//! - A pod's node: `<node>`, unless the pod has the label `pinned`, because only one node is possible. For a
+//!   DaemonSet, the set of its pods' nodes.
 //! - Empty lists and maps; in a status also zero and false: Absent.
 //! - Conditions: By type: status, reason and message.
 //! - A pod's status: Phase, readiness, `nominatedNodeName`, `DisruptionTarget`, and `PodScheduled` while it has no
-//!   node.
-//! - Pod specs and templates: Whole in `apply`, `finalizers`, `patches`, `updates`, `validation` and `zero-values`.
-//!   Elsewhere a template is its image, and a pod has the fields that controllers and admission decide.
+//!   node. Where pod specs are whole, also `qosClass`.
+//! - Pod specs and templates: Whole in the generators `apply`, `custom-resources`, `finalizers`, `patches`,
+//!   `updates`, `validation` and `zero-values`. Elsewhere a template is its image, and a pod has the fields that
+//!   controllers and admission decide.
 //! - `managedFields`: Only in `apply`, and only those of the test's own managers.
-//! - Responses: Code, reason, message, causes, warnings and the names in a list. In `custom-resources`, and
-//!   wherever pod specs are whole, also the returned object.
+//! - Responses: Code, reason, message, causes, warnings and the names in a list. Where pod specs are whole, also the
+//!   returned object.
 //! - Events: The set of messages for each object and reason. `ScalingReplicaSet` loses its numbers, and `Scheduled`
 //!   its node.
 //! - Left out: Resource versions; generations of ReplicaSets and EndpointSlices; the data of ControllerRevisions;
-//!   Endpoints; Events of kubelets, about lost races, and about pods that came and went between two rests.
+//!   Endpoints; Events of kubelets, about write conflicts, and about pods that were created and deleted between two
+//!   observations.
 //!
 //! A record lists each step with a JSON merge patch for each changed object.
 

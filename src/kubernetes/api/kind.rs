@@ -12,8 +12,8 @@
 //! `typed` and a file with its fields and rules, like `src/kubernetes/api/nodes/device_taint_rule.rs`. Re-export
 //! its module and its type in `api/lib.rs`.
 //!
-//! For both, list its `k8s-openapi` type in `tests/shapes/shapes.rs` and regenerate the table of types and its
-//! marks.
+//! In both cases, list the kind's `k8s-openapi` type in `tests/shapes/shapes.rs`. Then regenerate
+//! `src/kubernetes/apimachinery/shapes.txt` and its annotations, as that test's header describes.
 
 use std::cmp::Ordering;
 use std::fmt;

@@ -27,8 +27,6 @@
 //! | `rest_layer_accessors` | read access for the REST layer: etcd revisions, API servers, metrics |
 //! | `external_apiserver_access` | the API servers, for clients outside the simulation |
 //! | `etcd_data` | etcd's disks: encryption, snapshots, restore |
-//!
-//! This package also creates a cluster's initial objects, and decides which DNS lookups need messages.
 
 use prova_api as api;
 use prova_apiserver as apiserver;

@@ -3,8 +3,9 @@
 //!
 //! Invariant: a variation produces the same run as making the same edit in the scenario file.
 //!
-//! The searches for causes and for remedies share the code that starts and caches these replays. `prova ask` and
-//! the review of a learner's repair use `Variation` only to edit a plan. The review has its own search and cache.
+//! The searches for causes and for remedies start and cache their replays through `replays.rs`. The trials of `prova
+//! ask` and the review of a learner's repair use `Variation` only to edit a plan. The review has its own search and
+//! cache.
 //!
 //! Any change to a run shifts its random latencies, so two replays can differ by a few lost requests for no other
 //! reason. Each search sets how large a difference must be to count: see `narration/explanation/causes/chance.rs`,

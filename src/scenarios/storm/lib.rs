@@ -16,8 +16,8 @@
 //! | `cluster` | the storm that checks Kubernetes guarantees |
 //! | `etcd` | the storm that checks Raft and etcd |
 //!
-//! A kind's `Setup` writes its part of the scenario, derives the healing and the checks from the steps, and offers
-//! smaller setups.
+//! Each kind implements `StormSetup`, which writes the cluster's part of the scenario, derives the recovery phase
+//! and its checks from the steps, and offers smaller setups for shrinking.
 
 extern crate self as storm;
 use prova_api as api;

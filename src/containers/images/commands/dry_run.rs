@@ -2,7 +2,8 @@
 //!
 //! Simplified: the files of ConfigMaps, Secrets and shared volumes are unknown, as are all server responses.
 //!
-//! The verdict uses a dry run for only two things:
+//! The container runtime, the explanations and the default scenario use these predictions. The verdict relies on
+//! them in two ways:
 //!
 //! - To find caveats. For a workload of a cluster dump, it also checks whether the version in the dump had the same
 //!   caveat.

@@ -5,10 +5,11 @@
 //!
 //! These mistakes fail a pull:
 //!
-//! - A name of five letters or more has one wrong, missing, extra or swapped letter (`ngnix`).
+//! - The name differs in one wrong, missing, extra or swapped letter from a popular name of five letters or more
+//!   (`ngnix`), and is not itself an official image.
 //! - The tag is neither a version nor a known variant (`nginx:broken`).
-//! - The major version is more than ten above the newest that Prova knows (`redis:99`), and is not a year from 2025
-//!   to 2036 (`mysql:26.7`).
+//! - The major version is more than ten above the newest that Prova knows (`redis:99`), and is neither a year from
+//!   2025 to 2036 (`mysql:26.7`) nor a date (`alpine:20250108`).
 
 use super::{
     ACCESS_DENIED, DOCKER_HUB_HOSTS, MIN_TYPO_LENGTH, OFFICIAL_IMAGES, PullError, PullErrorKind,

@@ -1,7 +1,7 @@
 //! `ls`: lists directories. Simplified: the layout is always BusyBox's, without color.
 //!
-//! In a directory of the image, it lists the known files and stops the script. For a file of the image, `-l` prints
-//! `?` for the details and also stops the script.
+//! Prova does not know all of an image's files. For a directory of the image, `ls` lists the known ones and then
+//! stops the script as not simulated. For a file of the image, `-l` prints `?` for the details and does the same.
 
 use std::cmp::Reverse;
 

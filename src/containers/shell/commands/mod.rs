@@ -4,9 +4,9 @@
 //! option parser, filter input, file access, regular expressions, archives and HTTP. Output formats follow
 //! BusyBox 1.35. Common GNU options are accepted for every `Flavour`.
 //!
-//! The shared functions are in `support`, and the methods of `cx` in `process_table/context.rs`. `sort.rs` shows
-//! how to read whole files. Call `check_memory(buffer.len())?` whenever a buffer grows. A missing file gives
-//! `NAME: FILE: REASON` and exit code 1, unless you add a case to `open_error` in `support/file_access.rs`.
+//! To write a command, see the methods of `cx` in `process_table/context.rs`, and `sort.rs` for how to read whole
+//! files. Call `check_memory(buffer.len())?` whenever a buffer grows. A missing file gives `NAME: FILE: REASON` and
+//! exit code 1, unless you add a case to `open_error` in `support/file_access.rs`.
 
 mod awk;
 mod awk_syntax;

@@ -3,8 +3,9 @@
 //! A request takes virtual time, so the server sets the rate of a request loop, and the budget must not. The
 //! budget still bounds the loops that nothing else does: parallel ones, and those whose requests fail at once.
 //!
-//! A request costs 100 steps, but never out of the last 1,000, and a `2xx` response to a session's only request
-//! leaves it at least 250. For comparison, a builtin costs about three steps, and 128 bytes of data cost one.
+//! A request costs up to 100 steps, but it never takes the budget below 1,000, which is one second's refill. After a
+//! `2xx` response to a session's only request, the session has at least 250 steps, unless it had none left. For
+//! comparison, a builtin costs about three steps, and 128 bytes of data cost one.
 
 use super::ProcessTable;
 use crate::host::Pid;

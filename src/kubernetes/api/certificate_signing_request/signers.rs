@@ -117,7 +117,7 @@ pub fn virtual_expiry(certificate: &[u8]) -> Option<SimTime> {
 
 /// Encodes a verified client certificate as text for the `token` field of a journaled request.
 ///
-/// A saved session holds no key, so a write of such a user has this text as its `token`.
+/// A saved session holds no key with which a replay could verify the certificate again.
 pub fn encode_credential(subject: &Subject, not_after: SimTime) -> String {
     let fields =
         serde_json::json!([subject.common_name, subject.organizations, Time(not_after).rfc3339()]);

@@ -18,8 +18,8 @@
 //! The line declares the module and `PluginId::NodeMaintenance`. The dashboard's scheduler view then shows the
 //! plugin.
 //!
-//! - `Profile` and its weights must not grow (`book/manual/compatibility.md`), so a new plugin has no arguments,
-//!   and no setting changes its weight.
+//! - `Profile` and `ScorePluginWeights` must not get new fields (see the invariant on `Profile`), so a new plugin
+//!   has no arguments, and no setting changes its weight.
 //! - `cargo fmt` does not find modules that a macro declares. Run `rustfmt --edition 2024 FILE` on a plugin.
 //!
 //! A new plugin runs in every scenario. Only an additional profile can turn it off:

@@ -1,4 +1,7 @@
 //! The request rate that clients send to a workload over time, from their curves and `load_change` steps.
+//!
+//! The load is the sum of the rates of the running clients whose requests pass through a Service of the workload. A
+//! client with a `url` counts in full for every Service to which a route has led it.
 
 use crate::api::{Kind, ObjectKey};
 use crate::cluster::ActorRole;

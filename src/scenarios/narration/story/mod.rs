@@ -18,9 +18,10 @@
 //!
 //! Besides folding related events into one line, the story follows these rules:
 //!
-//! - Warnings that end while the cluster starts are dropped.
-//! - A scaling or a rollout is told when it is complete, or after 60 s without progress.
-//! - A failing probe of a new pod is told only if the pod is still not ready 60 s later.
+//! - A warning during the cluster's start is dropped if its object becomes ready within 60 s, without a step of the
+//!   scenario in between.
+//! - A scaling or a rollout is reported when it is complete, or after 60 s without progress.
+//! - A failing probe of a new pod is reported only if the pod is still not ready 60 s later.
 //! - A wait is explained if it lasts 5 s or more, or is an election timeout.
 
 mod aftermath;

@@ -1,8 +1,13 @@
 //! Checks that replicas and endpoints have converged.
 //!
-//! `replicas-converged` holds if every node is ready, every Job has finished, and every workload has exactly its
-//! pods, of its image, ready and running, and its status says so. No pod may be terminating or orphaned, and no
-//! container may lack its pod.
+//! `replicas-converged` holds if all of the following are true:
+//!
+//! - Every node is ready, and runs only pods that exist in the API.
+//! - No pod or workload is terminating, unless a user's finalizer holds it.
+//! - Every pod with a controller still has that owner, and is either finished, or ready and running.
+//! - Every Job is finished or suspended, and has no active pod.
+//! - Every other workload has the desired number of pods, and its status reports them as ready. Except in a
+//!   ReplicaSet, each pod's first container has the template's image.
 
 use std::sync::Arc;
 

@@ -4,10 +4,9 @@
 //! could produce different pod names. Releases up to 0.8.0 omitted every value of a cluster dump, which gives
 //! other template hashes. Stored files do not record which release wrote them.
 //!
-//! `legacy-templates` is chosen for a file in which 0.2.0 recorded a change of requests or limits. For other files,
-//! two trial runs decide: the setting is chosen if more of the pods and ReplicaSets that the file names exist with
-//! it than without it. A session that a later release saved states `adapt-charts`, so that setting is not guessed
-//! for it.
+//! Unless a file sets `legacy-templates`, the first recorded change of requests or limits decides: the setting is on
+//! if 0.2.0 recorded it. Without such a change, trial runs decide. The setting is then on if more of the generated
+//! names that the file refers to exist with it than without it.
 
 use std::sync::Arc;
 

@@ -1,13 +1,11 @@
 //! The faults that a scenario can inject. Each fault is defined in its own file.
 //!
-//! To add one, write its file, declare the module below, and add it to the list in
-//! [`crate::steps`]. The file holds the rest: checks, execution, messages, random generation and
-//! shrinking.
-//!
 //! Faults that take the same arguments share their implementation of [`Fault`] in `families`.
 //!
-//! A new fault is a new variant of the public enum `Action`, so it breaks callers. It takes one new file and edits
-//! in several packages:
+//! # To add a fault
+//!
+//! A new fault is a new variant of the public enum `Action`, so it breaks callers that match on it. It takes one new
+//! file and edits in several packages:
 //!
 //! 1. Copy `hang.rs`. The fields of its struct are the fault's arguments, in order.
 //! 2. Implement `StepAction`: `NAME` and `TOLD` (its texts in both languages), `check` (validates names), `effect`
@@ -26,7 +24,7 @@
 //!    to `tests/scenarios/language_faults/faults.txt`.
 //! 7. Add its signature to `book/manual/scenario-faults.md`.
 //!
-//! Any other step goes into `steps/` and needs only `StepAction`.
+//! A step that is not a fault goes into [`crate::steps`] and needs only `StepAction`.
 
 pub mod clock_drift;
 pub mod clock_jump;

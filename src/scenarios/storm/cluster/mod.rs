@@ -15,12 +15,13 @@
 //! - Nodes: 2 to 5 in up to 3 zones, with just enough CPU for all pods while every node works.
 //! - Settings: Mostly shorter grace periods, tolerations and backoffs, so that their effects meet other faults;
 //!   etcd's heartbeat, snapshots and compaction.
-//! - Workloads: Deployments, a StatefulSet, a DaemonSet, a Job and a bare pod; with or without Services, probes,
-//!   budgets, finalizers and volumes.
+//! - Workloads: One or two Deployments, and possibly a StatefulSet, a DaemonSet, a Job and a bare pod; with or
+//!   without Services, probes, budgets, finalizers and volumes.
 //! - User actions: Scaling, rollouts, rollbacks, drains, taints; background, foreground and forced deletions.
-//! - Faults: About half of all faults in each run, besides isolated nodes and lost leaders.
-//! - etcd's members: One member may be replaced during the faults. Only that one may lose its data, since two could
-//!   cost the quorum for good.
+//! - Faults: Each run enables about half of the kinds of fault. A fifth of its faults instead isolate a node, or
+//!   pause or crash a leader.
+//! - etcd's members: With three or more, one member may be replaced during the faults. Only that one may lose its
+//!   data, because losing two could cost the quorum permanently.
 
 mod ending;
 mod situations;

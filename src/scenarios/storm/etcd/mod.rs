@@ -15,20 +15,25 @@
 //! A run draws the following:
 //!
 //! - Members: 1 to 7, most often 3 or 5. One may become a learner after 6 s.
-//! - Settings: An election timeout of 500 ms or 1 s; pre-vote and the initial tick advance on or off; snapshots
-//!   every 5 to 100 entries; appends of one entry, with few in flight.
+//! - Settings: An election timeout of 500 ms or 1 s; pre-vote and the initial tick advance on or off. Some runs take
+//!   a snapshot every 5 to 100 entries, and some limit the size of appends and the number in flight. Of the runs
+//!   without an injected bug, 12 % use lease reads.
 //! - Load: 5 to 45 operations per second on 1 to 20 keys, in one of five mixes, with up to two watchers.
-//! - Faults: One to nine of the patterns below, each 2 to 8 times a minute.
+//! - Faults: One to nine patterns, each 2 to 8 times a minute. A quarter of the runs with several members also
+//!   duplicate or reorder messages throughout.
 //!
-//! A quarter of the runs duplicate or reorder messages throughout, and 12 % of those without a bug switch use lease
-//! reads. Of all runs, 15 % have three members, a busy load and only one pattern: a muted or frozen leader, or
-//! alternating leaders.
+//! Instead of this mix, 15 % of the runs have three members, a busy load and only one pattern: a muted leader, a
+//! paused leader, or alternating leaders.
+//!
+//! These are the patterns:
 //!
 //! - Processes: A crash, pause or orderly stop; restarts within 100 ms; a power loss of all members.
 //! - Disks and clocks: Slow, torn and full disks; drift and jumps.
 //! - Network: Two-way, one-way, bridge and flapping partitions; slow and lossy links; duplicated and reordered
 //!   messages.
-//! - Leader hunt: Each new leader crashes, pauses or is cut off.
+//! - Faults of new leaders: Each new leader crashes, pauses or is cut off.
+//! - Paused leader: The leader is cut off and paused, and resumes before it learns of its successor. This pattern
+//!   occurs only by itself.
 //! - Slow election: Voters restart while vote requests are in flight.
 //! - Muted leader: The leader's messages are dropped, while late copies of old answers still reach it.
 //! - Alternating leaders: Two members are cut off in turn while the others catch up slowly, as in figure 8 of the

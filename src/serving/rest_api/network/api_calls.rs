@@ -52,7 +52,7 @@ pub fn to_api_request(
 }
 
 /// Whether the API server indents its response to this request.
-/// `curl` and `wget` get indented JSON unless the URL has `?pretty=false`.
+/// `curl`, `wget` and browsers get indented JSON by default. The query parameter `pretty` overrides that.
 ///
 /// Source: kubernetes/apiserver:pkg/endpoints/handlers/negotiation/negotiate.go `isPrettyPrint`.
 #[doc(hidden)]

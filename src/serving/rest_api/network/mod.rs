@@ -1,8 +1,8 @@
 //! Requests from outside to the servers in pods: the workstation's, `portforward`, and `proxy`.
 //!
 //! A request adds load and may be logged, so it is journaled like a write, as a `POST` whose body describes
-//! the request. It goes to `/prova/network`, `…/portforward` or `…/proxy`, with `host`, `port`, `method`, `path`
-//! and `headers` in that body.
+//! the request. The `POST` goes to `/prova/network`, `…/portforward` or `…/proxy`. For an HTTP request, its body has
+//! the fields `host`, `port`, `tls`, `method`, `path` and `headers`.
 //!
 //! | File | Contents |
 //! |---|---|

@@ -1,8 +1,9 @@
 //! The requests of the subresources `exec` and `attach`: starting a session, sending input, reading output.
 //!
-//! A command counts as a write if it writes, signals, sleeps, waits for input, runs `kubectl` or makes a server
-//! log. In a saved session, `POST …/exec?command=…` starts it, and `POST …/exec?session=N` sends it `stdin` or
-//! `stdinBase64`, `eof`, `interrupt` or `hangUp` in a JSON body. `N` depends on the start's time and text.
+//! A command is journaled like a write if it writes a file, sends a signal, sleeps, waits for input, runs `kubectl`,
+//! calls the API, or causes a server to log a request. In a saved session, `POST …/exec?command=…` starts it, and
+//! `POST …/exec?session=N` sends it `stdin` or `stdinBase64`, `eof`, `interrupt` or `hangUp` in a JSON body. `N` is
+//! derived from the time and the content of the request that started it.
 //!
 //! Source: kubernetes/kubernetes:pkg/registry/core/pod/rest/subresources.go.
 

@@ -1,9 +1,9 @@
 //! Converts the timestamps in a write request to virtual times, and records their original values.
 //!
-//! The server shifts timestamps by whole seconds. It renews the shift when the clock plays or jumps and the shift
-//! is wrong by more than 5 s. A time that a client wrote comes back as written, also after a jump or if it lies
-//! before the run. Simulated components and table columns treat a time before the run as its start. Times of
-//! built-in kinds in a scenario's own manifests and steps are virtual times.
+//! The client's clock differs from the virtual clock by an offset of whole seconds. `prova serve` updates the offset
+//! when the virtual clock has moved and the offset is wrong by more than 5 s. `convert/written_values.rs` returns a
+//! time as the client wrote it, whatever the offset is by then. The times of built-in kinds in a scenario's own
+//! manifests and steps are already virtual times.
 
 use prova_api::Object;
 use prova_wire::api::Status;

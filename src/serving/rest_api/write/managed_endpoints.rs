@@ -4,9 +4,10 @@
 //! deleted Endpoints, whereas here they never disappear.
 //! Source: kubernetes/kubernetes:pkg/controller/endpoint/endpoints_controller.go `onEndpointsDelete`.
 //!
-//! Annotations of a change stay, and labels stay until the Service or its slices change. A change of `subsets` gets
-//! a warning and has no effect. Deleted Endpoints keep their UID and age, and cause no watch event. Deleting a
-//! Service deletes the Endpoints of its name, also those that a client wrote, unless they have a finalizer.
+//! The annotations that a client writes are kept, and its labels are kept until the Service or its slices change. A
+//! change of `subsets` gets a warning and has no effect. If Endpoints that no client has changed are deleted, they
+//! keep their UID and age, and no watch event is sent. Deleting a Service deletes the Endpoints of the same name,
+//! including those that a client wrote, unless they have a finalizer.
 
 use std::sync::Arc;
 

@@ -7,9 +7,9 @@
 //! - the file itself, compared with the `earlier.ron`, `earlier-2.ron` … of the exercise;
 //! - the progress record, which identifies the exact text that solved the exercise.
 //!
-//! Without a fingerprint, a file that does not fit a teacher's exercise is reported as one whose exercise "may
-//! have" changed. A change to only the checks of a teacher's unsolved exercise goes unnoticed if it was made before
-//! the learner opened the exercise with a release after 0.1.0.
+//! No fingerprints from 0.1.0 are known for a teacher's own exercise. If a file without a fingerprint does not match
+//! the structure of such an exercise, the learner is told that the exercise "may have" changed. If the teacher has
+//! changed only the checks, the change goes unnoticed, unless the file had passed before.
 
 use std::fmt::Write as _;
 

@@ -1,9 +1,9 @@
 //! Reads the body of a chapter into passages, in the order of the source. The guided lesson shows one
 //! passage per step, and the notes beside a run show the same passages.
 //!
-//! The site finds the directives with the same parser, but converts them to HTML with its own code. The appendix on
-//! the course notes is parsed separately. When it links to a scene, it gets the view and seed from this reader, so
-//! that the link opens what the lesson shows.
+//! The book's website finds the directives with the same parser, but converts them to HTML with its own code. The
+//! appendix on the course notes has its own parser, in `assets/notes_appendix.rs`. Its links to scenes take their
+//! view and seed from the chapter's lesson, so that they open what the lesson shows.
 
 use crate::simulation_texts::Lang;
 

@@ -1,9 +1,9 @@
 //! Default rules for incidents and manifest exercises: `kube-system` is unchanged and no user gains
 //! permissions.
 //!
-//! They compare the end of the plain run with the cluster at `opens` or, for manifests, with the end of the run
-//! of the start files. A `may_only` takes a user over from the second rule if it stands directly in `rules` or
-//! within `all`.
+//! They compare the end of the base run with a baseline. For an incident, that is the cluster at the time `opens`.
+//! For manifests, it is the end of a run of the starter files. The rule on permissions does not apply to a user who
+//! has a `may_only` rule, either directly in `rules` or within `all`.
 
 use serde::Deserialize;
 

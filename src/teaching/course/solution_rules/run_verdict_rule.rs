@@ -1,7 +1,8 @@
 //! The rule that rejects a solution if `prova run` would report its run as failed or inconclusive.
 //!
-//! The plain run also fails the rule if a Service that clients call has no TCP port, or if the learner has added
-//! a probe that can never succeed, an object that is unhealthy at the end, or something that is not simulated.
+//! The base run also fails the rule if the learner has added a probe that can never succeed, an object that is
+//! unhealthy at the end, or something that is not simulated. Unless the exercise is graded leniently
+//! (`Exercise::is_lenient`), it also fails if a Service that clients call has no TCP port.
 
 use crate::api::{Kind, Object, Service};
 use crate::narration::verdict::{describe_cause, describe_caveat};

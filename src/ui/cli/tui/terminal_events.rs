@@ -4,8 +4,8 @@
 //!
 //! Source: crossterm 0.29, `src/event/source/windows.rs` and `src/event/sys/windows/parse.rs`.
 //!
-//! Eight or more characters that arrive at once count as a paste, unless they are all the same. An Alt code types
-//! its character, unless that is an ASCII letter or digit.
+//! On Windows, eight or more characters that arrive at once therefore count as a paste, unless they are all the
+//! same. An Alt code types its character, unless that is an ASCII letter or digit.
 
 use std::collections::VecDeque;
 use std::io;

@@ -6,9 +6,6 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/kubelet/kubelet_node_status.go `tryUpdateNodeStatus`,
 //! `nodeStatusHasChanged`, pkg/kubelet/nodestatus/setters.go `ReadyCondition`.
-//!
-//! Simplified: the Events `NodeNotSchedulable` and `NodeSchedulable` come at once, not up to 10 s later. Only a
-//! kubelet that restarts or joins later writes `NodeAllocatableEnforced`.
 
 use crate::api::conditions::{Condition, Conditions};
 use crate::api::{

@@ -2,6 +2,8 @@
 //!
 //! The current rate does not tell, because a neighbor's short request lowers it for a few milliseconds only. So the
 //! node's rule runs forward on a copy, without further arrivals.
+//!
+//! Simplified: the delay is fixed on arrival, whatever arrives later. A probe needs no CPU itself.
 
 use crate::kernel::{SimTime, Span};
 use crate::runtime::Runtime;

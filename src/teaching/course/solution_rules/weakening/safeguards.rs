@@ -1,6 +1,8 @@
 //! The fields that protect an application, and which changes to each field weaken that protection.
 //!
-//! Together with the other files of this module, these changes count as weakening.
+//! The following changes count as weakening. The table in this file finds most of them, and the other files of this
+//! module find the rest. The cases marked "in an incident" do not apply to a teacher's incident that is graded
+//! leniently (`Exercise::is_lenient`).
 //!
 //! Probes: removing a probe, changing what it calls, or giving it more time or more tries than both its old value
 //! and the default.

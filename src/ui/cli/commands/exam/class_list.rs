@@ -1,6 +1,6 @@
 //! Parses a class list exported from a spreadsheet or Moodle, with or without a column of exam codes.
 //!
-//! Cells are separated by commas, semicolons or tabs, and the text is in UTF-8, UTF-16 or Windows-1254.
+//! Cells are separated by commas, semicolons, tabs or `|`, and the text is in UTF-8, UTF-16 or Windows-1254.
 
 use csv_core::{ReadFieldResult, ReaderBuilder};
 

@@ -1,9 +1,9 @@
 //! Finds the folder that holds the students' folders and archives. Compressing or unpacking a class's folder
 //! often adds a level above them.
 //!
-//! A folder that holds Moodle's folders with different names or numbers is skipped. So is a single folder that
-//! holds several students. Beside other folders or archives, such as a late upload, it counts as one student, and
-//! a remark names the largest such folder.
+//! The search descends through such extra levels until it finds Moodle's folders, or a folder that holds several
+//! students. If that folder has other folders or archives beside it, such as a late upload, it counts as one student
+//! instead, and a remark names the largest such folder.
 //!
 //! A class of one student is ambiguous. With only `ada/try1` and `ada/try2`, each attempt gets a row. With only
 //! `ada/alistirmalar` and `ada/final.zip`, Ada gets one row, but with a third copy of an exercise each of her

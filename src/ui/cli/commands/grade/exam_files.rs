@@ -1,7 +1,8 @@
 //! Assigns each submitted exam file to a student.
 //!
-//! Work is a command that changes the cluster. Reading, waiting, `check`, dry runs and refused writes are not
-//! work. A name that fits several students counts only if the file's code is one of theirs.
+//! A file has work if one of its commands changes the cluster. Reading, waiting, `check`, dry runs and refused
+//! writes are not work. If the name in a file's path fits several students, the file counts only if its exam code
+//! belongs to one of them.
 
 use std::cmp::Reverse;
 use std::io;

@@ -1,8 +1,8 @@
 //! Grades one student's exercises: chooses among their copies, and gives a reason where none can be graded.
 //!
-//! A renamed or misplaced file is never graded, and is named whenever its exercise does not pass. Without
-//! readable work the exercise is then `not-graded`, but a wrong `answer.ron` beside `answer (1).ron` is `failed`.
-//! Outside a zip file, an answer that is too large to read is `invalid`.
+//! A renamed or misplaced file is never graded, but a remark names it if its exercise does not pass. If the student
+//! has no other answer, the result is then `not-graded`. A wrong `answer.ron` beside `answer (1).ron` is still
+//! `failed`. Outside a zip file, an answer that is too large to read is `invalid`.
 
 use std::path::Path;
 

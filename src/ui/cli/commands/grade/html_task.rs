@@ -1,8 +1,7 @@
 //! One part of an exam, or one exercise, in the class report: the task, the commands and the failures.
 //!
-//! Without the exam's secret word, a task is shown only if a file was handed in. The field or observation behind
-//! a failed requirement is then shown only with the review, and only if the student's commands broke that
-//! requirement.
+//! Without the exam's secret word, a task is shown only if a file was handed in. `describe_failure` in `exams.rs`
+//! decides how much of a failed requirement is shown.
 
 use serde_json::Value;
 

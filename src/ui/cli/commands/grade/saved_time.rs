@@ -1,8 +1,7 @@
 //! The time at which a submitted file was saved, on a disk or according to a zip file.
 //!
-//! Times less than two minutes apart count as the same. A date before 1981 stands for an unknown time; the web
-//! page exports it for files that 0.11.0 or earlier stored. A local time without a zone and a time outside a zip
-//! file count as the same unless they are more than 14 hours apart.
+//! A date before 1981 stands for an unknown time. The web page exports such a date for files that 0.11.0 or earlier
+//! stored.
 
 use std::path::Path;
 

@@ -1,6 +1,7 @@
 //! A live figure as a lesson step. Each digit key presses one of its buttons, and playback then shows the effect.
 //!
-//! The clock plays for 15 seconds, or until an election is decided.
+//! Playback lasts 15 seconds of real time, or until an election is decided. An autoscaler's chart instead plays
+//! until the scaling has finished, for at most eight virtual minutes.
 
 use std::sync::Arc;
 

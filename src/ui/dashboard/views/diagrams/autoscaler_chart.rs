@@ -1,8 +1,4 @@
 //! The chart of one autoscaler: the load, its metrics against their targets, the pods, and its formula.
-//!
-//! The load is the sum of the rates of the running clients whose requests pass a Service of the workload. A
-//! client with a `url` counts in full for every Service that a route has led to. The formula is that of the
-//! metric that proposes the most pods.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, ObjectKey, Pod, Resource as _};
 use crate::cluster::ElectionGroup;
