@@ -1,7 +1,4 @@
 //! One part of an exam, or one exercise, in the class report: the task, the commands and the failures.
-//!
-//! Without the exam's secret word, a task is shown only if a file was handed in. `describe_failure` in `exams.rs`
-//! decides how much of a failed requirement is shown.
 
 use serde_json::Value;
 
