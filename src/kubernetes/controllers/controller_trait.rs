@@ -10,8 +10,14 @@
 //! current state alone. Losing state kept between syncs may cost time, but never correctness. Each controller
 //! lists such state in its header under `Soft state:`.
 //!
-//! **To add a controller**: one new file with a type that implements [`Controller`], and one line
-//! in [`CONTROLLERS`].
+//! **To add a controller:**
+//!
+//! 1. Implement [`Controller`] in a new file. `job/ttl_after_finished.rs` is a small example. `KINDS` names what
+//!    it watches, `observe` enqueues keys, and `reconcile` plans the API calls.
+//! 2. Add `pub mod` to `lib.rs`, and a line to [`CONTROLLERS`].
+//! 3. It calls as the service account `ACCOUNT`, by default its `NAME`, which needs its role in
+//!    `src/kubernetes/api/rbac/bootstrap_policy`.
+//! 4. Test it without a cluster on `test_harness.rs`, and in a scenario.
 //!
 //! Source: kubernetes/community:contributors/devel/sig-api-machinery/controllers.md.
 

@@ -1,4 +1,11 @@
 //! The fixed list of changes that may make a failed experiment or run pass.
+//!
+//! | Cause | Change |
+//! |---|---|
+//! | no room | more nodes, a higher quota or `maxReplicas`, a looser spread rule |
+//! | one replica, or several in one place | a second replica; a spread rule; for a drain, a budget |
+//! | a budget blocks | `maxUnavailable: 1` if all of several pods are healthy; `unhealthyPodEvictionPolicy`; deleting a redundant budget |
+//! | a rollout loses requests, or anti-affinity deadlocks it | a preStop sleep; `maxUnavailable: 1` |
 
 pub(super) mod commands;
 pub(super) mod quota;

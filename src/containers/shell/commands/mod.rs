@@ -7,6 +7,28 @@
 //! To write a command, see the methods of `cx` in `process_table/context.rs`, and `sort.rs` for how to read whole
 //! files. Call `check_memory(buffer.len())?` whenever a buffer grows. A missing file gives `NAME: FILE: REASON` and
 //! exit code 1, unless you add a case to `open_error` in `support/file_access.rs`.
+//!
+//! **To add a command:**
+//!
+//! 1. Write `NAME.rs` with a function `start`. Copy `basename.rs` for a command that only uses its arguments, or
+//!    `uniq.rs` for one that filters files or standard input. Print what BusyBox 1.35 prints in the C locale, where
+//!    a character is a byte. Compare with Debian 12's `busybox NAME`, also on a missing file and on a last line
+//!    without a newline.
+//! 2. List its options in the call of `Options::parse` (`support/options.rs`), such as `"a|multiple s|suffix="`.
+//!    Any other option is reported as not simulated.
+//! 3. Add it to `find`.
+//! 4. In `src/containers/images/commands/filesystem/image_contents.rs`, add it to `BUSYBOX` or `DEBIAN` if that
+//!    base image has the command. Alpine has the commands of `BUSYBOX` and `ALPINE`, without those of
+//!    `NOT_IN_ALPINE`.
+//! 5. In `src/containers/images/commands/command_duration_models.rs`, add it to `INSTANT_COMMANDS`, or to
+//!    `CHECK_COMMANDS` if its exit code is its answer. If it creates files, also add it to `FILE_CREATING_COMMANDS`.
+//! 6. In `src/containers/shell/tests/shell/commands.rs`, add the name to `COMMANDS`, which tries unknown options
+//!    and random arguments. Test its output there with `output`. Run `cargo test --all-features --test shell`.
+//! 7. Name it in the prompt's help in `src/localization/ui_texts/shell.rs`, and in `book/manual/shell.md`.
+//!
+//! To extend the comparison with BusyBox, add the command to `src/containers/shell/tests/shell/busybox/grammar.txt`
+//! and record it again. That draws all scripts anew, so unrelated differences can appear and change the count in
+//! the manual.
 
 mod awk;
 mod awk_syntax;

@@ -27,6 +27,25 @@
 //! | `ratcheting` | validation ratcheting |
 //! | `older_version_rules` | rules and dropped fields of older versions |
 //!
+//! **To add a rule** (`pods/pod_dns.rs` is an example):
+//!
+//! 1. Use the file that already names the field, or choose one from the tables here, in `pods/mod.rs` and in
+//!    `networking/mod.rs`. The rules of a pod are called from `check_spec` in `pods/pod.rs`, which also checks the
+//!    templates of workloads, or from `check_pod` if they do not apply to templates. Rules for updates are in
+//!    `pods/pod_update.rs`.
+//! 2. Push a `FieldError` with Kubernetes' own constructor (`too_many` for `field.TooMany`) and English message,
+//!    and name the upstream function in a `Source:` comment. Build the path and the message only on failure,
+//!    because every write of a pod is validated. If the kind is listed in `TABLES` of `field_rules_by_kind.rs`, a
+//!    rule about one field is just a row of its table, such as `("spec.fsGroupPolicy", &[OneOf(&[…])])`.
+//! 3. Test the whole message with `validation_errors_on_create(Kind::Pod, json!({"spec": …}))`, as the tests in
+//!    `flow_control.rs` do. Do not build the object with `serde_json::from_value`, which drops the fields that
+//!    are kept in `rest`.
+//! 4. Run all tests, because a built-in manifest may break the new rule.
+//!
+//! A rule of older Kubernetes versions goes into `older_version_rules.rs`, and one that only an outside client can
+//! break into `src/serving/rest_api/write/object_checks.rs`. A rule about a manifest's text, such as invalid
+//! base64, goes into `src/scenarios/scenario/manifest/rules`.
+//!
 //! Simplified: not every upstream rule is implemented. The rules also cover many fields that are not
 //! simulated.
 //! Source: kubernetes/kubernetes:pkg/apis/*/validation/validation.go.

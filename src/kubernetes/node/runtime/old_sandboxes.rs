@@ -1,4 +1,6 @@
 //! The sandboxes, containers and logs that the container runtime keeps on disk from before a reboot.
+//! After a reboot, these containers are reported as exited, with the reason `Unknown`. The restart policy decides
+//! what starts again, after the init containers. `kubectl logs --previous` shows the log from before the reboot.
 //!
 //! Source: containerd/containerd:internal/cri/server/restart.go `loadContainer`.
 

@@ -3,6 +3,9 @@
 //! An edit counts if it changes the autoscaler's metrics, bounds or `behavior`, or the workload's replicas or
 //! requests. A pod that sends requests is named if they took at least a tenth of the measured CPU, and the chain
 //! goes on to its creation or deletion. A load that an nginx proxy passes on is attributed to the proxy's pod.
+//!
+//! The cause is the change that came after the last sync that saw no need for the rescale. Of several `load_change`
+//! steps, it is the one that moved the rate most.
 
 use crate::api::{HorizontalPodAutoscaler, Kind, Resource as _};
 use crate::client_names::client_name;

@@ -1,6 +1,8 @@
 //! The wait of a standby scheduler or controller manager for the expiry of its Lease.
 //!
 //! A standby uses the duration that the Lease states. The setting only decides what a leader writes there.
+//! By default it reads the Lease every 2 to 4.4 s, so it takes over a Lease of 15 s between 15 and 23.8 s after the
+//! last renewal.
 
 use crate::api::well_known_constants::NS_KUBE_SYSTEM;
 use crate::api::{Kind, Lease, ObjectKey, Resource as _};

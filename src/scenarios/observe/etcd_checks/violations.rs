@@ -1,4 +1,9 @@
 //! Records the property violations in a run, the evidence for each, and the rare edge cases that occurred.
+//!
+//! In three cases the real etcd gives no guarantee either, so the violation gets an excuse:
+//! - `old_disk` made a member forget the votes or entries of some terms;
+//! - after a clock fault, a lease ended early by no more than the leader's clock had gained;
+//! - with `raft.read_only=lease`, a read was stale after a pause or a clock fault.
 
 use std::fmt::Display;
 

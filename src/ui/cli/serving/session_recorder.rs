@@ -2,6 +2,7 @@
 //!
 //! After SIGKILL or a crash, a file is complete but padded with blank space. A session lasts at least as long as
 //! the scenario that it started from.
+//! On a full disk, the file stays valid, and the server warns and tries again every second.
 
 use std::io::ErrorKind;
 use std::path::Path;

@@ -2,6 +2,8 @@
 //!
 //! Invariant: a replay names a step only if it could have shown the problem, and does not have it or loses almost
 //! none of its requests. For a few requests, the step must also be on their causal chain.
+//! A step that accounts for at least a third of the lost requests, but not for all, is reported with the number that
+//! are lost without it.
 //!
 //! | File | Contents |
 //! |---|---|

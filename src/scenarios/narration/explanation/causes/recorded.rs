@@ -9,6 +9,8 @@
 //!
 //! The step is the cause of the diagnosis that is shown. If a pod was already failing when its node crashed, the
 //! crash is named, and the requests that were lost before it have their own reasons.
+//!
+//! The cause of a pod whose machine had failed before its Node was deleted is replayed.
 
 use std::mem::discriminant;
 
