@@ -311,7 +311,7 @@ crate::texts! {
 }
 
 crate::texts! {
-    /// Localized forms of the short English observations that `runner` reports for failed expectations.
+    /// The values that failed expectations observed.
     pub enum ObservationText {
         Seen { tr: "görüldü", en: "seen" },
         NotSeen { tr: "görülmedi", en: "not seen" },

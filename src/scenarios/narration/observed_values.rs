@@ -1,14 +1,14 @@
 //! Describes the observed values of a failed expectation in the user's language.
-//!
-//! Observed values are stored as short English strings (`ready 2/3`), which JSON output also uses.
-//! Unrecognized strings are returned unchanged.
 
-use crate::kernel::Span;
+mod english_text;
+
+use crate::kernel::SimTime;
+use crate::runner::{ObservedRequests, ObservedValue, ReplicaCount};
 use crate::simulation_texts::etcd_properties::EtcdRunMessage;
 use crate::simulation_texts::verdict::ObservationText;
-use crate::simulation_texts::{Key as _, Lang};
+use crate::simulation_texts::{Key as _, Lang, localize_decimal};
 
-use super::number_format;
+use super::number_format::{format_count, format_span};
 
 crate::simulation_texts::texts! {
     enum InFlightText {
@@ -19,131 +19,112 @@ crate::simulation_texts::texts! {
 #[doc(hidden)]
 pub use crate::aliases::narration_observed_values::*;
 
-/// Converts an observed value to a localized sentence.
+/// Converts the English text of an observed value to a localized sentence. Unrecognized text is returned unchanged.
+///
+/// Prova itself calls [`describe_value`], because text from a command or a field can look like another value.
 pub fn describe_observed(observed: &str, lang: Lang) -> String {
-    if let Some(parts) = observed.strip_prefix('`') {
-        return describe_labeled_parts(parts, lang);
-    }
-    let exact = match observed {
-        "seen" => Some(ObservationText::Seen),
-        "not seen" => Some(ObservationText::NotSeen),
-        "missing" => Some(ObservationText::Missing),
-        "exists" => Some(ObservationText::Exists),
-        "readable" => Some(ObservationText::Readable),
-        "no leader" => Some(ObservationText::NoLeader),
-        "taints []" => Some(ObservationText::NoTaints),
-        _ => None,
-    };
-    if let Some(key) = exact {
-        return key.text(lang).to_owned();
-    }
-    let found = describe_count(observed, lang)
-        .or_else(|| describe_order(observed, lang))
-        .or_else(|| describe_requests(observed, lang));
-    found.unwrap_or_else(|| observed.to_owned())
+    describe_value(&english_text::parse(observed), lang)
 }
 
-/// Describes the labeled parts of an `all` or `any`. The leading backtick is already stripped.
-fn describe_labeled_parts(parts: &str, lang: Lang) -> String {
-    let part = |part: &str| match part.split_once("`: ") {
-        Some((label, observed)) => {
-            // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to
-            // its subject.
-            let observed = describe_observed(observed, lang);
-            match predicate_subject(label) {
-                "" => observed,
-                subject => format!("{subject}: {observed}"),
-            }
+/// Converts an observed value to a localized sentence.
+pub fn describe_value(value: &ObservedValue, lang: Lang) -> String {
+    let plain = |key: ObservationText| key.text(lang).to_owned();
+    let counted =
+        |key: ObservationText, count: u64| key.fill(lang, &[("count", format_count(lang, count))]);
+    match value {
+        ObservedValue::Seen => plain(ObservationText::Seen),
+        ObservedValue::NotSeen => plain(ObservationText::NotSeen),
+        ObservedValue::Missing => plain(ObservationText::Missing),
+        ObservedValue::Exists => plain(ObservationText::Exists),
+        ObservedValue::Encryption(None) => plain(ObservationText::Readable),
+        ObservedValue::Leader(None) => plain(ObservationText::NoLeader),
+        ObservedValue::Leader(Some(name)) => ObservationText::Leader.fill(lang, &[("name", name)]),
+        ObservedValue::Taints(keys) if keys.is_empty() => plain(ObservationText::NoTaints),
+        ObservedValue::Taints(keys) => {
+            ObservationText::Taints.fill(lang, &[("names", keys.join(", "))])
         }
-        None => part.to_owned(),
-    };
-    parts.split("; `").map(part).collect::<Vec<_>>().join("; ")
-}
-
-/// The text between the parentheses of a predicate's label, inside any `not(…)`.
-fn predicate_subject(label: &str) -> &str {
-    match label.strip_suffix(')').and_then(|label| label.split_once('(')) {
-        Some(("not", inner)) => predicate_subject(inner),
-        Some((_, subject)) => subject,
-        None => label,
-    }
-}
-
-/// Describes an observed value such as `ready 2/3`, `0 ready endpoints`, `4 pods`, `taints [a, b]` or an
-/// Event count.
-fn describe_count(observed: &str, lang: Lang) -> Option<String> {
-    for (word, key) in
-        [("ready ", ObservationText::Ready), ("available ", ObservationText::Available)]
-    {
-        if let Some((actual, desired)) =
-            observed.strip_prefix(word).and_then(|rest| rest.split_once('/'))
-        {
-            return Some(key.fill(lang, &[("have", actual), ("wanted", desired)]));
+        ObservedValue::Ready(count) => describe_replicas(ObservationText::Ready, *count, lang),
+        ObservedValue::Available(count) => {
+            describe_replicas(ObservationText::Available, *count, lang)
         }
-    }
-    if let Some(name) = observed.strip_prefix("broken ") {
-        return Some(EtcdRunMessage::IsViolated.fill(lang, &[("property", name)]));
-    }
-    if let Some(name) = observed.strip_prefix("leader ") {
-        return Some(ObservationText::Leader.fill(lang, &[("name", name)]));
-    }
-    if let Some(names) = observed.strip_prefix("taints [").and_then(|rest| rest.strip_suffix(']')) {
-        return Some(ObservationText::Taints.fill(lang, &[("names", names)]));
-    }
-    for (word, key) in [
-        (" ready endpoints", ObservationText::Endpoints),
-        (" pods", ObservationText::Pods),
-        ("", ObservationText::Events),
-    ] {
-        if let Some(count) = observed.strip_suffix(word).and_then(|count| count.parse::<u64>().ok())
-        {
-            return Some(key.fill(lang, &[("count", number_format::format_count(lang, count))]));
+        ObservedValue::Pods(count) => counted(ObservationText::Pods, *count),
+        ObservedValue::ReadyEndpoints(count) => counted(ObservationText::Endpoints, *count),
+        ObservedValue::Events(count) => counted(ObservationText::Events, *count),
+        ObservedValue::ViolatedProperty(name) => {
+            EtcdRunMessage::IsViolated.fill(lang, &[("property", name)])
         }
+        ObservedValue::Order { first, then } => {
+            let args =
+                [("first", describe_time(*first, lang)), ("then", describe_time(*then, lang))];
+            ObservationText::Order.fill(lang, &args)
+        }
+        ObservedValue::Requests(requests) => describe_requests(requests, lang),
+        ObservedValue::OfObject(name, value) => with_subject(name, value, lang),
+        // The observed value already shows what was tested, so `ready(deployment/web)` is shortened to its subject.
+        ObservedValue::OfOperand(label, value) => with_subject(&label.subject, value, lang),
+        ObservedValue::Alternatives(values) => {
+            let texts: Vec<String> =
+                values.iter().map(|value| describe_value(value, lang)).collect();
+            texts.join("; ")
+        }
+        // These read the same in both languages, as the output of kubectl does.
+        ObservedValue::Nothing
+        | ObservedValue::Rollout { .. }
+        | ObservedValue::Unschedulable(_)
+        | ObservedValue::Encryption(Some(_))
+        | ObservedValue::Condition { .. }
+        | ObservedValue::Field { .. }
+        | ObservedValue::Grant(_)
+        | ObservedValue::Subjects(_)
+        | ObservedValue::NoReadyPod
+        | ObservedValue::File { .. }
+        | ObservedValue::NoAuditEntry
+        | ObservedValue::AuditEntry { .. }
+        | ObservedValue::CommandOutput(_)
+        | ObservedValue::ImpossibleRead { .. }
+        | ObservedValue::ViolatedGuarantee(_)
+        | ObservedValue::Upkeep(_)
+        | ObservedValue::AllHold => value.to_string(),
     }
-    None
 }
 
-/// Describes an observed ordering such as `first: 258.688s, then: -`.
-fn describe_order(observed: &str, lang: Lang) -> Option<String> {
-    let (first, second) = observed.strip_prefix("first: ")?.split_once(", then: ")?;
-    let moment = |text: &str| match text.strip_suffix('s') {
-        Some(seconds) => format!("{} s", crate::simulation_texts::localize_decimal(lang, seconds)),
-        None => ObservationText::NeverCame.text(lang).to_owned(),
-    };
-    Some(ObservationText::Order.fill(lang, &[("first", moment(first)), ("then", moment(second))]))
+fn with_subject(subject: &str, value: &ObservedValue, lang: Lang) -> String {
+    let text = describe_value(value, lang);
+    if subject.is_empty() { text } else { format!("{subject}: {text}") }
 }
 
-/// Parses `served 8205, lost 1783, p99 32ms768us`, optionally followed by `, pods 3, near 12`.
-/// A final `, by the end 8200/1780` has the counts without the requests in flight, as the run's totals do.
-fn describe_requests(observed: &str, lang: Lang) -> Option<String> {
-    let (served, rest) = observed.strip_prefix("served ")?.split_once(", lost ")?;
-    let (lost, latency) = rest.split_once(", p99 ")?;
-    if let Some((latency, counts)) = latency.split_once(", by the end ") {
-        let (served, earlier) = counts.split_once('/')?;
-        let text =
-            describe_requests(&format!("served {served}, lost {earlier}, p99 {latency}"), lang)?;
-        let count = lost.parse::<u64>().ok()?.checked_sub(earlier.parse().ok()?)?;
-        let count = number_format::format_count(lang, count);
-        return Some(InFlightText::Lost.fill(lang, &[("text", text), ("count", count)]));
-    }
-    let (latency, near) = latency.split_once(", near ").unwrap_or((latency, ""));
-    let (latency, pods) = latency.split_once(", pods ").unwrap_or((latency, ""));
-    let count = |text: &str| {
-        text.parse()
-            .map_or_else(|_| text.to_owned(), |number| number_format::format_count(lang, number))
+fn describe_replicas(key: ObservationText, count: ReplicaCount, lang: Lang) -> String {
+    key.fill(lang, &[("have", count.actual.to_string()), ("wanted", count.desired.to_string())])
+}
+
+fn describe_time(at: Option<SimTime>, lang: Lang) -> String {
+    let Some(at) = at else { return ObservationText::NeverCame.text(lang).to_owned() };
+    format!("{} s", localize_decimal(lang, at.to_string().trim_end_matches('s')))
+}
+
+/// Gives the counts without the requests in flight, as the run's totals do, and then those that were lost later.
+fn describe_requests(requests: &ObservedRequests, lang: Lang) -> String {
+    let count = |number: u64| format_count(lang, number);
+    let (served, lost) = requests.at_end.unwrap_or((requests.served, requests.lost));
+    let latency = match requests.p99 {
+        Some(p99) if !requests.is_p99_timeout => format_span(lang, p99),
+        _ => requests.p99_text(),
     };
-    let latency = latency
-        .parse::<Span>()
-        .map_or_else(|_| latency.to_owned(), |span| number_format::format_span(lang, span));
+
     let args = [("served", count(served)), ("lost", count(lost)), ("latency", latency)];
-    let mut message = ObservationText::Requests.fill(lang, &args);
-    if !pods.is_empty() {
-        message.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
+    let mut text = ObservationText::Requests.fill(lang, &args);
+    if let Some(pods) = requests.pods {
+        text.push_str(&ObservationText::Answered.fill(lang, &[("count", count(pods))]));
     }
-    if !near.is_empty() {
-        message.push_str(&ObservationText::Near.fill(lang, &[("count", count(near))]));
+    if let Some(node_local) = requests.node_local {
+        text.push_str(&ObservationText::Near.fill(lang, &[("count", count(node_local))]));
     }
-    Some(message)
+
+    if requests.at_end.is_none() {
+        return text;
+    }
+    InFlightText::Lost
+        .fill(lang, &[("text", text), ("count", count(requests.lost.saturating_sub(lost)))])
 }
 
 #[cfg(test)]
@@ -169,6 +150,10 @@ mod tests {
                 "served 2, lost 0, p99 -, near 1",
                 "2 istek yanıtlandı, 0 istek kayboldu; p99 gecikme -; aynı düğümden gelen yanıt: 1",
             ),
+            (
+                "served 9, lost 3, p99 >5s, by the end 8/1",
+                "8 istek yanıtlandı, 1 istek kayboldu; p99 gecikme >5s; ayrıca koşu bittiğinde yolda olan 2 istek kayboldu",
+            ),
             ("12", "12 olay"),
             ("`event(Killing)`: not seen", "Killing: görülmedi"),
             ("`pods()`: 2 pods; `leader(etcd)`: no leader", "2 pod; etcd: lider yok"),
@@ -177,6 +162,14 @@ mod tests {
         ];
         for (observed, expected) in rows {
             assert_eq!(describe_observed(observed, Lang::Tr), expected, "{observed}");
+        }
+    }
+
+    #[test]
+    fn output_of_a_command_is_not_read_as_another_value() {
+        for output in ["12", "missing", "3 pods", "leader elected", "ready 2/3"] {
+            let value = ObservedValue::CommandOutput(output.to_owned());
+            assert_eq!(describe_value(&value, Lang::Tr), output);
         }
     }
 }

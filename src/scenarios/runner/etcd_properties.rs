@@ -12,6 +12,7 @@ use crate::simulation_texts::etcd_properties::ViolationDetail;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::etcd_properties::Property;
 
+use super::observed_value::ObservedValue;
 use super::predicate_evaluation::{Evaluation, event_result};
 use super::run::Run;
 use super::verdict::{VerdictCause, VerdictStatus};
@@ -165,8 +166,10 @@ pub(super) fn verdict_causes(run: &Run) -> Vec<(VerdictStatus, VerdictCause)> {
 pub(super) fn evaluate_property(predicate: &Holds, observation: &Observation) -> Evaluation {
     let property = predicate.property.as_ref().and_then(|name| Property::named(&name.value));
     match observation.etcd_checks().and_then(|checks| checks.first_violation(property)) {
-        Some(broken) => (false, format!("broken {}", broken.property.name())),
-        None => (true, "not seen".to_owned()),
+        Some(broken) => {
+            Evaluation::new(false, ObservedValue::ViolatedProperty(broken.property.name()))
+        }
+        None => Evaluation::new(true, ObservedValue::NotSeen),
     }
 }
 

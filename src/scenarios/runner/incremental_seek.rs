@@ -9,7 +9,7 @@ use crate::kernel::SimTime;
 use crate::observe::{FactId, Observation};
 use crate::scenario::expect::predicate::Predicate;
 
-use super::predicate_evaluation::holds;
+use super::predicate_evaluation::evaluate_predicate;
 use super::run::Run;
 use super::timeline::{Timeline, TimelinePosition, fact_count, position_of};
 
@@ -61,7 +61,7 @@ impl PredicateSearch {
             return 0;
         };
         self.last_change = Some(observation.changes());
-        let holds_now = holds(&self.predicate, observation).0;
+        let holds_now = evaluate_predicate(&self.predicate, observation).holds;
         if holds_now && !self.was_true {
             self.found = Some(position_of(run));
         }

@@ -8,6 +8,7 @@ mod cached_predicate;
 mod cpu_delays;
 mod expectation_state;
 mod monitored_expectation;
+mod outcome;
 mod partial_match;
 pub(super) mod predicate_dependencies;
 mod prior_state;
@@ -18,7 +19,7 @@ mod samples;
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::api::{Kind, ObjectKey, Str};
+use crate::api::{Kind, Str};
 use crate::kernel::{OrderedMap, OrderedSet, SimTime, Span};
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
@@ -29,36 +30,11 @@ pub use cpu_delays::{CpuDelay, SlowRequests};
 use expectation_state::{ExpectationState, WindowEdge};
 use monitored_expectation::MonitoredExpectation;
 pub(crate) use monitored_expectation::Startup;
+pub use outcome::{ExpectationFailure, ExpectationOutcome};
+pub(crate) use outcome::{Failure, Outcome};
 use predicate_dependencies::StateTopic;
 pub(crate) use prior_state::PriorState;
 pub(crate) use samples::MissingSample;
-
-/// The result of one expectation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ExpectationOutcome {
-    /// The expectation was met. Holds the time at which it was met, if applicable.
-    Held(Option<SimTime>),
-    /// The expectation was violated.
-    Broken(ExpectationFailure),
-}
-
-impl ExpectationOutcome {
-    /// Whether the expectation was violated.
-    pub const fn is_broken(&self) -> bool {
-        matches!(self, ExpectationOutcome::Broken(_))
-    }
-}
-
-/// The details of a violated expectation.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExpectationFailure {
-    /// The time of the violation, or the end of the window if the condition never held.
-    pub at: SimTime,
-    /// The observed value.
-    pub seen: String,
-    /// The affected object, if it is known and not named by the expectation.
-    pub about: Option<(Kind, ObjectKey)>,
-}
 
 /// Identifies a leaf predicate by three indices: the expectation, the predicate within that expectation, and
 /// the leaf within that predicate.
@@ -245,6 +221,11 @@ impl ExpectationEvaluator {
 
     /// The outcome of every expectation if the run ended at `end`.
     pub fn verdict(&self, end: SimTime, observation: &Observation) -> Vec<ExpectationOutcome> {
+        self.outcomes_at(end, observation).iter().map(Outcome::to_public).collect()
+    }
+
+    /// Like [`ExpectationEvaluator::verdict`], with typed observed values.
+    pub(crate) fn outcomes_at(&self, end: SimTime, observation: &Observation) -> Vec<Outcome> {
         let mut judge = self.clone();
         judge.evaluate(end, observation);
         judge.process_due_window_edges(end + Span::nanos(1), observation);

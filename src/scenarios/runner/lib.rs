@@ -12,6 +12,7 @@
 //! | `final_health` `final_health_without_kubernetes` | final health checks for runs without expectations; the facts that the diagnosis shares with them |
 //! | `written_data` | whether the files and orders that pods wrote are still available |
 //! | `predicate_evaluation` `linearizability_check` | predicate evaluation; linearizability of etcd histories |
+//! | `observed_value` | what a predicate or an expectation observed |
 //! | `etcd_properties` | etcd's safety properties and their effect on the verdict |
 //! | `digest_recording` | digest recordings and divergence detection |
 //! | `sweep_measurements` | named measurements of a finished run |
@@ -59,6 +60,7 @@ mod kubectl_session;
 mod legacy_wrappers;
 mod linearizability_check;
 mod missed_steps;
+mod observed_value;
 mod operating_cost;
 mod parallel_map;
 mod predicate_across_seeds;
@@ -128,13 +130,15 @@ pub use kubectl_session::{KubectlProgress, KubectlSession};
 pub use legacy_wrappers::{Journal, UserActionEntry, evaluate_across_seeds};
 #[doc(hidden)]
 pub use missed_steps::MAY_MISS;
+#[doc(hidden)]
+pub use observed_value::{ObservedRequests, ObservedValue, OperandLabel, ReplicaCount};
 pub use operating_cost::OperatingCost;
 pub use parallel_map::each;
 #[doc(hidden)]
 pub use parallel_map::running_seed;
 pub use predicate_across_seeds::{MultiSeedEvaluation, SeedPredicateIntervals};
 #[doc(hidden)]
-pub use predicate_evaluation::access::find_grants;
+pub use predicate_evaluation::{Evaluation, access::find_grants, evaluate_predicate};
 pub use predicate_evaluation::{
     build_rbac_policy, check_access, event_matches, holds, parse_rbac_target,
 };

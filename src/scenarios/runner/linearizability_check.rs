@@ -11,6 +11,8 @@
 mod search;
 
 use crate::observe::EtcdctlOperation;
+use crate::observed_value::ObservedValue;
+use crate::predicate_evaluation::Evaluation;
 use crate::scenario::expect::predicate::Linearizable;
 use crate::wire::etcd::{EtcdRequest, NO_LEASE, PutRequest, RangeRequest, RequestOp};
 
@@ -32,7 +34,7 @@ struct KeyOperation<'h> {
 pub(super) fn check_linearizable<'h>(
     spec: &Linearizable,
     history: impl Iterator<Item = (&'h EtcdctlOperation, &'h EtcdRequest)>,
-) -> (bool, String) {
+) -> Evaluation {
     let mut calls = Vec::new();
     for (operation, request) in history {
         if !spec.without.as_ref().is_some_and(|part| operation.command.contains(part.as_str())) {
@@ -40,11 +42,17 @@ pub(super) fn check_linearizable<'h>(
         }
     }
     if calls.iter().all(|call| call.writes) {
-        return (true, "not seen".to_owned());
+        return Evaluation::new(true, ObservedValue::NotSeen);
     }
     match search::first_impossible_read(&calls) {
-        Some(read) => (false, format!("{} → {}", read.command, read.value.unwrap_or("-"))),
-        None => (true, "seen".to_owned()),
+        Some(read) => {
+            let observed = ObservedValue::ImpossibleRead {
+                command: read.command.to_owned(),
+                value: read.value.map(str::to_owned),
+            };
+            Evaluation::new(false, observed)
+        }
+        None => Evaluation::new(true, ObservedValue::Seen),
     }
 }
 
@@ -135,7 +143,7 @@ mod tests {
         };
         let requests: Vec<EtcdRequest> = history.iter().map(request).collect();
         let spec = Linearizable { key: "k".to_owned(), without: Some("--consistency=s".into()) };
-        check_linearizable(&spec, history.iter().zip(&requests)).0
+        check_linearizable(&spec, history.iter().zip(&requests)).holds
     }
 
     #[test]

@@ -12,7 +12,7 @@ use crate::scenario::plan::Plan;
 
 use super::action_journal::UserActions;
 use super::parallel_map::{each, thread_count};
-use super::predicate_evaluation::holds;
+use super::predicate_evaluation::evaluate_predicate;
 use super::run::{Run, RunOptions};
 
 /// The intervals during which a predicate held for one seed.
@@ -112,7 +112,7 @@ impl SeedRun {
         let unseen = |observation: &&Observation| self.last_change != Some(observation.changes());
         let Some(observation) = self.run.seen().filter(unseen) else { return };
         self.last_change = Some(observation.changes());
-        match (self.since, holds(predicate, observation).0) {
+        match (self.since, evaluate_predicate(predicate, observation).holds) {
             (None, true) => self.since = Some(self.run.now()),
             (Some(from), false) => {
                 self.line.held.push((from, self.run.now()));

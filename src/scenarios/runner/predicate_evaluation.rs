@@ -18,6 +18,7 @@ use crate::api::{
 use crate::cluster::ElectionGroup;
 use crate::kernel::OrderedSet;
 use crate::observe::{CommittedState, Observation, is_system_pod};
+use crate::observed_value::{ObservedValue, ReplicaCount};
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{
     EndpointsPredicate, FieldPredicate, FileContentPredicate, HasCondition, PodsPredicate,
@@ -33,14 +34,38 @@ use past_matches::WHOLE_RUN;
 pub use resource_names::parse_rbac_target;
 use short_labels::predicate_label;
 
-/// Whether a predicate holds, and the observed value.
-pub(super) type Evaluation = (bool, String);
+/// The result of a predicate.
+#[derive(Clone, Debug, Default)]
+pub struct Evaluation {
+    /// Whether the predicate is true.
+    pub holds: bool,
+    /// The value that made it true or false.
+    pub observed: ObservedValue,
+}
 
-/// The observed value of a `data` predicate that had no pod to read.
-pub(super) const NO_READY_POD: &str = "no ready pod";
+impl Evaluation {
+    pub(crate) const fn new(holds: bool, observed: ObservedValue) -> Evaluation {
+        Evaluation { holds, observed }
+    }
+
+    /// The result of a predicate whose object does not exist.
+    const fn missing() -> Evaluation {
+        Evaluation::new(false, ObservedValue::Missing)
+    }
+
+    /// The form in which the public functions return a result.
+    fn into_text(self) -> (bool, String) {
+        (self.holds, self.observed.to_string())
+    }
+}
 
 /// Returns whether `predicate` holds, with a short description of the observed value.
 pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String) {
+    evaluate_predicate(predicate, observation).into_text()
+}
+
+/// Evaluates `predicate` against the current state.
+pub fn evaluate_predicate(predicate: &Predicate, observation: &Observation) -> Evaluation {
     let model = &observation.model;
     match predicate {
         Predicate::Ready(spec) => check_replicas(spec, model, false),
@@ -53,7 +78,10 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
         Predicate::Exists(spec) => {
             let found = matching_objects(&spec.of.value, model).next().is_some()
                 || !derived_endpoints(&spec.of.value, model).is_empty();
-            (found, if found { "exists".into() } else { "missing".into() })
+            Evaluation::new(
+                found,
+                if found { ObservedValue::Exists } else { ObservedValue::Missing },
+            )
         }
         Predicate::Encrypted(spec) => check_encrypted(&spec.of.value, model),
         Predicate::Endpoints(spec) => check_endpoints(spec, model),
@@ -64,14 +92,14 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
             let found = taints.iter().any(|taint| {
                 taint.key == spec.key && spec.effect.is_none_or(|effect| effect == taint.effect)
             });
-            let names: Vec<&str> = taints.iter().map(|taint| taint.key.as_str()).collect();
-            (found, format!("taints [{}]", names.join(", ")))
+            let keys = taints.iter().map(|taint| taint.key.clone()).collect();
+            Evaluation::new(found, ObservedValue::Taints(keys))
         }
         Predicate::Cordoned(name) => {
             let cordoned = get_node(&name.value, model).is_some_and(|node| node.spec.unschedulable);
-            (cordoned, format!("unschedulable={cordoned}"))
+            Evaluation::new(cordoned, ObservedValue::Unschedulable(cordoned))
         }
-        Predicate::Can(spec) => check_access(spec, model),
+        Predicate::Can(spec) => access::evaluate_access(spec, model),
         Predicate::WhoCan(spec) => access::check_permitted_subjects(spec, model),
         Predicate::Event(filter) => {
             // Expired Events still count, and so do those of a dump, which were never written in this run.
@@ -91,7 +119,7 @@ pub fn holds(predicate: &Predicate, observation: &Observation) -> (bool, String)
         Predicate::Etcd(state) => super::etcd_properties::evaluate_state(*state, observation),
         Predicate::Audited(spec) => past_matches::find_audit_entry(spec, WHOLE_RUN, observation),
         Predicate::All(_) | Predicate::Any(_) | Predicate::Not(_) => {
-            evaluate_composite(predicate, &mut |leaf| holds(leaf, observation))
+            evaluate_composite(predicate, &mut |leaf| evaluate_predicate(leaf, observation))
         }
     }
 }
@@ -103,28 +131,38 @@ pub(super) fn evaluate_composite(
     leaf: &mut dyn FnMut(&Predicate) -> Evaluation,
 ) -> Evaluation {
     if let Predicate::Not(part) = predicate {
-        let (is_met, text) = evaluate_composite(part, leaf);
-        return (!is_met, text);
+        let result = evaluate_composite(part, leaf);
+        return Evaluation::new(!result.holds, result.observed);
     }
     let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return leaf(predicate) };
     let results: Vec<Evaluation> =
         parts.iter().map(|part| evaluate_composite(part, leaf)).collect();
-    let named = |(part, (_, text)): (&Predicate, &Evaluation)| match predicate_label(part) {
-        Some(label) => format!("`{label}`: {text}"),
-        None => text.clone(),
+    let labeled = |(part, result): (&Predicate, &Evaluation)| match predicate_label(part) {
+        Some(label) => ObservedValue::OfOperand(label, Box::new(result.observed.clone())),
+        None => result.observed.clone(),
     };
     let is_any = matches!(predicate, Predicate::Any(_));
-    match parts.iter().zip(&results).find(|(_, (is_met, _))| *is_met == is_any) {
-        Some(deciding) => (is_any, named(deciding)),
+    match parts.iter().zip(&results).find(|(_, result)| result.holds == is_any) {
+        Some(deciding) => Evaluation::new(is_any, labeled(deciding)),
         None if is_any => {
             // Alternatives that differ only in the expected value report the same observed value, so remove
             // the duplicates.
-            let mut texts: Vec<String> = parts.iter().zip(&results).map(named).collect();
-            texts.dedup();
-            (false, texts.join("; "))
+            let mut values: Vec<ObservedValue> = parts.iter().zip(&results).map(labeled).collect();
+            values.dedup();
+            Evaluation::new(false, ObservedValue::Alternatives(values))
         }
-        None => (true, "all hold".into()),
+        None => Evaluation::new(true, ObservedValue::AllHold),
     }
+}
+
+/// Whether `predicate` would hold if its leaves had these values, from left to right.
+pub(super) fn holds_with_leaves(
+    predicate: &Predicate,
+    mut values: impl Iterator<Item = bool>,
+) -> bool {
+    let mut leaf =
+        |_: &Predicate| Evaluation::new(values.next() == Some(true), ObservedValue::Nothing);
+    evaluate_composite(predicate, &mut leaf).holds
 }
 
 /// Returns the leaf predicates (the innermost operands of `all`, `any` and `not`) from left to right, each
@@ -141,7 +179,7 @@ pub(super) fn signed_leaves(predicate: &Predicate, wanted: bool) -> Vec<(&Predic
 
 /// The result of an `event` predicate.
 pub(super) fn event_result(found: bool) -> Evaluation {
-    (found, if found { "seen".into() } else { "not seen".into() })
+    Evaluation::new(found, if found { ObservedValue::Seen } else { ObservedValue::NotSeen })
 }
 
 /// Evaluates `check` on every matching object. If any object fails the check, the first failure is returned.
@@ -155,20 +193,32 @@ fn check_all_matches(
     // stale.
     let stored = matching_objects(target, model)
         .filter(|object| derived.iter().all(|other| other.meta().name != object.meta().name));
-    let mut results = stored.chain(&derived).map(|object| (object, check(object)));
-    let Some(first) = results.next() else { return (false, "missing".into()) };
-    let (object, (is_met, text)) =
-        if first.1.0 { results.find(|(_, (is_met, _))| !is_met).unwrap_or(first) } else { first };
-    (is_met, if target.is_pattern() { format!("`{}`: {text}", object.meta().name) } else { text })
+    let results = stored.chain(&derived).map(|object| (object, check(object)));
+    let Some((object, result)) = first_failure(results, |(_, result)| result.holds) else {
+        return Evaluation::missing();
+    };
+    if !target.is_pattern() {
+        return result;
+    }
+    let name = object.meta().name.clone();
+    Evaluation::new(result.holds, ObservedValue::OfObject(name, Box::new(result.observed)))
+}
+
+/// The first result that does not hold, or else the first result.
+fn first_failure<T>(mut results: impl Iterator<Item = T>, holds: impl Fn(&T) -> bool) -> Option<T> {
+    let first = results.next()?;
+    if !holds(&first) {
+        return Some(first);
+    }
+    results.find(|result| !holds(result)).or(Some(first))
 }
 
 /// Whether all matching objects are encrypted in etcd (`k8s:enc:…`).
-fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> (bool, String) {
-    let mut all =
+fn check_encrypted(target: &ObjectRef, model: &CommittedState) -> Evaluation {
+    let seals =
         matching_objects(target, model).map(|object| model.seal(target.kind, &object.key()));
-    let Some(first) = all.next() else { return (false, "missing".into()) };
-    let found = if first.is_some() { all.find(Option::is_none).unwrap_or(first) } else { first };
-    (found.is_some(), found.map_or_else(|| "readable".to_owned(), ToString::to_string))
+    let Some(seal) = first_failure(seals, Option::is_some) else { return Evaluation::missing() };
+    Evaluation::new(seal.is_some(), ObservedValue::Encryption(seal.map(ToString::to_string)))
 }
 
 /// Whether an Event matches a filter.
@@ -246,15 +296,17 @@ fn check_replicas(spec: &Replicas, model: &CommittedState, available: bool) -> E
         Some((i64::from(if available { num_available } else { ready }), i64::from(expected)))
     };
     let all: Vec<(i64, i64)> = matching_objects(target, model).filter_map(counts).collect();
-    let (have, expected) = match (all.first(), spec.replicas) {
-        (None, _) => return (false, "missing".into()),
+    let (actual, desired) = match (all.first(), spec.replicas) {
+        (None, _) => return Evaluation::missing(),
         (Some(_), Some(expected)) => (all.iter().map(|(have, _)| have).sum(), i64::from(expected)),
         (Some(first), None) => {
             *all.iter().find(|(have, expected)| have < expected).unwrap_or(first)
         }
     };
-    let word = if available { "available" } else { "ready" };
-    (have >= expected, format!("{word} {have}/{expected}"))
+    let count = ReplicaCount { actual, desired };
+    let observed =
+        if available { ObservedValue::Available(count) } else { ObservedValue::Ready(count) };
+    Evaluation::new(actual >= desired, observed)
 }
 
 fn is_ready(object: &Object) -> bool {
@@ -269,21 +321,26 @@ fn is_ready(object: &Object) -> bool {
 /// Source: kubernetes/kubectl:pkg/polymorphichelpers/rollout_status.go.
 fn check_rolled_out(object: &Object) -> Evaluation {
     if let Some(progress) = object.progress() {
-        let WorkloadProgress { wanted: expected, have, updated, available, .. } = progress;
-        let text = format!("updated {updated}/{expected}, available {available}, total {have}");
-        return (progress.rolled_out, text);
+        let WorkloadProgress { wanted, have, updated, available, .. } = progress;
+        let observed = ObservedValue::Rollout {
+            updated: ReplicaCount::new(updated, wanted),
+            available: available.into(),
+            total: have.into(),
+        };
+        return Evaluation::new(progress.rolled_out, observed);
     }
-    let Object::Deployment(deployment) = object else { return (false, "missing".into()) };
+    let Object::Deployment(deployment) = object else { return Evaluation::missing() };
     let Deployment { metadata, spec, status } = deployment.as_ref();
     let done = status.observed_generation >= metadata.generation
         && status.updated_replicas >= spec.replicas
         && status.replicas <= status.updated_replicas
         && status.available_replicas >= status.updated_replicas;
-    let text = format!(
-        "updated {}/{}, available {}, total {}",
-        status.updated_replicas, spec.replicas, status.available_replicas, status.replicas
-    );
-    (done, text)
+    let observed = ObservedValue::Rollout {
+        updated: ReplicaCount::new(status.updated_replicas, spec.replicas),
+        available: status.available_replicas.into(),
+        total: status.replicas.into(),
+    };
+    Evaluation::new(done, observed)
 }
 
 pub(super) fn is_within_bounds(
@@ -319,7 +376,8 @@ fn pod_matches(spec: &PodsPredicate, pod: &Pod) -> bool {
 }
 
 fn evaluate_pod_count(spec: &PodsPredicate, count: u64) -> Evaluation {
-    (is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)), format!("{count} pods"))
+    let fits = is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly));
+    Evaluation::new(fits, ObservedValue::Pods(count))
 }
 
 /// The model's cached count of a workload's pods, or `None` if they must be counted.
@@ -360,10 +418,11 @@ fn check_condition(spec: &HasCondition, object: &Object) -> Evaluation {
             .map(|found| (format!("{:?}", found.status), found.reason.to_string())),
         None => untyped_condition(&spec.kind, object),
     };
-    let Some((status, reason)) = found else { return (false, format!("{} unset", spec.kind)) };
-    let fits = status == format!("{:?}", spec.is)
-        && spec.reason.as_ref().is_none_or(|expected| reason == *expected);
-    (fits, format!("{}={status} ({reason})", spec.kind))
+    let fits = found.as_ref().is_some_and(|(status, reason)| {
+        *status == format!("{:?}", spec.is)
+            && spec.reason.as_ref().is_none_or(|expected| reason == expected)
+    });
+    Evaluation::new(fits, ObservedValue::Condition { kind: spec.kind.to_string(), status: found })
 }
 
 /// The status and reason of a condition on an unstructured object, such as a Gateway.
@@ -375,15 +434,13 @@ fn untyped_condition(kind: &str, object: &Object) -> Option<(String, String)> {
     Some((text("status"), text("reason")))
 }
 
-fn check_endpoints(spec: &EndpointsPredicate, model: &CommittedState) -> (bool, String) {
+fn check_endpoints(spec: &EndpointsPredicate, model: &CommittedState) -> Evaluation {
     let count = model.ready_endpoints(&service_key(&spec.service.value)) as u64;
-    (
-        is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly)),
-        format!("{count} ready endpoints"),
-    )
+    let fits = is_within_bounds(count, (spec.at_least, spec.at_most, spec.exactly));
+    Evaluation::new(fits, ObservedValue::ReadyEndpoints(count))
 }
 
-fn check_leader(election: Election, observation: &Observation) -> (bool, String) {
+fn check_leader(election: Election, observation: &Observation) -> Evaluation {
     let metrics = &observation.metrics;
     let (group, leader) = match election {
         Election::Etcd => (ElectionGroup::Etcd, metrics.raft_leader_known()),
@@ -392,28 +449,26 @@ fn check_leader(election: Election, observation: &Observation) -> (bool, String)
             (ElectionGroup::Controllers, metrics.lease_leader("kube-controller-manager"))
         }
     };
-    match leader.filter(|_| !observation.has_leader_timed_out(group)) {
-        Some(name) => (true, format!("leader {name}")),
-        None => (false, "no leader".into()),
-    }
+    let leader = leader.filter(|_| !observation.has_leader_timed_out(group));
+    Evaluation::new(leader.is_some(), ObservedValue::Leader(leader.map(|name| name.to_string())))
 }
 
 /// Checks a file's contents in every ready pod and reports the first mismatch.
-fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> (bool, String) {
+fn check_file_data(spec: &FileContentPredicate, observation: &Observation) -> Evaluation {
     let pods = pods_of(&spec.of.value, &observation.model);
     let container = spec.container.as_deref();
-    let mut all = pods.into_iter().filter(|pod| pod.is_ready()).map(|pod| {
+    let results = pods.into_iter().filter(|pod| pod.is_ready()).map(|pod| {
         let found = observation.disks.read(&observation.model, (pod, container), &spec.path);
         let is_met =
             found.is_some_and(|text| spec.is.as_ref().is_none_or(|expected| *text == expected.0));
-        let text = found.map_or_else(|| "no such file".to_owned(), |text| format!("{text:?}"));
-        (is_met, format!("{}: {text}", pod.metadata.name))
+        let content = found.map(|text| text.to_string());
+        Evaluation::new(is_met, ObservedValue::File { pod: pod.metadata.name.clone(), content })
     });
-    let Some(first) = all.next() else { return (false, NO_READY_POD.into()) };
-    if first.0 { all.find(|(is_met, _)| !is_met).unwrap_or(first) } else { first }
+    first_failure(results, |result| result.holds)
+        .unwrap_or(Evaluation::new(false, ObservedValue::NoReadyPod))
 }
 
 fn check_field(spec: &FieldPredicate, object: &Object) -> Evaluation {
-    let (is_equal, text) = spec.compare(&object.to_json());
-    (is_equal, format!("{} = {text}", spec.path.value))
+    let (is_equal, value) = spec.compare(&object.to_json());
+    Evaluation::new(is_equal, ObservedValue::Field { path: spec.path.value.to_string(), value })
 }

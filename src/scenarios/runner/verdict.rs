@@ -45,6 +45,7 @@ use super::final_health::{
 use super::final_health_without_kubernetes::{HostFailure, host_failures};
 use super::judge::ExpectationOutcome;
 use super::missed_steps::StepFindings;
+use super::observed_value::ObservedValue;
 use super::run::Run;
 use super::unfinished_drains::{self, UnfinishedDrain};
 pub use assumptions::Assumption;
@@ -144,6 +145,8 @@ pub struct Verdict {
     #[doc(hidden)]
     pub ignored: Vec<VerdictCause>,
     ignored_names: Vec<String>,
+    /// What each expectation observed when it was violated, in plan order.
+    observed_values: Vec<ObservedValue>,
 }
 
 impl Verdict {
@@ -153,6 +156,12 @@ impl Verdict {
         let found = self.reasons.get(self.reasons.partition_point(is_earlier));
         let found = found.filter(|reason| reason.cause == VerdictCause::Expectation(number));
         found.map_or(VerdictStatus::Passed, |reason| reason.status)
+    }
+
+    /// The value that violated the expectation at index `number`.
+    #[doc(hidden)]
+    pub fn observed_value(&self, number: usize) -> &ObservedValue {
+        self.observed_values.get(number).unwrap_or(&ObservedValue::Nothing)
     }
 
     /// The unsimulated features that could change the result.
@@ -180,9 +189,10 @@ impl Verdict {
     pub(super) fn evaluate(
         run: &Run,
         outcomes: &[ExpectationOutcome],
+        observed_values: Vec<ObservedValue>,
         violations: &[InvariantViolation],
     ) -> Verdict {
-        let mut verdict = Verdict::without_reasons(run);
+        let mut verdict = Verdict { observed_values, ..Verdict::without_reasons(run) };
         let mut unanswered = OrderedMap::new();
         let mut unknown = OrderedSet::new();
         let mut caveats = CaveatSelector::new(run.plan()).restricted_to(run);
@@ -200,7 +210,8 @@ impl Verdict {
             let is_open = pending.is_some() || missing.is_some() || empty.contains(&number);
             let status = if is_open { VerdictStatus::Inconclusive } else { status };
             verdict.add_reason(status, VerdictCause::Expectation(number));
-            let remark = empty_expectations::find_remark(run, number, outcome, status);
+            let observed = verdict.observed_value(number);
+            let remark = empty_expectations::find_remark(run, number, outcome, observed, status);
             verdict.remarks.extend(remark.map(VerdictCause::Untested));
             unanswered.extend(pending);
             unknown.extend(missing);
@@ -255,6 +266,7 @@ impl Verdict {
             assumptions: assumptions::collect_assumptions(run),
             ignored: Vec::new(),
             ignored_names: run.plan().ignored_names(),
+            observed_values: Vec::new(),
         }
     }
 

@@ -19,7 +19,7 @@ pub fn failures_to_diagnose<'r>(
 
 /// Whether the expectation at index `number` is unmet in its `lost_at_least` or `endpoints(exactly: 0)`.
 pub fn lacks_outage(number: usize, run: &Run, report: &RunReport) -> bool {
-    let (Some(expected), Some(ExpectationOutcome::Broken(failure))) =
+    let (Some(expected), Some(ExpectationOutcome::Broken(_))) =
         (run.plan().expect.get(number), report.outcomes.get(number))
     else {
         return false;
@@ -28,8 +28,8 @@ pub fn lacks_outage(number: usize, run: &Run, report: &RunReport) -> bool {
     match &expected.value {
         // Another bound of the same expectation may be the unmet one.
         Expectation::Requests(spec) => {
-            let lost = failure.seen.split(", ").find_map(|part| part.strip_prefix("lost "));
-            lost.and_then(|lost| lost.parse().ok()) < spec.lost_at_least
+            let requests = report.verdict.observed_value(number).requests();
+            requests.map(|requests| requests.lost) < spec.lost_at_least
         }
         Expectation::Always(spec) => requires_no_endpoints(&spec.that),
         Expectation::Eventually(spec) | Expectation::Settles(spec) => {

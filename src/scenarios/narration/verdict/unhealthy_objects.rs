@@ -5,8 +5,8 @@ use crate::client_names::client_name;
 use crate::observe::CommittedState;
 use crate::overloaded_pods::{OverloadedPods, degradation_of};
 use crate::runner::{
-    HostFailure, JobObstacle, MissingReference, PodDegradation, Run, UnhealthyReason, closed_port,
-    job_obstacle,
+    HostFailure, JobObstacle, MissingReference, ObservedValue, PodDegradation, ReplicaCount, Run,
+    UnhealthyReason, closed_port, job_obstacle,
 };
 use crate::simulation_texts::verdict::VerdictText;
 use crate::simulation_texts::{Key as _, Lang};
@@ -116,16 +116,19 @@ pub(crate) fn describe_unhealthy(
             of_pod(key, VerdictText::Unnoticed.fill(lang, &[("node", node)]))
         }
         UnhealthyReason::Unheeded => VerdictText::Unheeded.text(lang).to_owned(),
-        UnhealthyReason::TooFew { ready, wanted } => {
-            observed_values::describe_observed(&format!("ready {ready}/{wanted}"), lang)
-        }
+        UnhealthyReason::TooFew { ready, wanted } => observed_values::describe_value(
+            &ObservedValue::Ready(ReplicaCount::new(*ready, *wanted)),
+            lang,
+        ),
         UnhealthyReason::GaveUp(reason) => {
             VerdictText::GaveUp.fill(lang, &[("why", reason.as_str())])
         }
         UnhealthyReason::Closed(port) => {
             VerdictText::NobodyListens.fill(lang, &[("port", port.to_string().as_str())])
         }
-        UnhealthyReason::Nobody => observed_values::describe_observed("0 ready endpoints", lang),
+        UnhealthyReason::Nobody => {
+            observed_values::describe_value(&ObservedValue::ReadyEndpoints(0), lang)
+        }
         UnhealthyReason::NoNode => {
             let count = model.count(Kind::Node).to_string();
             VerdictText::NoNode.fill(lang, &[("count", count)])

@@ -29,7 +29,8 @@ use crate::scenario::expect::guarantee::Property;
 use crate::scenario::plan::Plan;
 use crate::wire::Note;
 
-use super::judge::{ExpectationFailure, ExpectationOutcome};
+use super::judge::{Failure, Outcome};
+use super::observed_value::ObservedValue;
 
 /// The state that the checkers read.
 #[derive(Clone, Copy)]
@@ -61,7 +62,7 @@ struct GuaranteeWindow {
     from: SimTime,
     until: SimTime,
     is_open: bool,
-    broken: Option<ExpectationFailure>,
+    broken: Option<Failure>,
 }
 
 /// The guarantees of one run, with the history that their checkers keep.
@@ -234,7 +235,7 @@ impl GuaranteeMonitor {
         &self,
         sim: &Sim<Cluster>,
         observation: &Observation,
-        outcomes: &mut [ExpectationOutcome],
+        outcomes: &mut [Outcome],
     ) {
         let view = cluster_view(sim, observation);
         for window in &self.windows {
@@ -244,7 +245,7 @@ impl GuaranteeMonitor {
                 .flatten();
             let found = window.broken.clone().or(late.map(|breach| to_failure(view.now, breach)));
             if let Some(outcome) = outcomes.get_mut(window.number) {
-                *outcome = found.map_or(ExpectationOutcome::Held(None), ExpectationOutcome::Broken);
+                *outcome = found.map_or(Outcome::Held(None), Outcome::Broken);
             }
         }
     }
@@ -275,11 +276,8 @@ fn cluster_view<'r>(sim: &'r Sim<Cluster>, observation: &'r Observation) -> Clus
     ClusterView { model: &observation.model, world: sim.world(), now: sim.now() }
 }
 
-fn to_failure(
-    at: SimTime,
-    GuaranteeViolation { object, observed: observation }: GuaranteeViolation,
-) -> ExpectationFailure {
-    ExpectationFailure { at, seen: observation, about: Some(object) }
+fn to_failure(at: SimTime, GuaranteeViolation { object, observed }: GuaranteeViolation) -> Failure {
+    Failure { at, observed: ObservedValue::ViolatedGuarantee(observed), about: Some(object) }
 }
 
 fn downcast_to_pod(object: Option<&Object>) -> Option<&Pod> {

@@ -6,10 +6,12 @@ use crate::api::{Object, Str};
 use crate::kernel::SimTime;
 use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, ObjectChange, Observation};
+use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::incremental_counts::MatchCount;
 use crate::predicate_evaluation::past_matches::{evaluate_audit_event, evaluate_within};
 use crate::predicate_evaluation::{
-    Evaluation, NO_READY_POD, evaluate_composite, event_matches, event_result, holds, signed_leaves,
+    Evaluation, evaluate_composite, evaluate_predicate, event_matches, event_result,
+    holds_with_leaves, signed_leaves,
 };
 use crate::scenario::expect::predicate::Predicate;
 
@@ -84,14 +86,11 @@ impl CachedPredicate {
     ) -> Option<Str> {
         let first = |leaf: &mut CachedLeaf| leaf.fitting.as_mut()?.first(observation);
         let name = self.leaves.iter_mut().find_map(first)?;
-        let mut results = self
+        let results = self
             .leaves
             .iter_mut()
-            .map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).0);
-        let (holds, _) = evaluate_composite(&self.predicate, &mut |_| {
-            (results.next() == Some(true), String::new())
-        });
-        (holds != wanted).then_some(name)
+            .map(|leaf| first(leaf).is_some() || leaf.evaluate(observation).holds);
+        (holds_with_leaves(&self.predicate, results) != wanted).then_some(name)
     }
 
     /// Forgets what was evaluated before the window.
@@ -126,8 +125,8 @@ impl CachedLeaf {
         let counted = self.tally.and_then(|tally| tally.evaluate_from_counts(&self.predicate));
         let result = counted
             .or_else(|| evaluate_within(&self.predicate, (self.since?, SimTime::MAX), observation))
-            .unwrap_or_else(|| holds(&self.predicate, observation));
-        self.has_read_a_pod |= result.1 != NO_READY_POD;
+            .unwrap_or_else(|| evaluate_predicate(&self.predicate, observation));
+        self.has_read_a_pod |= result.observed != ObservedValue::NoReadyPod;
         self.result.insert(result).clone()
     }
 
@@ -178,7 +177,7 @@ impl CachedLeaf {
     /// Stores the result of a predicate that can never become false again after it is true. Returns `true`
     /// the first time the result is stored.
     fn latch_result(&mut self, result: Evaluation) -> bool {
-        let is_new = self.result.as_ref().is_none_or(|(holds, _)| !holds);
+        let is_new = self.result.as_ref().is_none_or(|result| !result.holds);
         if is_new {
             self.result = Some(result);
         }

@@ -6,8 +6,9 @@ use crate::api::{ObjectKey, Str};
 use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::FinishedRequest;
+use crate::observed_value::ObservedValue;
 use crate::operating_cost::OperatingCost;
-use crate::predicate_evaluation::event_matches;
+use crate::predicate_evaluation::{Evaluation, event_matches};
 use crate::scenario::expect::count::{Count, Events};
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::scenario::scalar_types::Duration;
@@ -16,7 +17,7 @@ use crate::scenario::syntax_tree::spanned::Spanned;
 use super::cached_predicate::CachedPredicate;
 use super::provisional_result::{PendingUpdates, ProvisionalResult};
 use super::requests_expectation::RequestCounters;
-use super::{ExpectationFailure, ExpectationOutcome, SlowRequests};
+use super::{Failure, Outcome, SlowRequests};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WindowEdge {
@@ -34,12 +35,12 @@ pub(super) struct ExpectationState {
     pub(super) predicates: Vec<CachedPredicate>,
     pub(super) is_open: bool,
     /// The outcome, once it is final.
-    decided: Option<ExpectationOutcome>,
+    decided: Option<Outcome>,
     /// The time since which each predicate has been true. For a `before` expectation, this is the time at
     /// which the predicate first became true.
     since: [Option<SimTime>; 2],
     /// When the predicate last started failing, and the last value observed while failing.
-    failing: (SimTime, String),
+    failing: (SimTime, ObservedValue),
     pub(super) counters: RequestCounters,
     /// The result of an `eventually` expectation while a command in flight can still invalidate it.
     provisional: Option<ProvisionalResult>,
@@ -82,7 +83,7 @@ impl ExpectationState {
             is_open: false,
             decided: None,
             since: [None; 2],
-            failing: (start, String::new()),
+            failing: (start, ObservedValue::Nothing),
             counters: RequestCounters::default(),
             provisional: None,
             pending_updates: PendingUpdates::default(),
@@ -157,7 +158,7 @@ impl ExpectationState {
     }
 
     pub(super) fn has_held(&self) -> bool {
-        matches!(self.decided, Some(ExpectationOutcome::Held(_)))
+        matches!(self.decided, Some(Outcome::Held(_)))
     }
 
     /// Whether the expectation is certain to fail, regardless of what happens after `now`.
@@ -173,7 +174,7 @@ impl ExpectationState {
             // That failure is final, because the count cannot decrease.
             Expectation::Count(_) => matches!(
                 self.outcome(now, observation),
-                ExpectationOutcome::Broken(ExpectationFailure { about: Some(_), .. })
+                Outcome::Broken(Failure { about: Some(_), .. })
             ),
             Expectation::Always(_)
             | Expectation::Never(_)
@@ -209,7 +210,7 @@ impl ExpectationState {
 
     pub(super) fn evaluate(&mut self, now: SimTime, observation: &Observation) {
         let Some(watch) = self.predicates.first_mut() else { return };
-        let (holds, text) = watch.evaluate(observation);
+        let Evaluation { holds, observed } = watch.evaluate(observation);
         if let Some(result) = &self.provisional {
             if result.is_final(observation) {
                 self.provisional = None;
@@ -219,7 +220,7 @@ impl ExpectationState {
             }
             (self.decided, self.provisional) = (None, None);
             if now > self.end {
-                self.decided = Some(violation_outcome(self.end, text));
+                self.decided = Some(Outcome::violated(self.end, observed));
                 return;
             }
         }
@@ -227,14 +228,14 @@ impl ExpectationState {
             Expectation::Always(_) | Expectation::Never(_) => {
                 let wanted = matches!(self.expectation.as_ref(), Expectation::Always(_));
                 if holds != wanted {
-                    self.decided = Some(violation_outcome(now, text));
+                    self.decided = Some(Outcome::violated(now, observed));
                 } else if self.partial_match.is_none() {
                     self.partial_match =
                         watch.find_partial_match(wanted, observation).map(|name| (now, name));
                 }
             }
             Expectation::Eventually(_) if holds => {
-                self.decided = Some(ExpectationOutcome::Held(Some(now)));
+                self.decided = Some(Outcome::Held(Some(now)));
                 self.provisional = ProvisionalResult::new(now, watch, observation);
                 self.pending_updates = PendingUpdates::new(watch, observation);
             }
@@ -249,11 +250,13 @@ impl ExpectationState {
             }
             Expectation::Eventually(_) | Expectation::Settles(_) => {
                 let began = if self.since[0].take().is_some() { now } else { self.failing.0 };
-                self.failing = (began, text);
+                self.failing = (began, observed);
             }
             Expectation::Before(_) => {
-                let second =
-                    self.predicates.last_mut().is_some_and(|second| second.evaluate(observation).0);
+                let second = self
+                    .predicates
+                    .last_mut()
+                    .is_some_and(|second| second.evaluate(observation).holds);
                 for (since, holds) in self.since.iter_mut().zip([holds, second]) {
                     *since = since.or(holds.then_some(now));
                 }
@@ -269,49 +272,42 @@ impl ExpectationState {
     }
 
     /// The outcome if the run ended at `now`.
-    pub(super) fn outcome(&self, now: SimTime, observation: &Observation) -> ExpectationOutcome {
+    pub(super) fn outcome(&self, now: SimTime, observation: &Observation) -> Outcome {
         if let Some(decided) = &self.decided {
             return decided.clone();
         }
         let at = self.end.min(now);
         let (failed_at, last_seen) = &self.failing;
         match self.expectation.as_ref() {
-            Expectation::Always(_) | Expectation::Never(_) => ExpectationOutcome::Held(None),
-            Expectation::Eventually(_) => violation_outcome(at, last_seen.clone()),
+            Expectation::Always(_) | Expectation::Never(_) => Outcome::Held(None),
+            Expectation::Eventually(_) => Outcome::violated(at, last_seen.clone()),
             Expectation::Settles(_) => match self.since[0].filter(|since| *since <= self.end) {
-                Some(since) => ExpectationOutcome::Held(Some(since)),
-                None => violation_outcome(at.max(*failed_at).min(now), last_seen.clone()),
+                Some(since) => Outcome::Held(Some(since)),
+                None => Outcome::violated(at.max(*failed_at).min(now), last_seen.clone()),
             },
             Expectation::Before(_) => match self.since {
-                [Some(first), Some(second)] if first <= second => {
-                    ExpectationOutcome::Held(Some(first))
-                }
-                [first, second] => {
-                    let text = |at: Option<SimTime>| at.map_or("-".into(), |at| at.to_string());
-                    violation_outcome(at, format!("first: {}, then: {}", text(first), text(second)))
-                }
+                [Some(first), Some(second)] if first <= second => Outcome::Held(Some(first)),
+                [first, then] => Outcome::violated(at, ObservedValue::Order { first, then }),
             },
             Expectation::Count(spec) => check_event_count(spec, (self.start, at), observation),
-            Expectation::Requests(spec) => self
-                .counters
-                .describe_violation(spec)
-                .map_or(ExpectationOutcome::Held(None), |text| violation_outcome(at, text)),
+            Expectation::Requests(spec) => match self.counters.find_violation(spec) {
+                Some(requests) => {
+                    Outcome::violated(at, ObservedValue::Requests(Box::new(requests)))
+                }
+                None => Outcome::Held(None),
+            },
             // Guarantees also need node state, so `Run` overwrites this placeholder.
-            Expectation::Guarantee(_) => violation_outcome(at, "not seen".to_owned()),
+            Expectation::Guarantee(_) => Outcome::violated(at, ObservedValue::NotSeen),
             Expectation::Upkeep(spec) => {
                 let cost = OperatingCost::of(observation, at);
                 if cost.satisfies(spec) {
-                    ExpectationOutcome::Held(None)
+                    Outcome::Held(None)
                 } else {
-                    violation_outcome(at, cost.to_string())
+                    Outcome::violated(at, ObservedValue::Upkeep(Box::new(cost)))
                 }
             }
         }
     }
-}
-
-fn violation_outcome(at: SimTime, observed: String) -> ExpectationOutcome {
-    ExpectationOutcome::Broken(ExpectationFailure { at, seen: observed, about: None })
 }
 
 /// Checks the number of matching Events. Too many Events are reported at the time of the Event that exceeds
@@ -320,7 +316,7 @@ fn check_event_count(
     spec: &Count,
     (start, end): (SimTime, SimTime),
     observation: &Observation,
-) -> ExpectationOutcome {
+) -> Outcome {
     let Events::Event(filter) = &spec.of;
     let count =
         observation.metrics.events_between(start, end, |event| event_matches(filter, event));
@@ -328,18 +324,20 @@ fn check_event_count(
         && spec.at_most.is_none_or(|max| count <= max)
         && spec.exactly.is_none_or(|exactly| count == exactly);
     if fits {
-        return ExpectationOutcome::Held(None);
+        return Outcome::Held(None);
     }
     let max = spec.at_most.or(spec.exactly).filter(|max| count > *max);
     let beyond = max.and_then(|max| {
         observation.metrics.event_beyond(max, (start, end), |event| event_matches(filter, event))
     });
-    let Some((at, event)) = beyond else { return violation_outcome(end, count.to_string()) };
+    let Some((at, event)) = beyond else {
+        return Outcome::violated(end, ObservedValue::Events(count));
+    };
     let object = &event.involved_object;
     let key = ObjectKey::new(object.namespace.as_str(), object.name.as_str());
-    ExpectationOutcome::Broken(ExpectationFailure {
+    Outcome::Broken(Failure {
         at,
-        seen: count.to_string(),
+        observed: ObservedValue::Events(count),
         about: Some((object.kind, key)),
     })
 }

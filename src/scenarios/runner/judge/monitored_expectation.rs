@@ -8,7 +8,7 @@ use crate::observe::invalidation_journal::JournalEntry;
 use crate::observe::{CommittedState, LoadSamples, Observation};
 use crate::operating_cost::OperatingCost;
 use crate::predicate_evaluation::past_matches::evaluate_within;
-use crate::predicate_evaluation::{evaluate_composite, holds, signed_leaves};
+use crate::predicate_evaluation::{evaluate_predicate, holds_with_leaves, signed_leaves};
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::upkeep::Upkeep;
@@ -107,7 +107,7 @@ impl MonitoredExpectation {
             other.evaluate(now, observation);
         }
         if self.is_followed() {
-            let (holds, _) = self.state.predicates[0].evaluate(observation);
+            let holds = self.state.predicates[0].evaluate(observation).holds;
             self.prior.update(now, holds, self.state.is_open);
             if self.startup == Startup::Unmet && holds == self.wanted() {
                 self.startup = Startup::Met(now);
@@ -156,7 +156,7 @@ impl MonitoredExpectation {
         if !self.prior.is_followed() {
             predicate.invalidate();
         }
-        self.prior.before_step(now, predicate.evaluate(observation).0);
+        self.prior.before_step(now, predicate.evaluate(observation).holds);
     }
 
     /// Whether the leaf is about the past and is true, but had no match from the window's start to `end`.
@@ -167,7 +167,7 @@ impl MonitoredExpectation {
         observation: &Observation,
     ) -> bool {
         let within = evaluate_within(leaf, (self.state.start, end), observation);
-        within.is_some_and(|(is_found, _)| !is_found) && holds(leaf, observation).0
+        within.is_some_and(|result| !result.holds) && evaluate_predicate(leaf, observation).holds
     }
 
     fn record_samples(&mut self, now: SimTime, observation: &Observation) {
@@ -237,9 +237,8 @@ impl MonitoredExpectation {
         let leaves = signed_leaves(predicate, value);
         let is_earlier =
             |leaf: &Predicate| self.is_unrepeated_match(leaf, self.state.end, observation);
-        let mut values = leaves.iter().map(|(leaf, needed)| is_earlier(leaf) || !needed);
-        let (alone, _) =
-            evaluate_composite(predicate, &mut |_| (values.next() == Some(true), String::new()));
+        let values = leaves.iter().map(|(leaf, needed)| is_earlier(leaf) || !needed);
+        let alone = holds_with_leaves(predicate, values);
         let (leaf, _) = leaves.iter().find(|(leaf, needed)| *needed && is_earlier(leaf))?;
         (alone == value).then_some(*leaf)
     }

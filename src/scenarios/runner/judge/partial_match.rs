@@ -8,7 +8,9 @@ use crate::api::{Kind, Str};
 use crate::kernel::OrderedSet;
 use crate::observe::Observation;
 use crate::observe::invalidation_journal::JournalEntry;
-use crate::predicate_evaluation::{derived_endpoints, holds, matching_objects, pods_of};
+use crate::predicate_evaluation::{
+    derived_endpoints, evaluate_predicate, matching_objects, pods_of,
+};
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::scalar_types::ObjectRef;
 
@@ -98,7 +100,7 @@ impl FittingMatches {
             let target = universal_target(&mut self.single)?;
             target.name = name.to_string();
             target.kind = if reads_pods { Kind::Pod } else { target.kind };
-            if holds(&self.single, observation).0 {
+            if evaluate_predicate(&self.single, observation).holds {
                 self.fitting.insert(name);
             } else {
                 self.fitting.remove(&name);

@@ -7,6 +7,7 @@ use crate::api::Str;
 use crate::kernel::{OrderedMap, OrderedSet, Span};
 use crate::observe::invalidation_journal::FinishedRequest;
 use crate::observe::{LatencyHistogram, Observation};
+use crate::observed_value::ObservedRequests;
 use crate::scenario::expect::requests::Requests;
 
 use super::cpu_delays::{CpuDelays, SlowRequests};
@@ -84,7 +85,7 @@ impl RequestCounters {
         let near = others.near_at_least.take().map(|_| "near_at_least");
         let latency = others.p99_at_most.take_if(|_| self.latencies.is_empty());
         let bound = pods.or(near).or(latency.map(|_| "p99_at_most"))?;
-        self.describe_violation(&others).is_none().then_some(MissingSample::Answer(bound))
+        self.find_violation(&others).is_none().then_some(MissingSample::Answer(bound))
     }
 
     pub(super) fn has_lost_too_many(&self, spec: &Requests) -> bool {
@@ -139,18 +140,16 @@ impl RequestCounters {
         })
     }
 
-    /// Formats the highest 99th percentile latency of all clients. The histogram rounds it up, so it is
-    /// capped at `met_bound`, a latency limit that the requests are known to have met.
-    fn format_p99(&self, met_bound: Option<Span>) -> String {
-        let clients = || self.latencies.values();
-        let p99 = clients().filter_map(|client| client.histogram.percentile(99)).max();
-        let Some(p99) = p99 else { return "-".into() };
-        let is_timeout = clients().any(|client| client.reaches_p99(client.timed_out));
-        format!("{}{}", if is_timeout { ">" } else { "" }, p99.min(met_bound.unwrap_or(p99)))
+    /// The highest 99th percentile latency of all clients. The histogram rounds it up, so it is capped at
+    /// `met_bound`, a latency limit that the requests are known to have met.
+    fn p99(&self, met_bound: Option<Span>) -> Option<Span> {
+        let p99 =
+            self.latencies.values().filter_map(|client| client.histogram.percentile(99)).max()?;
+        Some(p99.min(met_bound.unwrap_or(p99)))
     }
 
-    /// Describes the requests if they violate a bound.
-    pub(super) fn describe_violation(&self, spec: &Requests) -> Option<String> {
+    /// Returns the counts of the requests if they violate a bound.
+    pub(super) fn find_violation(&self, spec: &Requests) -> Option<ObservedRequests> {
         let (served, lost, near) = (self.served, self.lost, self.node_local);
         let pods = self.pods.len() as u64;
         let share_of = |part: u64, all: u64| (part * 1_000_000).checked_div(all);
@@ -171,17 +170,17 @@ impl RequestCounters {
         if holds {
             return None;
         }
-        let p99 = self.format_p99(spec.p99_at_most.filter(|_| is_fast).map(|max| max.0));
-        let mut text = format!("served {served}, lost {lost}, p99 {p99}");
-        if spec.pods_at_most.or(spec.pods_at_least).is_some() {
-            text.push_str(&format!(", pods {pods}"));
-        }
-        if spec.near_at_least.is_some() {
-            text.push_str(&format!(", near {near}"));
-        }
-        if let Some((served, lost)) = self.at_end.filter(|(_, earlier)| *earlier < lost) {
-            text.push_str(&format!(", by the end {served}/{lost}"));
-        }
-        Some(text)
+        Some(ObservedRequests {
+            served,
+            lost,
+            p99: self.p99(spec.p99_at_most.filter(|_| is_fast).map(|max| max.0)),
+            is_p99_timeout: self
+                .latencies
+                .values()
+                .any(|client| client.reaches_p99(client.timed_out)),
+            pods: spec.pods_at_most.or(spec.pods_at_least).map(|_| pods),
+            node_local: spec.near_at_least.map(|_| near),
+            at_end: self.at_end.filter(|(_, lost_by_the_end)| *lost_by_the_end < lost),
+        })
     }
 }

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use crate::kernel::SimTime;
 use crate::observe::{LoadSamples, Observation};
-use crate::predicate_evaluation::{evaluate_composite, holds, signed_leaves};
+use crate::observed_value::ObservedValue;
+use crate::predicate_evaluation::{evaluate_predicate, holds_with_leaves, signed_leaves};
 use crate::scenario::expect::predicate::{EtcdState, Predicate};
 use crate::wire::etcd_properties::Property;
 
@@ -44,12 +45,12 @@ impl SampleCheck<'_> {
             let property = spec.property.as_ref().and_then(|name| Property::named(&name.value));
             let samples = load_samples(self.observation);
             property.and_then(|property| samples.of_property(property)) == Some(0)
-                && holds(predicate, self.observation).0
+                && evaluate_predicate(predicate, self.observation).holds
         } else if let Predicate::Etcd(EtcdState::Serving) = predicate {
             !load_samples(self.observation).has_tried_serving_since(self.at_opening)
-                && !holds(predicate, self.observation).0
+                && !evaluate_predicate(predicate, self.observation).holds
         } else if let Predicate::Linearizable(_) = predicate {
-            holds(predicate, self.observation).1 == "not seen"
+            evaluate_predicate(predicate, self.observation).observed == ObservedValue::NotSeen
         } else if let Predicate::Data(_) = predicate {
             // `data` also claims that a pod is ready, so it rightly fails without one.
             !self.is_broken && !leaf.has_read_a_pod
@@ -70,8 +71,10 @@ impl SampleCheck<'_> {
             return None;
         }
         let signed = signed_leaves(&cached.predicate, wanted);
-        let mut values: Vec<bool> =
-            signed.iter().map(|(leaf, _)| holds(leaf, self.observation).0).collect();
+        let mut values: Vec<bool> = signed
+            .iter()
+            .map(|(leaf, _)| evaluate_predicate(leaf, self.observation).holds)
+            .collect();
         let is_deciding = |index: &usize| {
             is_empty[*index] && (values[*index] != signed[*index].1) == self.is_broken
         };
@@ -83,10 +86,7 @@ impl SampleCheck<'_> {
                 values[index] = *wanted;
             }
         }
-        let mut values = values.into_iter();
-        let (best, _) = evaluate_composite(&cached.predicate, &mut |_| {
-            (values.next() == Some(true), String::new())
-        });
+        let best = holds_with_leaves(&cached.predicate, values.into_iter());
         (!self.is_broken || best == wanted).then(|| cached.leaves[deciding].predicate.clone())
     }
 }

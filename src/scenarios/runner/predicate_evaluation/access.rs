@@ -4,6 +4,7 @@ use crate::api::rbac::{RbacPolicy, RbacUser, RoleBinding};
 use crate::api::{Kind, Object, Str};
 use crate::kernel::OrderedSet;
 use crate::observe::CommittedState;
+use crate::observed_value::ObservedValue;
 use crate::scenario::expect::predicate::{AccessCheck, WhoCan};
 use crate::scenario::expect::subject::Subject;
 
@@ -26,6 +27,10 @@ fn resolve<'a>(resource: &'a str, model: &'a CommittedState) -> ResolvedTarget<'
 ///
 /// Source of the groups: kubernetes/apiserver:pkg/endpoints/filters/impersonation.go.
 pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String) {
+    evaluate_access(spec, model).into_text()
+}
+
+pub(super) fn evaluate_access(spec: &AccessCheck, model: &CommittedState) -> Evaluation {
     const MASTERS: &str = "system:masters";
     let subject = Subject::read(&spec.user);
     let user = subject.user_name().unwrap_or_default();
@@ -34,7 +39,7 @@ pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String
         groups.push(name.into());
     }
     if groups.iter().any(|group| group == MASTERS) {
-        return (true, format!("yes: {MASTERS}"));
+        return Evaluation::new(true, ObservedValue::Grant(Some(MASTERS.to_owned())));
     }
     if let Subject::ServiceAccount { namespace, .. } = subject {
         groups.extend([
@@ -51,7 +56,7 @@ pub fn check_access(spec: &AccessCheck, model: &CommittedState) -> (bool, String
     let (policy, caller) = (build_rbac_policy(model), RbacUser { name: &user, groups: &groups });
     let found =
         policy.allows(caller, resolved.scope(&spec.namespace), (&spec.verb, resolved.target));
-    (found.is_some(), found.map_or("no".to_owned(), |binding| format!("yes: {binding}")))
+    Evaluation::new(found.is_some(), ObservedValue::Grant(found.map(|binding| binding.to_string())))
 }
 
 /// Every subject that has a permission, with the binding that grants it.
@@ -72,7 +77,7 @@ pub(super) fn check_permitted_subjects(spec: &WhoCan, model: &CommittedState) ->
         found.iter().map(|(subject, _)| Subject::read(subject).to_string()).collect();
     let expected: OrderedSet<String> =
         spec.are.iter().map(|subject| Subject::read(subject).to_string()).collect();
-    (found == expected, found.into_iter().collect::<Vec<_>>().join(", "))
+    Evaluation::new(found == expected, ObservedValue::Subjects(found.into_iter().collect()))
 }
 
 /// The name of a group that is written as `dev` or `group/dev`.

@@ -5,6 +5,7 @@
 
 use crate::api::{Kind, Object, Pod, Resource as _};
 use crate::observe::{CommittedState, ObjectChange, is_system_pod};
+use crate::observed_value::{ObservedValue, ReplicaCount};
 use crate::scenario::expect::predicate::{PodsPredicate, Predicate, Replicas};
 
 use super::{Evaluation, evaluate_pod_count, get_object, is_ready, pod_matches};
@@ -29,7 +30,8 @@ impl MatchCount {
     /// The result of `ready` or `available` over pods or nodes.
     pub(super) fn evaluate_readiness(self, spec: &Replicas) -> Evaluation {
         let desired = spec.replicas.map_or(self.selected.max(1), u64::from);
-        (self.matching >= desired, format!("ready {}/{desired}", self.matching))
+        let count = ReplicaCount::new(self.matching.cast_signed(), desired.cast_signed());
+        Evaluation::new(self.matching >= desired, ObservedValue::Ready(count))
     }
 
     /// The kind that a predicate counts, if it can be counted incrementally.

@@ -2,6 +2,7 @@
 
 use crate::kernel::SimTime;
 use crate::observe::Observation;
+use crate::observed_value::ObservedValue;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::{Audited, CommandOutputPredicate, Predicate};
 use crate::scenario::expect::subject::Subject;
@@ -43,7 +44,7 @@ pub(super) fn find_audit_entry(
 ) -> Evaluation {
     let mut entries = observation.trail.iter().filter(|(at, _)| (start..=end).contains(at));
     let found = entries.find_map(|(_, event)| evaluate_audit_event(spec, event));
-    found.unwrap_or_else(|| (false, "no such entry".into()))
+    found.unwrap_or(Evaluation::new(false, ObservedValue::NoAuditEntry))
 }
 
 /// Whether the subject sent the request, or was impersonated in it.
@@ -63,7 +64,15 @@ pub(crate) fn evaluate_audit_event(spec: &Audited, event: &AuditEvent) -> Option
         && spec.of.as_ref().is_none_or(|target| target.value.matches(event.kind, namespace, name))
         && spec.code.is_none_or(|code| code == event.code)
         && spec.user.as_ref().is_none_or(|subject| is_caller(subject, event));
-    fits.then(|| (true, format!("{} {} {name}", event.user, event.verb)))
+    if !fits {
+        return None;
+    }
+    let entry = ObservedValue::AuditEntry {
+        user: event.user.to_string(),
+        verb: event.verb.to_string(),
+        name: name.clone(),
+    };
+    Some(Evaluation::new(true, entry))
 }
 
 /// Whether a command got the expected response. Otherwise reports its last response.
@@ -84,9 +93,10 @@ pub(super) fn find_answer(
         };
         let text_matches = spec.says.as_ref().is_none_or(|part| text.contains(part.as_str()));
         if text_matches && spec.failed.is_none_or(|expected| expected == failed) {
-            return (true, text.to_string());
+            return Evaluation::new(true, ObservedValue::CommandOutput(text.to_string()));
         }
         last = Some(text);
     }
-    (false, last.map_or_else(|| "not seen".to_owned(), ToString::to_string))
+    let output = last.map(|text| ObservedValue::CommandOutput(text.to_string()));
+    Evaluation::new(false, output.unwrap_or(ObservedValue::NotSeen))
 }

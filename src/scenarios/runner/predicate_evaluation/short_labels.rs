@@ -1,11 +1,12 @@
 //! Short labels for the operands of `all` and `any`, similar to scenario syntax.
 
+use crate::observed_value::OperandLabel;
 use crate::scenario::expect::event_filter::EventFilter;
 use crate::scenario::expect::predicate::Predicate;
 
 /// Returns a label such as `ready(deployment/web)`, or `None` for `all` and `any`, whose operands have their
 /// own labels.
-pub(crate) fn predicate_label(predicate: &Predicate) -> Option<String> {
+pub(crate) fn predicate_label(predicate: &Predicate) -> Option<OperandLabel> {
     let (word, subject) = match predicate {
         Predicate::Ready(spec) => ("ready", spec.of.value.to_string()),
         Predicate::Available(spec) => ("available", spec.of.value.to_string()),
@@ -41,10 +42,13 @@ pub(crate) fn predicate_label(predicate: &Predicate) -> Option<String> {
             spec.property.as_ref().map(|property| property.value.clone()).unwrap_or_default(),
         ),
         Predicate::Etcd(state) => ("etcd", format!("{state:?}").to_lowercase()),
-        Predicate::Not(part) => ("not", predicate_label(part)?),
+        Predicate::Not(part) => {
+            let label = predicate_label(part)?;
+            return Some(OperandLabel { text: format!("not({})", label.text), ..label });
+        }
         Predicate::All(_) | Predicate::Any(_) => return None,
     };
-    Some(format!("{word}({subject})"))
+    Some(OperandLabel { text: format!("{word}({subject})"), subject })
 }
 
 fn event_label(filter: &EventFilter) -> String {

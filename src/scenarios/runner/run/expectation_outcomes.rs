@@ -4,7 +4,9 @@ use crate::api::{Object, Pod};
 use crate::final_health::jobs::{JobState, job_state};
 use crate::final_health::services::completed_backend;
 use crate::final_health::stale_status::is_down_with_node;
-use crate::judge::{ExpectationEvaluator, ExpectationOutcome, MissingSample, SlowRequests};
+use crate::judge::{
+    ExpectationEvaluator, ExpectationOutcome, MissingSample, Outcome, SlowRequests,
+};
 use crate::kernel::{SimTime, Span};
 use crate::observe::Observation;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -49,15 +51,19 @@ impl Run {
     /// The outcome of each expectation if the run ended now. Cheaper than a full report.
     #[doc(hidden)]
     pub fn outcomes(&self) -> Vec<ExpectationOutcome> {
-        let Some(observation) = self.seen() else { return Vec::new() };
         if let Some(report) = self.final_report.get() {
             return report.outcomes.clone();
         }
+        self.evaluate_expectations().iter().map(Outcome::to_public).collect()
+    }
+
+    pub(super) fn evaluate_expectations(&self) -> Vec<Outcome> {
+        let Some(observation) = self.seen() else { return Vec::new() };
         let mut evaluator = self.evaluator.clone();
         if let Some(later) = self.finish_client_requests() {
             evaluator.copy_request_counters(&later.evaluator);
         }
-        let mut outcomes = evaluator.verdict(self.now(), observation);
+        let mut outcomes = evaluator.outcomes_at(self.now(), observation);
         self.guarantees.iter().for_each(|guarantees| {
             guarantees.write_outcomes(&self.sim, observation, &mut outcomes)
         });
@@ -65,7 +71,7 @@ impl Run {
             if self.ends_before_window(&expectation.value) {
                 // The run ended before the expectation's time window began, so nothing violated it. The
                 // verdict reports it as untested.
-                *outcome = ExpectationOutcome::Held(None);
+                *outcome = Outcome::Held(None);
             } else if self.plan.is_bare
                 && outcome.is_broken()
                 && let Some(id) = subject_of(&expectation.value)
@@ -73,18 +79,18 @@ impl Run {
                 && observation.outcomes.excused.contains(uid)
             {
                 // An implicit expectation ends when its object has completed or a step deletes it.
-                *outcome = ExpectationOutcome::Held(None);
+                *outcome = Outcome::Held(None);
             } else if self.plan.is_bare
                 && outcome.is_broken()
                 && let Some((kind, key)) = subject_of(&expectation.value)
                 && let Some(object) = observation.model.get(kind, &key)
                 && self.is_healthy_without_readiness(object, observation)
             {
-                *outcome = ExpectationOutcome::Held(None);
+                *outcome = Outcome::Held(None);
             } else if outcome.is_broken()
                 && subject_of(&expectation.value).is_some_and(|id| is_down_with_node(self, &id))
             {
-                *outcome = ExpectationOutcome::Held(None);
+                *outcome = Outcome::Held(None);
             }
         }
         outcomes

@@ -23,6 +23,7 @@ mod predicates;
 use crate::api::Kind;
 use crate::judge::ExpectationOutcome;
 use crate::kernel::SimTime;
+use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::signed_leaves;
 use crate::run::Run;
 use crate::scenario::expect::count::Events;
@@ -71,11 +72,12 @@ pub(super) fn find_remark(
     run: &Run,
     number: usize,
     outcome: &ExpectationOutcome,
+    observed: &ObservedValue,
     status: VerdictStatus,
 ) -> Option<Untested> {
     match outcome {
-        ExpectationOutcome::Broken(failure) if status == VerdictStatus::Failed => {
-            failure_hints::explain_failure(run, number, failure)
+        ExpectationOutcome::Broken(_) if status == VerdictStatus::Failed => {
+            failure_hints::explain_failure(run, number, observed)
         }
         ExpectationOutcome::Held(_) if status == VerdictStatus::Passed => {
             before_window::remark_on_prior_state(run, number)

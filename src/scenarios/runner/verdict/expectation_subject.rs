@@ -1,6 +1,7 @@
 //! Builds the expectations that stand for an object or a client, and finds the part of one that failed.
 
 use crate::api::{Kind, ObjectKey};
+use crate::observed_value::{ObservedValue, OperandLabel};
 use crate::predicate_evaluation::short_labels::predicate_label;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::{Predicate, Replicas};
@@ -31,9 +32,8 @@ pub(super) fn build_requests_expectation(client: &str) -> Expectation {
     Expectation::Requests(Requests { traffic, ..Requests::default() })
 }
 
-/// Reduces a failed `all` or `any` expectation to the predicate that caused the failure. `observed` starts
-/// with that predicate's label.
-pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Expectation {
+/// Reduces a failed `all` or `any` expectation to the predicate that caused the failure.
+pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &ObservedValue) -> Expectation {
     let mut narrowed = expectation.clone();
     let predicate = match &mut narrowed {
         Expectation::Always(spec) | Expectation::Never(spec) => &mut spec.that,
@@ -44,19 +44,21 @@ pub fn narrow_to_deciding_part(expectation: &Expectation, observed: &str) -> Exp
         | Expectation::Requests(_)
         | Expectation::Upkeep(_) => return narrowed,
     };
-    if let Some(part) = deciding_part(predicate, observed).cloned() {
+    if let Some(label) = observed.deciding_operand()
+        && let Some(part) = find_operand(predicate, label).cloned()
+    {
         *predicate = part;
     }
     narrowed
 }
 
-fn deciding_part<'p>(predicate: &'p Predicate, observed: &str) -> Option<&'p Predicate> {
+fn find_operand<'p>(predicate: &'p Predicate, wanted: &OperandLabel) -> Option<&'p Predicate> {
     if let Some(label) = predicate_label(predicate) {
-        return observed.starts_with(&format!("`{label}`: ")).then_some(predicate);
+        return (label == *wanted).then_some(predicate);
     }
     if let Predicate::Not(part) = predicate {
-        return deciding_part(part, observed);
+        return find_operand(part, wanted);
     }
     let (Predicate::All(parts) | Predicate::Any(parts)) = predicate else { return None };
-    parts.iter().find_map(|part| deciding_part(part, observed))
+    parts.iter().find_map(|part| find_operand(part, wanted))
 }

@@ -8,7 +8,7 @@ use crate::course::chapter::{self, Chapter, PassageKind, ProseBlock, strip_check
 use crate::course::embedded_assets::{self, EmbeddedSources};
 use crate::course::quiz::localized_quiz;
 use crate::course::ron_loader::render_load_errors;
-use crate::narration::observed_values::describe_observed;
+use crate::narration::observed_values::describe_value;
 use crate::runner::{ExpectationOutcome, Run, RunOptions};
 use crate::scenario::did_you_mean::find_similar_words;
 use crate::scenario::plan::Plan;
@@ -275,10 +275,10 @@ fn check_expectations(file: &str, plan: &Plan, lang: Lang) -> Vec<BookError> {
         Err(error) => return vec![BookError::in_file(file, (1, error.to_string()))],
     };
     let (text, mut errors) = (embedded_assets::text(file).unwrap_or_default(), Vec::new());
-    for (expectation, outcome) in plan.expect.iter().zip(&report.outcomes) {
-        let ExpectationOutcome::Broken(failure) = outcome else { continue };
+    for (number, (expectation, outcome)) in plan.expect.iter().zip(&report.outcomes).enumerate() {
+        let ExpectationOutcome::Broken(_) = outcome else { continue };
         let line = text.get(..expectation.span.start).unwrap_or_default().matches('\n').count() + 1;
-        let args = [("why", describe_observed(&failure.seen, lang))];
+        let args = [("why", describe_value(report.verdict.observed_value(number), lang))];
         errors.push(BookError::in_file(file, (line, OwnCourseText::Unmet.fill(lang, &args))));
     }
     errors

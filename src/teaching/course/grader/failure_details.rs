@@ -3,7 +3,7 @@
 
 use crate::narration::number_format::format_tenths;
 use crate::observe::FactKind;
-use crate::runner::Run;
+use crate::runner::{ObservedRequests, ObservedValue, Run};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::wire::Note;
@@ -67,17 +67,16 @@ pub(super) fn describe_refusal(exercise: &Exercise, run: &Run, lang: Lang) -> Op
     })
 }
 
-/// Puts the percentage of answered requests before `counts` if the expectation sets a minimum availability. `observed`
-/// is the expectation's raw result, such as `served 90, lost 10`.
+/// Puts the percentage of answered requests before `counts` if the expectation sets a minimum availability.
 pub(super) fn with_availability(
     counts: String,
-    observed: &str,
+    observed: &ObservedValue,
     expectation: &Expectation,
     lang: Lang,
 ) -> String {
     if let Expectation::Requests(spec) = expectation
         && spec.availability_at_least.is_some()
-        && let Some(tenths) = answered_per_mille(observed)
+        && let Some(tenths) = observed.requests().and_then(answered_per_mille)
     {
         let args = [("percent", format_tenths(lang, tenths)), ("counts", counts)];
         return FailureDetail::Availability.fill(lang, &args);
@@ -86,9 +85,6 @@ pub(super) fn with_availability(
 }
 
 /// Rounds down, so that a share just below its bound does not look sufficient.
-fn answered_per_mille(observed: &str) -> Option<u64> {
-    let (served, rest) = observed.strip_prefix("served ")?.split_once(", lost ")?;
-    let served: u64 = served.parse().ok()?;
-    let lost: u64 = rest.split(',').next()?.parse().ok()?;
-    served.checked_mul(1_000)?.checked_div(served.checked_add(lost)?)
+fn answered_per_mille(requests: &ObservedRequests) -> Option<u64> {
+    requests.served.checked_mul(1_000)?.checked_div(requests.served.checked_add(requests.lost)?)
 }

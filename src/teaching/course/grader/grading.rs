@@ -9,7 +9,8 @@ use crate::narration::{
 };
 use crate::observe::FactId;
 use crate::runner::{
-    ExpectationFailure, ExpectationOutcome, Run, RunOptions, each, narrow_to_deciding_part,
+    ExpectationFailure, ExpectationOutcome, ObservedValue, Run, RunOptions, each,
+    narrow_to_deciding_part,
 };
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
@@ -382,7 +383,9 @@ pub(crate) fn start_run(plan: Arc<Plan>, seed: Option<u64>) -> Result<Run, Strin
 pub(super) fn to_check_result(
     name: String,
     expectation: &Expectation,
-    (outcome, run): (&ExpectationOutcome, &Run),
+    outcome: &ExpectationOutcome,
+    observed: &ObservedValue,
+    run: &Run,
     lang: Lang,
 ) -> CheckResult {
     let note = expectation.note();
@@ -407,7 +410,7 @@ pub(super) fn to_check_result(
     match outcome {
         ExpectationOutcome::Held(at) => CheckResult { at: *at, ..empty },
         ExpectationOutcome::Broken(finding) => {
-            let ExpectationFailure { at, seen: observed, about: object_name } = finding;
+            let ExpectationFailure { at, about: object_name, .. } = finding;
             let expectation = &narrow_to_deciding_part(expectation, observed);
             let fact = run.seen().and_then(|observation| {
                 failure_cause::nearest_cause(expectation, (*at, object_name.as_ref()), observation)
@@ -421,7 +424,7 @@ pub(super) fn to_check_result(
             let special = describe_command_result(expectation, run, lang)
                 .or_else(|| describe_forbidden_state(expectation, lang));
             let observed = special.unwrap_or_else(|| {
-                let text = observed_values::describe_observed(observed, lang);
+                let text = observed_values::describe_value(observed, lang);
                 let text = with_availability(text, observed, expectation, lang);
                 with_called_port(text, expectation, run, lang)
             });

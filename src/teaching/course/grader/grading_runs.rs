@@ -83,8 +83,15 @@ impl Findings {
         for (index, ((number, check), outcome)) in results.enumerate() {
             let expectation =
                 run.plan().expect.get(index).map_or(&check.that, |spanned| &spanned.value);
-            let mut line =
-                to_check_result(exercise.check_name(number), expectation, (outcome, &*run), lang);
+            let observed = report.verdict.observed_value(index);
+            let mut line = to_check_result(
+                exercise.check_name(number),
+                expectation,
+                outcome,
+                observed,
+                run,
+                lang,
+            );
             // In an incident, the margin could reveal the cause.
             if !line.held && exercise.incident.is_none() {
                 super::scaling_margin::add_scaling_margin(&mut line.seen, expectation, run, lang);

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use crate::runner::{Run, holds};
+use crate::runner::{Run, evaluate_predicate};
 use crate::scenario::expect::predicate::Predicate;
 use crate::simulation_texts::{Key as _, Lang};
 
@@ -203,9 +203,10 @@ impl ObjectRule {
             ObjectRule::May(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::MayOnly(rule) => rule.find_violation(&run.seen()?.model, lang),
             ObjectRule::Holds(predicate) => {
-                let (is_satisfied, observed) = holds(predicate, run.seen()?);
-                (!is_satisfied)
-                    .then(|| crate::narration::observed_values::describe_observed(&observed, lang))
+                let result = evaluate_predicate(predicate, run.seen()?);
+                (!result.holds).then(|| {
+                    crate::narration::observed_values::describe_value(&result.observed, lang)
+                })
             }
             ObjectRule::All(rules) => {
                 rules.iter().find_map(|rule| rule.find_violation(evidence, lang))

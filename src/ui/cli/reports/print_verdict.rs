@@ -2,13 +2,14 @@
 
 use crate::api::Pod;
 use crate::kernel::OrderedMap;
+use crate::kernel::SimTime;
 use crate::narration::client_names::client_name;
 use crate::narration::explanation::{Explanation, Problem, explain_failure, find_causes};
 use crate::narration::story::{Highlight, list_names, translate_status};
 use crate::narration::verdict::{self as words, ComparisonText, RunComparison};
 use crate::observe::is_system_pod;
 use crate::runner::{
-    Assumption, ExpectationFailure, ExpectationOutcome, Run, RunReport, VerdictCause, VerdictStatus,
+    Assumption, ExpectationOutcome, ObservedValue, Run, RunReport, VerdictCause, VerdictStatus,
 };
 use crate::scenario::expect::{Expectation, ExpectationSpec as _};
 use crate::ui_texts::Key as _;
@@ -305,7 +306,8 @@ fn print_expectations(run: &Run, report: &RunReport, screen: &mut CliScreen) {
         }
         print_status_line(status, &title, screen);
         if let (VerdictStatus::Failed, ExpectationOutcome::Broken(violation)) = (status, outcome) {
-            print_violation(&expectation.value, violation, screen);
+            let observed = report.verdict.observed_value(number);
+            print_violation(&expectation.value, observed, violation.at, screen);
         }
     }
     limiter.print_omitted_counts(screen);
@@ -392,7 +394,8 @@ fn print_assumptions(run: &Run, report: &RunReport, screen: &mut CliScreen) {
 /// Prints the expected and the observed state.
 fn print_violation(
     expectation: &Expectation,
-    violation: &ExpectationFailure,
+    observed: &ObservedValue,
+    at: SimTime,
     screen: &mut CliScreen,
 ) {
     let lang = screen.lang;
@@ -403,8 +406,8 @@ fn print_violation(
             &expectations::describe_expectation(expectation, lang),
         );
     }
-    let observed = observed_values::describe_observed(&violation.seen, lang);
-    let args = [("seen", observed), ("at", number_format::format_timestamp(lang, violation.at))];
+    let observed = observed_values::describe_value(observed, lang);
+    let args = [("seen", observed), ("at", number_format::format_timestamp(lang, at))];
     print_detail(screen, VerdictText::Seen.text(lang), &VerdictText::SeenAt.fill(lang, &args));
 }
 

@@ -102,8 +102,8 @@ pub(crate) fn add_causes(value: &mut Value, run: &Run, report: &RunReport, lang:
         let problem = problems.iter().find(|problem| problem.expectation() == Some(number));
         let replayed = problem.and_then(|problem| causes.steps_of(problem, run, lang).pop()?.fact);
         let nearest = || {
-            let expectation =
-                crate::runner::narrow_to_deciding_part(&expected.value, &failure.seen);
+            let observed = report.verdict.observed_value(number);
+            let expectation = crate::runner::narrow_to_deciding_part(&expected.value, observed);
             nearest_cause(&expectation, (failure.at, failure.about.as_ref()), observation)
                 .filter(|fact| !observation.facts.is_beginning(*fact))
         };

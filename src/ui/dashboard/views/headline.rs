@@ -10,7 +10,7 @@ use crate::dashboard::view_context::ViewContext;
 use crate::kernel::{ActorState, EventId, Span, StableSort as _};
 use crate::narration::explanation::Subject;
 use crate::narration::verdict::describe_broken_property;
-use crate::narration::{fact_sentence, number_format, observed_values};
+use crate::narration::{fact_sentence, number_format};
 use crate::runner::{ControlPlaneOutage, ExpectationOutcome, control_plane_outage};
 use crate::scenario::expect::Expectation;
 use crate::ui_texts::Key as _;
@@ -82,7 +82,7 @@ fn violated_guarantee_text(cx: &ViewContext<'_>) -> Option<String> {
         let args = [
             ("property", guarantee.name.value.clone()),
             ("at", number_format::compact_timestamp(lang, found.at)),
-            ("seen", observed_values::describe_observed(&found.seen, lang)),
+            ("seen", found.seen),
         ];
         (run.now() < found.at + Span::secs(1)).then(|| EtcdRunMessage::Violated.fill(lang, &args))
     })

@@ -2,8 +2,9 @@
 //!
 //! The expectation still fails, because the run did not show what it states.
 
-use crate::judge::{ExpectationFailure, Startup};
+use crate::judge::Startup;
 use crate::kernel::{SimTime, Span};
+use crate::observed_value::ObservedValue;
 use crate::predicate_evaluation::scenario_syntax::expectation_of;
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
@@ -22,12 +23,12 @@ const FROM_STEP_SECS: u64 = 10;
 pub(super) fn explain_failure(
     run: &Run,
     number: usize,
-    failure: &ExpectationFailure,
+    observed: &ObservedValue,
 ) -> Option<Untested> {
     let history = ObjectHistory::new(run).filter(|_| !run.plan().is_bare && run.is_over())?;
     let expectation = run.plan().expect.get(number)?;
     let found = find_misspelling(&expectation.value, &history)
-        .or_else(|| find_missing_from((number, &expectation.value), failure, run))?;
+        .or_else(|| find_missing_from((number, &expectation.value), observed, run))?;
     let span = found.span.unwrap_or(expectation.span);
     Some(found.at(span).of_expectation(number))
 }
@@ -51,14 +52,13 @@ fn find_misspelling(expectation: &Expectation, history: &ObjectHistory<'_>) -> O
 
 fn find_missing_from(
     (number, expectation): (usize, &Expectation),
-    failure: &ExpectationFailure,
+    observed: &ObservedValue,
     run: &Run,
 ) -> Option<Untested> {
     let (Expectation::Always(spec) | Expectation::Never(spec)) = expectation else { return None };
-    let is_absent = failure.seen.ends_with("missing");
     let is_written = spec.from.span != Default::default();
     // A cluster from a dump is running at the start, so only what the scenario applies is missing then.
-    if is_written || run.plan().cluster.snapshot.is_some() && !is_absent {
+    if is_written || run.plan().cluster.snapshot.is_some() && !observed.is_missing_object() {
         return None;
     }
     let found = messages::MISSING_FROM.with(&[]);
