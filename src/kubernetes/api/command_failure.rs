@@ -1,5 +1,9 @@
 //! Why a command failed, independently of the wording of its error message.
 
+use serde_json::Value;
+
+use crate::Str;
+
 /// Of several errors of one command, the cause that is listed first counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FailureCause {
@@ -11,4 +15,109 @@ pub enum FailureCause {
     Refused,
     /// kubectl cannot make a request from the command's arguments.
     Invalid,
+}
+
+/// Why a request was refused, where the `Status` of the response cannot tell it from other errors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Refusal {
+    /// No authorizer allowed the request. Admission also answers with 403.
+    NotAuthorized,
+    /// A real API server would have served the request.
+    NotSimulated,
+}
+
+/// What one error of a failed command is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ErrorDetail {
+    /// The API server has no such object. `resource` is the plural name, such as `deployments`.
+    ObjectNotFound {
+        resource: Str,
+        name: Str,
+    },
+    /// An object of the scenario's manifests is in a namespace that does not exist. `message` is the line that was
+    /// printed for it.
+    NamespaceNotFound {
+        name: Str,
+        message: Str,
+    },
+    /// The API server refused a request on the object with this name.
+    ObjectRejected {
+        name: Str,
+    },
+    /// No authorizer allowed the request. The name is empty for a request on a collection, which includes a creation.
+    NotAuthorized {
+        name: Str,
+    },
+    /// Discovery does not list the resource type.
+    UnknownResourceType,
+    /// Only a real kubectl, API server or container has the feature.
+    NotSimulated,
+    Other,
+}
+
+impl ErrorDetail {
+    /// Reads the `code` and the `details` of a `Status` object.
+    pub fn of_status(status: &Value, refusal: Option<Refusal>) -> ErrorDetail {
+        let detail = |field: &str| Str::from(status["details"][field].as_str().unwrap_or_default());
+        let name = detail("name");
+        match refusal {
+            Some(Refusal::NotSimulated) => ErrorDetail::NotSimulated,
+            Some(Refusal::NotAuthorized) => ErrorDetail::NotAuthorized { name },
+            None if name.is_empty() => ErrorDetail::Other,
+            None if status["code"] == 404 => {
+                ErrorDetail::ObjectNotFound { resource: detail("kind"), name }
+            }
+            None => ErrorDetail::ObjectRejected { name },
+        }
+    }
+
+    /// The name of the object that the API server refused a request on, for a reason other than its absence.
+    pub fn rejected_name(&self) -> Option<&Str> {
+        let (ErrorDetail::ObjectRejected { name } | ErrorDetail::NotAuthorized { name }) = self
+        else {
+            return None;
+        };
+        Some(name)
+    }
+
+    /// The name of the object that does not exist.
+    pub fn missing_name(&self) -> Option<&Str> {
+        let (ErrorDetail::ObjectNotFound { name, .. }
+        | ErrorDetail::NamespaceNotFound { name, .. }) = self
+        else {
+            return None;
+        };
+        Some(name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn status_is_read_from_its_fields_and_not_from_its_message() {
+        let message = "secrets \"other\" not found";
+        let details = json!({"kind": "pods", "name": "web"});
+        let detail = |code: u16, details: &Value, refusal: Option<Refusal>| {
+            ErrorDetail::of_status(
+                &json!({"code": code, "message": message, "details": details}),
+                refusal,
+            )
+        };
+        let name = || Str::from("web");
+
+        assert_eq!(
+            detail(404, &details, None),
+            ErrorDetail::ObjectNotFound { resource: "pods".into(), name: name() }
+        );
+        assert_eq!(detail(404, &Value::Null, None), ErrorDetail::Other);
+        assert_eq!(detail(403, &details, None), ErrorDetail::ObjectRejected { name: name() });
+        assert_eq!(
+            detail(403, &details, Some(Refusal::NotAuthorized)),
+            ErrorDetail::NotAuthorized { name: name() }
+        );
+    }
 }

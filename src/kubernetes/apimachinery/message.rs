@@ -1,5 +1,6 @@
 //! HTTP requests and responses of the Kubernetes API, as plain values.
 
+use prova_api::command_failure::Refusal;
 use serde_json::Value;
 
 /// The media type of JSON bodies.
@@ -65,6 +66,8 @@ pub struct Response {
     pub warnings: Vec<String>,
     /// The `Retry-After` header, in seconds.
     pub retry_after: Option<u32>,
+    /// Why the request was refused. This is not sent over HTTP, so only the built-in kubectl reads it.
+    pub refusal: Option<Refusal>,
     pub body: Vec<u8>,
 }
 

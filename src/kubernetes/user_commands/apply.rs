@@ -16,11 +16,14 @@ use prova_apimachinery::merge_patch;
 use prova_apimachinery::schema::Schema;
 use serde_json::Value;
 
+use crate::api::command_failure::ErrorDetail;
 use crate::api::custom_resources::is_same_version;
 use crate::api::json_deserializer::remove_nulls;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
+
+use super::command_state_machines::{CommandError, describe_rejection};
 
 /// The maximum number of retries after a conflict.
 /// Source: kubernetes/kubectl:pkg/cmd/apply/patcher.go, `maxPatchRetry`.
@@ -37,7 +40,8 @@ pub(super) struct ApplyCommand {
     step: ApplyStep,
     retries: u8,
     applied: usize,
-    errors: Vec<Str>,
+    /// Each error as kubectl prints it, and what it is about.
+    errors: Vec<(Str, ErrorDetail)>,
 }
 
 /// The purpose of the in-flight call.
@@ -114,7 +118,7 @@ impl ApplyCommand {
                         Some(ApiCall::Patch { kind, key, patch: Box::new(Patch::Merge(patch)) })
                     }
                     Ok(None) => self.on_applied(),
-                    Err(error) => self.on_failed(error),
+                    Err(error) => self.on_failed(error, ErrorDetail::Other),
                 }
             }
             (ApplyStep::Get, Err(status)) if status.reason == StatusReason::NotFound => {
@@ -132,16 +136,20 @@ impl ApplyCommand {
                 self.retries += 1;
                 Some(self.start_live_object_fetch())
             }
-            (_, Err(status)) => self.on_failed(status.message),
+            (_, Err(status)) => {
+                let detail = describe_rejection(&status, object.kind(), &object.key());
+                self.on_failed(status.message, detail)
+            }
         }
     }
 
     /// The command's final output.
-    pub(super) fn outcome(self) -> Result<Str, Str> {
+    pub(super) fn outcome(self) -> Result<Str, CommandError> {
         if self.errors.is_empty() {
             return Ok(format!("{} applied", self.applied).into());
         }
-        Err(self.errors.join("\n").into())
+        let (messages, details): (Vec<Str>, Vec<ErrorDetail>) = self.errors.into_iter().unzip();
+        Err(CommandError::of_apply(messages.join("\n").into(), details))
     }
 
     /// Records an error for each object of an unresolvable kind, and skips those objects.
@@ -153,11 +161,12 @@ impl ApplyCommand {
         let (kind_name, version) = (kind.name(), kind.api_version());
         self.errors.extend(unknown.iter().map(|object| {
             let name = &object.meta().name;
-            error.clone().unwrap_or_else(|| {
+            let message = error.clone().unwrap_or_else(|| {
                 Str::from(format!(
                     "resource mapping not found for name: \"{name}\": no matches for kind \"{kind_name}\" in version \"{version}\"; ensure CRDs are installed first"
                 ))
-            })
+            });
+            (message, ErrorDetail::Other)
         }));
     }
 
@@ -166,8 +175,8 @@ impl ApplyCommand {
         self.advance_to_next_object()
     }
 
-    fn on_failed(&mut self, error: impl Into<Str>) -> Option<ApiCall> {
-        self.errors.push(error.into());
+    fn on_failed(&mut self, error: impl Into<Str>, detail: ErrorDetail) -> Option<ApiCall> {
+        self.errors.push((error.into(), detail));
         self.advance_to_next_object()
     }
 
@@ -283,7 +292,7 @@ mod tests {
         }
         assert!(matches!(call, Some(ApiCall::Get { key, .. }) if key.name == "a"));
         assert_eq!(apply.remaining.len(), 1);
-        assert!(apply.errors[0].contains("kind \"Shop\" in version \"example.com/v1beta1\""));
+        assert!(apply.errors[0].0.contains("kind \"Shop\" in version \"example.com/v1beta1\""));
     }
 
     #[test]

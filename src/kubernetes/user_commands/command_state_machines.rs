@@ -2,7 +2,7 @@
 
 use prova_apimachinery::kubectl_rules::Rejection;
 
-use crate::api::command_failure::FailureCause;
+use crate::api::command_failure::{ErrorDetail, FailureCause};
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::kernel::{EventId, SimTime, Span};
 use crate::wire::api::{
@@ -13,6 +13,14 @@ use crate::wire::kubectl_messages::KubectlCommand;
 use super::apply::ApplyCommand;
 use super::drain::DrainCommand;
 use super::edits::{self, EditOutcome, WorkloadEdit};
+
+/// The errors that are about the object of a request. Others, such as a timeout, are about the control plane.
+const REJECTIONS: [StatusReason; 4] = [
+    StatusReason::Forbidden,
+    StatusReason::Invalid,
+    StatusReason::AlreadyExists,
+    StatusReason::Conflict,
+];
 
 /// The next action of a running command.
 #[derive(Clone, Debug)]
@@ -30,11 +38,26 @@ pub(super) struct CommandError {
     pub(super) cause: FailureCause,
     /// What kubectl prints.
     pub(super) message: Str,
+    origin: ErrorOrigin,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum ErrorOrigin {
+    /// kubectl itself decided to fail.
+    Client,
+    /// The command's last call failed.
+    LastCall(Status),
+    /// Some objects could not be applied.
+    Apply(Vec<ErrorDetail>),
 }
 
 impl CommandError {
     pub(super) const fn refused(message: Str) -> CommandError {
-        CommandError { cause: FailureCause::Refused, message }
+        CommandError { cause: FailureCause::Refused, message, origin: ErrorOrigin::Client }
+    }
+
+    pub(super) const fn of_apply(message: Str, details: Vec<ErrorDetail>) -> CommandError {
+        CommandError { cause: FailureCause::Refused, message, origin: ErrorOrigin::Apply(details) }
     }
 }
 
@@ -42,7 +65,11 @@ impl From<Status> for CommandError {
     fn from(status: Status) -> CommandError {
         let is_missing = status.reason == StatusReason::NotFound;
         let cause = if is_missing { FailureCause::NoTarget } else { FailureCause::Refused };
-        CommandError { cause, message: status.message }
+        CommandError {
+            cause,
+            message: status.message.clone(),
+            origin: ErrorOrigin::LastCall(status),
+        }
     }
 }
 
@@ -56,6 +83,8 @@ pub(super) struct CommandStateMachine {
     pub(super) should_write: bool,
     /// Whether the call that awaits its response is a write.
     pub(super) is_writing: bool,
+    /// The object of the latest call.
+    pub(super) target: Option<(Kind, ObjectKey)>,
     stage: CommandStage,
 }
 
@@ -96,7 +125,17 @@ impl CommandStateMachine {
                 | KubectlCommand::CreateToken { .. }
         );
         let (stage, next) = CommandStage::begin(command, is_admin);
-        (CommandStateMachine { text, start, should_write, is_writing: false, stage }, next)
+        (
+            CommandStateMachine {
+                text,
+                start,
+                should_write,
+                is_writing: false,
+                target: None,
+                stage,
+            },
+            next,
+        )
     }
 
     /// Handles the response to the last call and returns the next action.
@@ -109,6 +148,17 @@ impl CommandStateMachine {
         let (stage, next) = stage.on_response(result, now);
         self.stage = stage;
         next
+    }
+
+    /// What the error that ended this command is about.
+    pub(super) fn error_details(&self, error: &CommandError) -> Vec<ErrorDetail> {
+        match (&error.origin, &self.target) {
+            (ErrorOrigin::Apply(details), _) => details.clone(),
+            (ErrorOrigin::LastCall(status), Some((kind, key))) => {
+                vec![describe_rejection(status, *kind, key)]
+            }
+            (ErrorOrigin::LastCall(_), None) | (ErrorOrigin::Client, _) => vec![ErrorDetail::Other],
+        }
     }
 
     /// Whether the next call is an update that stands for kubectl's patch.
@@ -252,6 +302,25 @@ impl CommandStage {
     }
 }
 
+/// Describes the failure of a call on this object.
+pub(super) fn describe_rejection(status: &Status, kind: Kind, key: &ObjectKey) -> ErrorDetail {
+    let name = key.name.clone();
+    if status.cause == Status::CAUSE_NOT_AUTHORIZED {
+        ErrorDetail::NotAuthorized { name }
+    } else if status.cause == Status::CAUSE_NAMESPACE_NOT_FOUND {
+        ErrorDetail::NamespaceNotFound {
+            name: key.namespace.clone(),
+            message: status.message.clone(),
+        }
+    } else if status.reason == StatusReason::NotFound {
+        ErrorDetail::ObjectNotFound { resource: kind.plural().into(), name }
+    } else if REJECTIONS.contains(&status.reason) {
+        ErrorDetail::ObjectRejected { name }
+    } else {
+        ErrorDetail::Other
+    }
+}
+
 fn finish_command(result: Result<Str, Status>) -> (CommandStage, CommandAction) {
     (CommandStage::Single, CommandAction::Done(result.map_err(CommandError::from)))
 }
@@ -262,7 +331,10 @@ fn finish_command(result: Result<Str, Status>) -> (CommandStage, CommandAction) 
 fn fail_with_client_error(rejection: Rejection) -> (CommandStage, CommandAction) {
     let Rejection { cause, message } = rejection;
     let message = arcstr::format!("error: {}", message.strip_prefix("error: ").unwrap_or(&message));
-    (CommandStage::Single, CommandAction::Done(Err(CommandError { cause, message })))
+    (
+        CommandStage::Single,
+        CommandAction::Done(Err(CommandError { cause, message, origin: ErrorOrigin::Client })),
+    )
 }
 
 /// Sends the patch if it passes kubectl's checks against the fetched object.
@@ -289,10 +361,7 @@ fn get_then_patch(kind: Kind, key: ObjectKey, patch: Patch) -> (CommandStage, Co
 fn continue_apply(apply: ApplyCommand, next: Option<ApiCall>) -> (CommandStage, CommandAction) {
     match next {
         Some(call) => (CommandStage::Applying(apply), CommandAction::Call(call)),
-        None => (
-            CommandStage::Single,
-            CommandAction::Done(apply.outcome().map_err(CommandError::refused)),
-        ),
+        None => (CommandStage::Single, CommandAction::Done(apply.outcome())),
     }
 }
 

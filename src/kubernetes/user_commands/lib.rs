@@ -245,6 +245,7 @@ impl UserCommands {
             && let Some(job) = self.jobs.get_mut(&id)
         {
             job.is_writing = call.is_mutating();
+            job.target = Some((call.kind(), call.key()));
         }
         match next {
             CommandAction::Call(call)
@@ -269,6 +270,15 @@ impl UserCommands {
             Err(error) => CommandEnding::Failed(error.cause),
         };
         cx.note(|| StepReport::CommandEnd { command: job.start, ending }.into());
+        if let Err(error) = &outcome {
+            cx.note(|| {
+                StepReport::CommandErrors {
+                    command: job.start,
+                    details: job.error_details(error).into(),
+                }
+                .into()
+            });
+        }
 
         let outcome = Some(outcome.map_err(|error| error.message));
         cx.note(|| Note::Kubectl { command: job.text, outcome });

@@ -13,8 +13,8 @@ use super::decision_reasons::AdmissionDenial;
 pub struct Status {
     pub reason: StatusReason,
     pub message: Str,
-    /// Further details: the budget that blocks an eviction or, for `Invalid`, a JSON array with each error's
-    /// `reason`, `message` and `field`.
+    /// Further details: the budget that blocks an eviction, one of the `CAUSE_` constants or, for `Invalid`, a
+    /// JSON array with each error's `reason`, `message` and `field`.
     ///
     /// Source: k8s.io/apimachinery `metav1.StatusDetails.Causes`.
     pub cause: Str,
@@ -23,6 +23,12 @@ pub struct Status {
 }
 
 impl Status {
+    /// The `cause` of a 403 from the authorizers, as opposed to admission.
+    pub const CAUSE_NOT_AUTHORIZED: &str = "NotAuthorized";
+
+    /// The `cause` of a 404 that is about the request's namespace, as opposed to its object.
+    pub const CAUSE_NAMESPACE_NOT_FOUND: &str = "NamespaceNotFound";
+
     pub fn new(reason: StatusReason, message: impl Into<Str>) -> Self {
         Status { reason, message: message.into(), cause: Str::new(), denial: None }
     }

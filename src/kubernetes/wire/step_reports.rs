@@ -3,14 +3,16 @@
 //!
 //! Invariant: no component acts on a report, and no report is included in the digest.
 
-use prova_api::command_failure::FailureCause;
+use std::sync::Arc;
+
+use prova_api::command_failure::{ErrorDetail, FailureCause};
 
 use super::api::CallId;
 use super::{Cx, Note};
 use crate::kernel::{EventId, LinkFaultId, Slot};
 
 /// A report on a step. A `command` is identified by the event that started it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StepReport {
     /// What became of the fault that the event `origin` injected.
     Fault {
@@ -34,6 +36,11 @@ pub enum StepReport {
     CommandEnd {
         command: EventId,
         ending: CommandEnding,
+    },
+    /// What the errors of a failed command are about, in the order in which it printed them.
+    CommandErrors {
+        command: EventId,
+        details: Arc<[ErrorDetail]>,
     },
 }
 

@@ -439,7 +439,7 @@ impl Observer<Cluster> for Observation {
                 if !self.cpu_waits.record(note) {
                     self.reasons.record(record.at, note);
                 }
-            } else if let Note::Step(report) = record.note {
+            } else if let Note::Step(report) = &record.note {
                 self.steps.record(record.at, report, &self.directory);
             } else {
                 self.process_note(world, record);

@@ -3,7 +3,9 @@
 //! Invariant: memory grows with the number of injected faults and of commands, and nothing is pruned.
 
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
+use crate::api::command_failure::ErrorDetail;
 use crate::cluster::{ActorRole, Directory};
 use crate::kernel::{EventId, OrderedMap, OrderedSet, Shared, SimTime};
 use crate::wire::api::CallId;
@@ -14,6 +16,7 @@ pub struct StepLog {
     /// The outcome that counts for each event that injected a fault, with the time of its first report.
     faults: Shared<OrderedMap<EventId, (FaultOutcome, SimTime)>>,
     commands: Shared<OrderedMap<EventId, CommandRecord>>,
+    errors: Shared<OrderedMap<EventId, Arc<[ErrorDetail]>>>,
     /// The writes of steps that changed nothing, and whose response has not arrived yet.
     no_op_writes: OrderedSet<CallId>,
     /// The first event and the number of each executed step of the plan, by its last event.
@@ -30,8 +33,8 @@ pub struct CommandRecord {
 }
 
 impl StepLog {
-    pub(super) fn record(&mut self, at: SimTime, report: StepReport, directory: &Directory) {
-        match report {
+    pub(super) fn record(&mut self, at: SimTime, report: &StepReport, directory: &Directory) {
+        match *report {
             StepReport::Fault { origin, outcome } => {
                 if self.faults.get(&origin).is_none_or(|(known, _)| outcome < *known) {
                     self.faults.insert(origin, (outcome, at));
@@ -52,6 +55,9 @@ impl StepLog {
             }
             StepReport::CommandEnd { command, ending } => {
                 self.commands.entry(command).or_default().ending = Some(ending);
+            }
+            StepReport::CommandErrors { command, ref details } => {
+                self.errors.insert(command, details.clone());
             }
         }
     }
@@ -84,6 +90,16 @@ impl StepLog {
         // `range` panics if the start lies after the end.
         !events.is_empty()
             && self.commands.range(events).any(|(_, record)| record.has_changed_object)
+    }
+
+    /// The errors of the command that this event started. etcdctl reports none.
+    pub fn errors_of(&self, start: EventId) -> &[ErrorDetail] {
+        self.errors.get(&start).map_or(&[], |details| details)
+    }
+
+    /// The errors of all commands.
+    pub fn errors(&self) -> impl Iterator<Item = &ErrorDetail> {
+        self.errors.values().flat_map(|details| details.iter())
     }
 
     /// The record of the command that this event started.

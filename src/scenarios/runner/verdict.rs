@@ -37,10 +37,11 @@ use crate::observe::{InvariantViolation, PropertyViolation};
 use crate::scenario::caveats::Caveat;
 use crate::scenario::expect::Expectation;
 
+use super::final_health::failed_commands::failures_with_errors;
 use super::final_health::past_failures::PastFailure;
 use super::final_health::{
-    CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, failed_commands,
-    final_health, missing_ingress_classes,
+    CommandFailure, ControlPlaneOutage, UnhealthyReason, control_plane_outage, final_health,
+    missing_ingress_classes,
 };
 use super::final_health_without_kubernetes::{HostFailure, host_failures};
 use super::judge::ExpectationOutcome;
@@ -240,7 +241,9 @@ impl Verdict {
             verdict.add_reason(VerdictStatus::Inconclusive, VerdictCause::NotObserved);
         }
         verdict.remarks.extend(control_plane_outage(run).map(VerdictCause::ControlPlane));
-        failed_commands(run).for_each(|failure| verdict.add_failed_command(run, failure));
+        for (failure, errors) in failures_with_errors(run) {
+            verdict.add_failed_command(run, failure, errors);
+        }
         verdict.check_drains(run);
         if run.plan().is_bare {
             verdict.check_final_health(run, outcomes, &mut caveats);

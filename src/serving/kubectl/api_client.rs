@@ -51,7 +51,7 @@ pub(crate) fn into_list_items(mut list: Value) -> Vec<Value> {
 
 fn error_from_response(response: &Response) -> Error {
     let status = decode_json_body(&response.body).ok().filter(|body| body["kind"] == "Status");
-    Error::Status(status.unwrap_or_else(|| {
+    let status = status.unwrap_or_else(|| {
         let body = String::from_utf8_lossy(&response.body);
         let (reason, message) = match response.status {
             400 => ("BadRequest", "the server rejected our request for an unknown reason".into()),
@@ -72,7 +72,8 @@ fn error_from_response(response: &Response) -> Error {
             }
         };
         json!({"code": response.status, "reason": reason, "message": message})
-    }))
+    });
+    Error::Status(status, response.refusal)
 }
 
 impl Context<'_> {

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-use crate::error::{Error, Result, fail, not_built_in_message};
+use crate::error::{Error, Result, UsageError, fail};
 use crate::go_formatting::{parse_duration, quote};
 use crate::verbs::{self, Verb};
 
@@ -120,7 +120,7 @@ pub(crate) fn find_verb(words: &[String]) -> (String, Vec<&str>) {
 }
 
 impl KubectlArgs {
-    pub(crate) fn parse(words: &[String]) -> std::result::Result<KubectlArgs, String> {
+    pub(crate) fn parse(words: &[String]) -> std::result::Result<KubectlArgs, UsageError> {
         let is_help = words.first().is_some_and(|word| word == "help");
         let (path, mut rest) = find_verb(&words[usize::from(is_help)..]);
         if is_help {
@@ -141,15 +141,16 @@ impl KubectlArgs {
             Some(_) => verbs::is_unsupported(&format!("{} {word}", args.path)),
         });
         if let Some(word) = unknown {
-            return Err(crate::help::unknown_verb_message(&args.path, word));
+            let path = format!("{} {word}", args.path);
+            if verbs::is_unsupported(path.trim_start()) {
+                return Err(UsageError::not_built_in(&format!("kubectl {}", path.trim_start())));
+            }
+            return Err(crate::help::unknown_verb_message(&args.path, word).into());
         }
         let command = args.command_name();
         parsed.map_err(|error| format!("error: {error}\nSee '{command} --help' for usage."))?;
         match args.flags.iter().find(|(flag, _)| !flag.is_built_in) {
-            Some((flag, _)) => Err(format!(
-                "error: {}",
-                not_built_in_message(&format!("{command} --{}", flag.name))
-            )),
+            Some((flag, _)) => Err(UsageError::not_built_in(&format!("{command} --{}", flag.name))),
             None => Ok(args),
         }
     }

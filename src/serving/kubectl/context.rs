@@ -30,6 +30,8 @@ pub(crate) struct ReplayState {
     pub(crate) is_turkish: bool,
     /// The users of the initial kubeconfig, starting with the current user.
     pub(crate) users: Vec<String>,
+    /// Whether a command in a container reached something that is not simulated.
+    pub(crate) has_unsimulated_session: bool,
     warnings: BTreeSet<String>,
 }
 

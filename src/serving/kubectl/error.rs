@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use prova_api::command_failure::FailureCause;
+use prova_api::command_failure::{ErrorDetail, FailureCause, Refusal};
 use prova_apimachinery::kubectl_rules::Rejection;
 use serde_json::Value;
 
@@ -20,13 +20,37 @@ pub(crate) enum Error {
     /// The command is suspended until an I/O request completes. This is not a failure; see [`VerbResultExt`].
     Suspended(Box<IoRequest>),
     /// A `Status` from the server.
-    Status(Value),
+    Status(Value, Option<Refusal>),
     Message(String),
     /// A message to print verbatim, and an exit code.
     Exit(String, i32),
     Many(Vec<Error>),
-    /// An error whose cause does not follow from its variant. It prints like the inner error.
-    Classified(FailureCause, Box<Error>),
+    /// An error whose cause or details do not follow from its variant. It prints like the inner error.
+    Classified(FailureCause, Vec<ErrorDetail>, Box<Error>),
+}
+
+/// A command line that the built-in kubectl does not accept.
+#[derive(Clone, Debug)]
+pub struct UsageError {
+    /// The whole text that kubectl prints, without the final newline. The exit code is 1.
+    pub message: String,
+    /// Whether a real kubectl would accept the command line.
+    pub is_not_built_in: bool,
+}
+
+impl UsageError {
+    pub(crate) fn not_built_in(feature: &str) -> UsageError {
+        UsageError {
+            message: format!("error: {}", not_built_in_message(feature)),
+            is_not_built_in: true,
+        }
+    }
+}
+
+impl From<String> for UsageError {
+    fn from(message: String) -> UsageError {
+        UsageError { message, is_not_built_in: false }
+    }
 }
 
 /// Distinguishes failures, which a subcommand may handle, from I/O suspensions, which it must propagate to
@@ -69,8 +93,13 @@ pub(crate) fn fail_without_target<T>(message: impl Into<String>) -> Result<T> {
 }
 
 /// Builds the error message for a kubectl feature that the built-in client does not support.
-pub(crate) fn not_built_in_message(feature: &str) -> String {
+fn not_built_in_message(feature: &str) -> String {
     format!("{feature} is not built in; use kubectl with `prova serve`")
+}
+
+/// The error for a kubectl feature that the built-in client does not support.
+pub(crate) fn not_built_in(feature: &str) -> Error {
+    Error::from(not_built_in_message(feature)).with_detail(ErrorDetail::NotSimulated)
 }
 
 /// Combines errors into one. Returns `Ok` if the list is empty.
@@ -88,6 +117,12 @@ impl From<String> for Error {
     }
 }
 
+impl From<&str> for Error {
+    fn from(message: &str) -> Error {
+        Error::Message(message.to_owned())
+    }
+}
+
 impl From<Rejection> for Error {
     fn from(rejection: Rejection) -> Error {
         Error::Message(rejection.message).with_cause(rejection.cause)
@@ -97,34 +132,57 @@ impl From<Rejection> for Error {
 impl Error {
     pub(crate) fn cause(&self) -> FailureCause {
         match self {
-            Error::Status(_) if self.status_code() == 404 => FailureCause::NoTarget,
-            Error::Status(_) | Error::Exit(..) | Error::Suspended(_) => FailureCause::Refused,
+            Error::Status(..) if self.status_code() == 404 => FailureCause::NoTarget,
+            Error::Status(..) | Error::Exit(..) | Error::Suspended(_) => FailureCause::Refused,
             Error::Message(_) => FailureCause::Invalid,
             Error::Many(errors) => {
                 errors.iter().map(Error::cause).min().unwrap_or(FailureCause::Invalid)
             }
-            Error::Classified(cause, _) => *cause,
+            Error::Classified(cause, ..) => *cause,
+        }
+    }
+
+    /// What each of the errors that this one prints is about.
+    pub(crate) fn details(&self) -> Vec<ErrorDetail> {
+        match self {
+            Error::Status(status, refusal) => vec![ErrorDetail::of_status(status, *refusal)],
+            Error::Many(errors) => errors.iter().flat_map(Error::details).collect(),
+            Error::Classified(_, details, _) => details.clone(),
+            Error::Suspended(_) | Error::Message(_) | Error::Exit(..) => vec![ErrorDetail::Other],
         }
     }
 
     /// Must not be called on a suspension, which the caller would no longer recognize.
-    pub(crate) fn with_cause(self, cause: FailureCause) -> Error {
-        if self.cause() == cause { self } else { Error::Classified(cause, Box::new(self)) }
+    fn classify(self, cause: FailureCause, details: Vec<ErrorDetail>) -> Error {
+        if self.cause() == cause && self.details() == details {
+            return self;
+        }
+        Error::Classified(cause, details, Box::new(self))
     }
 
-    /// Replaces the error with another that has the same cause.
-    pub(crate) fn reword(self, replace: impl FnOnce(Error) -> Error) -> Error {
+    pub(crate) fn with_cause(self, cause: FailureCause) -> Error {
+        let details = self.details();
+        self.classify(cause, details)
+    }
+
+    pub(crate) fn with_detail(self, detail: ErrorDetail) -> Error {
         let cause = self.cause();
-        replace(self).with_cause(cause)
+        self.classify(cause, vec![detail])
+    }
+
+    /// Replaces the error with another that has the same cause and details.
+    pub(crate) fn reword(self, replace: impl FnOnce(Error) -> Error) -> Error {
+        let (cause, details) = (self.cause(), self.details());
+        replace(self).classify(cause, details)
     }
 
     fn unclassified(&self) -> &Error {
-        if let Error::Classified(_, inner) = self { inner.unclassified() } else { self }
+        if let Error::Classified(.., inner) = self { inner.unclassified() } else { self }
     }
 
     /// The HTTP status code, or 0.
     pub(crate) fn status_code(&self) -> i64 {
-        if let Error::Status(status) = self.unclassified() { status.i64_at("code") } else { 0 }
+        if let Error::Status(status, _) = self.unclassified() { status.i64_at("code") } else { 0 }
     }
 
     pub(crate) fn exit_code(&self) -> i32 {
@@ -135,7 +193,7 @@ impl Error {
     pub(crate) fn with_prefix(mut self, prefix: &str) -> Error {
         match &mut self {
             Error::Suspended(_) | Error::Exit(..) => {}
-            Error::Status(status) => {
+            Error::Status(status, _) => {
                 status.set_value_at("message", format!("{prefix}{}", status.str_at("message")));
             }
             Error::Message(_) | Error::Many(_) | Error::Classified(..) => {
@@ -155,13 +213,13 @@ impl Error {
 
     pub(crate) fn to_stderr_text(&self) -> String {
         let text = match self {
-            Error::Classified(_, inner) => inner.to_stderr_text(),
-            Error::Status(status) if status.str_at("reason") == "Invalid" => {
+            Error::Classified(.., inner) => inner.to_stderr_text(),
+            Error::Status(status, _) if status.str_at("reason") == "Invalid" => {
                 format_invalid_status(status)
             }
             Error::Message(text) if !text.starts_with("error: ") => format!("error: {text}"),
             Error::Suspended(_)
-            | Error::Status(_)
+            | Error::Status(..)
             | Error::Message(_)
             | Error::Exit(..)
             | Error::Many(_) => self.to_line(),
@@ -172,12 +230,12 @@ impl Error {
     /// Formats the error as one line of an error list.
     fn to_line(&self) -> String {
         match self {
-            Error::Status(status) => match status.str_at("reason") {
+            Error::Status(status, _) => match status.str_at("reason") {
                 "Unauthorized" => format!("error: You must be logged in to the server ({self})"),
                 "" => format!("Error from server: {self}"),
                 reason => format!("Error from server ({reason}): {self}"),
             },
-            Error::Classified(_, inner) => inner.to_line(),
+            Error::Classified(.., inner) => inner.to_line(),
             Error::Many(errors) => errors.iter().map(Error::to_line).collect::<Vec<_>>().join("\n"),
             Error::Suspended(_) | Error::Message(_) | Error::Exit(..) => self.to_string(),
         }
@@ -188,8 +246,8 @@ impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Error::Suspended(_) => Ok(()),
-            Error::Classified(_, inner) => inner.fmt(f),
-            Error::Status(status) => f.write_str(status.str_at("message")),
+            Error::Classified(.., inner) => inner.fmt(f),
+            Error::Status(status, _) => f.write_str(status.str_at("message")),
             Error::Message(text) | Error::Exit(text, _) => f.write_str(text),
             Error::Many(errors) => match &deduplicate(errors.iter().map(Error::to_string))[..] {
                 [message] => f.write_str(message),

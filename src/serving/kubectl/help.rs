@@ -3,7 +3,6 @@
 use prova_kernel::StableSort as _;
 
 use crate::argument_parser::{Flag, GLOBAL_FLAGS, KubectlArgs};
-use crate::error::not_built_in_message;
 use crate::go_formatting::{join, quote};
 use crate::tab_writer;
 use crate::verbs::{self, UNSUPPORTED, VERBS};
@@ -46,13 +45,6 @@ fn format_flags(title: &str, flags: impl Iterator<Item = Flag>) -> String {
 
 /// The error for an unknown subcommand of `path`.
 pub(crate) fn unknown_verb_message(path: &str, word: &str) -> String {
-    let full = format!("{path} {word}");
-    if verbs::is_unsupported(full.trim_start()) {
-        return format!(
-            "error: {}",
-            not_built_in_message(&format!("kubectl {}", full.trim_start()))
-        );
-    }
     if !path.is_empty() {
         let hint = format!("See 'kubectl {path} -h' for help and examples");
         return format!("error: unknown command {}\n{hint}", quote(word));

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use prova_api::command_failure::FailureCause;
+use prova_api::command_failure::{ErrorDetail, FailureCause};
 use prova_apimachinery::message::{Caller, Request, Response};
 use serde_json::Value;
 
 use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::{Context, ReplayState};
-use crate::error::Error;
+use crate::error::{Error, UsageError};
 use crate::help;
 use crate::verbs::Verb;
 
@@ -19,6 +19,7 @@ pub struct Invocation {
     replay: ReplayState,
     exit_code: Option<i32>,
     failure_cause: Option<FailureCause>,
+    error_details: Vec<ErrorDetail>,
 }
 
 /// The environment that a command inherits from the shell that runs it.
@@ -126,12 +127,18 @@ impl Invocation {
     /// The whole text that kubectl prints for a usage error, without the final newline. The exit
     /// code is 1.
     pub fn new(args: &[String]) -> Result<Invocation, String> {
+        Invocation::parse(args).map_err(|error| error.message)
+    }
+
+    /// Like [`Invocation::new`], with an error that also says whether a real kubectl would accept the words.
+    pub fn parse(args: &[String]) -> Result<Invocation, UsageError> {
         let arguments = Arc::new(KubectlArgs::parse(args)?);
         Ok(Invocation {
             arguments,
             replay: ReplayState::default(),
             exit_code: None,
             failure_cause: None,
+            error_details: Vec::new(),
         })
     }
 
@@ -181,6 +188,10 @@ impl Invocation {
             Err(error) => {
                 stderr.push_str(&error.to_stderr_text());
                 self.failure_cause = Some(error.cause());
+                self.error_details = error.details();
+                if self.replay.has_unsimulated_session {
+                    self.error_details.push(ErrorDetail::NotSimulated);
+                }
                 IoRequest::Exit(error.exit_code())
             }
         };
@@ -194,6 +205,11 @@ impl Invocation {
     /// Why the command failed, once it has.
     pub const fn failure_cause(&self) -> Option<FailureCause> {
         self.failure_cause
+    }
+
+    /// What each error of the command is about, once it has failed.
+    pub fn error_details(&self) -> &[ErrorDetail] {
+        &self.error_details
     }
 
     /// Whether the command is meant to change an API object.

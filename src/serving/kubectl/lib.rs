@@ -42,6 +42,7 @@ mod watch;
 use prova_apimachinery::json_field_access;
 
 pub use completion::{complete, is_verb};
+pub use error::UsageError;
 pub use invocation_state_machine::{Environment, Invocation, InvocationStep, IoReply, IoRequest};
 pub use kubeconfig::{bearer_credential, in_cluster_kubeconfig};
 pub use shell_words::split_shell_words;

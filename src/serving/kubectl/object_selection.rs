@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::api_client::{into_list_items, with_query};
 use crate::context::Context;
-use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail, not_built_in_message};
+use crate::error::{Error, Result, VerbResultExt, aggregate_errors, fail, not_built_in};
 use crate::go_formatting::{non_empty_or, quote};
 use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::JsonFieldAccess;
@@ -303,7 +303,7 @@ impl Context<'_> {
         let paths = self.args.get_list("filename");
         for path in &paths {
             if path.starts_with("http://") || path.starts_with("https://") {
-                return fail(not_built_in_message("reading a URL"));
+                return Err(not_built_in("reading a URL"));
             }
             let parsed = self.read_documents(IoRequest::Manifests((*path).to_owned()))?;
             selection.is_single = paths.len() == 1

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::argument_parser::{DryRun, KubectlArgs};
 use crate::context::Context;
-use crate::error::{Result, fail, not_built_in_message};
+use crate::error::{Result, fail, not_built_in};
 use crate::go_formatting::{non_empty_or, quote};
 use crate::go_template;
 use crate::json_field_access::{JsonFieldAccess, go_json};
@@ -95,7 +95,7 @@ impl Printer {
             "go-template-file" | "templatefile" => {
                 PrintFormat::GoTemplate(String::from_utf8_lossy(&cx.read_file(template)?).into())
             }
-            "kyaml" => return fail(not_built_in_message("-o kyaml")),
+            "kyaml" => return Err(not_built_in("-o kyaml")),
             _ => return fail(unknown_format_message(args)),
         };
         if args.get("dry-run") == Some("unchanged") {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use prova_api::command_failure::ErrorDetail;
 use prova_apimachinery::message::Request;
 use serde_json::Value;
 
@@ -145,6 +146,7 @@ impl Discovery {
                     "the server doesn't have a resource type {}",
                     quote(name)
                 ))
+                .map_err(|error| error.with_detail(ErrorDetail::UnknownResourceType))
             }
         }
     }

@@ -110,7 +110,7 @@ impl Context<'_> {
             match event.str_at("type") {
                 "ADDED" | "MODIFIED" => check(cx, Some(&event["object"])),
                 "DELETED" => check(cx, None),
-                "ERROR" => Err(Error::Status(event["object"].clone())),
+                "ERROR" => Err(Error::Status(event["object"].clone(), None)),
                 _ => Ok(false),
             }
         })

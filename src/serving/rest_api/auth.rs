@@ -204,5 +204,5 @@ fn auth_error_response(status: &Status, access: Option<&AccessAttributes<'_>>) -
         "kind": "Status", "apiVersion": "v1", "metadata": {}, "status": "Failure",
         "message": status.message.as_str(), "reason": "Forbidden", "details": details, "code": 403,
     });
-    Response::json(403, &body)
+    Response { refusal: crate::status_responses::refusal_of(status), ..Response::json(403, &body) }
 }

@@ -3,6 +3,7 @@
 //! Source: kubernetes/apimachinery:pkg/api/errors/errors.go.
 
 use prova_api::Kind;
+use prova_api::command_failure::Refusal;
 use prova_api::validation::FieldError;
 use prova_apimachinery::message::Response;
 use prova_wire::api::{Status, StatusReason};
@@ -41,6 +42,15 @@ pub(crate) fn text_response(status: u16, text: impl Into<String>) -> Response {
 
 pub(crate) fn bad_request(message: &str) -> Response {
     Response::failure(400, "BadRequest", message)
+}
+
+/// Builds a 400 response to a request that a real API server would serve.
+pub(crate) fn unsupported_request(message: &str) -> Response {
+    Response { refusal: Some(Refusal::NotSimulated), ..bad_request(message) }
+}
+
+pub(crate) fn refusal_of(status: &Status) -> Option<Refusal> {
+    (status.cause == Status::CAUSE_NOT_AUTHORIZED).then_some(Refusal::NotAuthorized)
 }
 
 /// Builds a 404 response for a missing object. `resource` includes the API group.
@@ -86,7 +96,7 @@ pub(crate) fn not_acceptable(message: &str) -> Response {
 /// kubectl prints the message of a 400 even for a connection upgrade request.
 pub(crate) fn not_simulated(route: &ResourceRoute) -> Response {
     let ResourceRoute { resource, subresource, .. } = route;
-    bad_request(&format!(
+    unsupported_request(&format!(
         "{}/{subresource} is not simulated: Prova runs no real containers to connect to",
         resource.plural
     ))
@@ -233,7 +243,8 @@ pub(crate) fn error_response(status: &Status, route: &ResourceRoute) -> Response
         | StatusReason::Expired
         | StatusReason::ServiceUnavailable => Value::Null,
     };
-    failure(code, &format!("{:?}", status.reason), message, details)
+    let response = failure(code, &format!("{:?}", status.reason), message, details);
+    Response { refusal: refusal_of(status), ..response }
 }
 
 /// Extracts the qualified resource or kind and the name from a message. They can differ from the route's: a

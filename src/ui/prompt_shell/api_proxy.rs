@@ -103,7 +103,7 @@ fn text_reply(status: u16, text: &str) -> NetworkReply {
 }
 
 pub(super) fn to_reply(response: Response) -> NetworkReply {
-    let Response { status, content_type, warnings, retry_after, body } = response;
+    let Response { status, content_type, warnings, retry_after, body, .. } = response;
     let mut headers = vec![("Content-Type".to_owned(), content_type)];
     headers.extend(retry_after.map(|seconds| ("Retry-After".to_owned(), seconds.to_string())));
     headers.extend(warnings.iter().map(|text| ("Warning".to_owned(), format!("299 - {text:?}"))));

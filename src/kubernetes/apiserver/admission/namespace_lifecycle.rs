@@ -38,7 +38,8 @@ impl Plugin for NamespaceLifecycle {
 
 fn check_create(kind: Kind, key: &ObjectKey, found: Option<&Namespace>) -> Result<(), Status> {
     let Some(namespace) = found else {
-        return Err(not_found(Kind::Namespace, &key.namespace));
+        let cause = Status::CAUSE_NAMESPACE_NOT_FOUND.into();
+        return Err(Status { cause, ..not_found(Kind::Namespace, &key.namespace) });
     };
     if namespace.status.phase == NamespacePhase::Active {
         return Ok(());

@@ -216,7 +216,8 @@ fn forbidden_status(
     if !reasons.is_empty() {
         message = format!("{message}: {}", reasons.join("\n"));
     }
-    forbidden((resource.plural, resource.group), attrs.name, &message)
+    let status = forbidden((resource.plural, resource.group), attrs.name, &message);
+    Status { cause: Status::CAUSE_NOT_AUTHORIZED.into(), ..status }
 }
 
 /// An authorizer's reason for not allowing a request.

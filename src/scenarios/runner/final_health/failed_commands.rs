@@ -1,9 +1,12 @@
 //! Finds the commands of a run that failed.
 
+use std::collections::VecDeque;
+
 use crate::Run;
-use crate::api::{Kind, Object};
-use crate::kernel::OrderedSet;
-use crate::observe::{FactId, FactKind};
+use crate::api::Kind;
+use crate::api::command_failure::ErrorDetail;
+use crate::kernel::{EventId, OrderedMap, OrderedSet};
+use crate::observe::{FactId, FactKind, Observation};
 use crate::wire::{FaultEffect, Note};
 
 use super::{ControlPlaneOutage, control_plane_outage};
@@ -24,48 +27,71 @@ pub enum CommandFailure {
 /// was already shown, and affected workloads fail anyway. They do count if nothing was accepted, or if the
 /// files create the namespace too late.
 pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
-    let observation = run.seen().filter(|_| run.plan().is_bare);
-    let exists = |object: &Object| {
-        observation.is_some_and(|observation| {
-            observation.model.get(object.kind(), &object.key()).is_some()
-        })
-    };
-    let any_applied = run.plan().objects.iter().any(exists);
-    let namespaces =
-        run.plan().objects.iter().filter(|namespace| namespace.kind() == Kind::Namespace);
+    failures_with_errors(run).into_iter().map(|(failure, _)| failure)
+}
+
+/// The result of [`failed_commands`], each with the errors that the command reported.
+pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDetail])> {
+    let Some(observation) = run.seen().filter(|_| run.plan().is_bare) else { return Vec::new() };
+    let mut failures: Vec<(CommandFailure, &[ErrorDetail])> = Vec::new();
+    let mut running: OrderedMap<&str, VecDeque<EventId>> = OrderedMap::new();
+    for (id, fact) in observation.facts.iter() {
+        let FactKind::Noted(note) = &fact.what else { continue };
+        if let Note::Fault { effect: FaultEffect::Fails, name, .. } = note {
+            // A restore completes when the missing machines come back.
+            let is_done = *name == "snapshot_minority"
+                && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
+            if !is_done {
+                failures.push((CommandFailure::Step(id), &[]));
+            }
+        } else if let Note::Kubectl { command, outcome: None } = note {
+            running.entry(command).or_default().push_back(fact.event);
+        } else if let Note::Kubectl { command, outcome: Some(outcome) } = note {
+            let start = running.get_mut(command.as_str()).and_then(VecDeque::pop_front);
+            // A `request` step replays a client request, and conflicts are normal for clients.
+            let is_request = command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api"));
+            if let Err(output) = outcome
+                && !is_request
+            {
+                let errors = start.map_or(&[][..], |start| observation.steps.errors_of(start));
+                let text = without_warned_errors(output, errors, run, observation);
+                failures.extend(text.map(|text| (CommandFailure::Answer(text), errors)));
+            }
+        }
+    }
+    failures
+}
+
+/// Joins the lines of a command's output, without those about a namespace that the loader has warned of. Returns
+/// `None` if no line is left.
+fn without_warned_errors(
+    output: &str,
+    errors: &[ErrorDetail],
+    run: &Run,
+    observation: &Observation,
+) -> Option<String> {
+    let objects = &run.plan().objects;
+    let any_applied =
+        objects.iter().any(|object| observation.model.get(object.kind(), &object.key()).is_some());
+    let namespaces = objects.iter().filter(|object| object.kind() == Kind::Namespace);
     // A scenario has no implicit expectation that would miss a workload or a Service.
-    let needed = run.plan().objects.iter().filter(|object| {
+    let needed = objects.iter().filter(|object| {
         run.plan().expect.is_empty()
             && (object.pod_spec().is_some() || object.kind() == Kind::Service)
     });
     let in_files: OrderedSet<&str> = (namespaces.map(|namespace| namespace.meta().name.as_str()))
         .chain(needed.map(|object| object.meta().namespace.as_str()))
         .collect();
-    observation.into_iter().flat_map(|observation| observation.facts.iter()).filter_map(
-        move |(id, fact)| {
-            if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) =
-                &fact.what
-            {
-                // A restore completes when the missing machines come back.
-                let is_done = *name == "snapshot_minority"
-                    && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
-                return (!is_done).then_some(CommandFailure::Step(id));
-            }
-            let FactKind::Noted(Note::Kubectl { command, outcome: Some(Err(error)) }) = &fact.what
-            else {
-                return None;
-            };
-            // A `request` step replays a client request, and conflicts are normal for clients.
-            if command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
-                return None;
-            }
-            let was_warned = |line: &&str| {
-                let namespace = line.strip_prefix("namespaces \"");
-                let namespace = namespace.and_then(|rest| rest.strip_suffix("\" not found"));
-                any_applied && namespace.is_some_and(|namespace| !in_files.contains(namespace))
-            };
-            let lines: Vec<&str> = error.lines().filter(|line| !was_warned(line)).collect();
-            (!lines.is_empty()).then(|| CommandFailure::Answer(lines.join("; ")))
-        },
-    )
+
+    let mut warned: OrderedSet<&str> = OrderedSet::new();
+    for error in errors {
+        if let ErrorDetail::NamespaceNotFound { name, message } = error
+            && any_applied
+            && !in_files.contains(name.as_str())
+        {
+            warned.insert(message);
+        }
+    }
+    let lines: Vec<&str> = output.lines().filter(|line| !warned.contains(line)).collect();
+    (!lines.is_empty()).then(|| lines.join("; "))
 }

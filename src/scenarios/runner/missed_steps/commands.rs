@@ -13,7 +13,7 @@
 use std::collections::VecDeque;
 
 use crate::api::Str;
-use crate::api::command_failure::FailureCause;
+use crate::api::command_failure::{ErrorDetail, FailureCause};
 use crate::kernel::{EventId, OrderedMap};
 use crate::observe::step_log::CommandRecord;
 use crate::observe::{FactKind, Observation, RecordedCommand};
@@ -58,6 +58,7 @@ struct Command<'r> {
     line: &'r str,
     answer: Option<&'r Result<Str, Str>>,
     record: CommandRecord,
+    errors: &'r [ErrorDetail],
 }
 
 /// The commands of a run, by the event that started them.
@@ -154,7 +155,8 @@ impl<'r> CommandLog<'r> {
                 running.entry(command.as_str()).or_default().push_back(fact.event);
                 let line = RecordedCommand::parse(command).sent;
                 let record = observation.steps.command(fact.event);
-                commands.insert(fact.event, Command { line, answer: None, record });
+                let errors = observation.steps.errors_of(fact.event);
+                commands.insert(fact.event, Command { line, answer: None, record, errors });
             } else if let Note::Kubectl { command, outcome: Some(outcome) } = note
                 && let Some(event) = running.get_mut(command.as_str()).and_then(VecDeque::pop_front)
                 && let Some(command) = commands.get_mut(&event)
@@ -224,9 +226,7 @@ impl<'r> CommandLog<'r> {
             || reason == MissReason::Unanswered && !is_bare;
         if !is_remark && !self.is_expected(command) {
             let reason = if reason == MissReason::Refused { MissReason::Unchanged } else { reason };
-            let similar = command
-                .error()
-                .and_then(|error| spelling::suggest_for_error(error, &self.observation.model));
+            let similar = spelling::suggest_for_errors(command.errors, &self.observation.model);
             return Some(command.miss(reason).suggest(similar));
         }
         // Skip drains, because an unfinished drain is reported separately, with its PodDisruptionBudget.

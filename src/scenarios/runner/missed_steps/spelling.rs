@@ -1,5 +1,6 @@
 //! Suggests corrections for an object name that matched nothing.
 
+use crate::api::command_failure::ErrorDetail;
 use crate::api::{Kind, ObjectKey};
 use crate::observe::CommittedState;
 use crate::scenario::did_you_mean::find_similar_words;
@@ -30,10 +31,15 @@ pub(super) fn suggest_reference(reference: &ObjectRef, model: &CommittedState) -
     Some(ObjectRef { kind: reference.kind, namespace: (*namespace).to_owned(), name }.to_string())
 }
 
-/// An existing object with a name like the one in an error such as `deployments.apps "wbe" not found`.
-pub(super) fn suggest_for_error(error: &str, model: &CommittedState) -> Option<String> {
-    let (before, name) = error.split_once("\" not found")?.0.rsplit_once(" \"")?;
-    let plural = before.split_whitespace().next_back()?.split('.').next()?;
+/// An existing object with a name like that of the first object that a command did not find.
+pub(super) fn suggest_for_errors(errors: &[ErrorDetail], model: &CommittedState) -> Option<String> {
+    let (plural, name) = errors.iter().find_map(|error| {
+        if let ErrorDetail::ObjectNotFound { resource, name } = error {
+            return Some((resource.as_str(), name.as_str()));
+        }
+        let ErrorDetail::NamespaceNotFound { name, .. } = error else { return None };
+        Some((Kind::Namespace.plural(), name.as_str()))
+    })?;
     let objects = || model.everything().filter(|object| object.kind().facts().plural == plural);
     let names = objects().map(|object| object.meta().name.as_str());
     let best = find_similar_words(name, names).into_iter().next()?;

@@ -4,7 +4,7 @@ use prova_apimachinery::message::Request;
 use prova_kubectl::{Invocation, IoReply};
 use prova_rest_api::CompletedWrite;
 
-use crate::api::command_failure::FailureCause;
+use crate::api::command_failure::{ErrorDetail, FailureCause};
 use crate::cluster::ActorRole;
 use crate::kernel::{EventId, SimTime};
 use crate::wire::step_reports::{CommandEnding, StepReport};
@@ -52,6 +52,7 @@ impl CommandEffects {
     pub(super) fn report_end(&self, run: &mut Run, start: EventId, invocation: &Invocation) {
         let ending = self.ending(run.now(), invocation);
         run.report_command_end(start, ending);
+        run.report_command_errors(start, invocation.error_details());
     }
 
     fn ending(&self, now: SimTime, invocation: &Invocation) -> CommandEnding {
@@ -92,6 +93,16 @@ impl Run {
             self.sim.note(start, StepReport::StoredWrite { command: start }.into());
         }
         self.report_command_end(start, ending);
+        self.report_command_errors(start, result.error_detail().as_slice());
+    }
+
+    fn report_command_errors(&mut self, command: EventId, details: &[ErrorDetail]) {
+        if !details.is_empty() {
+            self.sim.note(
+                command,
+                StepReport::CommandErrors { command, details: details.into() }.into(),
+            );
+        }
     }
 
     pub(super) fn report_command_end(&mut self, command: EventId, ending: CommandEnding) {

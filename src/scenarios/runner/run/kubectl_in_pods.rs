@@ -7,6 +7,7 @@ use prova_kubectl::{Environment, Invocation, IoReply, IoRequest, in_cluster_kube
 use prova_shell::Stream;
 use prova_shell::files::absolute_path;
 
+use crate::api::command_failure::ErrorDetail;
 use crate::api::{Kind, ObjectKey, Pod};
 use crate::final_health::dump_baseline::{dump_omits, dumped};
 use crate::kernel::Slot;
@@ -16,9 +17,6 @@ use crate::wire::process_messages::{ProcessId, ProcessMessage};
 
 use super::Run;
 use super::kubectl_step::KubectlStep;
-
-/// Substrings of the errors about features that only a real kubectl or a real container has.
-const NOT_SIMULATED: [&str; 3] = [" is not built in;", " is not simulated", "[prova]"];
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct KubectlProcesses {
@@ -101,7 +99,7 @@ impl KubectlProcess {
         let token = run.rest_context(0).pod_token(&program.pod).filter(|_| program.has_token);
         let kubeconfig =
             Some(in_cluster_kubeconfig(&program.pod.metadata.namespace, token.as_deref()));
-        let parsed = Invocation::new(program.argv.get(1..).unwrap_or_default());
+        let parsed = Invocation::parse(program.argv.get(1..).unwrap_or_default());
         let mut variables =
             program.pod.spec.containers.iter().flat_map(|container| container.env.iter());
         let has_own_config = variables.any(|variable| variable.name == "KUBECONFIG");
@@ -113,7 +111,8 @@ impl KubectlProcess {
                     invocation.with_environment(Environment { kubeconfig, is_terminal: false });
                 process.command = Some(KubectlStep::in_pod(invocation, &process.program, run));
             }
-            Err(usage) => process.exit(run, 1, usage + "\n"),
+            Err(usage) if usage.is_not_built_in => process.report_not_simulated(run),
+            Err(usage) => process.exit(run, 1, usage.message + "\n"),
         }
         process
     }
@@ -126,7 +125,11 @@ impl KubectlProcess {
         let step = self.command.as_mut()?.resume(run)?;
         self.write(run, Stream::Stdout, step.stdout.into());
         if let IoRequest::Exit(code) = step.need {
-            self.exit(run, code, step.stderr);
+            if self.has_unreliable_failure(run) {
+                self.report_not_simulated(run);
+            } else {
+                self.exit(run, code, step.stderr);
+            }
             return None;
         }
         self.write(run, Stream::Stderr, step.stderr.into());
@@ -203,11 +206,16 @@ impl KubectlProcess {
         }
     }
 
+    /// Whether the command failed for a reason that it need not have in a real cluster.
+    fn has_unreliable_failure(&self, run: &Run) -> bool {
+        let errors = self.command.as_ref().map_or(&[][..], KubectlStep::error_details);
+        let is_denied =
+            errors.iter().any(|error| matches!(error, ErrorDetail::NotAuthorized { .. }));
+        errors.contains(&ErrorDetail::NotSimulated)
+            || is_denied && run.lacks_roles(&self.program.pod)
+    }
+
     fn exit(&mut self, run: &mut Run, code: i32, stderr: String) {
-        let is_denied = stderr.contains("is forbidden: User") && run.lacks_roles(&self.program.pod);
-        if code != 0 && (is_denied || NOT_SIMULATED.iter().any(|mark| stderr.contains(mark))) {
-            return self.report_not_simulated(run);
-        }
         self.write(run, Stream::Stderr, stderr.into());
         run.sim.inject(self.runtime, ProcessMessage::ExternalExit(self.program.id, code));
         self.command = None;

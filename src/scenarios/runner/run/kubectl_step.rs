@@ -7,6 +7,7 @@ use prova_kubectl::{Invocation, InvocationStep, IoReply, IoRequest};
 use prova_rest_api::{CompletedWrite, InFlight, RequestOutcome, ResponseStream};
 use serde_json::Value;
 
+use crate::api::command_failure::ErrorDetail;
 use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, ObjectMeta, Pod, Str};
 use crate::kernel::{EventId, OrderedSet, SimTime, Span};
@@ -126,6 +127,10 @@ impl KubectlStep {
 
     pub(super) const fn text(&self) -> &Str {
         &self.text
+    }
+
+    pub(super) fn error_details(&self) -> &[ErrorDetail] {
+        self.invocation.error_details()
     }
 
     /// Runs until the command blocks. On exit, returns stdout, or stdout and stderr after a failure.

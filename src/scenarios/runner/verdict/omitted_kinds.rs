@@ -1,6 +1,7 @@
 //! Tells a command that failed from one that only missed an object of a kind which the cluster dump omits.
 
 use crate::api::Kind;
+use crate::api::command_failure::ErrorDetail;
 use crate::final_health::CommandFailure;
 use crate::final_health::dump_baseline::dump_omits;
 use crate::observe::FactKind;
@@ -14,18 +15,17 @@ const KIND_OMITTED: LocalizedText = LocalizedText {
     en: "the dump has no {kind}, so it is unknown whether the command fails in your cluster too ({error}). Add that kind to the dump",
 };
 
-/// The kind whose absence from the dump explains an error, such as `ingresses.networking.k8s.io "web" not found`.
-fn omitted_kind(run: &Run, error: &str) -> Option<Kind> {
-    if error.contains("doesn't have a resource type") {
+/// The kind whose absence from the dump explains an error.
+fn omitted_kind(run: &Run, error: &ErrorDetail) -> Option<Kind> {
+    if *error == ErrorDetail::UnknownResourceType {
         let kind = Kind::CustomResourceDefinition;
         return dump_omits(run, kind).then_some(kind);
     }
-    let (resource, name) = error.strip_suffix("\" not found")?.rsplit_once(" \"")?;
-    let plural = resource.rsplit(' ').next()?.split('.').next()?;
-    let kind = Kind::ALL.into_iter().find(|kind| kind.plural() == plural)?;
+    let ErrorDetail::ObjectNotFound { resource, name } = error else { return None };
+    let kind = Kind::ALL.into_iter().find(|kind| *resource == kind.plural())?;
     // An object that the run has had and then lost is missing in the real cluster too.
     let has_existed = run.seen()?.facts.iter().any(|(_, fact)| {
-        matches!(&fact.what, FactKind::Changed(change) if change.kind == kind && change.key.name == name)
+        matches!(&fact.what, FactKind::Changed(change) if change.kind == kind && change.key.name == *name)
     });
     // `kubectl apply` names the namespace that it misses, and the manifests should create that.
     (dump_omits(run, kind) && !has_existed && kind != Kind::Namespace).then_some(kind)
@@ -33,10 +33,15 @@ fn omitted_kind(run: &Run, error: &str) -> Option<Kind> {
 
 impl Verdict {
     /// Fails the run, unless the dump's omissions explain every error of the command.
-    pub(super) fn add_failed_command(&mut self, run: &Run, failure: CommandFailure) {
+    pub(super) fn add_failed_command(
+        &mut self,
+        run: &Run,
+        failure: CommandFailure,
+        errors: &[ErrorDetail],
+    ) {
         if let CommandFailure::Answer(error) = &failure
             && let Some(kinds) =
-                error.split("; ").map(|line| omitted_kind(run, line)).collect::<Option<Vec<_>>>()
+                errors.iter().map(|error| omitted_kind(run, error)).collect::<Option<Vec<_>>>()
             && let Some(kind) = kinds.first()
         {
             let args = [("kind", kind.name()), ("error", error.as_str())];

@@ -5,14 +5,12 @@
 
 use crate::api::{Kind, Object, ObjectKey};
 use crate::judge::predicate_dependencies::{StateTopic, topics_read_by};
-use crate::observe::FactKind;
 use crate::run::Run;
 use crate::scenario::check::is_created_by_controllers;
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::count::Events;
 use crate::scenario::expect::predicate::Predicate;
 use crate::scenario::steps::Action;
-use crate::wire::Note;
 
 /// Returns the first object in the expectation that never existed and is mentioned only by a `kubectl` or
 /// `request` step.
@@ -83,9 +81,6 @@ fn is_known(kind: Kind, key: &ObjectKey, run: &Run) -> bool {
 /// Returns whether a command failed for an object with this name. If so, the object is missing because of
 /// that failure, not because the name is wrong.
 fn has_failed_command(key: &ObjectKey, run: &Run) -> bool {
-    let quoted = format!("\"{}\"", key.name);
-    run.seen().into_iter().flat_map(|observation| observation.facts.iter()).any(|(_, fact)| {
-        matches!(&fact.what, FactKind::Noted(Note::Kubectl { outcome: Some(Err(error)), .. })
-            if error.contains(&quoted))
-    })
+    let mut errors = run.seen().into_iter().flat_map(|observation| observation.steps.errors());
+    errors.any(|error| error.rejected_name().or(error.missing_name()) == Some(&key.name))
 }

@@ -9,7 +9,7 @@ use base64::prelude::BASE64_STANDARD;
 use prova_apimachinery::go_formatting::format_value;
 use serde_json::Value;
 
-use crate::error::not_built_in_message;
+use crate::error::{Error, fail, not_built_in};
 use crate::go_formatting::{join, quote};
 
 pub(super) const FUNCTIONS: &str =
@@ -24,7 +24,7 @@ fn length(value: &Value) -> Option<usize> {
     items.or(value.as_str().map(str::len))
 }
 
-pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, String> {
+pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, Error> {
     Ok(match (name, arguments) {
         // The caller evaluates the arguments with short-circuiting, so the last one is the result.
         ("and" | "or", [.., last]) => last.clone(),
@@ -52,19 +52,19 @@ pub(super) fn call(name: &str, arguments: &[Value]) -> Result<Value, String> {
         }
         ("println", _) => (join(arguments.iter().map(format_value), " ") + "\n").into(),
         ("printf", [Value::String(format), values @ ..]) => printf(format, values)?.into(),
-        _ => return Err("wrong number or type of arguments".to_owned()),
+        _ => return fail("wrong number or type of arguments"),
     })
 }
 
-fn index<'a>(value: &'a Value, key: &Value) -> Result<&'a Value, String> {
+fn index<'a>(value: &'a Value, key: &Value) -> Result<&'a Value, Error> {
     if let Value::Array(items) = value {
         let position = key.as_u64().and_then(|position| usize::try_from(position).ok());
         return position
             .and_then(|position| items.get(position))
-            .ok_or(format!("index out of range: {key}"));
+            .ok_or_else(|| format!("index out of range: {key}").into());
     }
     let name = key.as_str().filter(|_| value.is_object());
-    name.map(|name| &value[name]).ok_or(format!("can't index the value with {key}"))
+    name.map(|name| &value[name]).ok_or_else(|| format!("can't index the value with {key}").into())
 }
 
 fn is_equal(left: &Value, right: &Value) -> bool {
@@ -78,7 +78,7 @@ fn compare(left: &Value, right: &Value) -> Result<Ordering, &'static str> {
 }
 
 /// Supports `%v`, `%s`, `%d`, `%t` and `%q`, with a width.
-fn printf(mut format: &str, values: &[Value]) -> Result<String, String> {
+fn printf(mut format: &str, values: &[Value]) -> Result<String, Error> {
     let (mut output, mut values) = (String::new(), values.iter().map(format_value));
     while let Some((text, rest)) = format.split_once('%') {
         let (flags, rest) = rest
@@ -86,8 +86,7 @@ fn printf(mut format: &str, values: &[Value]) -> Result<String, String> {
         let verb = rest.chars().next().unwrap_or('%');
         let width = format!("0{}", flags.trim_start_matches('-')).parse::<u8>().ok();
         let width = width.filter(|_| "%vsdtq".contains(verb)).map(usize::from);
-        let width =
-            width.ok_or_else(|| not_built_in_message(&format!("the format %{flags}{verb}")))?;
+        let width = width.ok_or_else(|| not_built_in(&format!("the format %{flags}{verb}")))?;
         let value = match verb {
             '%' => Some("%".to_owned()),
             'q' => values.next().map(|text| quote(&text)),

@@ -8,6 +8,7 @@ mod parser;
 use prova_apimachinery::go_formatting::format_value;
 use serde_json::Value;
 
+use crate::error::{Error, fail};
 use crate::go_formatting::quote;
 use functions::is_truthy;
 use parser::{Node, Operand, Pipeline};
@@ -19,14 +20,16 @@ pub(crate) fn render(
     template: &str,
     object: &Value,
     allows_missing_keys: bool,
-) -> Result<String, String> {
+) -> Result<String, Error> {
     let nodes = parser::parse(template)
-        .map_err(|error| format!("error parsing template {template}, {error}"))?;
+        .map_err(|error| error.with_prefix(&format!("error parsing template {template}, ")))?;
     let variables = vec![("$", object.clone())];
     let mut state = State { variables, output: String::new(), work_bytes: 0, allows_missing_keys };
     match state.run(&nodes, object) {
         Ok(()) => Ok(state.output),
-        Err(error) => Err(format!("error executing template {}: {error}", quote(template))),
+        Err(error) => {
+            Err(error.with_prefix(&format!("error executing template {}: ", quote(template))))
+        }
     }
 }
 
@@ -46,16 +49,16 @@ fn size_bytes(value: &Value) -> usize {
 }
 
 impl<'a> State<'a> {
-    fn charge(&mut self, bytes: usize) -> Result<(), String> {
+    fn charge(&mut self, bytes: usize) -> Result<(), Error> {
         self.work_bytes += bytes;
         if self.work_bytes > WORK_MAX_BYTES {
-            Err("the template does too much work".to_owned())
+            fail("the template does too much work")
         } else {
             Ok(())
         }
     }
 
-    fn run(&mut self, nodes: &[Node<'a>], dot: &Value) -> Result<(), String> {
+    fn run(&mut self, nodes: &[Node<'a>], dot: &Value) -> Result<(), Error> {
         for node in nodes {
             match node {
                 Node::Text(text) => {
@@ -94,9 +97,9 @@ impl<'a> State<'a> {
         head: &Pipeline<'a>,
         body: &[Node<'a>],
         value: &Value,
-    ) -> Result<(), String> {
+    ) -> Result<(), Error> {
         if !value.is_array() && !value.is_object() {
-            return Err(format!("range can't iterate over {}", format_value(value)));
+            return fail(format!("range can't iterate over {}", format_value(value)));
         }
         let items = (0_u64..).map(Value::from).zip(value.as_array().into_iter().flatten());
         let fields = value.as_object().into_iter().flatten();
@@ -110,7 +113,7 @@ impl<'a> State<'a> {
     }
 
     /// Assigns `values` to the pipeline's variables, matching both lists from the end.
-    fn bind(&mut self, pipeline: &Pipeline<'a>, values: &[&Value]) -> Result<(), String> {
+    fn bind(&mut self, pipeline: &Pipeline<'a>, values: &[&Value]) -> Result<(), Error> {
         for (name, value) in pipeline.variables.iter().rev().zip(values.iter().rev()) {
             if pipeline.is_assignment {
                 *self.variable(name)? = (*value).clone();
@@ -121,12 +124,14 @@ impl<'a> State<'a> {
         Ok(())
     }
 
-    fn variable(&mut self, name: &str) -> Result<&mut Value, String> {
+    fn variable(&mut self, name: &str) -> Result<&mut Value, Error> {
         let found = self.variables.iter_mut().rfind(|(candidate, _)| *candidate == name);
-        found.map(|(_, value)| value).ok_or_else(|| format!("undefined variable {}", quote(name)))
+        found
+            .map(|(_, value)| value)
+            .ok_or_else(|| format!("undefined variable {}", quote(name)).into())
     }
 
-    fn evaluate(&mut self, pipeline: &Pipeline<'a>, dot: &Value) -> Result<Value, String> {
+    fn evaluate(&mut self, pipeline: &Pipeline<'a>, dot: &Value) -> Result<Value, Error> {
         let mut piped = None;
         for command in &pipeline.commands {
             piped = Some(match &command[..] {
@@ -134,7 +139,7 @@ impl<'a> State<'a> {
                     self.call(name, operands, dot, piped)?
                 }
                 [operand] if piped.is_none() => self.operand(operand, dot)?,
-                [..] => return Err("can't give argument to non-function".to_owned()),
+                [..] => return fail("can't give argument to non-function"),
             });
         }
         Ok(piped.unwrap_or_default())
@@ -146,7 +151,7 @@ impl<'a> State<'a> {
         operands: &[Operand<'a>],
         dot: &Value,
         piped: Option<Value>,
-    ) -> Result<Value, String> {
+    ) -> Result<Value, Error> {
         let mut arguments = Vec::new();
         for operand in operands {
             let value = self.operand(operand, dot)?;
@@ -157,11 +162,11 @@ impl<'a> State<'a> {
         }
         arguments.extend(piped);
         let result = functions::call(name, &arguments)
-            .map_err(|error| format!("error calling {name}: {error}"))?;
+            .map_err(|error| error.with_prefix(&format!("error calling {name}: ")))?;
         self.charge(size_bytes(&result)).map(|()| result)
     }
 
-    fn operand(&mut self, operand: &Operand<'a>, dot: &Value) -> Result<Value, String> {
+    fn operand(&mut self, operand: &Operand<'a>, dot: &Value) -> Result<Value, Error> {
         let is_lenient = self.allows_missing_keys;
         let value = match operand {
             Operand::Literal(value) => value.clone(),
@@ -176,12 +181,12 @@ impl<'a> State<'a> {
     }
 }
 
-fn field(mut value: &Value, path: &str, allows_missing_keys: bool) -> Result<Value, String> {
+fn field(mut value: &Value, path: &str, allows_missing_keys: bool) -> Result<Value, Error> {
     for name in path.split('.').filter(|name| !name.is_empty()) {
         if !value.is_object() && !value.is_null() {
-            return Err(format!("can't evaluate field {name} in type interface {{}}"));
+            return fail(format!("can't evaluate field {name} in type interface {{}}"));
         } else if value.get(name).is_none() && !allows_missing_keys {
-            return Err(format!("map has no entry for key {}", quote(name)));
+            return fail(format!("map has no entry for key {}", quote(name)));
         }
         value = &value[name];
     }

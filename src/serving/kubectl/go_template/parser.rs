@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::functions::FUNCTIONS;
-use crate::error::not_built_in_message;
+use crate::error::{Error, fail, not_built_in};
 use crate::go_formatting::quote;
 
 /// The limit on nested blocks and parentheses, which bounds the recursion.
@@ -38,10 +38,10 @@ pub(super) enum Operand<'a> {
     Group(Pipeline<'a>, &'a str),
 }
 
-pub(super) fn parse(template: &str) -> Result<Vec<Node<'_>>, String> {
+pub(super) fn parse(template: &str) -> Result<Vec<Node<'_>>, Error> {
     match (Parser { rest: template }).nodes(0)? {
         (nodes, "") => Ok(nodes),
-        (_, keyword) => Err(format!("unexpected {{{{{keyword}}}}}")),
+        (_, keyword) => fail(format!("unexpected {{{{{keyword}}}}}")),
     }
 }
 
@@ -62,17 +62,17 @@ impl<'a> Parser<'a> {
         word
     }
 
-    fn close_action(&mut self) -> Result<(), String> {
+    fn close_action(&mut self) -> Result<(), Error> {
         if self.eat("-}}") {
             self.rest = self.rest.trim_start();
         } else if !self.eat("}}") {
-            return Err("unclosed action".to_owned());
+            return fail("unclosed action");
         }
         Ok(())
     }
 
     /// Parses up to `end`, `else` or the end of the text, and returns that keyword too.
-    fn nodes(&mut self, depth: usize) -> Result<(Vec<Node<'a>>, &'a str), String> {
+    fn nodes(&mut self, depth: usize) -> Result<(Vec<Node<'a>>, &'a str), Error> {
         let mut nodes = Vec::new();
         while let Some((text, action)) = self.rest.split_once("{{") {
             let trimmed =
@@ -97,7 +97,7 @@ impl<'a> Parser<'a> {
         Ok((nodes, ""))
     }
 
-    fn block(&mut self, keyword: &'a str, depth: usize) -> Result<Node<'a>, String> {
+    fn block(&mut self, keyword: &'a str, depth: usize) -> Result<Node<'a>, Error> {
         let head = self.pipeline(depth)?;
         self.close_action()?;
         let (body, ending) = self.nodes(depth)?;
@@ -109,13 +109,13 @@ impl<'a> Parser<'a> {
         if ending == "end" {
             Ok(Node::Block { keyword, head, body, otherwise })
         } else {
-            Err("unexpected EOF".to_owned())
+            fail("unexpected EOF")
         }
     }
 
-    fn pipeline(&mut self, depth: usize) -> Result<Pipeline<'a>, String> {
+    fn pipeline(&mut self, depth: usize) -> Result<Pipeline<'a>, Error> {
         if depth > DEPTH_MAX {
-            return Err("max expression depth exceeded".to_owned());
+            return fail("max expression depth exceeded");
         }
         let (start, mut pipeline) = (self.rest, Pipeline::default());
         while self.rest.trim_start().starts_with('$') {
@@ -134,7 +134,7 @@ impl<'a> Parser<'a> {
                 command.push(self.operand(depth)?);
             }
             if command.is_empty() {
-                return Err("missing value for command".to_owned());
+                return fail("missing value for command");
             }
             pipeline.commands.push(command);
             if !self.eat("|") {
@@ -143,13 +143,13 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn operand(&mut self, depth: usize) -> Result<Operand<'a>, String> {
+    fn operand(&mut self, depth: usize) -> Result<Operand<'a>, Error> {
         if self.eat("(") {
             let pipeline = self.pipeline(depth + 1)?;
             return if self.eat(")") {
                 Ok(Operand::Group(pipeline, self.word()))
             } else {
-                Err("unclosed left paren".to_owned())
+                fail("unclosed left paren")
             };
         } else if self.eat("`") {
             let (text, rest) = self.rest.split_once('`').ok_or("unterminated raw quoted string")?;
@@ -167,9 +167,9 @@ impl<'a> Parser<'a> {
             return Ok(Operand::Literal(literal));
         }
         match (word, sign.chars().chain(self.rest.chars()).next()) {
-            (_, None) => Err("unclosed action".to_owned()),
+            (_, None) => fail("unclosed action"),
             ("", Some(ch)) | (_, Some(ch @ '-')) => {
-                Err(format!("bad character U+{:04X} '{ch}'", u32::from(ch)))
+                fail(format!("bad character U+{:04X} '{ch}'", u32::from(ch)))
             }
             _ if word.starts_with(['.', '$']) => {
                 let (variable, path) = word.split_once('.').unwrap_or((word, ""));
@@ -180,8 +180,8 @@ impl<'a> Parser<'a> {
                 "define" | "template" | "block" | "break" | "continue" | "slice" | "html" | "js"
                 | "urlquery",
                 _,
-            ) => Err(not_built_in_message(&format!("{word} in a Go template"))),
-            _ => Err(format!("function {} not defined", quote(word))),
+            ) => Err(not_built_in(&format!("{word} in a Go template"))),
+            _ => fail(format!("function {} not defined", quote(word))),
         }
     }
 }

@@ -3,7 +3,7 @@
 use prova_kernel::StableSort as _;
 
 use crate::context::Context;
-use crate::error::{Result, fail, not_built_in_message};
+use crate::error::{Result, fail, not_built_in};
 use crate::resource_discovery::qualified_name;
 use crate::tab_writer;
 use crate::verbs::Verb;
@@ -45,7 +45,7 @@ fn run_api_resources(cx: &mut Context<'_>) -> Result {
     reject_operands(cx)?;
     let (args, output) = (cx.args, cx.args.get_str("output"));
     if !["", "wide", "name"].contains(&output) {
-        return fail(not_built_in_message(&format!("kubectl api-resources -o {output}")));
+        return Err(not_built_in(&format!("kubectl api-resources -o {output}")));
     } else if !["", "name", "kind"].contains(&args.get_str("sort-by")) {
         return fail("--sort-by accepts only name or kind");
     }

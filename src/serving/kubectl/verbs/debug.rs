@@ -2,6 +2,7 @@
 //!
 //! Source: kubernetes/kubectl:pkg/cmd/debug/{debug,profiles}.go.
 
+use prova_api::command_failure::ErrorDetail;
 use prova_apimachinery::merge_patch;
 use prova_apimachinery::message::{JSON, Request};
 use serde_json::{Value, json};
@@ -9,7 +10,7 @@ use serde_json::{Value, json};
 use crate::api_client::STRATEGIC_PATCH;
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Result, fail};
+use crate::error::{Error, Result, fail};
 use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery::resource_path;
@@ -40,7 +41,10 @@ fn debug(cx: &mut Context<'_>) -> Result {
     let pod = target_pod::find_object(cx, target)?;
     match pod.str_at("kind") {
         "Pod" => {}
-        "Node" => return fail("a node's shell is not simulated; use kubectl describe node"),
+        "Node" => {
+            let error = Error::from("a node's shell is not simulated; use kubectl describe node");
+            return Err(error.with_detail(ErrorDetail::NotSimulated));
+        }
         kind => return fail(format!("{} not supported by debug", quote(kind))),
     }
     let mut name = args.get_str("container").to_owned();

@@ -52,7 +52,7 @@ fn run(cx: &mut Context<'_>) -> Result {
             cx.stream_lines(&request, None, state, |cx, (header, tabs, separator), bytes| {
                 let change = decode_json_body(bytes)?;
                 match (change.str_at("type"), &change["object"]) {
-                    ("ERROR", status) => return Err(Error::Status(status.clone())),
+                    ("ERROR", status) => return Err(Error::Status(status.clone(), None)),
                     ("ADDED" | "MODIFIED", event)
                         if matches_type(event) && printer.format == PrintFormat::Report =>
                     {

@@ -300,7 +300,7 @@ fn watch(
     cx.stream_lines(&request, None, (watcher, skips_first), |cx, (watcher, skips), line| {
         let event = decode_json_body(line)?;
         if event["type"] == "ERROR" {
-            return Err(Error::Status(event["object"].clone()));
+            return Err(Error::Status(event["object"].clone(), None));
         }
         if !std::mem::take(skips) && event["type"] != "BOOKMARK" {
             watcher.print(

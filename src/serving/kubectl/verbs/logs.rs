@@ -6,7 +6,7 @@ use serde_json::Value;
 use crate::api_client::with_query;
 use crate::argument_parser::KubectlArgs;
 use crate::context::Context;
-use crate::error::{Result, VerbResultExt, fail, fail_without_target, not_built_in_message};
+use crate::error::{Result, VerbResultExt, fail, fail_without_target, not_built_in};
 use crate::go_formatting::{SECOND_NANOS, quote};
 use crate::invocation_state_machine::IoRequest;
 use crate::json_field_access::JsonFieldAccess;
@@ -95,7 +95,7 @@ fn run(cx: &mut Context<'_>) -> Result {
         Ok(sources)
     })?;
     if args.is_flag_enabled("follow") && sources.len() > 1 {
-        return fail(not_built_in_message("following several logs at once"));
+        return Err(not_built_in("following several logs at once"));
     }
     cx.repeat_until_done(0, |cx, index: &mut usize| {
         let Some(source) = sources.get(*index) else { return Ok(Some(())) };

@@ -169,6 +169,7 @@ impl RemoteCommand<'_> {
         }
         cx.eprint(message.str_at("stderr"));
         cx.print(message.str_at("prompt"))?;
+        cx.replay.has_unsimulated_session |= message.has_value_at("notSimulated");
         relay.wants_input |= message.is_true("reading")
             && matches!(self.streams, Streams::Piped | Streams::Terminal);
         Ok(message["exitCode"].as_i64().map(|code| i32::try_from(code).unwrap_or(1)))

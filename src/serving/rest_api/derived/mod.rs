@@ -150,7 +150,7 @@ pub(crate) fn convert_write(route: &ResourceRoute, request: &Request) -> Result<
         return Ok(Request { method, target, ..request.clone() }.with_body(JSON, &manifest));
     }
     let (resource, name) = (route.resource.qualified_name(), &route.name);
-    Err(status_responses::bad_request(&format!(
+    Err(status_responses::unsupported_request(&format!(
         "changing {resource} {name:?} is not simulated: Prova derives it from the metrics_server add-on; \
          change the scenario's addons or settings instead"
     )))

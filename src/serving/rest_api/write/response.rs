@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use prova_api::command_failure::ErrorDetail;
 use prova_api::{Kind, Object};
 use prova_apimachinery::message::{Request, Response};
 use prova_apimachinery::time;
@@ -143,6 +144,14 @@ impl CompletedWrite {
             }
             WriteCompletion::ConnectionRefused | WriteCompletion::Served { .. } => false,
         }
+    }
+
+    /// What the error is about, if the write failed.
+    pub fn error_detail(&self) -> Option<ErrorDetail> {
+        self.error()?;
+        let Some(response) = self.response(0) else { return Some(ErrorDetail::Other) };
+        let status: Value = serde_json::from_slice(&response.body).unwrap_or_default();
+        Some(ErrorDetail::of_status(&status, response.refusal))
     }
 
     /// The error message, if the write failed.

@@ -1,6 +1,8 @@
 //! Adds to a failed check what the learner needs to understand it: refused objects, and the share of answered
 //! requests.
 
+use crate::api::command_failure::ErrorDetail;
+use crate::kernel::EventId;
 use crate::narration::number_format::format_tenths;
 use crate::observe::FactKind;
 use crate::runner::{ObservedRequests, ObservedValue, Run};
@@ -25,24 +27,28 @@ crate::texts! {
     }
 }
 
-/// Returns the first line of the first error that applying the learner's manifests gave.
+/// Returns the first line of the first error that applying the learner's manifests gave, and what it is about.
 ///
 /// The exercise's own steps are skipped, because it may apply an object in order to see it refused.
-fn find_refusal<'r>(exercise: &Exercise, run: &'r Run) -> Option<&'r str> {
+fn find_refusal<'r>(
+    exercise: &Exercise,
+    run: &'r Run,
+) -> Option<(&'r str, Option<&'r ErrorDetail>)> {
     let observation = run.seen()?;
-    let mut running: Vec<(&str, Option<usize>)> = Vec::new();
+    let mut running: Vec<(&str, EventId)> = Vec::new();
     for (_, fact) in observation.facts.iter() {
         let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what else { continue };
         if !command.starts_with("kubectl apply") {
             continue;
         }
         let Some(outcome) = outcome else {
-            running.push((command.as_str(), observation.steps.step_of(fact.event)));
+            running.push((command.as_str(), fact.event));
             continue;
         };
 
         let index = running.iter().position(|(line, _)| *line == command.as_str());
-        let number = index.and_then(|index| running.remove(index).1);
+        let started_by = index.map(|index| running.remove(index).1);
+        let number = started_by.and_then(|event| observation.steps.step_of(event));
         let step = number.and_then(|number| run.plan().steps.get(number));
         if let Err(output) = outcome
             && step.is_none_or(|step| {
@@ -50,7 +56,8 @@ fn find_refusal<'r>(exercise: &Exercise, run: &'r Run) -> Option<&'r str> {
                     .is_ok_and(|start| exercise.is_learner_step(step, &start))
             })
         {
-            return output.lines().next();
+            let detail = started_by.and_then(|event| observation.steps.errors_of(event).first());
+            return Some((output.lines().next()?, detail));
         }
     }
     None
@@ -58,13 +65,11 @@ fn find_refusal<'r>(exercise: &Exercise, run: &'r Run) -> Option<&'r str> {
 
 /// Describes the first error that applying the learner's manifests gave.
 pub(super) fn describe_refusal(exercise: &Exercise, run: &Run, lang: Lang) -> Option<String> {
-    let error = find_refusal(exercise, run)?;
-    let namespace =
-        error.strip_prefix("namespaces \"").and_then(|rest| rest.strip_suffix("\" not found"));
-    Some(match namespace {
-        Some(name) => FailureDetail::NoNamespace.fill(lang, &[("name", name)]),
-        None => FailureDetail::Refused.fill(lang, &[("error", error)]),
-    })
+    let (error, detail) = find_refusal(exercise, run)?;
+    if let Some(ErrorDetail::NamespaceNotFound { name, .. }) = detail {
+        return Some(FailureDetail::NoNamespace.fill(lang, &[("name", name)]));
+    }
+    Some(FailureDetail::Refused.fill(lang, &[("error", error)]))
 }
 
 /// Puts the percentage of answered requests before `counts` if the expectation sets a minimum availability.

@@ -2,6 +2,7 @@
 //!
 //! Most queries are answered from the current state, so the run's recorded history is rarely scanned.
 
+use crate::api::command_failure::ErrorDetail;
 use crate::api::service::SERVICE_NAME_LABEL;
 use crate::api::{EndpointSlice, Kind, Object, Service};
 use crate::kernel::{OrderedSet, SimTime};
@@ -113,9 +114,7 @@ impl<'r> ObjectHistory<'r> {
         let plan = self.run.plan();
         let mut declared =
             plan.objects.iter().chain(plan.steps.iter().flat_map(|step| &step.objects));
-        let quoted = format!("\"{}\"", target.name);
-        let mut errors =
-            self.observation.answers.iter().filter_map(|(_, outcome)| outcome.as_ref().err());
+        let mut rejected = self.observation.steps.errors().filter_map(ErrorDetail::rejected_name);
         let is_owner = |owner: &Object| {
             target.kind == Kind::Pod
                 && owner.template().is_some()
@@ -128,7 +127,7 @@ impl<'r> ObjectHistory<'r> {
                 )
         };
         declared.any(|object| is_match(target, object) || is_owner(object))
-            || errors.any(|error| error.contains(&quoted) && !error.contains("not found"))
+            || rejected.any(|name| *name == target.name)
     }
 
     /// The reference that was probably meant: a similar name, a workload's pods, or another namespace.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use crate::context::Context;
-use crate::error::{Error, Result, VerbResultExt, fail, not_built_in_message};
+use crate::error::{Error, Result, VerbResultExt, fail, not_built_in};
 use crate::go_formatting::{escape_terminal, quote, url_encode};
 use crate::json_field_access::JsonFieldAccess;
 use crate::resource_discovery::{ApiResource, qualified_name};
@@ -41,7 +41,7 @@ fn run(cx: &mut Context<'_>) -> Result {
     match args.get("output").unwrap_or("plaintext") {
         "plaintext" => {}
         "plaintext-openapiv2" => {
-            return fail(not_built_in_message("kubectl explain -o plaintext-openapiv2"));
+            return Err(not_built_in("kubectl explain -o plaintext-openapiv2"));
         }
         other => return fail(format!("unrecognized format: {other}")),
     }
