@@ -3,14 +3,18 @@
 use crate::Run;
 use crate::api::job::COMPLETE;
 use crate::api::service::ServiceType;
-use crate::api::{Kind, Object, Pod, Resource as _, Service};
+use crate::api::{IntOrString, Kind, Object, Pod, Resource as _, Service};
 use crate::kernel::OrderedMap;
-use crate::observe::Observation;
+use crate::observe::{CommittedState, Observation};
+use crate::scenario::caveats::declares_port;
 use crate::scenario::default_scenario::should_have_pods;
 
 use super::object_index::{FinalStateIndex, pod_labels};
-use super::ports::{PortEvidence, broken_target_port};
+use super::ports::{PortEvidence, broken_target_port, target_of};
 use super::{ObjectId, UncertainPort, UnhealthyReason, is_top_level};
+
+/// The kinds of workloads whose pods keep running.
+const SERVER_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
 
 /// Adds the Services that certainly refuse connections to `unhealthy`. Returns the ports that may do so, and the
 /// Services that already did so in the cluster dump.
@@ -83,7 +87,7 @@ fn needs_pods(workload: &Object) -> bool {
     should_have_pods(workload) && !is_completed_job(workload)
 }
 
-/// The completed Job whose pods a Service selected, if nothing else that it selects should have pods. Such a Service
+/// The completed Job whose pods a Service selected, if no other workload should back it. Such a Service
 /// is idle. The Job may have been deleted since, as its TTL does.
 #[doc(hidden)]
 pub fn completed_backend<'o>(
@@ -118,9 +122,47 @@ pub fn completed_backend<'o>(
             ![Kind::Job, Kind::Pod].contains(&object.kind()) && should_have_pods(object)
         })
     });
-    if has_lost_server {
+    if has_lost_server || has_unselected_server(service, job, model) {
         return None;
     }
+
     let backend = absent_backend(model.everything().filter(is_selected).chain([job]))?;
     (!needs_pods(backend)).then_some(job)
+}
+
+/// Whether a wrong label may have kept a server out of a Service that selects `job`.
+///
+/// That server has the Service's name, or no Service selects it. The latter does not count if the Service suits the
+/// Job: it is headless, as one that only gives names to the Job's pods is, or the Job declares its target port.
+fn has_unselected_server(service: &Service, job: &Object, model: &CommittedState) -> bool {
+    let namespace = &service.metadata.namespace;
+    let selects = |service: &Service, server: &Object| {
+        let selector = &service.spec.selector;
+        !selector.is_empty()
+            && pod_labels(server).is_some_and(|labels| labels.contains_all(selector))
+    };
+    let has_service = |server: &Object| {
+        let mut services = model.in_namespace(Kind::Service, namespace).filter_map(Service::of);
+        services.any(|other| selects(other, server))
+    };
+    let suits_job = service.spec.is_headless() || declares_target_port(job, service);
+
+    let workloads = SERVER_KINDS.into_iter().flat_map(|kind| model.in_namespace(kind, namespace));
+    let mut servers =
+        workloads.filter(|workload| should_have_pods(workload) && !selects(service, workload));
+    servers.any(|server| {
+        server.meta().name == service.metadata.name || !suits_job && !has_service(server)
+    })
+}
+
+fn declares_target_port(workload: &Object, service: &Service) -> bool {
+    let Some(spec) = workload.pod_spec() else { return false };
+    service.spec.ports.iter().any(|port| match target_of(port) {
+        IntOrString::Int(number) => declares_port(spec, number),
+        IntOrString::String(name) => spec
+            .containers
+            .iter()
+            .flat_map(|container| &container.ports)
+            .any(|port| port.name == name),
+    })
 }
