@@ -101,6 +101,33 @@ fn kubectl_in_a_pod_has_the_rights_of_its_service_account() {
 }
 
 #[test]
+fn script_in_a_pod_branches_only_on_failures_that_a_real_kubectl_would_have() {
+    let mut client = client_with_pod("--image=bitnami/kubectl --command -- sleep 3600");
+    let binding = "create clusterrolebinding b --clusterrole=cluster-admin";
+    client.expect(&format!("{binding} --serviceaccount=default:default"), 0, "");
+
+    let unsupported = [
+        "get pods -o kyaml",
+        "get pods -o go-template={{html}}",
+        "apply -f https://example.com/a.yaml",
+        "debug node/n1 --image=busybox",
+        "exec box -- kubectl kustomize",
+    ];
+    for command in unsupported {
+        let text = client.expect(
+            &format!("exec box -- sh -c 'kubectl {command} || echo branched'"),
+            126,
+            "[prova]",
+        );
+        assert!(!text.contains("branched"), "{command}: {text}");
+    }
+
+    // The user's own text is quoted in the error, and must not be taken for a notice.
+    let script = r#"kubectl get cm "a is not simulated" || echo branched"#;
+    client.expect(&format!("exec box -- sh -c '{script}'"), 0, "branched");
+}
+
+#[test]
 fn a_scenario_step_can_write_a_file_in_a_container() {
     let steps = r#"steps: [
         (at: "5s", do: kubectl("run box --image=busybox:1.36 -- sleep 3600")),
