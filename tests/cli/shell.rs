@@ -45,6 +45,30 @@ fn assert_prints(args: &str, script: &str, dir: &Path, expected: &str) -> String
 }
 
 #[test]
+fn background_writes_at_the_end_of_a_script_are_saved() {
+    let dir = empty_folder("last-job");
+    let script = "for name in a b c; do kubectl create cm $name > /dev/null; done &\n";
+    assert_prints("shell --save s.ron", script, &dir, "");
+    let names = "configmap/a\nconfigmap/b\nconfigmap/c\n";
+    assert_prints("shell s.ron --resume", "kubectl get cm a b c -o name\n", &dir, names);
+
+    let endless = "while true; do etcdctl put a b > /dev/null; etcdctl del a > /dev/null; done &\n";
+    let script = format!(":do crash(etcd(1))\n{endless}");
+    let (_, _, stderr) = run("shell", &script, &dir);
+    assert!(stderr.contains("A background job is still waiting"), "{stderr}");
+}
+
+#[test]
+fn background_writes_at_the_end_of_an_incident_are_recorded() {
+    let dir = empty_folder("last-job-of-incident");
+    let script = "for name in a b c; do kubectl create cm late-$name; done &\n";
+    let (_, stdout, _) = run("learn 05-x --line", script, &dir);
+    assert!(stdout.contains("configmap/late-c created"), "{stdout}");
+    let (_, stdout, _) = run("learn 05-x --line", "kubectl get cm -o name\n", &dir);
+    assert!(stdout.contains("configmap/late-c"), "{stdout}");
+}
+
+#[test]
 fn kubectl_works_in_pipes_here_documents_and_substitutions() {
     let script = "word=tea
 cat <<EOF | k apply -f -

@@ -139,6 +139,10 @@ crate::texts! {
             tr: "Panelde oturum :save ile kaydedilir; vakalar kendiliğinden kaydedilir.",
             en: "In the dashboard, :save saves the session; an incident saves itself.",
         },
+        JobUnfinished {
+            tr: "Arka plandaki bir iş hâlâ yanıt bekliyor; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",
+            en: "A background job is still waiting for a response, so its remaining commands have not run. Use wait to let it finish.",
+        },
         StillWaits {
             tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",
             en: "the command was still waiting after {limit} of virtual time; bound it with: timeout 30 COMMAND (in prova shell, --limit allows longer)",

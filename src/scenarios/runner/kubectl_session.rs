@@ -126,6 +126,11 @@ impl KubectlSession {
         self.clients.set_typed_command(Some(command));
     }
 
+    /// Whether a request has been sent and not yet answered, as opposed to a wait for a watch or a timer.
+    pub const fn is_awaiting_response(&self) -> bool {
+        matches!(self.state, SessionState::Sent(_))
+    }
+
     /// Runs the command until it blocks. Only writes advance the clock.
     pub fn poll(&mut self, timeline: &mut Timeline) -> KubectlProgress {
         loop {

@@ -51,6 +51,10 @@ impl KubectlProcess {
         self.session.shell_request() == Some(&IoRequest::Accept)
     }
 
+    pub(super) const fn is_awaiting_response(&self) -> bool {
+        self.session.is_awaiting_response()
+    }
+
     fn poll(&mut self, timeline: &mut Timeline) -> KubectlProgress {
         if self.is_background {
             return timeline.with_held_clock(|timeline| self.session.poll(timeline));

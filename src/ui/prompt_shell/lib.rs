@@ -15,6 +15,7 @@
 //! | `minikube` | `minikube ip` and `minikube service --url` |
 //! | `kubectl` | the built-in kubectl as a process |
 //! | `command_rate` | the limit on how fast a loop starts kubectl and etcdctl |
+//! | `background_writes` | the wait for background jobs when a session ends |
 //! | `etcdctl` | etcdctl as a process |
 //! | `steps` | `:do`, and the journaling of steps |
 //! | `step_advice` | the `:do` line that replaces a refused command |
@@ -41,6 +42,7 @@ use prova_wire as wire;
 
 mod api_proxy;
 mod assumed_images;
+mod background_writes;
 mod command_line;
 mod command_rate;
 mod etcdctl;
@@ -71,6 +73,7 @@ use crate::runner::{KubectlSession, Timeline};
 use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::{Key as _, Lang};
 
+use background_writes::BackgroundWait;
 pub use command_line::{join_words, quote_word, with_kubectl};
 use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
@@ -149,6 +152,7 @@ pub struct Workstation {
     rewound_seconds: u64,
     wake_at: Option<SimTime>,
     exit_code: Option<i32>,
+    background_wait: BackgroundWait,
     /// The number of foreground `sleep` calls since the last line of input.
     sleep_count: u32,
     command_rate: command_rate::CommandRate,
@@ -192,6 +196,7 @@ impl Workstation {
             rewound_seconds: 0,
             wake_at: None,
             exit_code: None,
+            background_wait: BackgroundWait::NotWaiting,
             sleep_count: 0,
             command_rate: command_rate::CommandRate::default(),
             last_exec_at: None,
@@ -390,7 +395,7 @@ impl Workstation {
     pub fn poll(&mut self, timeline: &mut Timeline) -> Status {
         let is_blocked =
             (0..MAX_ROUNDS).any(|_| self.recipient.is_some() || !self.run_round(timeline));
-        self.status = if is_blocked { self.blocked_status() } else { Status::Busy };
+        self.status = if is_blocked { self.blocked_status(timeline) } else { Status::Busy };
         if self.status == Status::Reading
             && self.is_interactive
             && let Some(Output::Stdout(bytes) | Output::Stderr(bytes)) = self.output.last_mut()
@@ -425,7 +430,10 @@ impl Workstation {
         is_active || self.poll_foreground_requests(timeline) || timeline.run().now() != now
     }
 
-    fn blocked_status(&mut self) -> Status {
+    fn blocked_status(&mut self, timeline: &Timeline) -> Status {
+        if self.recipient.is_none() && self.continue_background_wait(timeline) {
+            return Status::Sleeping((self.now + POLL_INTERVAL).min(timeline.end()));
+        }
         let is_ready = self.table.is_waiting_for_command(self.shell);
         if self.recipient.is_none()
             && (is_ready || self.exit_code.is_some())

@@ -136,6 +136,21 @@ impl ExerciseCluster {
         Ok(matches!(status, Some(Status::Exited(_))))
     }
 
+    /// Lets the background jobs finish their writes, and records them. Time passes only while a command runs, so they
+    /// would otherwise be missing from the verdict.
+    ///
+    /// Errors: the same as for [`run_command`].
+    pub(crate) fn finish_background_writes(
+        &mut self,
+        shutdown: &AtomicBool,
+        screen: &mut CliScreen,
+    ) -> Result<(), CliExit> {
+        if self.shell.finish_background_writes(COMMAND_TIMEOUT, shutdown, screen) {
+            self.finish_command(screen)?;
+        }
+        Ok(())
+    }
+
     /// Checks that the cluster has not reached its limit of simulated time.
     ///
     /// Errors: the exit code, after reporting that the limit was reached.

@@ -181,13 +181,17 @@ impl<'p> LineModeSession<'p> {
                         self.cluster.insert(cluster).run_line(Some(&line), &shutdown, screen)?;
                 }
                 Ok(line) => {
+                    if let Some(cluster) = &mut self.cluster {
+                        cluster.finish_background_writes(&shutdown, screen)?;
+                    }
                     ended = self.handle_line(&line, screen)?;
                 }
                 Err(RecvTimeoutError::Disconnected) => {
-                    if let Some(cluster) =
-                        self.cluster.as_mut().filter(|cluster| cluster.is_reading())
-                    {
-                        cluster.run_line(None, &shutdown, screen)?;
+                    if let Some(cluster) = &mut self.cluster {
+                        if cluster.is_reading() {
+                            cluster.run_line(None, &shutdown, screen)?;
+                        }
+                        cluster.finish_background_writes(&shutdown, screen)?;
                     }
                     ended = true;
                 }

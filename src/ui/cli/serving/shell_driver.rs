@@ -124,6 +124,21 @@ impl ShellDriver {
         Some(Status::Exited(INTERRUPTED))
     }
 
+    /// Runs until the background jobs have finished their writes. Returns whether there were any.
+    pub(crate) fn finish_background_writes(
+        &mut self,
+        limit: Span,
+        shutdown: &AtomicBool,
+        screen: &mut CliScreen,
+    ) -> bool {
+        if !self.workstation.has_background_write() {
+            return false;
+        }
+        self.workstation.finish_background_writes();
+        self.run_until_input(limit, shutdown, screen);
+        true
+    }
+
     /// Feeds lines to the shell whenever it is ready for input, and returns the exit code. Nothing more runs
     /// once `shutdown` is set.
     pub(crate) fn run_script(

@@ -80,6 +80,10 @@ impl EtcdctlProcess {
         self.step
     }
 
+    pub(super) const fn is_awaiting_response(&self) -> bool {
+        self.progress.is_some()
+    }
+
     fn urls(&self) -> String {
         self.endpoints.iter().map(|endpoint| endpoint.url.as_str()).collect::<Vec<_>>().join(" ")
     }

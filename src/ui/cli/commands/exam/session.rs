@@ -191,9 +191,7 @@ impl ExamSession {
             ["task" | "gorev"] => self.task(),
             // After a failed save, show a warning instead of running these commands. They read the stored
             // journals, which do not contain the unsaved work.
-            ["check" | "denetle" | "next" | "sonraki"] | ["part" | "soru", _]
-                if self.failed_save.is_some() =>
-            {
+            _ if self.failed_save.is_some() && grades_or_leaves_part(&line) => {
                 self.save_warning().unwrap_or_default()
             }
             ["check" | "denetle"] => self.check()?.1,
@@ -218,6 +216,13 @@ impl ExamSession {
             _ => return Ok(None),
         }))
     }
+}
+
+/// Whether a line is one of the exam's commands that read the stored journals.
+pub(super) fn grades_or_leaves_part(line: &str) -> bool {
+    let line = fold_case_and_diacritics(line);
+    let words: Vec<&str> = line.split_whitespace().collect();
+    matches!(words[..], ["check" | "denetle" | "next" | "sonraki"] | ["part" | "soru", _])
 }
 
 fn describe_time_left(seconds: u64, lang: Lang) -> String {

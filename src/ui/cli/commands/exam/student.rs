@@ -12,7 +12,7 @@ use crate::prompt_shell::{Status, Workstation, join_words};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::exam_command::ExamText;
 
-use super::session::{ExamSession, describe_status};
+use super::session::{ExamSession, describe_status, grades_or_leaves_part};
 use super::storage::{self, unix_now};
 use crate::cli::commands::shell::read_line;
 use crate::cli::exercises::incident_shell::{COMMAND_TIMEOUT, start_incident_server};
@@ -141,10 +141,15 @@ fn run_lines(session: &mut ExamSession, screen: &mut CliScreen) -> Result<CliExi
         screen.flush();
         match next_line().as_deref().map(|line| line.trim_end_matches(['\r', '\n'])) {
             None => session.shell.workstation.end_input(),
-            Some(line) => match session.intercept(line) {
-                Some(answer) => print_lines(&answer, screen),
-                None => drop(session.shell.workstation.enter_line(line)),
-            },
+            Some(line) => {
+                if status == Some(Status::Ready) && grades_or_leaves_part(line) {
+                    session.shell.finish_background_writes(COMMAND_TIMEOUT, &shutdown, screen);
+                }
+                match session.intercept(line) {
+                    Some(answer) => print_lines(&answer, screen),
+                    None => drop(session.shell.workstation.enter_line(line)),
+                }
+            }
         }
     }
 }

@@ -1,0 +1,67 @@
+//! Lets the background jobs finish their writes before a session is saved or graded.
+//!
+//! In bash, a job that was started with `&` outlives the shell. Here the clock stops with the shell, so the rest of
+//! such a job would be lost.
+//!
+//! Simplified: a job that sleeps or watches is not waited for, because it may never end.
+
+use crate::kernel::{SimTime, Span};
+use crate::runner::Timeline;
+use crate::ui_texts::Key as _;
+use crate::ui_texts::shell::ShellText;
+
+use super::Workstation;
+use super::programs::{Job, Program};
+
+/// The longest time that is waited, which an endless loop of writes reaches.
+const GRACE_PERIOD: Span = Span::secs(30);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum BackgroundWait {
+    NotWaiting,
+    /// The wait begins at the next poll.
+    Requested,
+    Until(SimTime),
+}
+
+fn is_awaiting_response(job: &Job) -> bool {
+    match &job.program {
+        Program::Kubectl(process) => process.is_awaiting_response(),
+        Program::Etcdctl(process) => process.is_awaiting_response(),
+        Program::New | Program::Sleep(_) | Program::Watch(_) => false,
+    }
+}
+
+impl Workstation {
+    /// Makes the next polls ask for the clock until no background job awaits a response from the control plane. The
+    /// shell does this by itself when it exits.
+    pub fn finish_background_writes(&mut self) {
+        self.background_wait = BackgroundWait::Requested;
+    }
+
+    /// Whether a background job awaits a response from the control plane.
+    pub fn has_background_write(&self) -> bool {
+        self.jobs.values().any(|job| job.is_background && is_awaiting_response(job))
+            || self.network.has_background_api_request()
+    }
+
+    /// Call this when all processes are blocked. Returns whether the wait goes on.
+    pub(super) fn continue_background_wait(&mut self, timeline: &Timeline) -> bool {
+        let deadline = match self.background_wait {
+            BackgroundWait::NotWaiting => return false,
+            BackgroundWait::Requested => (self.now + GRACE_PERIOD).min(timeline.end()),
+            BackgroundWait::Until(deadline) => deadline,
+        };
+        let is_pending = self.has_background_write();
+        if is_pending && self.now < deadline {
+            self.background_wait = BackgroundWait::Until(deadline);
+            return true;
+        }
+
+        if is_pending {
+            self.note(ShellText::JobUnfinished.text(self.lang));
+        }
+        self.background_wait = BackgroundWait::NotWaiting;
+        false
+    }
+}
