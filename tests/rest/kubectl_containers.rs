@@ -128,6 +128,21 @@ fn script_in_a_pod_branches_only_on_failures_that_a_real_kubectl_would_have() {
 }
 
 #[test]
+fn overlapping_steps_with_the_same_line_keep_their_own_answers() {
+    let line = r#"kubectl("exec box -- sh -c 'test -e /tmp/f && exit 3; touch /tmp/f; sleep 4'")"#;
+    let steps = format!(
+        r#"steps: [(at: "5s", do: kubectl("run box --image=busybox:1.36 -- sleep 3600")),
+        (at: "22s", do: {line}), (at: "23s", do: {line})]"#
+    );
+    let session = RestSession::new(&EMPTY.replace("steps: []", &steps));
+
+    let commands = session.timeline.run().seen().unwrap().command_runs();
+    let execs = commands.iter().filter(|command| command.line.contains("exec"));
+    let successes: Vec<bool> = execs.map(|command| command.answer.unwrap().1.is_ok()).collect();
+    assert_eq!(successes, [true, false]);
+}
+
+#[test]
 fn a_scenario_step_can_write_a_file_in_a_container() {
     let steps = r#"steps: [
         (at: "5s", do: kubectl("run box --image=busybox:1.36 -- sleep 3600")),

@@ -23,7 +23,7 @@ use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::{Kind, Object, ObjectKey, Str};
 use crate::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason};
 
-use super::command_state_machines::{CommandError, describe_rejection};
+use super::command_state_machines::{CommandError, error_detail_of};
 
 /// The maximum number of retries after a conflict.
 /// Source: kubernetes/kubectl:pkg/cmd/apply/patcher.go, `maxPatchRetry`.
@@ -137,7 +137,7 @@ impl ApplyCommand {
                 Some(self.start_live_object_fetch())
             }
             (_, Err(status)) => {
-                let detail = describe_rejection(&status, object.kind(), &object.key());
+                let detail = error_detail_of(&status, object.kind(), &object.key());
                 self.on_failed(status.message, detail)
             }
         }

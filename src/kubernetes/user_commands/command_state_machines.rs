@@ -155,7 +155,7 @@ impl CommandStateMachine {
         match (&error.origin, &self.target) {
             (ErrorOrigin::Apply(details), _) => details.clone(),
             (ErrorOrigin::LastCall(status), Some((kind, key))) => {
-                vec![describe_rejection(status, *kind, key)]
+                vec![error_detail_of(status, *kind, key)]
             }
             (ErrorOrigin::LastCall(_), None) | (ErrorOrigin::Client, _) => vec![ErrorDetail::Other],
         }
@@ -303,7 +303,7 @@ impl CommandStage {
 }
 
 /// Describes the failure of a call on this object.
-pub(super) fn describe_rejection(status: &Status, kind: Kind, key: &ObjectKey) -> ErrorDetail {
+pub(super) fn error_detail_of(status: &Status, kind: Kind, key: &ObjectKey) -> ErrorDetail {
     let name = key.name.clone();
     if status.cause == Status::CAUSE_NOT_AUTHORIZED {
         ErrorDetail::NotAuthorized { name }

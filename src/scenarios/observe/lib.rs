@@ -12,6 +12,7 @@
 //! | `etcd_prefix_counts` | incremental counts of etcd's keys by prefix |
 //! | `facts` `notable_changes` `causal_graph` | notable facts and their causes |
 //! | `object_outcomes` | how applied objects ended, and what the Jobs of CronJobs did |
+//! | `command_runs` | the start and the answer of each command |
 //! | `step_log` | whether each fault struck, and what each command did |
 //! | `written_volume_data` | files written by containers, by storage location |
 //! | `api_call_boundaries` | matching of API requests and responses |
@@ -58,6 +59,7 @@ mod audit_log;
 mod availability_stats;
 mod causal_chain;
 mod causal_graph;
+mod command_runs;
 mod committed_state;
 #[doc(hidden)]
 pub mod election_log;
@@ -97,6 +99,8 @@ mod written_volume_data;
 pub use audit_log::audit_event_to_json;
 pub use availability_stats::{Metrics, RequestCounts};
 pub use causal_chain::{CausalChainEntry, build_causal_chain, explain, explain_with_blocker};
+#[doc(hidden)]
+pub use command_runs::CommandRun;
 pub use committed_state::{CommittedState, ObjectChange, is_system_pod};
 #[doc(hidden)]
 pub use etcd_checks::{

@@ -17,6 +17,7 @@ pub struct StepLog {
     faults: Shared<OrderedMap<EventId, (FaultOutcome, SimTime)>>,
     commands: Shared<OrderedMap<EventId, CommandRecord>>,
     errors: Shared<OrderedMap<EventId, Arc<[ErrorDetail]>>>,
+    ended_count: u64,
     /// The writes of steps that changed nothing, and whose response has not arrived yet.
     no_op_writes: OrderedSet<CallId>,
     /// The first event and the number of each executed step of the plan, by its last event.
@@ -28,6 +29,8 @@ pub struct StepLog {
 pub struct CommandRecord {
     /// `None` while the command runs. etcdctl reports only a missing target.
     pub ending: Option<CommandEnding>,
+    /// The number of commands that reported their end before this one.
+    pub end_order: Option<u64>,
     /// Whether one of its writes was stored in etcd.
     pub has_changed_object: bool,
 }
@@ -54,7 +57,10 @@ impl StepLog {
                 self.commands.entry(command).or_default().has_changed_object = true;
             }
             StepReport::CommandEnd { command, ending } => {
-                self.commands.entry(command).or_default().ending = Some(ending);
+                let record = self.commands.entry(command).or_default();
+                record.ending = Some(ending);
+                record.end_order = Some(self.ended_count);
+                self.ended_count += 1;
             }
             StepReport::CommandErrors { command, ref details } => {
                 self.errors.insert(command, details.clone());

@@ -160,7 +160,7 @@ pub struct ObservedRequests {
 }
 
 impl ObservedValue {
-    /// The label of the operand that decided an `all` or `any`. Of several alternatives, the first counts.
+    /// The label of the operand that decided an `all` or `any`. Alternatives all failed, so the first stands for them.
     pub(crate) fn deciding_operand(&self) -> Option<&OperandLabel> {
         if let ObservedValue::Alternatives(values) = self {
             return values.first()?.deciding_operand();
@@ -169,7 +169,7 @@ impl ObservedValue {
         Some(label)
     }
 
-    /// Whether the deciding predicate found no object. Of several alternatives, the last counts.
+    /// Whether the deciding predicate found no object. Of alternatives, only the last is considered.
     pub(crate) fn is_missing_object(&self) -> bool {
         if let ObservedValue::Alternatives(values) = self {
             values.last().is_some_and(ObservedValue::is_missing_object)

@@ -12,6 +12,7 @@ use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use prova_api::command_failure::ErrorDetail;
 use serde_json::Value;
 
 use crate::argument_parser::KubectlArgs;
@@ -30,8 +31,8 @@ pub(crate) struct ReplayState {
     pub(crate) is_turkish: bool,
     /// The users of the initial kubeconfig, starting with the current user.
     pub(crate) users: Vec<String>,
-    /// Whether a command in a container reached something that is not simulated.
-    pub(crate) has_unsimulated_session: bool,
+    /// The errors that the command has turned into text or into an exit code, and that count if it fails.
+    pub(crate) error_details: Vec<ErrorDetail>,
     warnings: BTreeSet<String>,
 }
 
@@ -111,6 +112,13 @@ impl<'a> Context<'a> {
     pub(crate) fn warn(&mut self, warning: &str) {
         if self.is_replay_finished() && self.replay.warnings.insert(warning.to_owned()) {
             self.eprintln(format!("Warning: {warning}"));
+        }
+    }
+
+    /// Records an error that does not reach the command's result as an [`Error`].
+    pub(crate) fn add_error_detail(&mut self, detail: ErrorDetail) {
+        if !self.replay.error_details.contains(&detail) {
+            self.replay.error_details.push(detail);
         }
     }
 

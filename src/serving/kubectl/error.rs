@@ -34,7 +34,7 @@ pub(crate) enum Error {
 pub struct UsageError {
     /// The whole text that kubectl prints, without the final newline. The exit code is 1.
     pub message: String,
-    /// Whether a real kubectl would accept the command line.
+    /// Whether the command line is valid, but uses a feature that only a real kubectl has.
     pub is_not_built_in: bool,
 }
 

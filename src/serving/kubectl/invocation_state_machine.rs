@@ -189,9 +189,7 @@ impl Invocation {
                 stderr.push_str(&error.to_stderr_text());
                 self.failure_cause = Some(error.cause());
                 self.error_details = error.details();
-                if self.replay.has_unsimulated_session {
-                    self.error_details.push(ErrorDetail::NotSimulated);
-                }
+                self.error_details.append(&mut self.replay.error_details);
                 IoRequest::Exit(error.exit_code())
             }
         };

@@ -1,11 +1,9 @@
 //! Finds the commands of a run that failed.
 
-use std::collections::VecDeque;
-
 use crate::Run;
 use crate::api::Kind;
 use crate::api::command_failure::ErrorDetail;
-use crate::kernel::{EventId, OrderedMap, OrderedSet};
+use crate::kernel::{OrderedMap, OrderedSet};
 use crate::observe::{FactId, FactKind, Observation};
 use crate::wire::{FaultEffect, Note};
 
@@ -33,33 +31,32 @@ pub fn failed_commands(run: &Run) -> impl Iterator<Item = CommandFailure> {
 /// The result of [`failed_commands`], each with the errors that the command reported.
 pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDetail])> {
     let Some(observation) = run.seen().filter(|_| run.plan().is_bare) else { return Vec::new() };
-    let mut failures: Vec<(CommandFailure, &[ErrorDetail])> = Vec::new();
-    let mut running: OrderedMap<&str, VecDeque<EventId>> = OrderedMap::new();
+    let mut failures: OrderedMap<FactId, (CommandFailure, &[ErrorDetail])> = OrderedMap::new();
     for (id, fact) in observation.facts.iter() {
-        let FactKind::Noted(note) = &fact.what else { continue };
-        if let Note::Fault { effect: FaultEffect::Fails, name, .. } = note {
-            // A restore completes when the missing machines come back.
-            let is_done = *name == "snapshot_minority"
-                && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
-            if !is_done {
-                failures.push((CommandFailure::Step(id), &[]));
-            }
-        } else if let Note::Kubectl { command, outcome: None } = note {
-            running.entry(command).or_default().push_back(fact.event);
-        } else if let Note::Kubectl { command, outcome: Some(outcome) } = note {
-            let start = running.get_mut(command.as_str()).and_then(VecDeque::pop_front);
-            // A `request` step replays a client request, and conflicts are normal for clients.
-            let is_request = command.split(' ').nth(1).is_some_and(|path| path.starts_with("/api"));
-            if let Err(output) = outcome
-                && !is_request
-            {
-                let errors = start.map_or(&[][..], |start| observation.steps.errors_of(start));
-                let text = without_warned_errors(output, errors, run, observation);
-                failures.extend(text.map(|text| (CommandFailure::Answer(text), errors)));
-            }
+        let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, .. }) = &fact.what
+        else {
+            continue;
+        };
+        // A restore completes when the missing machines come back.
+        let is_done = *name == "snapshot_minority"
+            && control_plane_outage(run) != Some(ControlPlaneOutage::Writes);
+        if !is_done {
+            failures.insert(id, (CommandFailure::Step(id), &[]));
         }
     }
-    failures
+
+    for command in observation.command_runs() {
+        let Some((id, Err(output))) = command.answer else { continue };
+        // A `request` step replays a client request, and conflicts are normal for clients.
+        if command.line.split(' ').nth(1).is_some_and(|path| path.starts_with("/api")) {
+            continue;
+        }
+        let errors = observation.steps.errors_of(command.start);
+        if let Some(text) = without_warned_errors(output, errors, run, observation) {
+            failures.insert(id, (CommandFailure::Answer(text), errors));
+        }
+    }
+    failures.into_values().collect()
 }
 
 /// Joins the lines of a command's output, without those about a namespace that the loader has warned of. Returns

@@ -10,13 +10,11 @@
 //! `--ignore-not-found` are only remarks. A rollback without history and a repeated pause, resume or taint are
 //! `refused`, because the object's state does not allow them.
 
-use std::collections::VecDeque;
-
 use crate::api::Str;
 use crate::api::command_failure::{ErrorDetail, FailureCause};
 use crate::kernel::{EventId, OrderedMap};
 use crate::observe::step_log::CommandRecord;
-use crate::observe::{FactKind, Observation, RecordedCommand};
+use crate::observe::{CommandRun, FactKind, Observation, RecordedCommand};
 use crate::predicate_evaluation::command_answers::named_answer;
 use crate::run::Run;
 use crate::scenario::expect::Expectation;
@@ -143,27 +141,24 @@ impl Command<'_> {
 impl<'r> CommandLog<'r> {
     pub(super) fn new(run: &'r Run, observation: &'r Observation) -> CommandLog<'r> {
         let (mut commands, mut failures) = (OrderedMap::new(), OrderedMap::new());
-        let mut running: OrderedMap<&str, VecDeque<EventId>> = OrderedMap::new();
         for (_, fact) in observation.facts.iter() {
-            let FactKind::Noted(note) = &fact.what else { continue };
-            if let Note::Fault { effect: FaultEffect::Fails, name, target, .. } = note {
-                failures.extend(
-                    fault_description(name)
-                        .map(|description| (fact.event, (description, target.as_str()))),
-                );
-            } else if let Note::Kubectl { command, outcome: None } = note {
-                running.entry(command.as_str()).or_default().push_back(fact.event);
-                let line = RecordedCommand::parse(command).sent;
-                let record = observation.steps.command(fact.event);
-                let errors = observation.steps.errors_of(fact.event);
-                commands.insert(fact.event, Command { line, answer: None, record, errors });
-            } else if let Note::Kubectl { command, outcome: Some(outcome) } = note
-                && let Some(event) = running.get_mut(command.as_str()).and_then(VecDeque::pop_front)
-                && let Some(command) = commands.get_mut(&event)
+            if let FactKind::Noted(Note::Fault { effect: FaultEffect::Fails, name, target, .. }) =
+                &fact.what
+                && let Some(description) = fault_description(name)
             {
-                command.answer = Some(outcome);
+                failures.insert(fact.event, (description, target.as_str()));
             }
         }
+        for CommandRun { start, line, answer } in observation.command_runs() {
+            let command = Command {
+                line: RecordedCommand::parse(line).sent,
+                answer: answer.map(|(_, outcome)| outcome),
+                record: observation.steps.command(start),
+                errors: observation.steps.errors_of(start),
+            };
+            commands.insert(start, command);
+        }
+
         let mut expected = Vec::new();
         for predicate in
             run.plan().expect.iter().flat_map(|expectation| predicates_of(&expectation.value))

@@ -125,7 +125,7 @@ impl KubectlProcess {
         let step = self.command.as_mut()?.resume(run)?;
         self.write(run, Stream::Stdout, step.stdout.into());
         if let IoRequest::Exit(code) = step.need {
-            if self.has_unreliable_failure(run) {
+            if self.is_failure_unsimulated(run) {
                 self.report_not_simulated(run);
             } else {
                 self.exit(run, code, step.stderr);
@@ -207,7 +207,7 @@ impl KubectlProcess {
     }
 
     /// Whether the command failed for a reason that it need not have in a real cluster.
-    fn has_unreliable_failure(&self, run: &Run) -> bool {
+    fn is_failure_unsimulated(&self, run: &Run) -> bool {
         let errors = self.command.as_ref().map_or(&[][..], KubectlStep::error_details);
         let is_denied =
             errors.iter().any(|error| matches!(error, ErrorDetail::NotAuthorized { .. }));

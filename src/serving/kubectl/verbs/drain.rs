@@ -153,7 +153,10 @@ fn lookup_daemon_set(cx: &mut Context<'_>, pod: &Value) -> Result<Option<DaemonS
     Ok(Some(match cx.get(&path).catch_failure()? {
         Ok(_) => DaemonSetLookup::Found,
         Err(error) if error.status_code() == 404 => DaemonSetLookup::NotFound(error.to_string()),
-        Err(error) => DaemonSetLookup::Unreadable(error.to_string()),
+        Err(error) => {
+            error.details().into_iter().for_each(|detail| cx.add_error_detail(detail));
+            DaemonSetLookup::Unreadable(error.to_string())
+        }
     }))
 }
 
@@ -219,7 +222,7 @@ fn evict_pod(cx: &mut Context<'_>, pod: &mut PodToEvict, timed_out: bool) -> Res
             cx.eprintln(format!("{subject} (will retry after {RETRY_SECONDS}s): {error}"));
             pod.due_nanos = cx.now_nanos.saturating_add(i64::from(RETRY_SECONDS) * SECOND_NANOS);
         }
-        Err(error) => return Err(format!("{subject}: {error}").into()),
+        Err(error) => return Err(error.reword(|error| format!("{subject}: {error}").into())),
     }
     Ok(pod.is_evicted && dry_run == DryRun::Server)
 }

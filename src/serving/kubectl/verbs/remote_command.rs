@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use prova_api::command_failure::FailureCause;
+use prova_api::command_failure::{ErrorDetail, FailureCause};
 use prova_apimachinery::message::{EXEC_RESULT, JSON, Request};
 use serde_json::{Value, json};
 
@@ -169,7 +169,9 @@ impl RemoteCommand<'_> {
         }
         cx.eprint(message.str_at("stderr"));
         cx.print(message.str_at("prompt"))?;
-        cx.replay.has_unsimulated_session |= message.has_value_at("notSimulated");
+        if message.has_value_at("notSimulated") {
+            cx.add_error_detail(ErrorDetail::NotSimulated);
+        }
         relay.wants_input |= message.is_true("reading")
             && matches!(self.streams, Streams::Piped | Streams::Terminal);
         Ok(message["exitCode"].as_i64().map(|code| i32::try_from(code).unwrap_or(1)))

@@ -2,13 +2,11 @@
 //! requests.
 
 use crate::api::command_failure::ErrorDetail;
-use crate::kernel::EventId;
 use crate::narration::number_format::format_tenths;
-use crate::observe::FactKind;
+use crate::observe::CommandRun;
 use crate::runner::{ObservedRequests, ObservedValue, Run};
 use crate::scenario::expect::Expectation;
 use crate::simulation_texts::{Key as _, Lang};
-use crate::wire::Note;
 
 use crate::exercises::exercise_files::load_starter_plan;
 use crate::exercises::exercise_schema::Exercise;
@@ -35,32 +33,23 @@ fn find_refusal<'r>(
     run: &'r Run,
 ) -> Option<(&'r str, Option<&'r ErrorDetail>)> {
     let observation = run.seen()?;
-    let mut running: Vec<(&str, EventId)> = Vec::new();
-    for (_, fact) in observation.facts.iter() {
-        let FactKind::Noted(Note::Kubectl { command, outcome }) = &fact.what else { continue };
-        if !command.starts_with("kubectl apply") {
-            continue;
-        }
-        let Some(outcome) = outcome else {
-            running.push((command.as_str(), fact.event));
-            continue;
-        };
+    let is_of_learner = |command: &CommandRun<'_>| {
+        let number = observation.steps.step_of(command.start);
+        number.and_then(|number| run.plan().steps.get(number)).is_none_or(|step| {
+            load_starter_plan(exercise).is_ok_and(|start| exercise.is_learner_step(step, &start))
+        })
+    };
+    let refused = observation.command_runs().into_iter().filter_map(|command| {
+        let Some((id, Err(output))) = command.answer else { return None };
+        (command.line.starts_with("kubectl apply") && is_of_learner(&command)).then_some((
+            id,
+            output,
+            command.start,
+        ))
+    });
 
-        let index = running.iter().position(|(line, _)| *line == command.as_str());
-        let started_by = index.map(|index| running.remove(index).1);
-        let number = started_by.and_then(|event| observation.steps.step_of(event));
-        let step = number.and_then(|number| run.plan().steps.get(number));
-        if let Err(output) = outcome
-            && step.is_none_or(|step| {
-                load_starter_plan(exercise)
-                    .is_ok_and(|start| exercise.is_learner_step(step, &start))
-            })
-        {
-            let detail = started_by.and_then(|event| observation.steps.errors_of(event).first());
-            return Some((output.lines().next()?, detail));
-        }
-    }
-    None
+    let (_, output, start) = refused.min_by_key(|(id, ..)| *id)?;
+    Some((output.lines().next()?, observation.steps.errors_of(start).first()))
 }
 
 /// Describes the first error that applying the learner's manifests gave.

@@ -1,4 +1,7 @@
 //! Prepares a verdict for the learner: removes what would reveal an answer, and explains the Turkish terms.
+//!
+//! `GradeReport::hide_causes` is public and receives only the finished sentences, because `CheckResult` is a struct of
+//! 0.1.0 and cannot gain a field for the observed value. So this module reads those sentences. It changes no mark.
 
 use crate::scenario::expect::Expectation;
 use crate::scenario::expect::predicate::Predicate;
