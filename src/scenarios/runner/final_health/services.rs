@@ -3,18 +3,17 @@
 use crate::Run;
 use crate::api::job::COMPLETE;
 use crate::api::service::ServiceType;
-use crate::api::{IntOrString, Kind, Object, Pod, Resource as _, Service};
+use crate::api::{Kind, Object, Pod, Resource as _, Service};
 use crate::kernel::OrderedMap;
 use crate::observe::{CommittedState, Observation};
-use crate::scenario::caveats::declares_port;
 use crate::scenario::default_scenario::should_have_pods;
 
 use super::object_index::{FinalStateIndex, pod_labels};
-use super::ports::{PortEvidence, broken_target_port, target_of};
+use super::ports::{PortEvidence, broken_target_port};
 use super::{ObjectId, UncertainPort, UnhealthyReason, is_top_level};
 
-/// The kinds of workloads whose pods keep running.
-const SERVER_KINDS: [Kind; 3] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet];
+/// The kinds of objects that can run a server.
+const SERVER_KINDS: [Kind; 4] = [Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet, Kind::Pod];
 
 /// Adds the Services that certainly refuse connections to `unhealthy`. Returns the ports that may do so, and the
 /// Services that already did so in the cluster dump.
@@ -132,8 +131,8 @@ pub fn completed_backend<'o>(
 
 /// Whether a wrong label may have kept a server out of a Service that selects `job`.
 ///
-/// That server has the Service's name, or no Service selects it. The latter does not count if the Service suits the
-/// Job: it is headless, as one that only gives names to the Job's pods is, or the Job declares its target port.
+/// That server is named like the Service, or no Service selects it. The latter does not count for a headless Service,
+/// which a Job uses to give names to its pods.
 fn has_unselected_server(service: &Service, job: &Object, model: &CommittedState) -> bool {
     let namespace = &service.metadata.namespace;
     let selects = |service: &Service, server: &Object| {
@@ -145,24 +144,34 @@ fn has_unselected_server(service: &Service, job: &Object, model: &CommittedState
         let mut services = model.in_namespace(Kind::Service, namespace).filter_map(Service::of);
         services.any(|other| selects(other, server))
     };
-    let suits_job = service.spec.is_headless() || declares_target_port(job, service);
+    // A pod without a controller is often a client for debugging, which needs no Service.
+    let lacks_service = |server: &Object| server.kind() != Kind::Pod && !has_service(server);
 
     let workloads = SERVER_KINDS.into_iter().flat_map(|kind| model.in_namespace(kind, namespace));
     let mut servers =
-        workloads.filter(|workload| should_have_pods(workload) && !selects(service, workload));
+        workloads.filter(|workload| is_server(workload) && !selects(service, workload));
     servers.any(|server| {
-        server.meta().name == service.metadata.name || !suits_job && !has_service(server)
+        is_named_for(service, server, job) || !service.spec.is_headless() && lacks_service(server)
     })
 }
 
-fn declares_target_port(workload: &Object, service: &Service) -> bool {
-    let Some(spec) = workload.pod_spec() else { return false };
-    service.spec.ports.iter().any(|port| match target_of(port) {
-        IntOrString::Int(number) => declares_port(spec, number),
-        IntOrString::String(name) => spec
-            .containers
-            .iter()
-            .flat_map(|container| &container.ports)
-            .any(|port| port.name == name),
-    })
+fn is_server(workload: &Object) -> bool {
+    match Pod::of(workload) {
+        Some(pod) => pod.metadata.controller().is_none() && !pod.is_terminal(),
+        None => should_have_pods(workload),
+    }
+}
+
+/// Whether the Service's name refers to the server rather than to the Job, as `web` and `web-svc` do to `web`.
+fn is_named_for(service: &Service, server: &Object, job: &Object) -> bool {
+    let name = &service.metadata.name;
+    let is_governing = matches!(server, Object::StatefulSet(set) if set.spec.service_name == *name);
+    if is_governing || server.meta().name == *name {
+        return true;
+    }
+    let begins_with = |object: &Object| {
+        let rest = name.strip_prefix(object.meta().name.as_str());
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    };
+    begins_with(server) && !begins_with(job)
 }
