@@ -52,16 +52,21 @@ fn background_writes_at_the_end_of_a_script_are_saved() {
     let names = "configmap/a\nconfigmap/b\nconfigmap/c\n";
     assert_prints("shell s.ron --resume", "kubectl get cm a b c -o name\n", &dir, names);
 
+    // The rate limit delays the commands after the first 200.
+    let script = "for i in $(seq 205); do kubectl create cm c$i; done &\n";
+    assert!(run("shell", script, &dir).1.contains("configmap/c205 created"));
+
     let endless = "while true; do etcdctl put a b > /dev/null; etcdctl del a > /dev/null; done &\n";
     let script = format!(":do crash(etcd(1))\n{endless}");
     let (_, _, stderr) = run("shell", &script, &dir);
-    assert!(stderr.contains("A background job is still waiting"), "{stderr}");
+    assert!(stderr.contains("A background job has not finished"), "{stderr}");
 }
 
 #[test]
 fn background_writes_at_the_end_of_an_incident_are_recorded() {
     let dir = empty_folder("last-job-of-incident");
-    let script = "for name in a b c; do kubectl create cm late-$name; done &\n";
+    let script =
+        "for name in a b c; do curl -s -m 2 n1:30080; kubectl create cm late-$name; done &\n";
     let (_, stdout, _) = run("learn 05-x --line", script, &dir);
     assert!(stdout.contains("configmap/late-c created"), "{stdout}");
     let (_, stdout, _) = run("learn 05-x --line", "kubectl get cm -o name\n", &dir);

@@ -140,8 +140,8 @@ crate::texts! {
             en: "In the dashboard, :save saves the session; an incident saves itself.",
         },
         JobUnfinished {
-            tr: "Arka plandaki bir iş hâlâ yanıt bekliyor; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",
-            en: "A background job is still waiting for a response, so its remaining commands have not run. Use wait to let it finish.",
+            tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",
+            en: "A background job has not finished, so its remaining commands have not run. Use wait to let it finish.",
         },
         StillWaits {
             tr: "{limit} sanal süre geçti, komut hâlâ bekliyordu; süresini şöyle sınırlayın: timeout 30 KOMUT (prova shell'de --limit ile daha uzun beklenebilir)",

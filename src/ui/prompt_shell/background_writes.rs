@@ -13,8 +13,8 @@ use crate::ui_texts::shell::ShellText;
 use super::Workstation;
 use super::programs::{Job, Program};
 
-/// The longest time that is waited, which an endless loop of writes reaches.
-const GRACE_PERIOD: Span = Span::secs(30);
+/// The longest time that is waited, which an endless loop reaches.
+const GRACE_PERIOD: Span = Span::mins(2);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum BackgroundWait {
@@ -24,25 +24,27 @@ pub(super) enum BackgroundWait {
     Until(SimTime),
 }
 
-fn is_awaiting_response(job: &Job) -> bool {
+fn is_unfinished(job: &Job) -> bool {
     match &job.program {
         Program::Kubectl(process) => process.is_awaiting_response(),
         Program::Etcdctl(process) => process.is_awaiting_response(),
-        Program::New | Program::Sleep(_) | Program::Watch(_) => false,
+        // The rate limit has delayed its start.
+        Program::New => true,
+        Program::Sleep(_) | Program::Watch(_) => false,
     }
 }
 
 impl Workstation {
-    /// Makes the next polls ask for the clock until no background job awaits a response from the control plane. The
+    /// Makes the next polls ask for the clock until every background job has ended, sleeps or watches. The
     /// shell does this by itself when it exits.
     pub fn finish_background_writes(&mut self) {
         self.background_wait = BackgroundWait::Requested;
     }
 
-    /// Whether a background job awaits a response from the control plane.
+    /// Whether a background job awaits a response, or its turn to start a command, and so may still write.
     pub fn has_background_write(&self) -> bool {
-        self.jobs.values().any(|job| job.is_background && is_awaiting_response(job))
-            || self.network.has_background_api_request()
+        self.jobs.values().any(|job| job.is_background && is_unfinished(job))
+            || self.network.has_background_request()
     }
 
     /// Call this when all processes are blocked. Returns whether the wait goes on.

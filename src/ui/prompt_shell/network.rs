@@ -49,7 +49,6 @@ struct Requests {
 #[derive(Debug)]
 struct HeldReply {
     sent_at: SimTime,
-    is_for_api_server: bool,
     /// `None` while the request is in flight.
     reply: Option<NetworkReply>,
 }
@@ -109,8 +108,8 @@ impl Network {
         !self.foreground.pending.is_empty() || !self.background_replies.is_empty()
     }
 
-    pub(super) fn has_background_api_request(&self) -> bool {
-        self.background_replies.values().any(|held| held.is_for_api_server)
+    pub(super) fn has_background_request(&self) -> bool {
+        !self.background_replies.is_empty()
     }
 
     pub(super) fn drop_background_requests(&mut self) {
@@ -218,13 +217,11 @@ impl Workstation {
     pub(super) fn send_request(&mut self, id: u64, request: &NetworkRequest, is_background: bool) {
         let is_from_line =
             !self.network.has_background_job || self.network.line.contains(request.destination().0);
-        let routed = self.network.route(request);
         if is_background {
-            let is_for_api_server = matches!(routed, Ok((_, Destination::Api { .. })));
-            let held = HeldReply { sent_at: self.now, is_for_api_server, reply: None };
+            let held = HeldReply { sent_at: self.now, reply: None };
             self.network.background_replies.insert(id, held);
         }
-        let (encoded, destination) = match routed {
+        let (encoded, destination) = match self.network.route(request) {
             Ok(routed) => routed,
             Err(reply) => return self.on_reply(id, reply),
         };
