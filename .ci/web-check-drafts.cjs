@@ -61,15 +61,34 @@ async function interruptEditors(page, chapter) {
   await type(page, "rejected");
   await page.keyboard.insertText("\"");
   await page.click("#editor .bar .due");
+  // kubectl reopens the text with the error at its top, and gives up if it is saved unchanged.
+  await editorShows(page, "error parsing");
+  await page.waitForFunction(() => Object.keys(localStorage).some((key) => key.includes("unsaved") && localStorage[key].includes("error parsing")));
+  await page.click("#editor .bar .due");
   await page.locator("#notice", { hasText: "kubectl-edit.yaml" }).waitFor();
   await edit(page, "kubectl edit configmap fiyat");
-  await editorShows(page, "rejected");
+  await editorShows(page, "error parsing");
   await type(page, "before-the-reload");
   await page.reload();
   await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor();
   await findUnsaved(page, "kubectl-edit.yaml", "before-the-reload");
   await page.locator("#editor .bar button", { hasText: "Discard" }).click();
   await page.locator("#editor .files button", { hasText: "(unsaved)" }).waitFor({ state: "detached" });
+}
+
+/** A rejected edit that is then repaired leaves no unsaved text. @param {Tab} page @param {string} chapter */
+async function repairEdit(page, chapter) {
+  await openLastCommands(page, chapter);
+  await edit(page, "kubectl edit configmap fiyat");
+  await type(page, "rejected");
+  await page.keyboard.insertText("\"");
+  await page.click("#editor .bar .due");
+  await editorShows(page, "error parsing");
+  await page.locator(".cm-content:visible").press("ControlOrMeta+a");
+  await page.keyboard.insertText("{apiVersion: v1, kind: ConfigMap, metadata: {name: fiyat, namespace: default}}");
+  await page.click("#editor .bar .due");
+  await prints(page, "configmap/fiyat edited");
+  await page.waitForFunction(() => !Object.keys(localStorage).some((key) => key.includes("unsaved") && localStorage[key].includes("ConfigMap")));
 }
 
 /** Two scenes of a chapter share its files. @param {Tab} page @param {Tab} other @param {string} chapter */
@@ -142,6 +161,7 @@ async function keepTypedText(visitor, base) {
   console.log("  typed in two tabs and started a scene over, and lost no text");
   await page.context().close();
   const typist = await visitor();
+  await repairEdit(typist, chapter);
   await leaveCommandLine(typist, chapter);
   console.log("  was asked before leaving a command that was not yet entered");
   await typist.context().close();

@@ -64,8 +64,26 @@ export function keepEdit(edit) {
   return isChanged;
 }
 
+/** The edit that was last handed to kubectl, until kubectl opens an editor again. @type {Page.Edit | null} */
+let submitted = null;
+
+/** kubectl replaces the comments at the top when it reopens a text. @param {string} text */
+const withoutHeader = (text) => text.replace(/^(#.*\n)+/, "");
+
+/** A text that kubectl reopens is still a change of the original object, and so is kept. @param {string} name @param {string} text @returns {Page.Edit | null} */
+function reopenEdit(name, text) {
+  const previous = submitted;
+  submitted = null;
+  if (previous?.name !== name || previous.key !== unsavedKey() || withoutHeader(previous.unsaved.text) !== withoutHeader(text)) return null;
+  const edit = { ...previous, unsaved: { ...previous.unsaved, text } };
+  keepEdit(edit);
+  return edit;
+}
+
 /** An interrupted edit goes on, unless its file or object has changed since. @param {string} name @param {string} text @returns {Page.Edit} */
 export function beginEdit(name, text) {
+  const reopened = reopenEdit(name, text);
+  if (reopened) return reopened;
   const label = name.replace("./", "");
   const earlier = unsavedTexts().findLast((own) => own.label === label && own.base === text);
   const edit = { name, label: name, text, readonly: false, key: unsavedKey(), unsaved: { ...newUnsaved(label, earlier?.text ?? text), base: text } };
@@ -84,8 +102,13 @@ export async function finishEdit(edit, text) {
   // Another tab may have saved the file since the command opened it.
   const file = state.files?.find((own) => own.label === edit.unsaved.label);
   if (file && file.text !== edit.text && file.text !== text) setAside(file.label, file.text);
+  const isKubectl = !edit.name.startsWith("./");
+  submitted = isKubectl ? { ...edit, unsaved: { ...edit.unsaved, text } } : null;
   const response = await send({ do: "edited", text });
-  const isRejected = !response || !edit.name.startsWith("./") && /error|is invalid/i.test(response.terminal ?? "");
+  if (isKubectl && !submitted) return;
+  // The errors of earlier attempts come before the line of a successful one.
+  const output = response?.terminal?.split(/ edited(?!-)/).at(-1) ?? "";
+  const isRejected = !response || isKubectl && /error|is invalid/i.test(output);
   if (isRejected && text !== edit.text) interruptEdit(edit);
   else discard(edit.unsaved.name, edit.key);
 }
