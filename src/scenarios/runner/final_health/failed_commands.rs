@@ -1,5 +1,7 @@
 //! Finds the commands of a run that failed.
 
+use std::cell::LazyCell;
+
 use crate::Run;
 use crate::api::Kind;
 use crate::api::command_failure::ErrorDetail;
@@ -45,6 +47,7 @@ pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDet
         }
     }
 
+    let required = LazyCell::new(|| required_namespaces(run, observation));
     for command in observation.command_runs() {
         let Some((id, Err(output))) = command.answer else { continue };
         // A `request` step replays a client request, and conflicts are normal for clients.
@@ -52,11 +55,27 @@ pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDet
             continue;
         }
         let errors = observation.steps.errors_of(command.start);
-        if let Some(text) = without_warned_errors(output, errors, run, observation) {
+        if let Some(text) = without_warned_errors(output, errors, required.as_ref()) {
             failures.insert(id, (CommandFailure::Answer(text), errors));
         }
     }
     failures.into_values().collect()
+}
+
+/// The namespaces whose absence fails the run although the loader has warned of it. `None` stands for all, because
+/// no object was accepted.
+fn required_namespaces<'r>(run: &'r Run, observation: &Observation) -> Option<OrderedSet<&'r str>> {
+    let objects = &run.plan().objects;
+    objects.iter().find(|object| observation.model.get(object.kind(), &object.key()).is_some())?;
+
+    let namespaces = objects.iter().filter(|object| object.kind() == Kind::Namespace);
+    // A scenario has no implicit expectation that would miss a workload or a Service.
+    let needed = objects.iter().filter(|object| {
+        run.plan().expect.is_empty()
+            && (object.pod_spec().is_some() || object.kind() == Kind::Service)
+    });
+    let names = namespaces.map(|namespace| namespace.meta().name.as_str());
+    Some(names.chain(needed.map(|object| object.meta().namespace.as_str())).collect())
 }
 
 /// Joins the lines of a command's output, without those about a namespace that the loader has warned of. Returns
@@ -64,27 +83,12 @@ pub(crate) fn failures_with_errors(run: &Run) -> Vec<(CommandFailure, &[ErrorDet
 fn without_warned_errors(
     output: &str,
     errors: &[ErrorDetail],
-    run: &Run,
-    observation: &Observation,
+    required: Option<&OrderedSet<&str>>,
 ) -> Option<String> {
-    let objects = &run.plan().objects;
-    let any_applied =
-        objects.iter().any(|object| observation.model.get(object.kind(), &object.key()).is_some());
-    let namespaces = objects.iter().filter(|object| object.kind() == Kind::Namespace);
-    // A scenario has no implicit expectation that would miss a workload or a Service.
-    let needed = objects.iter().filter(|object| {
-        run.plan().expect.is_empty()
-            && (object.pod_spec().is_some() || object.kind() == Kind::Service)
-    });
-    let in_files: OrderedSet<&str> = (namespaces.map(|namespace| namespace.meta().name.as_str()))
-        .chain(needed.map(|object| object.meta().namespace.as_str()))
-        .collect();
-
     let mut warned: OrderedSet<&str> = OrderedSet::new();
     for error in errors {
         if let ErrorDetail::NamespaceNotFound { name, message } = error
-            && any_applied
-            && !in_files.contains(name.as_str())
+            && required.is_some_and(|required| !required.contains(name.as_str()))
         {
             warned.insert(message);
         }
