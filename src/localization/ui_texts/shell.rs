@@ -139,6 +139,10 @@ crate::texts! {
             tr: "Panelde oturum :save ile kaydedilir; vakalar kendiliğinden kaydedilir.",
             en: "In the dashboard, :save saves the session; an incident saves itself.",
         },
+        JobNotSaved {
+            tr: "Arka plandaki işin kalanı dosyada yok. Önce wait kullanın.",
+            en: "The file lacks the rest of a background job. Use wait first.",
+        },
         JobUnfinished {
             tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",
             en: "A background job has not finished, so its remaining commands have not run. Use wait to let it finish.",

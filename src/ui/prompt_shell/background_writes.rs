@@ -10,8 +10,8 @@ use crate::runner::Timeline;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::shell::ShellText;
 
-use super::Workstation;
 use super::programs::{Job, Program};
+use super::{POLL_INTERVAL, Workstation};
 
 /// The longest time that is waited, which an endless loop reaches.
 const GRACE_PERIOD: Span = Span::mins(2);
@@ -41,10 +41,25 @@ impl Workstation {
         self.background_wait = BackgroundWait::Requested;
     }
 
+    /// Whether the wait that [`Self::finish_background_writes`] has requested still goes on.
+    pub fn is_finishing_background_writes(&self) -> bool {
+        self.background_wait != BackgroundWait::NotWaiting && !self.is_idle()
+    }
+
     /// Whether a background job awaits a response, or its turn to start a command, and so may still write.
     pub fn has_background_write(&self) -> bool {
         self.jobs.values().any(|job| job.is_background && is_unfinished(job))
             || self.network.has_background_request()
+    }
+
+    /// Whether a `wait` in the foreground may move the clock for one more turn, as `sleep` does. Otherwise it
+    /// would never return while the clock is paused.
+    pub(super) fn take_wait_turn(&mut self) -> bool {
+        if !self.has_background_write() || !self.table.is_waiting_for_jobs(self.shell) {
+            return false;
+        }
+        self.wait_turns = self.wait_turns.saturating_add(1);
+        u64::from(self.wait_turns) <= GRACE_PERIOD.as_nanos() / POLL_INTERVAL.as_nanos()
     }
 
     /// Call this when all processes are blocked. Returns whether the wait goes on.

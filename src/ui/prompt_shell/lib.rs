@@ -56,6 +56,7 @@ mod programs;
 mod refusals;
 mod settings;
 mod shell_events;
+mod status;
 mod step_advice;
 mod steps;
 mod typed_command;
@@ -79,44 +80,21 @@ use files::{HOME, SessionFiles};
 pub use host_effect::HostEffect;
 pub use kubectl::separate_exec;
 pub use output::{Output, screen_text};
-use programs::{Job, PROGRAMS, Program};
+use programs::{Job, PROGRAMS};
 pub use prova_shell::limits::MAX_BUFFER_BYTES as MAX_LINE_BYTES;
 pub use prova_shell::line_editor::LineEditor;
+pub use status::Status;
 pub use steps::parse_typed_step;
 pub use typed_command::kubectl_text;
 
 /// The virtual time between two polls of a command that waits for the cluster.
 const POLL_INTERVAL: Span = Span::millis(50);
-/// The maximum number of `sleep` calls per command line that fast-forward the clock. Later calls wait for the
-/// clock, so that the user can watch an endless loop.
-const MAX_SKIPPED_SLEEPS: u32 = 30;
-/// The longest sleep that fast-forwards the clock. A longer sleep, such as `sleep infinity`, waits for the
-/// clock.
-const MAX_SKIPPED_SPAN: Span = Span::hours(31 * 24);
 /// The maximum number of `run_round` calls in one poll. The limit lets a front end read Ctrl-C during an
 /// endless loop.
 const MAX_ROUNDS: u32 = 200;
 
 /// The front end's result for a [`HostEffect`]: file names with their contents, or an error message.
 pub type HostFiles = Result<Vec<(String, Vec<u8>)>, String>;
-
-/// The state of the workstation, which tells the front end what to do next.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
-    /// The shell is waiting for a new command.
-    Ready,
-    /// The shell is waiting for the rest of a command, or a program is waiting for a line of input.
-    Reading,
-    /// There is more work to do. Poll again.
-    Busy,
-    /// Move the clock to this time.
-    Sleeping(SimTime),
-    /// Let the clock run, and poll again by this time.
-    Waiting(SimTime),
-    /// Execute [`Workstation::take_effect`] and call [`Workstation::provide`].
-    NeedsHost,
-    Exited(i32),
-}
 
 /// The operation or job that is waiting for the front end to execute an effect.
 #[derive(Debug)]
@@ -157,6 +135,8 @@ pub struct Workstation {
     sleep_count: u32,
     command_rate: command_rate::CommandRate,
     /// The start time of the last `kubectl exec`.
+    /// The number of turns that `wait` has given to background jobs since the last line of input.
+    wait_turns: u32,
     last_exec_at: Option<SimTime>,
     /// The etcdctl commands whose process was ended, and whose step still has to be stopped.
     interrupted_steps: Vec<etcdctl::RunningStep>,
@@ -201,6 +181,7 @@ impl Workstation {
             command_rate: command_rate::CommandRate::default(),
             last_exec_at: None,
             interrupted_steps: Vec::new(),
+            wait_turns: 0,
             interrupted_sessions: Vec::new(),
             windows_paths: Vec::new(),
             image_note: assumed_images::ImageNote::Idle,
@@ -325,7 +306,8 @@ impl Workstation {
     fn on_input(&mut self) {
         self.command_rate = command_rate::CommandRate::default();
         (self.is_body_noted, self.network.is_name_unknown) = (false, false);
-        (self.status, self.sleep_count, self.label) = (Status::Busy, 0, String::new());
+        (self.sleep_count, self.wait_turns) = (0, 0);
+        (self.status, self.label) = (Status::Busy, String::new());
     }
 
     /// Adds a file to the session's working folder.
@@ -428,35 +410,6 @@ impl Workstation {
         }
         // Poll network requests last, so that kubectl reports a forwarded connection before the client exits.
         is_active || self.poll_foreground_requests(timeline) || timeline.run().now() != now
-    }
-
-    fn blocked_status(&mut self, timeline: &Timeline) -> Status {
-        if self.recipient.is_none() && self.continue_background_wait(timeline) {
-            return Status::Sleeping((self.now + POLL_INTERVAL).min(timeline.end()));
-        }
-        let is_ready = self.table.is_waiting_for_command(self.shell);
-        if self.recipient.is_none()
-            && (is_ready || self.exit_code.is_some())
-            && let Some((path, effect)) = self.files.next_write_back()
-        {
-            self.ask_host(Recipient::WriteBack(path), effect);
-        }
-        let mut foreground = self.jobs.values().filter(|job| !job.is_background);
-        let is_sleeping = foreground.any(|job| matches!(job.program, Program::Sleep(until) if until < self.now + MAX_SKIPPED_SPAN));
-        let soon = self.now + POLL_INTERVAL;
-        let times = self.jobs.values().filter_map(|job| job.wake_at(soon));
-        let times = times.chain(self.wake_at).chain(self.network.is_waiting().then_some(soon));
-        let next = times.min().unwrap_or(soon).max(self.now + Span::nanos(1));
-        match self.exit_code {
-            _ if self.recipient.is_some() => Status::NeedsHost,
-            Some(code) => Status::Exited(code),
-            None if is_ready => Status::Ready,
-            None if self.table.is_reading_stdin(self.shell) && !self.is_pod_busy() => {
-                Status::Reading
-            }
-            None if is_sleeping && self.sleep_count <= MAX_SKIPPED_SLEEPS => Status::Sleeping(next),
-            None => Status::Waiting(next),
-        }
     }
 
     /// Runs the processes on a copy of the files, which is discarded if they access a file that has not been

@@ -339,8 +339,12 @@ impl Workstation {
             _ if self.earliest_time.is_none() => {
                 Turn::Fail(1, ShellText::NoSession.text(self.lang).to_owned())
             }
-            (Some(answer), _) => {
-                answer.map_or_else(|error| Turn::Fail(1, error), |_| Turn::Exit(0))
+            (Some(Err(error)), _) => Turn::Fail(1, error),
+            (Some(Ok(_)), _) => {
+                if self.has_background_write() {
+                    self.note(ShellText::JobNotSaved.text(self.lang));
+                }
+                Turn::Exit(0)
             }
             (None, [_, name]) => {
                 let path = absolute_path(&job.command.cwd, name);

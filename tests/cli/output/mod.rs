@@ -12,6 +12,7 @@ mod sharing;
 mod site;
 mod text;
 mod typed_text;
+mod unfinished_jobs;
 
 /// An empty folder with a scenario that passes, one that fails, and a manifest.
 fn test_dir(name: &str) -> PathBuf {

@@ -211,6 +211,19 @@ fn request_loop_goes_on_during_sleep_until_it_is_killed() {
 }
 
 #[test]
+fn wait_for_an_endless_job_skips_two_minutes_and_then_waits_for_the_clock() {
+    let mut prompt = Prompt::with_healthy_cluster();
+    let start = prompt.now();
+    prompt.shell.enter_line("while true; do curl -s n1:30080; done > /dev/null & wait");
+    while let Status::Sleeping(until) = prompt.settle() {
+        prompt.timeline.seek(until);
+        assert!(prompt.now() < start + Span::secs(121));
+    }
+    assert!(matches!(prompt.shell.status(), Status::Waiting(_)));
+    assert!(prompt.now() > start + Span::secs(119));
+}
+
+#[test]
 fn background_loop_does_not_delay_the_commands_of_a_line() {
     let mut prompt = Prompt::with_healthy_cluster();
     prompt.run("while true; do kubectl config current-context; done > /dev/null &");

@@ -229,6 +229,10 @@ impl Shell {
         Ok(Step::Continue)
     }
 
+    pub(crate) fn is_in_wait(&self) -> bool {
+        matches!(self.stack.last(), Some((Frame::Wait(_), _)))
+    }
+
     pub(super) fn continue_wait(&mut self, cx: &mut Context, mut waiting: Waiting) -> Step {
         if let Some(&ended) =
             waiting.pids.iter().find(|pid| waiting.is_for_any && !is_running(cx, &[**pid]))

@@ -1,6 +1,6 @@
 //! The processes that were started with `&`, and their descendants.
 
-use super::ProcessTable;
+use super::{Body, ProcessTable};
 use crate::host::{Pid, signals};
 
 impl ProcessTable {
@@ -8,6 +8,15 @@ impl ProcessTable {
     /// does not depend on what the process does about Ctrl-C.
     pub fn is_in_background_job(&self, pid: Pid) -> bool {
         self.process(pid).is_some_and(|process| process.is_in_background_job)
+    }
+
+    /// Whether a foreground process of the session is blocked in the builtin `wait`.
+    pub fn is_waiting_for_jobs(&self, session: Pid) -> bool {
+        self.live().any(|process| {
+            process.session == session
+                && !process.is_in_background_job
+                && matches!(&process.body, Body::Shell(shell) if shell.is_in_wait())
+        })
     }
 
     /// The process that waits for the reply to a network request.

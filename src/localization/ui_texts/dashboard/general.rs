@@ -15,6 +15,7 @@ crate::texts! {
         MotionOff { tr: "Hareket kapalı: yoldaki iletiler gösterilmez.", en: "Animation is off: no messages in flight." },
         OpenFirst { tr: "Önce bir ders ya da senaryo açın: ↑ ↓ ile seçin, Enter ile açın.", en: "Open a lesson or scenario first: choose with ↑ ↓, open with Enter." },
         Unsaved { tr: "Yaptıklarınız kaydedilmedi ({key_save}). Yine de kapatmak için tuşa bir kez daha basın.", en: "What you did is not saved ({key_save}). Press the key again to close anyway." },
+        JobRunning { tr: "Arka plandaki iş bitmedi. Yine de kapatmak için tuşa bir kez daha basın.", en: "A background job has not finished. Press the key again to close anyway." },
         LeaveHow { tr: "Ders listesine dönmek için Esc'ye bir kez daha basın.", en: "Press Esc once more to go back to the list of lessons." },
         NothingChosen { tr: "Seçili bir şey yok; ↑ ↓ ile seçin.", en: "No selection; select with ↑ ↓." },
         NoObject { tr: "Seçili olan bir API nesnesi değil.", en: "The selection is not an API object." },

@@ -138,7 +138,7 @@ fn run_app(mut app: App, mouse: bool, screen: &mut CliScreen) -> CliExit {
         mouse,
         colour_depth(screen) == ColourDepth::TrueColour,
     );
-    let mut exit = host.close(&app, true, screen);
+    let mut exit = host.close(&mut app, true, screen);
     // The process is about to exit, and dropping a large cluster would take seconds.
     std::mem::forget(app);
     signal.reraise();

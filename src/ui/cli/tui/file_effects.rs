@@ -8,10 +8,12 @@ use std::path::Path;
 use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::hosting::file_text_with_answer;
 use crate::dashboard::page_model::Role;
+use crate::kernel::Span;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
 use crate::ui_texts::output_files::OutputFileText;
+use crate::ui_texts::shell::ShellText;
 use crate::ui_texts::version_compatibility::VersionCompatibilityMessage;
 
 use crate::cli::exercises::watcher::ExerciseWatcher;
@@ -178,8 +180,32 @@ impl TerminalHost {
         }
     }
 
+    /// Runs the clock until the prompt's background jobs have finished their writes, as a shell does on exit.
+    fn finish_background_writes(&mut self, app: &mut App, screen: &mut CliScreen) {
+        let lang = screen.lang;
+        app.finish_background_writes();
+        while app.is_finishing_background_writes() {
+            app.tick(Span::ZERO);
+            while app.wants() {
+                let action = self.execute_effects(app);
+                if matches!(action, HostAction::EditText(_) | HostAction::EditFile { .. }) {
+                    app.provide(Err(ShellText::NoEditor.text(lang).to_owned()));
+                }
+            }
+        }
+        if app.has_background_write() {
+            screen.print_info(ShellText::JobUnfinished.text(lang));
+        }
+    }
+
     /// Saves the session on exit, prints its path if `announce`, and reports failed writes.
-    pub(crate) fn close(mut self, app: &App, announce: bool, screen: &mut CliScreen) -> CliExit {
+    pub(crate) fn close(
+        mut self,
+        app: &mut App,
+        announce: bool,
+        screen: &mut CliScreen,
+    ) -> CliExit {
+        self.finish_background_writes(app, screen);
         let lang = screen.lang;
         let mut exit = CliExit::Success;
         match self.session.close(app) {
@@ -255,7 +281,15 @@ impl TerminalHost {
         ) {
             app.saved();
             self.saved = app.done();
-            app.tell(Role::Good, CliMessage::Wrote.fill(lang, &[("file", name)]));
+            let written = CliMessage::Wrote.fill(lang, &[("file", name)]);
+            if app.has_background_write() {
+                app.tell(
+                    Role::Warning,
+                    format!("{written} · {}", ShellText::JobNotSaved.text(lang)),
+                );
+            } else {
+                app.tell(Role::Good, written);
+            }
         }
     }
 

@@ -110,6 +110,8 @@ pub(super) struct OpenScenario {
     pub(super) animation: TrafficAnimation,
     /// Whether the user's actions were saved.
     pub(super) saved: bool,
+    /// Whether a background job of the prompt may still write, so that closing the scenario would cut it off.
+    pub(super) has_background_write: bool,
     /// Whether the user was warned about unsaved changes.
     pub(super) warned: bool,
     /// Whether pressing the close key again will close the scenario.
@@ -211,6 +213,7 @@ impl OpenScenario {
             fast_forward: None,
             animation: TrafficAnimation::default(),
             saved: false,
+            has_background_write: false,
             warned: false,
             leaving: false,
             is_reading: false,

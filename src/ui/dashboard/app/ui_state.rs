@@ -58,14 +58,21 @@ impl UiState {
         self.session.as_ref().is_some_and(|session| session.playing)
     }
 
-    /// Warns once about unsaved changes. Returns true if it showed the warning.
+    /// Warns once about unsaved changes or an unfinished background job. Returns true if it showed the warning.
     pub(super) fn warn_if_unsaved(&mut self) -> bool {
         let unsaved = |session: &&mut Box<OpenScenario>| {
-            session.is_changed() && !session.saved && !session.warned
+            session.is_changed()
+                && (!session.saved || session.has_background_write)
+                && !session.warned
         };
         let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
         session.warned = true;
-        self.notify(Role::Warning, self.words().text(DashboardText::Unsaved));
+        let warning = if session.has_background_write {
+            DashboardText::JobRunning
+        } else {
+            DashboardText::Unsaved
+        };
+        self.notify(Role::Warning, self.words().text(warning));
         true
     }
 

@@ -21,6 +21,7 @@ use super::playback::playback_controls::PlaybackSpeed;
 use super::ui_state::UiState;
 use scrollback::Scrollback;
 
+mod background_writes;
 mod scrollback;
 mod terminal_access;
 
@@ -243,6 +244,9 @@ impl KubectlPrompt {
                 Role::Faint,
                 &GuidedPathText::Slept.fill(ui.display.lang, &[("span", span)]),
             );
+        }
+        if let Some(session) = &mut ui.session {
+            session.has_background_write = self.has_background_write();
         }
         has_changed || before != std::mem::discriminant(&self.status())
     }
