@@ -21,7 +21,7 @@ fn subfolder(root: &Path, name: &str) -> PathBuf {
 
 fn run_with_input(folder: &Path, line: &str, input: &str) -> Output {
     let mut command = program::command();
-    command.args(line.split(' ')).args(["--lang", "en"]).current_dir(folder);
+    command.args(line.split(' ')).env("PROVA_LANG", "en").current_dir(folder);
     command.env("HOME", folder.join("home")).env("USERPROFILE", folder.join("home"));
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
@@ -161,4 +161,50 @@ fn a_saved_scenario_opens_through_a_symbolic_link() {
     save_in_dashboard(&work, "own.ron", &["saved/mine.ron"]);
     crate::links::symlink(&work.join("saved"), &root.join("link"));
     assert_exit_code(&root, "check link/mine.ron", 0);
+}
+
+#[test]
+fn a_single_command_reads_its_file_from_the_current_folder_first() {
+    let root = empty_folder();
+    assert_exit_code(&root, "learn 05-x -- get ns", 0);
+    let exercise = root.join("alistirmalar/05-x-geri-gelen-pod");
+    let (mine, below) = (subfolder(&exercise, "mine"), subfolder(&exercise, "mine/below"));
+    for (folder, name) in [(&root, "root"), (&exercise, "exercise"), (&mine, "mine")] {
+        let manifest = format!("{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}}}");
+        std::fs::write(folder.join("fix.yaml"), manifest).unwrap();
+    }
+
+    for (folder, file, name) in [
+        (&mine, "fix.yaml", "mine"),
+        (&mine, ".", "mine"),
+        (&mine, "../fix.yaml", "exercise"),
+        (&below, "../fix.yaml", "mine"),
+        (&below, "fix.yaml", "exercise"),
+        (&exercise, "fix.yaml", "exercise"),
+        (&root, "fix.yaml", "exercise"),
+    ] {
+        let line = format!("learn 05-x -- apply -f {file} --dry-run=client -o name");
+        let output = stdout_text(&assert_exit_code(folder, &line, 0));
+        assert_eq!(output, format!("configmap/{name}\n"), "{file} in {}", folder.display());
+    }
+}
+
+#[test]
+fn new_takes_a_session_of_a_subfolder_only_if_it_is_the_latest() {
+    let root = empty_folder();
+    assert_exit_code(&root, "learn 15-a --once", 1);
+    let (folder, elsewhere) = (root.join(EXERCISE), empty_folder());
+    // Releases before 0.13.0 saved the session in the current folder.
+    save_in_dashboard(&elsewhere, "first-pod", &[]);
+    std::fs::rename(elsewhere.join(".prova"), folder.join(".prova")).unwrap();
+    assert_exit_code(&folder, "new old.ron --from-session", 0);
+
+    let old_session = std::fs::File::options().write(true).open(folder.join(".prova/oturum.ron"));
+    old_session.unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+    run_with_input(&folder, "dashboard first-pod --plain", "K\nkubectl create ns later\n");
+    assert_exit_code(&folder, "new latest.ron --from-session", 0);
+    let has_namespace = |file: &str| {
+        std::fs::read_to_string(folder.join(file)).unwrap().contains("create ns later")
+    };
+    assert_eq!((has_namespace("old.ron"), has_namespace("latest.ron")), (false, true));
 }

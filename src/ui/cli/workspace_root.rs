@@ -31,6 +31,11 @@ pub(crate) fn location() -> &'static WorkspaceLocation {
     LOCATION.get_or_init(|| find_workspace(&std::env::current_dir().unwrap_or_default()))
 }
 
+/// Whether the current folder is a subfolder of the workspace.
+pub(crate) fn is_in_subfolder() -> bool {
+    matches!(location(), WorkspaceLocation::Above { .. })
+}
+
 fn find_workspace(current: &Path) -> WorkspaceLocation {
     for (depth, folder) in current.ancestors().enumerate() {
         let Some(root) = folder.parent() else { break };

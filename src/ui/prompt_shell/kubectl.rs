@@ -345,6 +345,23 @@ impl Workstation {
         Poll::Ready(Ok(files))
     }
 
+    /// Whether a relative `name` refers to the working folder, although the command runs in the exercise's folder.
+    fn is_in_preferred_working_folder(&mut self, cwd: &str, name: &str) -> Poll<bool> {
+        let is_relative = cwd == self.files.start_directory() && !name.starts_with('/');
+        if !self.prefers_working_folder || !is_relative {
+            return Poll::Ready(false);
+        }
+        let path = absolute_path(HOME, name);
+        // Only the front end can look above the working folder.
+        if host_name(&path).is_none() {
+            return Poll::Ready(true);
+        }
+        if !self.ensure_loaded(&path) {
+            return Poll::Pending;
+        }
+        Poll::Ready(self.files.volume.get(&path).is_ok())
+    }
+
     /// Reads the file named by a flag such as `-f`. A file that the session does not have is requested from
     /// the front end, which can also read files outside the working folder.
     fn read_argument(
@@ -363,7 +380,9 @@ impl Workstation {
         }
         let path = absolute_path(&process.cwd, &name);
         let is_changed = self.files.is_changed(&path);
-        let is_host_name = process.cwd == HOME && !name.starts_with(HOME) || name.contains("://");
+        let is_host_name = process.cwd == HOME && !name.starts_with(HOME)
+            || name.contains("://")
+            || ready!(self.is_in_preferred_working_folder(&process.cwd, &name));
         if is_changed || !is_host_name && host_name(&path).is_some() {
             let is_wanted = |file: &str| {
                 is_manifest && !file.contains('/') && classify_manifest_name(file) == Some(true)

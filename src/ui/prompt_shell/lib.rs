@@ -111,6 +111,8 @@ pub struct Workstation {
     pub lang: Lang,
     /// How far back `rewind` may go, if the front end allows it.
     pub earliest_time: Option<SimTime>,
+    /// Whether kubectl looks for a file in the working folder before the exercise's folder.
+    pub prefers_working_folder: bool,
     is_interactive: bool,
     is_incident: bool,
     table: ProcessTable,
@@ -133,10 +135,10 @@ pub struct Workstation {
     background_wait: BackgroundWait,
     /// The number of foreground `sleep` calls since the last line of input.
     sleep_count: u32,
-    command_rate: command_rate::CommandRate,
-    /// The start time of the last `kubectl exec`.
     /// The number of turns that `wait` has given to background jobs since the last line of input.
     wait_turns: u32,
+    command_rate: command_rate::CommandRate,
+    /// The start time of the last `kubectl exec`.
     last_exec_at: Option<SimTime>,
     /// The etcdctl commands whose process was ended, and whose step still has to be stopped.
     interrupted_steps: Vec<etcdctl::RunningStep>,
@@ -159,6 +161,7 @@ impl Workstation {
         let mut workstation = Workstation {
             lang,
             earliest_time: None,
+            prefers_working_folder: false,
             is_interactive,
             is_incident: exercise.is_some_and(|exercise| exercise.incident.is_some()),
             table: ProcessTable::default(),
@@ -178,10 +181,10 @@ impl Workstation {
             exit_code: None,
             background_wait: BackgroundWait::NotWaiting,
             sleep_count: 0,
+            wait_turns: 0,
             command_rate: command_rate::CommandRate::default(),
             last_exec_at: None,
             interrupted_steps: Vec::new(),
-            wait_turns: 0,
             interrupted_sessions: Vec::new(),
             windows_paths: Vec::new(),
             image_note: assumed_images::ImageNote::Idle,

@@ -29,7 +29,7 @@ use crate::cli::output::file_error::write_error_mapper;
 use crate::cli::run_setup::load_inputs;
 use crate::cli::scenario_paths::{expand_home, relocate};
 use crate::cli::shared_options;
-use crate::cli::tui::session_files::{self, session_file};
+use crate::cli::tui::session_files::{self, latest_session_file};
 
 pub(super) const VERB: SubcommandSpec = SubcommandSpec { name: "new", alias: "yeni", define, run };
 
@@ -75,7 +75,7 @@ fn create_scenario(args: &NewArgs, screen: &mut CliScreen) -> Result<(), CliExit
     if let Some(error) = check_extension(file, lang) {
         return Err(report_error(&error, CliExit::Usage, screen));
     }
-    let last = args.from_session.then(session_file);
+    let last = args.from_session.then(latest_session_file);
     let session = last.or_else(|| session_files::find_session(args.from.as_deref()?));
     let (text, siblings) = if let Some(session) = &session {
         (scenario_from_session(session, file, screen)?, OrderedMap::new())

@@ -35,7 +35,7 @@ use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::serving::{
     TimelineServer, kubeconfig_location, save_as_scenario, shutdown_signals,
 };
-use crate::cli::workspace_root::locate;
+use crate::cli::workspace_root::{is_in_subfolder, locate};
 
 /// The timeout of one command, in simulated time.
 pub(crate) const COMMAND_TIMEOUT: Span = Span::mins(5);
@@ -247,6 +247,7 @@ pub(crate) fn run_command(
         return Ok(exit);
     }
     cluster.command = join_words(args);
+    cluster.shell.workstation.prefers_working_folder = is_in_subfolder();
     // Append `exit`, so that the shell does not execute any standard input that the command leaves unread.
     cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
     let read_input: fn() -> Option<String> = || {

@@ -15,9 +15,23 @@ use crate::cli::scenario_paths::relocate;
 use crate::cli::windows_support::display_path;
 use crate::cli::workspace_root::{STATE_DIR, locate};
 
+const SESSION_FILE: &str = ".prova/oturum.ron";
+
 /// The file of the most recently changed session.
 pub(crate) fn session_file() -> String {
-    locate(".prova/oturum.ron")
+    locate(SESSION_FILE)
+}
+
+/// Like [`session_file`], but prefers a newer session in the current folder. Releases before 0.13.0 saved it there
+/// even in a subfolder of a workspace.
+pub(crate) fn latest_session_file() -> String {
+    let modified = |file: &str| std::fs::metadata(file).and_then(|meta| meta.modified()).ok();
+    let in_workspace = session_file();
+    if modified(SESSION_FILE) > modified(&in_workspace) {
+        SESSION_FILE.to_owned()
+    } else {
+        in_workspace
+    }
 }
 
 /// The name for which the dashboard renders a session. It is in the current folder, like the user's own paths.
