@@ -169,7 +169,10 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
     assert_exit_code(&root, "learn 05-x -- get ns", 0);
     let exercise = root.join("alistirmalar/05-x-geri-gelen-pod");
     let (mine, below) = (subfolder(&exercise, "mine"), subfolder(&exercise, "mine/below"));
-    for (folder, name) in [(&root, "root"), (&exercise, "exercise"), (&mine, "mine")] {
+    let beside = subfolder(&root, "alistirmalar/beside");
+    for (folder, name) in
+        [(&root, "root"), (&exercise, "exercise"), (&mine, "mine"), (&beside, "beside")]
+    {
         let manifest = format!("{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}}}");
         std::fs::write(folder.join("fix.yaml"), manifest).unwrap();
     }
@@ -179,7 +182,9 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
         (&mine, ".", "mine"),
         (&mine, "../fix.yaml", "exercise"),
         (&below, "../fix.yaml", "mine"),
-        (&below, "fix.yaml", "exercise"),
+        (&beside, "fix.yaml", "beside"),
+        (&root.join("alistirmalar"), "fix.yaml", "exercise"),
+        (&exercise, "../../fix.yaml", "root"),
         (&exercise, "fix.yaml", "exercise"),
         (&root, "fix.yaml", "exercise"),
     ] {
@@ -187,6 +192,12 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
         let output = stdout_text(&assert_exit_code(folder, &line, 0));
         assert_eq!(output, format!("configmap/{name}\n"), "{file} in {}", folder.display());
     }
+
+    assert_exit_code(&mine, "learn 05-x -- sed -i s/ConfigMap/Secret/ fix.yaml", 0);
+    let is_edited = |folder: &Path| {
+        std::fs::read_to_string(folder.join("fix.yaml")).unwrap().contains("Secret")
+    };
+    assert_eq!((is_edited(&mine), is_edited(&exercise)), (true, false));
 }
 
 #[test]
@@ -207,4 +218,16 @@ fn new_takes_a_session_of_a_subfolder_only_if_it_is_the_latest() {
         std::fs::read_to_string(folder.join(file)).unwrap().contains("create ns later")
     };
     assert_eq!((has_namespace("old.ron"), has_namespace("latest.ron")), (false, true));
+}
+
+#[test]
+fn resume_finds_a_session_of_a_subfolder() {
+    let root = empty_folder();
+    assert_exit_code(&root, "learn 15-a --once", 1);
+    let (folder, elsewhere) = (root.join(EXERCISE), empty_folder());
+    run_with_input(&elsewhere, "shell --save s.ron", "kubectl create ns earlier\n");
+    std::fs::rename(elsewhere.join("s.ron"), subfolder(&folder, ".prova").join("serve-1.ron"))
+        .unwrap();
+    let output = run_with_input(&folder, "shell --resume", "kubectl get ns earlier -o name\n");
+    assert_eq!(stdout_text(&output), "namespace/earlier\n", "{}", stderr_text(&output));
 }

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+use crate::cli::windows_support::display_path;
 use crate::course::embedded_assets::{WORKSPACE_DIR, exercise_ids};
 use crate::course::exercise_revision::TASK_FILE;
 
@@ -31,9 +32,10 @@ pub(crate) fn location() -> &'static WorkspaceLocation {
     LOCATION.get_or_init(|| find_workspace(&std::env::current_dir().unwrap_or_default()))
 }
 
-/// Whether the current folder is a subfolder of the workspace.
-pub(crate) fn is_in_subfolder() -> bool {
-    matches!(location(), WorkspaceLocation::Above { .. })
+/// The path from the workspace to the current folder, if they differ.
+pub(crate) fn current_subfolder() -> Option<String> {
+    let WorkspaceLocation::Above { root, .. } = location() else { return None };
+    Some(display_path(std::env::current_dir().ok()?.strip_prefix(root).ok()?))
 }
 
 fn find_workspace(current: &Path) -> WorkspaceLocation {

@@ -37,6 +37,8 @@ type Changes = BTreeMap<String, Option<Inode>>;
 pub(super) struct SessionFiles {
     /// The exercise's folder, with a trailing slash.
     exercise_folder: Option<String>,
+    /// The directory in which the shell starts, if it lies below the exercise's folder.
+    start_subfolder: Option<String>,
     /// The files without the session's changes.
     base: Volume,
     pub(super) volume: Volume,
@@ -131,6 +133,7 @@ impl SessionFiles {
     pub(super) fn new(exercise_folder: Option<String>) -> SessionFiles {
         let mut files = SessionFiles {
             exercise_folder,
+            start_subfolder: None,
             base: Volume::default(),
             volume: Volume::default(),
             history: vec![(SimTime::ZERO, Changes::new())],
@@ -145,7 +148,16 @@ impl SessionFiles {
     }
 
     pub(super) fn start_directory(&self) -> &str {
-        self.exercise_folder.as_deref().unwrap_or(HOME).trim_end_matches('/')
+        let folder = self.start_subfolder.as_ref().or(self.exercise_folder.as_ref());
+        folder.map_or(HOME, |folder| folder.trim_end_matches('/'))
+    }
+
+    /// Makes `path` the start directory if it lies below the exercise's folder.
+    pub(super) fn start_in(&mut self, path: String) {
+        if self.exercise_folder.as_ref().is_some_and(|folder| path.starts_with(folder)) {
+            self.start_subfolder = Some(path);
+            self.forget_working_folder();
+        }
     }
 
     fn changes(&self) -> &Changes {

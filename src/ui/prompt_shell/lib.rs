@@ -112,7 +112,7 @@ pub struct Workstation {
     /// How far back `rewind` may go, if the front end allows it.
     pub earliest_time: Option<SimTime>,
     /// Whether kubectl looks for a file in the working folder before the exercise's folder.
-    pub prefers_working_folder: bool,
+    prefers_working_folder: bool,
     is_interactive: bool,
     is_incident: bool,
     table: ProcessTable,
@@ -193,6 +193,14 @@ impl Workstation {
         };
         workstation.restart_shell();
         workstation
+    }
+
+    /// Prepares a single command that the user runs in `subfolder` of the workspace, so that its file arguments are
+    /// relative to that folder. Below the exercise's folder, the shell starts there.
+    pub fn start_in_subfolder(&mut self, subfolder: &str) {
+        self.prefers_working_folder = true;
+        self.files.start_in(format!("{HOME}/{subfolder}"));
+        self.restart_shell();
     }
 
     /// Ends all processes and starts a new shell. The files stay.

@@ -35,7 +35,7 @@ use crate::cli::serving::shell_driver::ShellDriver;
 use crate::cli::serving::{
     TimelineServer, kubeconfig_location, save_as_scenario, shutdown_signals,
 };
-use crate::cli::workspace_root::{is_in_subfolder, locate};
+use crate::cli::workspace_root::{current_subfolder, locate};
 
 /// The timeout of one command, in simulated time.
 pub(crate) const COMMAND_TIMEOUT: Span = Span::mins(5);
@@ -247,7 +247,9 @@ pub(crate) fn run_command(
         return Ok(exit);
     }
     cluster.command = join_words(args);
-    cluster.shell.workstation.prefers_working_folder = is_in_subfolder();
+    if let Some(subfolder) = current_subfolder() {
+        cluster.shell.workstation.start_in_subfolder(&subfolder);
+    }
     // Append `exit`, so that the shell does not execute any standard input that the command leaves unread.
     cluster.shell.workstation.enter_line(&format!("{}; exit", cluster.command));
     let read_input: fn() -> Option<String> = || {

@@ -195,11 +195,13 @@ pub(super) fn branch_name(file: &str, number: usize) -> String {
     format!("{}-branch-{number}.ron", Path::new(file).with_extension("").display())
 }
 
-/// The session in `.prova` that was written last.
+/// The session in `.prova` that was written last. That of the current folder counts too, because releases before
+/// 0.13.0 saved sessions there even in a subfolder of a workspace.
 pub(crate) fn newest_session() -> Option<String> {
-    let prefix = locate(".prova/serve-");
-    let sessions = list_dir(&locate(STATE_DIR)).ok()?.into_iter().filter_map(|name| {
-        let number: u32 = name.strip_prefix(&prefix)?.strip_suffix(".ron")?.parse().ok()?;
+    let folders = [locate(STATE_DIR), STATE_DIR.to_owned()];
+    let names = folders.iter().flat_map(|folder| list_dir(folder).unwrap_or_default());
+    let sessions = names.filter_map(|name| {
+        let number: u32 = name.rsplit_once("/serve-")?.1.strip_suffix(".ron")?.parse().ok()?;
         let metadata = std::fs::metadata(&name).ok().filter(|metadata| metadata.len() > 0)?;
         Some((metadata.modified().ok(), number, name))
     });

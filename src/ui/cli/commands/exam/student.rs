@@ -25,7 +25,7 @@ use crate::cli::serving::shell_driver::exit_with;
 use crate::cli::serving::shutdown_signals;
 use crate::cli::shared_options;
 use crate::cli::tui::shell_terminal::{ShellHost as _, run_in_terminal};
-use crate::cli::workspace_root::is_in_subfolder;
+use crate::cli::workspace_root::current_subfolder;
 
 /// Opens `part`, or by default the first part that the student has not attempted, and runs it in the mode
 /// that the command-line options select.
@@ -113,7 +113,9 @@ fn run_one_command(
     }
     session.command = join_words(words);
     session.shell.workstation = Workstation::new(screen.lang, Some(&session.exercise), false);
-    session.shell.workstation.prefers_working_folder = is_in_subfolder();
+    if let Some(subfolder) = current_subfolder() {
+        session.shell.workstation.start_in_subfolder(&subfolder);
+    }
     // Append `exit`, so that the shell does not execute any standard input that the command leaves unread.
     session.shell.workstation.enter_line(&format!("{}; exit", session.command));
     run_lines(session, screen)
