@@ -140,8 +140,8 @@ crate::texts! {
             en: "In the dashboard, :save saves the session; an incident saves itself.",
         },
         JobNotSaved {
-            tr: "Arka plandaki işin kalanı dosyada yok. Önce wait kullanın.",
-            en: "The file lacks the rest of a background job. Use wait first.",
+            tr: "Arka plandaki iş bitmedi; kalan komutları kaydedilmedi.",
+            en: "The file lacks the remaining commands of a background job.",
         },
         JobUnfinished {
             tr: "Arka plandaki bir iş henüz bitmedi; kalan komutları çalışmadı. Bitmesini beklemek için wait kullanın.",

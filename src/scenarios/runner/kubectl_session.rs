@@ -131,6 +131,12 @@ impl KubectlSession {
         matches!(self.state, SessionState::Sent(_))
     }
 
+    /// Whether the command is meant to change an API object.
+    #[doc(hidden)]
+    pub fn should_write(&self) -> bool {
+        self.invocation.should_write()
+    }
+
     /// Runs the command until it blocks. Only writes advance the clock.
     pub fn poll(&mut self, timeline: &mut Timeline) -> KubectlProgress {
         loop {

@@ -26,7 +26,7 @@ pub(super) enum BackgroundWait {
 
 fn is_unfinished(job: &Job) -> bool {
     match &job.program {
-        Program::Kubectl(process) => process.is_awaiting_response(),
+        Program::Kubectl(process) => process.is_unfinished(),
         Program::Etcdctl(process) => process.is_awaiting_response(),
         // The rate limit has delayed its start.
         Program::New => true,
@@ -46,7 +46,7 @@ impl Workstation {
         self.background_wait != BackgroundWait::NotWaiting && !self.is_idle()
     }
 
-    /// Whether a background job awaits a response, or its turn to start a command, and so may still write.
+    /// Whether a background job is in a write or a request, or awaits its turn to start a command.
     pub fn has_background_write(&self) -> bool {
         self.jobs.values().any(|job| job.is_background && is_unfinished(job))
             || self.network.has_background_request()

@@ -51,8 +51,11 @@ impl KubectlProcess {
         self.session.shell_request() == Some(&IoRequest::Accept)
     }
 
-    pub(super) const fn is_awaiting_response(&self) -> bool {
-        self.session.is_awaiting_response()
+    /// Whether kubectl awaits a response, or waits for its write to take effect, as `delete` and `drain` do.
+    pub(super) fn is_unfinished(&self) -> bool {
+        // A `run` or `debug` that is attached to its pod may never end.
+        let is_attached = self.session.shell_request().is_some();
+        self.session.is_awaiting_response() || self.session.should_write() && !is_attached
     }
 
     fn poll(&mut self, timeline: &mut Timeline) -> KubectlProgress {

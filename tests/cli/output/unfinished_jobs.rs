@@ -59,7 +59,7 @@ fn wait_returns_while_the_clock_is_paused() {
 
 #[test]
 fn saving_warns_of_the_job() {
-    let warning = "The file lacks the rest of a background job";
+    let warning = "The file lacks the remaining commands of a background job";
     let dir = test_dir("job-at-save");
     let output = type_at_prompt(&format!("{JOB}\nesc\n:save part.ron\nq"), &dir);
     assert!(stdout_text(&output).contains(warning), "{}", stdout_text(&output));
@@ -80,4 +80,30 @@ fn closing_a_saved_scenario_warns_of_the_job() {
     let warning = "A background job has not finished. Press the key again";
     assert!(stdout_text(&output).contains(warning), "{}", stdout_text(&output));
     assert_eq!(saved_names(&dir, SESSION), "abc");
+}
+
+#[test]
+fn quitting_waits_for_a_deletion() {
+    let dir = test_dir("job-in-delete");
+    let job = "(kubectl run x --image=nginx; kubectl delete pod x; kubectl create cm late-a) &";
+    type_at_prompt(&format!("sleep 10\n{job}\nesc\nq"), &dir);
+    assert_eq!(saved_names(&dir, SESSION), "a");
+}
+
+#[test]
+fn jump_to_the_end_finishes_the_job_first() {
+    let dir = test_dir("job-at-end");
+    let output = type_at_prompt(
+        &format!("{JOB}\nesc\nend\n:save all.ron\nK\nkubectl create cm late-z"),
+        &dir,
+    );
+    assert_eq!(saved_names(&dir, "all.ron"), "abc");
+    assert!(stdout_text(&output).contains("the run has ended"), "{}", stdout_text(&output));
+}
+
+#[test]
+fn going_back_reports_that_it_stopped_the_job() {
+    let dir = test_dir("job-and-rewind");
+    let output = type_at_prompt(&format!("sleep 5\n{JOB}\nesc\nleft\nq"), &dir);
+    assert!(stdout_text(&output).contains("The command was stopped"), "{}", stdout_text(&output));
 }

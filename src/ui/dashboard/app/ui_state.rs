@@ -67,11 +67,8 @@ impl UiState {
         };
         let Some(session) = self.session.as_mut().filter(unsaved) else { return false };
         session.warned = true;
-        let warning = if session.has_background_write {
-            DashboardText::JobRunning
-        } else {
-            DashboardText::Unsaved
-        };
+        let warning =
+            if session.saved { DashboardText::JobRunning } else { DashboardText::Unsaved };
         self.notify(Role::Warning, self.words().text(warning));
         true
     }

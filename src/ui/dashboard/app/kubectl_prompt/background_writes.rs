@@ -1,13 +1,41 @@
-//! Lets the prompt's background jobs finish their writes before the dashboard quits.
+//! Lets the prompt's background jobs finish their writes before the run ends or the dashboard quits.
 
 use crate::dashboard::app::App;
-use crate::prompt_shell::Workstation;
+use crate::dashboard::app::ui_state::UiState;
+use crate::kernel::Span;
+use crate::prompt_shell::{Status, Workstation};
 
 use super::KubectlPrompt;
 
 impl KubectlPrompt {
     pub(super) fn has_background_write(&self) -> bool {
         self.shell.as_ref().is_some_and(Workstation::has_background_write)
+    }
+
+    /// Takes back a jump to the end of the run if it has skipped the turns of a job, because no command runs there.
+    pub(super) fn postpone_jump_to_end(&mut self, ui: &mut UiState) {
+        let (Some(shell), Some(session)) = (&mut self.shell, &mut ui.session) else { return };
+        let has_jumped = self.position.is_some()
+            && self.polled_at < session.now()
+            && session.now() >= session.timeline().end();
+        if has_jumped && shell.status() == Status::Ready && shell.has_background_write() {
+            session.timeline_mut().seek(self.polled_at);
+            shell.finish_background_writes();
+            self.is_jump_postponed = true;
+        }
+    }
+
+    /// Makes the postponed jump once the jobs have had their time. Returns whether it did.
+    pub(super) fn resume_jump_to_end(&mut self, ui: &mut UiState) -> bool {
+        let is_finishing =
+            self.shell.as_ref().is_some_and(Workstation::is_finishing_background_writes);
+        if is_finishing || !std::mem::take(&mut self.is_jump_postponed) {
+            return false;
+        }
+        // Without a position, the jump is not postponed again for an endless job.
+        (self.position, self.slept) = (None, Span::ZERO);
+        ui.session.iter_mut().for_each(|session| session.go_to_end());
+        true
     }
 }
 

@@ -1,0 +1,133 @@
+//! Runs the prompt's shell at the timeline's cursor, and moves the clock when the shell asks for it.
+
+use crate::dashboard::app::playback::playback_controls::PlaybackSpeed;
+use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::page_model::Role;
+use crate::kernel::SimTime;
+use crate::narration::number_format::compact_duration;
+use crate::prompt_shell::{Output, Status, screen_text};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::guided_path::GuidedPathText;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
+
+use super::KubectlPrompt;
+use super::scrollback::Scrollback;
+
+/// The length of the command prefix used as a branch name.
+const BRANCH_NAME_CHARS: usize = 40;
+/// How much of a command's output is kept for comparison with the book's.
+const CAPTURED_BYTES_MAX: usize = 1 << 20;
+
+impl KubectlPrompt {
+    /// Runs the shell at the timeline's cursor, which `sleep` advances. Returns whether the screen changed.
+    pub(in crate::app) fn poll_command(&mut self, ui: &mut UiState) -> bool {
+        let (before, mut has_changed) = (std::mem::discriminant(&self.status()), false);
+        while ui.client_position().is_some() {
+            self.follow_rewind(ui);
+            self.postpone_jump_to_end(ui);
+            has_changed |= self.poll_shell(ui);
+            if self.resume_jump_to_end(ui) {
+                has_changed = true;
+                continue;
+            }
+            self.polled_at = ui.session.as_ref().map_or(SimTime::ZERO, |session| session.now());
+            self.position = ui.client_position().map(|position| (ui.open_count, position));
+            let session =
+                ui.session.as_mut().filter(|session| session.now() < session.timeline().end());
+            let (Status::Sleeping(until), Some(session)) = (self.status(), session) else { break };
+            let (until, was_playing) = (until.min(session.timeline().end()), session.playing);
+            self.slept += until.since(session.now());
+            session.go_to_time(until);
+            (session.playing, has_changed) = (was_playing, true);
+        }
+        if self.status() == Status::Ready && !self.slept.is_zero() {
+            self.has_slept = true;
+            let span = compact_duration(ui.display.lang, std::mem::take(&mut self.slept));
+            self.print(
+                Role::Faint,
+                &GuidedPathText::Slept.fill(ui.display.lang, &[("span", span)]),
+            );
+        }
+        if let Some(session) = &mut ui.session {
+            session.has_background_write = self.has_background_write();
+        }
+        has_changed || before != std::mem::discriminant(&self.status())
+    }
+
+    /// Turns the clock back, but not the files. Returns false if a background job prevents it.
+    pub(in crate::app) fn return_to(&mut self, ui: &mut UiState, at: SimTime) -> bool {
+        let shell = self.shell.as_mut().filter(|shell| shell.is_idle());
+        let session = ui.session.as_mut().filter(|session| at < session.now());
+        let (Some(shell), Some(session)) = (shell, session) else { return false };
+        session.timeline_mut().seek(at);
+        shell.keep_files();
+        self.position = None;
+        true
+    }
+
+    fn follow_rewind(&mut self, ui: &mut UiState) {
+        let position = self.position.filter(|(_, before)| ui.is_rewound_since(*before));
+        let (Some((opened, _)), Some(shell)) = (position, &mut self.shell) else { return };
+        if !shell.is_idle() {
+            self.output.print_line(Role::Warning, KubectlPromptText::Rewound.text(ui.display.lang));
+            self.queued.clear();
+        }
+        // Nobody reads the output of a closed prompt.
+        if !self.is_open && opened == ui.open_count && shell.has_background_write() {
+            ui.notify(Role::Warning, KubectlPromptText::Rewound.text(ui.display.lang));
+        }
+        shell.on_rewind(opened != ui.open_count);
+        self.is_jump_postponed = false;
+    }
+
+    fn poll_shell(&mut self, ui: &mut UiState) -> bool {
+        let shell = self.shell.as_mut().filter(|shell| !shell.is_idle());
+        let (Some(shell), Some(session)) = (shell, &mut ui.session) else { return false };
+        let name: String = self.command_line.chars().take(BRANCH_NAME_CHARS).collect();
+        let changes = session.with_timeline_mut(&name, |timeline| {
+            shell.poll(timeline);
+            // The first write discards all later actions, so there is at most one branch.
+            shell.take_branches().pop()
+        });
+        // A job gets a turn after each step of playback, and playing from event to event skips the time between.
+        if changes.has_written && shell.has_background_job() && session.pace == PlaybackSpeed::Facts
+        {
+            session.pace = PlaybackSpeed::default();
+        }
+        let branch = &mut session.branches[session.current];
+        if changes.has_branched
+            && let Some((_, last)) = branch.timeline.actions().iter().last()
+            && let Some(command) = last.action.typed_command()
+        {
+            // The typed line may hold a secret, which the journaled text hides.
+            branch.name = command.chars().take(BRANCH_NAME_CHARS).collect();
+        }
+        // A scene of the web workbench has no list of branches. It offers Undo instead.
+        if changes.has_branched && !(session.is_scratch && session.is_reading) {
+            let args = [("number", (session.current + 1).to_string())];
+            self.output
+                .print_line(Role::Mark, &KubectlPromptText::Branched.fill(ui.display.lang, &args));
+        }
+        ui.effects.extend(shell.take_effect());
+        let outputs = shell.take_output();
+        for output in &outputs {
+            if self.captured.len() < CAPTURED_BYTES_MAX {
+                self.captured.push_str(&output.text());
+            }
+            match output {
+                Output::Stdout(bytes) => self.output.write(Role::Plain, &screen_text(bytes)),
+                Output::Stderr(bytes) => self.output.write(Role::Warning, &screen_text(bytes)),
+                Output::Note(text) => {
+                    self.output.print_wrapped(Role::Mark, text, ui.display.size.0.into())
+                }
+                Output::Clear => self.output = Scrollback::default(),
+                Output::Redraw => self.output.erase_output(),
+            }
+        }
+        if let Status::Exited(_) = shell.status() {
+            shell.restart_shell();
+            self.close();
+        }
+        changes.has_written || !outputs.is_empty()
+    }
+}
