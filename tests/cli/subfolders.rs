@@ -198,6 +198,10 @@ fn a_single_command_reads_its_file_from_the_current_folder_first() {
         std::fs::read_to_string(folder.join("fix.yaml")).unwrap().contains("Secret")
     };
     assert_eq!((is_edited(&mine), is_edited(&exercise)), (true, false));
+
+    run_with_input(&below, "learn 05-x -- tee ../up.txt ../../top.txt ../../journal.txt", "typed");
+    assert!(mine.join("up.txt").exists() && exercise.join("top.txt").exists());
+    assert!(!std::fs::read_to_string(exercise.join("journal.txt")).unwrap().contains("typed"));
 }
 
 #[test]

@@ -187,8 +187,13 @@ impl SessionFiles {
             Inode::file(b"root:x:0:0::/root:/bin/sh\nstudent:x:1000:1000::/home/student:/bin/sh\n"),
         );
         base.insert("/etc/group", Inode::file(b"root:x:0:\nstudent:x:1000:\n"));
-        for path in [HOME, self.start_directory()] {
-            base.insert(path, user_inode(Content::ImageDirectory, 0o755));
+        base.insert(HOME, user_inode(Content::ImageDirectory, 0o755));
+        // The user owns each directory from the exercise's folder down to the start directory.
+        if let Some(folder) = &self.exercise_folder {
+            let start = format!("{}/", self.start_directory());
+            for (end, _) in start.match_indices('/').filter(|(end, _)| end + 1 >= folder.len()) {
+                base.insert(&start[..end], user_inode(Content::ImageDirectory, 0o755));
+            }
         }
         (self.base, self.has_reported_error) = (base, false);
         self.rebuild();
