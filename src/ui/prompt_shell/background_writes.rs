@@ -22,6 +22,8 @@ pub(super) enum BackgroundWait {
     /// The wait begins at the next poll.
     Requested,
     Until(SimTime),
+    /// The last wait is over, and a job has not finished.
+    Expired,
 }
 
 fn is_unfinished(job: &Job) -> bool {
@@ -43,7 +45,13 @@ impl Workstation {
 
     /// Whether the wait that [`Self::finish_background_writes`] has requested still goes on.
     pub fn is_finishing_background_writes(&self) -> bool {
-        self.background_wait != BackgroundWait::NotWaiting && !self.is_idle()
+        matches!(self.background_wait, BackgroundWait::Requested | BackgroundWait::Until(_))
+            && !self.is_idle()
+    }
+
+    /// Whether the last such wait ended before a job had finished.
+    pub fn has_background_wait_expired(&self) -> bool {
+        self.background_wait == BackgroundWait::Expired
     }
 
     /// Whether a background job is in a write or a request, or awaits its turn to start a command.
@@ -65,7 +73,7 @@ impl Workstation {
     /// Call this when all processes are blocked. Returns whether the wait goes on.
     pub(super) fn continue_background_wait(&mut self, timeline: &Timeline) -> bool {
         let deadline = match self.background_wait {
-            BackgroundWait::NotWaiting => return false,
+            BackgroundWait::NotWaiting | BackgroundWait::Expired => return false,
             BackgroundWait::Requested => (self.now + GRACE_PERIOD).min(timeline.end()),
             BackgroundWait::Until(deadline) => deadline,
         };
@@ -75,10 +83,14 @@ impl Workstation {
             return true;
         }
 
-        if is_pending {
-            self.note(ShellText::JobUnfinished.text(self.lang));
-        }
+        // At the end of the run, a job's remaining commands fail at once, so it is no longer pending.
+        let has_run_ended =
+            self.background_wait != BackgroundWait::Requested && self.now >= timeline.end();
         self.background_wait = BackgroundWait::NotWaiting;
+        if is_pending || has_run_ended {
+            self.note(ShellText::JobUnfinished.text(self.lang));
+            self.background_wait = BackgroundWait::Expired;
+        }
         false
     }
 }

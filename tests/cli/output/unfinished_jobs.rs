@@ -107,3 +107,14 @@ fn going_back_reports_that_it_stopped_the_job() {
     let output = type_at_prompt(&format!("sleep 5\n{JOB}\nesc\nleft\nq"), &dir);
     assert!(stdout_text(&output).contains("The command was stopped"), "{}", stdout_text(&output));
 }
+
+#[test]
+fn job_that_outlasts_the_run_is_reported() {
+    let job = "K\nsleep 59\nfor i in $(seq 30); do kubectl create cm c$i; done &\nesc\n";
+    let run = |keys: &str| {
+        let mut dashboard = command("prova dashboard first-pod", &test_dir("job-outlasts-run"));
+        assert_exits(0, &mut dashboard, &format!("{job}{keys}"))
+    };
+    assert!(stderr_text(&run("q\n")).contains("A background job has not finished"));
+    assert!(stdout_text(&run("end\nq\n")).contains("The run ended before a background job"));
+}

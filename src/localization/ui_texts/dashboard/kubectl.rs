@@ -26,6 +26,10 @@ crate::texts! {
             tr: "Önceki komut hâlâ çalışıyor; Esc ile sonlandırabilirsiniz.",
             en: "The previous command is still running; Esc stops it.",
         },
+        JobCutShort {
+            tr: "Arka plandaki iş bitmeden koşu sona erdi; kalan komutları çalışmadı.",
+            en: "The run ended before a background job had run all its commands.",
+        },
         Rewound {
             tr: "Zaman geri alındığı ya da dal değiştiği için komut sonlandırıldı.",
             en: "The command was stopped, because time went back or the branch changed.",

@@ -9,6 +9,7 @@ use crate::dashboard::app::{App, HostEffect};
 use crate::dashboard::hosting::file_text_with_answer;
 use crate::dashboard::page_model::Role;
 use crate::kernel::Span;
+use crate::prompt_shell::Workstation;
 use crate::ui_texts::Key as _;
 use crate::ui_texts::cli::CliMessage;
 use crate::ui_texts::dashboard::exercise_panel::ExercisePanelText;
@@ -183,7 +184,9 @@ impl TerminalHost {
     /// Runs the clock until the prompt's background jobs have finished their writes, as a shell does on exit.
     fn finish_background_writes(&mut self, app: &mut App, screen: &mut CliScreen) {
         let lang = screen.lang;
-        app.finish_background_writes();
+        if !app.finish_background_writes() {
+            return;
+        }
         while app.is_finishing_background_writes() {
             app.tick(Span::ZERO);
             while app.wants() {
@@ -193,7 +196,7 @@ impl TerminalHost {
                 }
             }
         }
-        if app.has_background_write() {
+        if app.shell().is_some_and(Workstation::has_background_wait_expired) {
             screen.print_info(ShellText::JobUnfinished.text(lang));
         }
     }

@@ -2,8 +2,11 @@
 
 use crate::dashboard::app::App;
 use crate::dashboard::app::ui_state::UiState;
+use crate::dashboard::page_model::Role;
 use crate::kernel::Span;
 use crate::prompt_shell::{Status, Workstation};
+use crate::ui_texts::Key as _;
+use crate::ui_texts::dashboard::kubectl::KubectlPromptText;
 
 use super::KubectlPrompt;
 
@@ -32,6 +35,11 @@ impl KubectlPrompt {
         if is_finishing || !std::mem::take(&mut self.is_jump_postponed) {
             return false;
         }
+        if !self.is_open
+            && self.shell.as_ref().is_some_and(Workstation::has_background_wait_expired)
+        {
+            ui.notify(Role::Warning, KubectlPromptText::JobCutShort.text(ui.display.lang));
+        }
         // Without a position, the jump is not postponed again for an endless job.
         (self.position, self.slept) = (None, Span::ZERO);
         ui.session.iter_mut().for_each(|session| session.go_to_end());
@@ -47,12 +55,14 @@ impl App {
     }
 
     /// Stops playback and the foreground command, and lets the next ticks run the clock for the background jobs.
-    pub fn finish_background_writes(&mut self) {
+    /// Returns false if nothing runs at the prompt.
+    pub fn finish_background_writes(&mut self) -> bool {
         let shell = self.kubectl.shell.as_ref().filter(|shell| !shell.is_idle());
-        let (Some(_), Some(session)) = (shell, &mut self.ui.session) else { return };
+        let (Some(_), Some(session)) = (shell, &mut self.ui.session) else { return false };
         session.stop();
         self.kubectl.stop_command();
         self.kubectl.shell.iter_mut().for_each(Workstation::finish_background_writes);
+        true
     }
 
     /// Whether the host must go on ticking and executing effects after [`Self::finish_background_writes`].
