@@ -53,7 +53,7 @@ impl KubectlProcess {
 
     /// Whether kubectl awaits a response, or waits for its write to take effect, as `delete` and `drain` do.
     pub(super) fn is_unfinished(&self) -> bool {
-        // A `run` or `debug` that is attached to its pod may never end.
+        // A `kubectl run` that is attached to its pod may never end.
         let is_attached = self.session.shell_request().is_some();
         self.session.is_awaiting_response() || self.session.should_write() && !is_attached
     }

@@ -309,6 +309,7 @@ impl Workstation {
         self.interrupted_steps.clear();
         self.interrupted_sessions.clear();
         self.network.drop_background_requests();
+        self.background_wait = BackgroundWait::NotWaiting;
         if is_other_run {
             self.files.forget_history();
         }

@@ -13,10 +13,10 @@ fn type_at_prompt(lines: &str, dir: &Path) -> Output {
     assert_exits(0, &mut command("prova dashboard green.ron", dir), &format!("K\n{lines}\n"))
 }
 
-/// The last letters of the ConfigMaps that a saved session creates.
+/// The name suffixes of the ConfigMaps that a saved session creates.
 fn saved_names(dir: &Path, file: &str) -> String {
     let session = read(dir, file);
-    "abcz".chars().filter(|letter| session.contains(&format!("late-{letter}"))).collect()
+    "abcz".chars().filter(|suffix| session.contains(&format!("late-{suffix}"))).collect()
 }
 
 #[test]

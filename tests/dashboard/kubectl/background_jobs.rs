@@ -245,6 +245,19 @@ fn going_back_in_the_dashboard_ends_a_request_loop() {
 }
 
 #[test]
+fn going_back_ends_the_wait_for_background_writes() {
+    let mut prompt = Prompt::with_healthy_cluster();
+    let (start, endless) = (prompt.now(), "while true; do curl -s n1:30080; done &");
+    prompt.run(&format!("{endless}\nsleep 1"));
+    prompt.shell.finish_background_writes();
+    assert!(matches!(prompt.settle(), Status::Sleeping(_)));
+
+    prompt.timeline.seek(start);
+    prompt.shell.on_rewind(false);
+    assert_eq!(prompt.start_job(endless), None);
+}
+
+#[test]
 fn interrupt_ends_the_line_unless_a_pod_has_the_terminal() {
     let base = Prompt::with_healthy_cluster();
     for (command, goes_on) in [
