@@ -524,8 +524,6 @@ fn tests_spawn_the_binary_only_through_the_shared_command_helper() {
     let mut files = Vec::new();
     collect_rust_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests"), &mut files);
     let direct = concat!("Command::new(env!(", "\"CARGO_BIN_EXE_prova\"))");
-    // The copies of a release's benchmarks must stay as they were, and are only compiled.
-    files.retain(|file| !file.parent().is_some_and(|folder| folder.ends_with("benches")));
     files.retain(|file| std::fs::read_to_string(file).unwrap().contains(direct));
     assert!(files.is_empty(), "use `program::command()` of tests/common in {files:?}");
 }

@@ -1,26 +1,13 @@
-//! Backward compatibility of the library API, command lines and stored files.
+//! Backward compatibility of command lines and stored files.
 //!
 //! The folders `0.1.0` to `0.12.0` hold each release's inputs and outputs. They are never regenerated.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-/// Imports the names of each module, in a scope of their own.
-macro_rules! paths {
-    ($($($module:ident)::+ { $($name:ident)+ })+) => {
-        $(const _: () = { use $($module::)+{$($name),+}; };)+
-    };
-}
-
-mod api;
-// Exclude this code from Clippy, because released code cannot be changed to satisfy newer lints.
-#[cfg(not(clippy))]
-mod benchmarks;
 mod commands;
 mod exercises;
 mod folder;
-mod former;
 mod later;
-mod paths;
 mod pod_names;
 #[path = "../common/program.rs"]
 mod program;
