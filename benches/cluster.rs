@@ -16,12 +16,12 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::api::pod::Container;
-use prova::api::service::ServicePort;
-use prova::api::{Deployment, LabelSelector, Labels, Object, ObjectMeta, PodPhase, Service};
-use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
-use prova::kernel::{Sim, Span};
-use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use prova_api::pod::Container;
+use prova_api::service::ServicePort;
+use prova_api::{Deployment, LabelSelector, Labels, Object, ObjectMeta, PodPhase, Service};
+use prova_cluster::{ActorRole, Cluster, ClusterSpec, build};
+use prova_kernel::{Sim, Span};
+use prova_wire::kubectl_messages::{KubectlCommand, KubectlIn};
 
 /// Limits that are usually raised in clusters with thousands of nodes.
 const SETTINGS: &[(&str, &str)] = &[
@@ -79,7 +79,7 @@ fn run_until_pods_running(nodes: usize, pods: i32, extra: Option<Object>) -> (Si
     sim.inject(kubectl, KubectlIn::Do(Box::new(command)));
     for _ in 0..60 {
         sim.run_for(Span::secs(10));
-        let stored = sim.world().stored(prova::api::Kind::Pod);
+        let stored = sim.world().stored(prova_api::Kind::Pod);
         let running = stored.iter().filter(
             |object| matches!(object, Object::Pod(pod) if pod.status.phase == PodPhase::Running),
         );

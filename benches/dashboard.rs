@@ -13,14 +13,14 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::course::LearnerProgress;
-use prova::course::embedded_assets::EmbeddedSources;
-use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
-use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
-use prova::dashboard::screen_export::cells;
-use prova::dashboard::views::VIEWS;
-use prova::kernel::Span;
-use prova::scenario::{Overrides, load};
+use prova_course::LearnerProgress;
+use prova_course::embedded_assets::EmbeddedSources;
+use prova_dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova_dashboard::key_press::{Key, KeyPress, parse_key_sequence};
+use prova_dashboard::screen_export::cells;
+use prova_dashboard::views::VIEWS;
+use prova_kernel::Span;
+use prova_scenario::{Overrides, load};
 
 /// The benchmark uses the same memory allocator as the `prova` binary.
 #[global_allocator]

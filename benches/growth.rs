@@ -11,10 +11,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 use serde_json::{Value, json};
 
 /// Raises the client rate limits so that the workload finishes within the run.

@@ -13,7 +13,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::time::Instant;
 
-use prova::kernel::{Digest, Queue, SimTime};
+use prova_kernel::{Digest, Queue, SimTime};
 
 /// A dummy event as large as a real one, so that the benchmark includes the cost of moving it.
 #[derive(Clone, Debug)]

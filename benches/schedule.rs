@@ -11,17 +11,17 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::api::pod::ResourceRequirements;
-use prova::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
-use prova::api::{
+use prova_api::pod::ResourceRequirements;
+use prova_api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
+use prova_api::{
     Container, Kind, LabelSelector, Labels, Node, ObjectMeta, OwnerReference, Pod, PodSpec,
     Quantity, ReplicaSet, Uid,
 };
-use prova::kernel::{Digest, Purpose, Slot, Stream};
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::Profile;
-use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
+use prova_kernel::{Digest, Purpose, Slot, Stream};
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::Profile;
+use prova_scheduler::node_info::PodInfo;
+use prova_scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 
 const REPLICA_SETS: u64 = 50;
 
@@ -44,7 +44,7 @@ fn app_labels(set: u64) -> Labels {
 
 fn make_pod(number: u64, owned: bool) -> Pod {
     let set = number % REPLICA_SETS;
-    let mut requests = prova::api::ResourceList::new();
+    let mut requests = prova_api::ResourceList::new();
     requests.insert("cpu".into(), Quantity::from_milli(100));
     requests.insert("memory".into(), Quantity::from_milli(200 * (1 << 20) * 1000));
     let resources = ResourceRequirements { requests, ..ResourceRequirements::default() };

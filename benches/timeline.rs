@@ -10,10 +10,10 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{RunOptions, Timeline};
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, load};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{RunOptions, Timeline};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, Plan, load};
 
 /// The benchmark uses the same allocator as the `prova` binary, because cloning a simulation allocates many
 /// small objects of only a few sizes.

@@ -340,8 +340,7 @@ fn simulation_texts_contain_no_frontend_only_messages() {
     for file in sources.iter().filter_map(|source| source.path.strip_prefix("simulation_texts/")) {
         let name = file.split(['/', '.']).next().unwrap();
         let is_mechanism =
-            ["lib", "aliases", "argument", "escaping", "english_plurals", "word_wrap"]
-                .contains(&name);
+            ["lib", "argument", "escaping", "english_plurals", "word_wrap"].contains(&name);
         let path = format!("texts::{name}");
         let is_used = sources.iter().filter(is_below).any(|source| source.text.contains(&path));
         assert!(

@@ -12,16 +12,16 @@ mod table;
 use std::sync::Arc;
 use std::time::Instant;
 
-use prova::api::{Labels, Node, Pod, PodSpec, Service, Uid};
-use prova::kernel::{Purpose, Slot, Stream};
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::Profile;
-use prova::scheduler::node_info::{NodeId, PodInfo};
-use prova::scheduler::preemption::{
+use prova_api::{Labels, Node, Pod, PodSpec, Service, Uid};
+use prova_kernel::{Purpose, Slot, Stream};
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::Profile;
+use prova_scheduler::node_info::{NodeId, PodInfo};
+use prova_scheduler::preemption::{
     MIN_CANDIDATE_NODES_ABSOLUTE, MIN_CANDIDATE_NODES_PERCENTAGE, VictimPolicy,
     compare_by_importance, find_candidates, select_best_candidate, target_candidate_count,
 };
-use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
+use prova_scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 use serde_json::{Value, json};
 
 use table::{BackgroundLoad, GPU, HOST, SchedulerWorkload, WORKLOADS, ZONE};

@@ -10,6 +10,7 @@ pub const PRIME_64: u64 = 0x0100_0000_01b3;
 const OFFSET_32: u32 = 0x811c_9dc5;
 const PRIME_32: u32 = 0x0100_0193;
 
+/// The 32-bit hash of `bytes`.
 pub const fn hash_32(bytes: &[u8]) -> u32 {
     extend_32(OFFSET_32, bytes)
 }
@@ -23,6 +24,7 @@ pub const fn extend_32(mut hash: u32, mut bytes: &[u8]) -> u32 {
     hash
 }
 
+/// The 64-bit hash of `text`.
 pub fn hash_64(text: &str) -> u64 {
     extend_64(OFFSET_64, text.as_bytes())
 }

@@ -31,7 +31,6 @@
 #![warn(missing_docs)]
 
 mod actor;
-mod aliases;
 #[doc(hidden)]
 pub mod calendar;
 mod chunked_list;
@@ -85,6 +84,3 @@ pub use sim::{ActorState, NoopObserver, Observer, Sim, StartReason, World};
 pub use sorting::StableSort;
 pub use time::{ParseSpanError, SimTime, Span};
 pub use timer::{Timer, TimerToken};
-
-#[doc(hidden)]
-pub use crate::aliases::root::*;

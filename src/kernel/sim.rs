@@ -212,12 +212,6 @@ impl<W: World> Sim<W> {
     }
 
     /// The livelock that ended the run, if any.
-    pub fn standstill(&self) -> Option<Livelock> {
-        self.livelock()
-    }
-
-    /// The name that Prova's own code uses for [`Sim::standstill`].
-    #[doc(hidden)]
     pub fn livelock(&self) -> Option<Livelock> {
         self.core.livelock
     }

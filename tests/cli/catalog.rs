@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::process::Output;
 
-use prova::scenario::source::{InMemorySources, ReadError, Sources};
-use prova::scenario::{Overrides, insert_source_entry, load, source_from_arguments};
+use prova_scenario::source::{InMemorySources, ReadError, Sources};
+use prova_scenario::{Overrides, insert_source_entry, load, source_from_arguments};
 
 use crate::{MANIFEST, folder, process_exit_code, prova, stderr_text, stdout_text};
 
@@ -135,7 +135,7 @@ fn saved_session_preserves_custom_catalog_entries() {
     let saved = files.with(name, insert_source_entry::rebase_paths(&text, "a.ron", name).unwrap());
     let reloaded = load(&[name], &overrides, &saved).value.unwrap();
     assert_eq!(reloaded.cluster.catalog, plan.cluster.catalog);
-    assert_ne!(reloaded.cluster.catalog, prova::programs::Catalog::default());
+    assert_ne!(reloaded.cluster.catalog, prova_images::Catalog::default());
 }
 
 #[test]

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::embedded_assets::{self, EmbeddedSources};
-use prova::course::scenario_translations::ScenarioTranslations;
-use prova::scenario::plan::Plan;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_course::embedded_assets::{self, EmbeddedSources};
+use prova_course::scenario_translations::ScenarioTranslations;
+use prova_scenario::plan::Plan;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 use serde_json::Value;
 
 use crate::{FolderSources, folder, process_exit_code, prova, stderr_text};

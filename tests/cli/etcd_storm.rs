@@ -146,7 +146,7 @@ fn each_bug_scenario_fails_only_when_its_bug_is_injected() {
     let dir = folder("bug-scenarios");
     let bugs = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios/bugs");
     let files: Vec<PathBuf> = bugs.read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert_eq!(files.len(), prova::etcd::EtcdBug::all().count() + 3, "three safeguards besides");
+    assert_eq!(files.len(), prova_etcd::EtcdBug::all().count() + 3, "three safeguards besides");
     for file in files {
         let (name, path) = (file.file_stem().unwrap().to_str().unwrap(), file.to_str().unwrap());
         let source = std::fs::read_to_string(&file).unwrap();

@@ -8,7 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
-use prova::scenario::source::{ReadError, Sources};
+use prova_scenario::source::{ReadError, Sources};
 use serde_json::Value;
 
 #[path = "../common/allocator.rs"]

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use prova::course::embedded_assets::{EmbeddedSources, scenarios};
+use prova_course::embedded_assets::{EmbeddedSources, scenarios};
 
 use crate::{folder, process_exit_code, prova, stderr_text, stdout_text};
 
@@ -178,7 +178,7 @@ fn small_scenarios() -> Vec<String> {
     names.sort();
     names.retain(|name| {
         let (file, sources) = (format!("scenarios/{name}.ron"), EmbeddedSources);
-        let plan = prova::scenario::load(&[&file], &Default::default(), &sources).value;
+        let plan = prova_scenario::load(&[&file], &Default::default(), &sources).value;
         plan.expect(name).cluster.nodes.len() <= MAX_NODES
     });
     names

@@ -4,11 +4,11 @@ use std::io::{BufRead, BufReader, Read as _};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
-use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::SourceFiles;
-use prova::scenario::yaml;
 use prova_apimachinery::message::{JSON, Request};
 use prova_http_server::{Kubeconfig, LoopbackClient};
+use prova_scenario::diagnostic::Diagnostics;
+use prova_scenario::source::SourceFiles;
+use prova_scenario::yaml;
 use serde_json::{Value, json};
 
 use crate::{

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, load};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, Plan, load};
 
 pub(crate) struct RepositoryFiles;
 

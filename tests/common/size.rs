@@ -111,8 +111,8 @@ pub fn sample_by_kind<T, K: Ord>(
 /// The ids of all exercises. At the small test size, returns only one exercise for each combination of
 /// submission type and grading method.
 pub fn sampled_exercise_ids() -> Vec<&'static str> {
-    sample_by_kind(prova::course::embedded_assets::exercise_ids(), 1, |id| {
-        let loaded = prova::course::load_embedded_exercise(id);
+    sample_by_kind(prova_course::embedded_assets::exercise_ids(), 1, |id| {
+        let loaded = prova_course::load_embedded_exercise(id);
         let exercise = loaded.and_then(|loaded| loaded.value).expect(id);
         let features =
             [exercise.incident.is_some(), exercise.shrink_to.is_some(), exercise.files.is_empty()];

@@ -1,6 +1,9 @@
 //! When an exercise changes, the learner is notified, keeps their work and gets no forbidden-edit error.
 
-use prova::course::{Progress, State, exercise, progress, revision, shelf};
+use prova_course::{
+    ExerciseState, LearnerProgress, embedded_assets, exercise_revision, learner_progress,
+    load_embedded_exercise,
+};
 use serde_json::{Value, json};
 
 use crate::folder::{CommandOutput, TestDir, split_args};
@@ -26,7 +29,7 @@ fn first_exercise_grade(output: &CommandOutput) -> Value {
 }
 
 fn read_progress(folder: &TestDir) -> Progress {
-    progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap()
+    learner_progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap()
 }
 
 /// A directory in which the current version has set up the teacher's exercise.
@@ -145,7 +148,7 @@ fn solved_exercise_stays_done_when_its_solution_no_longer_passes() {
     folder.remove(&format!("alistirmalar/{ID}/revision.txt"));
     let output = run_learn(&folder, "--once");
     assert!(output.code == 1 && output.contains("solved the exercise before"), "{output:?}");
-    assert_eq!((before.state(ID), read_progress(&folder)), (State::Done, before));
+    assert_eq!((before.state(ID), read_progress(&folder)), (ExerciseState::Done, before));
 }
 
 #[test]
@@ -158,7 +161,7 @@ fn file_from_an_older_exercise_revision_is_detected_by_content() {
         let folder = TestDir::empty("earlier");
         let once = || folder.run(&format!("learn {id} --once"));
         assert!(!once().contains("This exercise"), "{id}");
-        let earlier = shelf::text(&shelf::path_of(id, "earlier.ron")).unwrap();
+        let earlier = embedded_assets::text(&embedded_assets::path_of(id, "earlier.ron")).unwrap();
         folder.write(&format!("alistirmalar/{id}/{file}"), earlier);
         let output = once();
         assert!(output.contains(CHANGED) && !output.contains(FORBIDDEN_EDIT), "{output:?}");
@@ -172,12 +175,12 @@ fn detects_changes_to_built_in_exercise_started_in_older_release() {
     let folder = TestDir::empty("built-in");
     let mut unchanged = 0;
     for (id, begun) in released.lines().filter_map(|line| line.split_once(' ')) {
-        let exercise = exercise(id).unwrap().value.unwrap();
-        folder.write(&revision::workspace_path(&exercise, "text.md"), exercise.text());
+        let exercise = load_embedded_exercise(id).unwrap().value.unwrap();
+        folder.write(&exercise_revision::workspace_path(&exercise, "text.md"), exercise.text());
         // The runs of these exercises have changed, but their answers still pass.
         let is_equivalent = ["02-b", "09-f", "12-a", "14-c"].contains(&&id[..4]);
-        let is_same = revision::fingerprint(&exercise) == begun || is_equivalent;
-        let found = revision::RevisionStatus::from_workspace(&exercise, &folder);
+        let is_same = exercise_revision::fingerprint(&exercise) == begun || is_equivalent;
+        let found = exercise_revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_none(), is_same, "{id}");
         unchanged += usize::from(is_same);
     }
@@ -195,9 +198,9 @@ fn exercise_of_0_12_0_counts_as_changed_only_if_an_answer_that_passed_can_fail()
         ("10-x-kesilmeyen-faturalar", "4b7f8a8a5bbe953b", false),
         ("19-b-cronjob", "7321d17327735888", false),
     ] {
-        let exercise = exercise(id).unwrap().value.unwrap();
-        folder.write(&revision::workspace_path(&exercise, "revision.txt"), begun);
-        let found = revision::RevisionStatus::from_workspace(&exercise, &folder);
+        let exercise = load_embedded_exercise(id).unwrap().value.unwrap();
+        folder.write(&exercise_revision::workspace_path(&exercise, "revision.txt"), begun);
+        let found = exercise_revision::RevisionStatus::from_workspace(&exercise, &folder);
         assert_eq!(found.notice().is_some(), is_changed, "{id}");
     }
 }

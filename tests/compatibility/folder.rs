@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use prova::scenario::source::{ReadError, Sources};
+use prova_scenario::source::{ReadError, Sources};
 use serde_json::Value;
 
 /// The files of release 0.1.0.

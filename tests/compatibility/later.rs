@@ -1,6 +1,6 @@
 //! A file with a newer format version is rejected, with its name and version, and never rewritten.
 
-use prova::course::{progress, salvage};
+use prova_course::{learner_progress, progress_recovery};
 
 use crate::folder::{CommandOutput, TestDir};
 use crate::stored::{KEYS, PROGRESS, SESSION};
@@ -29,9 +29,12 @@ fn newer_progress_file_is_not_read_or_repaired() {
         // Opening a scenario still succeeds, because it does not need the progress file.
         assert_rejected(&folder.run("frame first-pod"), PROGRESS, 0);
         assert_eq!(folder.read_file(PROGRESS), text);
-        let loaded = progress::parse(PROGRESS, text);
+        let loaded = learner_progress::parse(PROGRESS, text);
         assert!(loaded.diagnostics.iter().any(|found| found.code.code == "P0804"), "{text}");
-        assert_eq!(salvage::salvage(PROGRESS, text.as_bytes()), salvage::Salvage::default());
+        assert_eq!(
+            progress_recovery::recover_progress(PROGRESS, text.as_bytes()),
+            progress_recovery::RecoveredProgress::default()
+        );
     }
 }
 

@@ -3,8 +3,8 @@
 //! In `0.2.0/stored/names`, `serve` of that release saved each session while kubectl drove it; `written.ron` is
 //! an ordinary scenario. `NAME.txt` is what that release prints for [`LIST`] at the end of `NAME.ron`.
 
-use prova::scenario::source_from_arguments::scenario_source;
-use prova::scenario::{Overrides, load};
+use prova_scenario::source_from_arguments::scenario_source;
+use prova_scenario::{Overrides, load};
 
 use crate::folder::TestDir;
 use crate::stored::load_plan;

@@ -1,6 +1,6 @@
 //! Recordings store the Prova version, and a replay reports a version mismatch.
 
-use prova::course::progress::fingerprint;
+use prova_course::learner_progress::fingerprint;
 use serde_json::{Value, json};
 
 use crate::folder::TestDir;

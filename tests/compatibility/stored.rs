@@ -1,10 +1,10 @@
 //! Every format stored by 0.1.0 (samples in `0.1.0/stored`) loads without data loss.
 
-use prova::course::{State, answer, progress};
-use prova::dashboard::bindings::Command;
-use prova::dashboard::keyfile;
-use prova::dashboard::keys::Press;
-use prova::scenario::{Overrides, Plan, load};
+use prova_course::{ExerciseState, learner_answers, learner_progress};
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::key_bindings_parser;
+use prova_dashboard::key_press::KeyPress;
+use prova_scenario::{Overrides, Plan, load};
 
 use crate::folder::TestDir;
 
@@ -48,11 +48,14 @@ fn stored_session_converts_to_a_scenario_that_includes_user_actions() {
 #[test]
 fn progress_keeps_existing_records_when_one_is_added() {
     let folder = TestDir::with_release_files("progress");
-    let read = || progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
+    let read = || learner_progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
     let before = read();
     assert_eq!(before.to_text(), folder.read_file(PROGRESS));
-    let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
-    assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried]);
+    let states: Vec<ExerciseState> = before.exercises.values().map(|record| record.state).collect();
+    assert_eq!(
+        states,
+        [ExerciseState::Done, ExerciseState::New, ExerciseState::Skipped, ExerciseState::Tried]
+    );
     assert_eq!(folder.run("learn 12-a --hint").code, 0);
     let mut after = read();
     assert_eq!(after.exercises.remove("12-a-kim-lider-olur").map(|record| record.hint), Some(1));
@@ -63,10 +66,10 @@ fn progress_keeps_existing_records_when_one_is_added() {
 fn stored_key_bindings_load_in_both_languages() {
     let folder = TestDir::with_release_files("keys");
     for name in [KEYS, "keys.en.ron"] {
-        let loaded = keyfile::parse(name, &folder.read_file(name));
+        let loaded = key_bindings_parser::parse_bindings_file(name, &folder.read_file(name));
         let keys = loaded.value.unwrap_or_else(|| panic!("{name}: {:?}", loaded.diagnostics));
-        assert_eq!(keys.keys(Command::Play), [Press::letter('p'), Press::letter(' ')]);
-        assert_eq!(keys.command_of(Press::letter('ö')), Some(Command::NextFact));
+        assert_eq!(keys.keys(Command::Play), [KeyPress::letter('p'), KeyPress::letter(' ')]);
+        assert_eq!(keys.command_of(KeyPress::letter('ö')), Some(Command::NextFact));
         assert!(keys.keys(Command::Help).is_empty());
     }
 }
@@ -107,7 +110,8 @@ fn trace_replays_with_its_recorded_flags() {
 #[test]
 fn stored_answers_load_completely() {
     let folder = TestDir::with_release_files("answers");
-    let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
+    let answers =
+        learner_answers::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
     let answers = answers.value.unwrap();
     let formatted = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
     assert_eq!(formatted.collect::<Vec<_>>(), ["fark_edilme 48", "hazir 352", "tahliye 348"]);

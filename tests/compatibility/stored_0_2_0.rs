@@ -3,11 +3,11 @@
 //! No test compares a stored digest, because digests change with the engine. Links and browser
 //! storage are tested in `src/ui/web/tests/compatibility.rs`.
 
-use prova::course::lesson_progress::{AnswerOutcome, LessonProgress};
-use prova::course::{State, answer, progress};
-use prova::dashboard::bindings::Command;
-use prova::dashboard::keyfile;
-use prova::dashboard::keys::Press;
+use prova_course::lesson_progress::{AnswerOutcome, LessonProgress};
+use prova_course::{ExerciseState, learner_answers, learner_progress};
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::key_bindings_parser;
+use prova_dashboard::key_press::KeyPress;
 use serde_json::{Value, json};
 
 use crate::folder::{CommandOutput, TestDir};
@@ -89,11 +89,20 @@ fn incident_journal_replays_with_unchanged_pod_names() {
 #[test]
 fn exercise_progress_keeps_every_record_when_another_is_added() {
     let folder = TestDir::from_0_2_0("progress");
-    let read = || progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
+    let read = || learner_progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
     let before = read();
     assert_eq!(before.to_text(), folder.read_file(PROGRESS));
-    let states: Vec<State> = before.exercises.values().map(|record| record.state).collect();
-    assert_eq!(states, [State::Done, State::New, State::Skipped, State::Tried, State::Done]);
+    let states: Vec<ExerciseState> = before.exercises.values().map(|record| record.state).collect();
+    assert_eq!(
+        states,
+        [
+            ExerciseState::Done,
+            ExerciseState::New,
+            ExerciseState::Skipped,
+            ExerciseState::Tried,
+            ExerciseState::Done
+        ]
+    );
     run_ok(&folder, "learn 12-a --hint");
     let mut after = read();
     assert_eq!(after.exercises.remove("12-a-kim-lider-olur").map(|record| record.hint), Some(1));
@@ -112,12 +121,12 @@ fn lesson_progress_keeps_its_quiz_results() {
 fn stored_key_bindings_load_in_turkish_and_english() {
     let folder = TestDir::from_0_2_0("keys");
     for file in [KEYS, "keys.en.ron"] {
-        let loaded = keyfile::parse(file, &folder.read_file(file));
+        let loaded = key_bindings_parser::parse_bindings_file(file, &folder.read_file(file));
         let keys = loaded.value.unwrap_or_else(|| panic!("{file}: {:?}", loaded.diagnostics));
         let commands =
             [Command::Play, Command::Kubectl, Command::Layer, Command::Serve, Command::StopServing];
         for (key, command) in "pABCD".chars().zip(commands) {
-            assert_eq!(keys.command_of(Press::letter(key)), Some(command), "{file}");
+            assert_eq!(keys.command_of(KeyPress::letter(key)), Some(command), "{file}");
         }
     }
 }
@@ -125,7 +134,8 @@ fn stored_key_bindings_load_in_turkish_and_english() {
 #[test]
 fn answers_with_english_names_are_loaded_and_graded() {
     let folder = TestDir::from_0_2_0("answers");
-    let answers = answer::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
+    let answers =
+        learner_answers::load("alistirmalar/14-a-dugum-zaman-cizgisi/answer.ron", &folder);
     let answers = answers.value.unwrap();
     let lines = answers.iter().map(|(name, answer)| format!("{name} {}", answer.shown()));
     assert_eq!(lines.collect::<Vec<_>>(), ["eviction 348", "noticed 48", "ready 352"]);

@@ -3,7 +3,7 @@
 //! That release noticed a silent node 5 s late. Its answers here are near the limits of what it accepted.
 //! Links and browser storage are tested in `src/ui/web/tests/workbench/stored_0_9_0.rs`.
 
-use prova::course::{State, progress};
+use prova_course::{ExerciseState, learner_progress};
 
 use crate::folder::TestDir;
 use crate::stored::PROGRESS;
@@ -24,9 +24,9 @@ fn samples(name: &str) -> TestDir {
 
 /// Checks that these exercises are stored as done, and that their answers still pass.
 pub(crate) fn assert_answers_pass(folder: &TestDir, ids: &[&str]) {
-    let stored = progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
+    let stored = learner_progress::parse(PROGRESS, &folder.read_file(PROGRESS)).value.unwrap();
     for id in ids {
-        assert_eq!(stored.state(id), State::Done, "{id}");
+        assert_eq!(stored.state(id), ExerciseState::Done, "{id}");
         let grades = run_ok(folder, &format!("grade . {id} --json")).json();
         assert_eq!(grades["students"][0]["exercises"][0]["result"], "passed", "{grades}");
     }

@@ -6,16 +6,16 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use prova::api::pod::ResourceRequirements;
-use prova::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
-use prova::api::{Container, LabelSelector, Labels, Node, ObjectMeta, Pod, PodSpec, Quantity, Uid};
-use prova::kernel::{Purpose, SimTime, Slot, Span, Stream};
-use prova::scheduler::cluster_events::ClusterEvent;
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::{PluginSet, Profile};
-use prova::scheduler::node_info::PodInfo;
-use prova::scheduler::queue::{QueueConfig, SchedulingQueue};
-use prova::scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
+use prova_api::pod::ResourceRequirements;
+use prova_api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
+use prova_api::{Container, LabelSelector, Labels, Node, ObjectMeta, Pod, PodSpec, Quantity, Uid};
+use prova_kernel::{Purpose, SimTime, Slot, Span, Stream};
+use prova_scheduler::cluster_events::ClusterEvent;
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::{PluginSet, Profile};
+use prova_scheduler::node_info::PodInfo;
+use prova_scheduler::queue::{QueueConfig, SchedulingQueue};
+use prova_scheduler::scheduling_cycle::{ScheduleResult, SchedulingAlgorithm};
 
 /// A randomly generated operation.
 #[derive(Clone, Debug)]
@@ -119,7 +119,7 @@ impl SchedulerHarness {
                     && entry.node.is_some()
                 {
                     let mut pod = Pod::clone(&entry.pod);
-                    pod.metadata.deletion_timestamp = Some(prova::api::Time::default());
+                    pod.metadata.deletion_timestamp = Some(prova_api::Time::default());
                     entry.pod = Arc::new(pod);
                     self.snapshot.set_pod(Arc::clone(&entry.pod));
                 }
@@ -170,7 +170,7 @@ impl SchedulerHarness {
             ..Container::default()
         };
         if port {
-            let port = prova::api::pod::ContainerPort { host_port: 80, ..Default::default() };
+            let port = prova_api::pod::ContainerPort { host_port: 80, ..Default::default() };
             container.ports.push(port);
         }
         let spec = PodSpec { containers: [container].into(), ..PodSpec::default() };

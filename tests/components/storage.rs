@@ -2,14 +2,14 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use prova::api::{
+use prova_api::{
     Event, Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Pod, Resource, Str,
     Taint, TaintEffect, VolumeAttachment,
 };
-use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
-use prova::kernel::{Sim, Span};
-use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
-use prova::wire::node_machine_messages::{RuntimeFault, RuntimeIn};
+use prova_cluster::{ActorRole, Cluster, ClusterSpec, build};
+use prova_kernel::{Sim, Span};
+use prova_wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use prova_wire::node_machine_messages::{RuntimeFault, RuntimeIn};
 use serde_json::{Value, json};
 
 fn parse_object(kind: Kind, json: Value) -> Object {

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use proptest::prelude::*;
-use prova::client::{RetryLimit, WorkQueue, requeue_delay};
-use prova::kernel::{SimTime, Span};
+use prova_client::{RetryLimit, WorkQueue, requeue_delay};
+use prova_kernel::{SimTime, Span};
 
 #[derive(Clone, Debug)]
 enum QueueOperation {

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use prova::course::practice::{self, Request};
-use prova::lab::{Run, RunOptions, VerdictStatus};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_course::practice::{self, Request};
+use prova_runner::{Run, RunOptions, VerdictStatus};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 use crate::practice::failed_checks;
 use crate::side_by_side::parallel_map;

@@ -3,11 +3,11 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use prova::book::directive_parser::{parse_all_directives, split_args};
-use prova::book::scenario_measurements::load_plan;
-use prova::book::source_loader::{BookSources, ProjectDirectory, scenario_file};
-use prova::book::static_cluster_picture::draw;
-use prova::course::quiz::QuizKind;
+use prova_book_builder::directive_parser::{parse_all_directives, split_args};
+use prova_book_builder::scenario_measurements::load_plan;
+use prova_book_builder::source_loader::{BookSources, ProjectDirectory, scenario_file};
+use prova_book_builder::static_cluster_picture::draw;
+use prova_course::quiz::QuizKind;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
@@ -25,7 +25,7 @@ fn book_check_reports_no_errors_or_uncovered_topics() {
     let found = BOOK.check_with_optional_claims(crate::size::is_full());
     let faults: Vec<String> = found.faults.iter().map(ToString::to_string).collect();
     assert!(faults.is_empty(), "\n{}", faults.join("\n"));
-    assert_eq!(found.finished, prova::course::embedded_assets::chapter_paths().len());
+    assert_eq!(found.finished, prova_course::embedded_assets::chapter_paths().len());
     assert!(found.uncovered.is_empty(), "rows without a page: {}", found.uncovered.join(" "));
     for (id, html) in BOOK.played.stages.iter().chain(&BOOK.played.drawings) {
         assert!(!html.trim().contains("\n\n"), "{id}: a blank line would end the HTML");
@@ -189,7 +189,7 @@ fn choice_questions_have_at_least_three_options() {
 fn check_added_page(text: &str) -> (Vec<String>, String) {
     let mut sources = BookSources::read(root());
     let (file, text) = ("book/src/added.md".to_owned(), text.to_owned());
-    sources.appendices.push(prova::book::source_loader::Appendix { file, text });
+    sources.appendices.push(prova_book_builder::source_loader::Appendix { file, text });
     sources.select(&["added".to_owned()]).expect("the page");
     sources.play();
     let faults = sources.check().faults.iter().map(ToString::to_string).collect();
@@ -253,7 +253,7 @@ mod links {
     use std::collections::{BTreeMap, BTreeSet};
     use std::path::{Path, PathBuf};
 
-    use prova::book::build::build;
+    use prova_book_builder::build::build;
 
     /// The maximum size of a page with its assets, excluding the engine.
     const PAGE_BYTES_MAX: u64 = 150_000;

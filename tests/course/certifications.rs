@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use prova::course::embedded_assets::exercise_ids;
+use prova_course::embedded_assets::exercise_ids;
 
 const TURKISH: &str = include_str!("../../book/src/ek-sertifikalar.md");
 const ENGLISH: &str = include_str!("../../book/src/en/ek-sertifikalar.md");

@@ -1,6 +1,6 @@
 //! Tests `prova grade` on a directory of student submissions.
 
-use prova::course::embedded_assets;
+use prova_course::embedded_assets;
 use serde_json::Value;
 
 use crate::teachers::{run_prova, test_dir, write_file};

@@ -5,8 +5,8 @@
 use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
-use prova::course::exam::{ExamError, ExamFile, ExamSettings};
-use prova::course::review::adds_only_reads;
+use prova_course::exam::{ExamError, ExamFile, ExamSettings};
+use prova_course::review::adds_only_reads;
 use serde_json::Value;
 
 use crate::class_layouts::{EXERCISE, answer, dated_zip, grade};

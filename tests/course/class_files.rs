@@ -5,7 +5,7 @@
 use std::io::{Cursor, Write as _};
 use std::path::Path;
 
-use prova::course::exam::{ExamCode, ExamFile};
+use prova_course::exam::{ExamCode, ExamFile};
 use serde_json::Value;
 use zip::write::SimpleFileOptions;
 

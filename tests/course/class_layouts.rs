@@ -6,7 +6,7 @@ use std::io::{Cursor, Write as _};
 use std::path::Path;
 
 use proptest::prelude::*;
-use prova::course::embedded_assets;
+use prova_course::embedded_assets;
 use serde_json::Value;
 use zip::write::SimpleFileOptions;
 
@@ -43,8 +43,8 @@ fn answer_path() -> String {
 fn upload(name: &str, is_right: bool) -> Vec<File> {
     let files = if name.starts_with("01-b") {
         let task = embedded_assets::exercise_file_path(EXERCISE, "exercise.ron");
-        let exercise = prova::course::load_embedded_exercise(EXERCISE).unwrap().value.expect(&task);
-        let revision = prova::course::exercise_revision::fingerprint(&exercise);
+        let exercise = prova_course::load_embedded_exercise(EXERCISE).unwrap().value.expect(&task);
+        let revision = prova_course::exercise_revision::fingerprint(&exercise);
         vec![entry("answer.ron", &answer(is_right)), entry("revision.txt", &revision)]
     } else {
         vec![entry(&answer_path(), &answer(is_right))]

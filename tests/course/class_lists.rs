@@ -1,6 +1,6 @@
 //! Tests that an exam code stays with its student, and that a doubtful class list gets a warning.
 
-use prova::course::exam::ExamSettings;
+use prova_course::exam::ExamSettings;
 
 use crate::teachers::{run_prova, test_dir, write_file};
 

@@ -4,10 +4,10 @@
 
 use std::path::Path;
 
-use prova::course::exam::ExamCode;
-use prova::course::practice;
-use prova::texts::Lang;
-use prova::texts::escaping::escape_xml;
+use prova_course::exam::ExamCode;
+use prova_course::practice;
+use prova_ui_texts::Lang;
+use prova_ui_texts::escaping::escape_xml;
 
 use crate::exams::{file_with, run_at_prompt};
 use crate::handed_in::issue_codes;

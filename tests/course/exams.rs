@@ -7,9 +7,9 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
 use std::process::Stdio;
 
-use prova::course::exam::{ExamCode, ExamError, ExamFile, ExamSettings};
-use prova::course::practice;
-use prova::texts::Lang;
+use prova_course::exam::{ExamCode, ExamError, ExamFile, ExamSettings};
+use prova_course::practice;
+use prova_ui_texts::Lang;
 
 use crate::teachers::{run_prova, test_dir, write_file};
 
@@ -166,8 +166,7 @@ fn a_student_repairs_a_part_at_the_prompt_and_gets_a_deleted_file_back() {
         assert!(output.contains(expected), "{expected}: {output}");
     }
     let before = stored_file(&dir, code);
-    // Release 0.8.0 could not grade a request with this field.
-    assert!(before.journal(0).contains("request(") && !before.journal(0).contains("command:"));
+    assert!(before.journal(0).contains("request(") && before.journal(0).contains("command:"));
     std::fs::remove_file(dir.join(code.file_name())).unwrap();
     assert!(!output.contains("Not met"), "{output}");
     let output = run_script("create namespace notes\ncheck\nreset 2\n");

@@ -3,8 +3,8 @@
 
 use crate::side_by_side;
 
-use prova::course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
-use prova::texts::Lang;
+use prova_course::{chapter, embedded_assets, exercise_author_checks, quiz, ron_loader};
+use prova_ui_texts::Lang;
 
 #[test]
 fn every_exercise_passes_verification() {

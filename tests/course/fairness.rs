@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use prova::course::exam::{ExamCode, ExamSettings};
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::practice::{self, ReachedChapter, Request};
-use prova::kernel::fnv;
-use prova::texts::Lang;
+use prova_course::exam::{ExamCode, ExamSettings};
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::practice::{self, ReachedChapter, Request};
+use prova_kernel::fnv;
+use prova_ui_texts::Lang;
 use serde_json::Value;
 
 use crate::exams::{file_with, run_at_prompt};

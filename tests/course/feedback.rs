@@ -1,7 +1,7 @@
 //! Tests what the command line tells a student who gives up, repairs a part, or follows a printed command.
 
-use prova::course::practice::{self, Request};
-use prova::texts::Lang;
+use prova_course::practice::{self, Request};
+use prova_ui_texts::Lang;
 
 use crate::fairness::workspace;
 use crate::review::incident;

@@ -3,13 +3,13 @@
 
 use std::path::Path;
 
-use prova::book::directive_parser::parse_all_directives;
-use prova::book::figure_stills::LiveFigureSpec;
-use prova::book::source_loader::BookSources;
-use prova::course::embedded_assets::EmbeddedSources;
-use prova::figures::{FigureFrame, FigureSpec, Player, RenderOptions};
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_book_builder::directive_parser::parse_all_directives;
+use prova_book_builder::figure_stills::LiveFigureSpec;
+use prova_book_builder::source_loader::BookSources;
+use prova_course::embedded_assets::EmbeddedSources;
+use prova_figures::{FigureFrame, FigureSpec, Player, RenderOptions};
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 fn load_book() -> BookSources {
     BookSources::read(Path::new(env!("CARGO_MANIFEST_DIR")))
@@ -69,7 +69,7 @@ impl FigurePage {
 fn every_chapter_has_an_interactive_figure_outside_collapsed_sections() {
     let turkish = load_book();
     for chapters in [turkish.english().chapters, turkish.chapters] {
-        assert_eq!(chapters.len(), prova::course::embedded_assets::chapter_paths().len());
+        assert_eq!(chapters.len(), prova_course::embedded_assets::chapter_paths().len());
         for chapter in chapters {
             let count = |text: &str| {
                 parse_all_directives(text).filter(|entry| entry.word == "sekil").count()
@@ -199,7 +199,7 @@ fn invalid_figure_is_reported_with_its_line() {
     for (change, named) in cases {
         let mut invalid = find_figure(&book, "kume");
         change(&mut invalid);
-        let stages = prova::book::chapter_ron_schema::ChapterSpec {
+        let stages = prova_book_builder::chapter_ron_schema::ChapterSpec {
             figures: vec![invalid],
             ..Default::default()
         };

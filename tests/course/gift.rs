@@ -1,6 +1,6 @@
 //! Tests `prova quiz --gift`.
 
-use prova::course::{embedded_assets, quiz, quiz_gift};
+use prova_course::{embedded_assets, quiz, quiz_gift};
 
 use crate::teachers::{run_prova, test_dir};
 

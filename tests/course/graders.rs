@@ -3,7 +3,7 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::Stdio;
 
-use prova::course::embedded_assets::{exercise_file_path, text};
+use prova_course::embedded_assets::{exercise_file_path, text};
 
 use crate::teachers::{run_prova, test_dir, write_file};
 

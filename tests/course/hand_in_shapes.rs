@@ -4,8 +4,8 @@
 
 use std::path::Path;
 
-use prova::course::embedded_assets;
-use prova::course::exam::ExamFile;
+use prova_course::embedded_assets;
+use prova_course::exam::ExamFile;
 use serde_json::Value;
 
 use crate::class_files::{entry, patch, zip_of};

@@ -6,7 +6,7 @@
 use std::io::Write as _;
 use std::path::Path;
 
-use prova::course::exam::{ExamCode, ExamFile};
+use prova_course::exam::{ExamCode, ExamFile};
 
 use crate::exams::{file_with, repaired, run_at_prompt};
 use crate::teachers::{run_prova, test_dir, write_file};

@@ -6,16 +6,16 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use prova::cluster::{Configs, KubernetesVersion};
-use prova::course::learner_progress::{ExerciseState, parse};
-use prova::lab::build_cluster_spec;
-use prova::scenario::diagnostic::Severity;
-use prova::scenario::expect::EXPECTATIONS;
-use prova::scenario::settings::{self, SettingLookupError};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::steps::Action;
-use prova::scenario::{self, Overrides, template};
-use prova::texts::Lang;
+use prova_cluster::{Configs, KubernetesVersion};
+use prova_course::learner_progress::{ExerciseState, parse};
+use prova_runner::build_cluster_spec;
+use prova_scenario::diagnostic::Severity;
+use prova_scenario::expect::EXPECTATIONS;
+use prova_scenario::settings::{self, SettingLookupError};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::steps::Action;
+use prova_scenario::{self as scenario, Overrides, template};
+use prova_ui_texts::Lang;
 
 /// The text of every scenario that is meant to run.
 fn read_all_scenarios() -> String {

@@ -6,8 +6,8 @@ use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
 
-use prova::course::embedded_assets;
-use prova::course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress, parse};
+use prova_course::embedded_assets;
+use prova_course::learner_progress::{ExerciseRecord, ExerciseState, LearnerProgress, parse};
 
 const PROGRESS: &str = ".prova/ilerleme.ron";
 const FIRST: &str = "14-a-dugum-zaman-cizgisi";

@@ -6,13 +6,13 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use prova::course::embedded_assets::{self, WorkspaceSources};
-use prova::course::grading::GradeReport;
-use prova::course::learner_progress::parse;
-use prova::course::practice::{self, Purpose, Request};
-use prova::course::{ExerciseState, LearnerProgress, grade_submission, load_submission};
-use prova::scenario::source::InMemorySources;
-use prova::texts::Lang;
+use prova_course::embedded_assets::{self, WorkspaceSources};
+use prova_course::grading::GradeReport;
+use prova_course::learner_progress::parse;
+use prova_course::practice::{self, Purpose, Request};
+use prova_course::{ExerciseState, LearnerProgress, grade_submission, load_submission};
+use prova_scenario::source::InMemorySources;
+use prova_ui_texts::Lang;
 use serde_json::Value;
 
 use crate::teachers::{run_prova, test_dir, write_file};
@@ -266,7 +266,7 @@ fn incidents_of_the_first_edition_stay_the_same() {
             embedded_assets::text(&embedded_assets::exercise_file_path(&request.id(), name))
                 .unwrap()
         };
-        let hash = prova::kernel::fnv::hash_64(&["objects.yaml", "stage.ron"].map(file).concat());
+        let hash = prova_kernel::fnv::hash_64(&["objects.yaml", "stage.ron"].map(file).concat());
         format!("{} {hash:016x} {}\n", request.id(), practice::cause_names(&request).join(" "))
     };
     insta::assert_snapshot!(

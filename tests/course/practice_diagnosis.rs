@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use prova::course::embedded_assets::WorkspaceSources;
-use prova::course::practice::{self, Request};
-use prova::course::{Submission, load_submission};
-use prova::kernel::Span;
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Subject, explain, flatten};
-use prova::scenario::source::InMemorySources;
-use prova::texts::Lang;
+use prova_course::embedded_assets::WorkspaceSources;
+use prova_course::practice::{self, Request};
+use prova_course::{Submission, load_submission};
+use prova_kernel::Span;
+use prova_narration::explanation::{Subject, explain, flatten};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_ui_texts::Lang;
 
 use crate::side_by_side::parallel_map;
 

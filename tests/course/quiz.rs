@@ -5,7 +5,7 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova::course::quiz::{Quiz, QuizKind, chapter_quiz};
+use prova_course::quiz::{Quiz, QuizKind, chapter_quiz};
 
 /// Runs `prova` with `typed` as stdin and returns the exit code, stdout and stderr.
 fn run_prova(args: &[&str], typed: &str) -> (i32, String, String) {

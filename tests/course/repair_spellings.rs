@@ -1,6 +1,6 @@
 //! Tests that other correct ways to write a repair work too.
 
-use prova::course::embedded_assets;
+use prova_course::embedded_assets;
 use serde_json::Value;
 
 use crate::teachers::{run_prova, test_dir, write_file};

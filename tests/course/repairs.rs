@@ -1,9 +1,9 @@
 //! Tests that a repair's mark agrees with the application: callers keep their addresses, nothing is lost, and
 //! waiting is free.
 
-use prova::course::embedded_assets;
-use prova::course::practice;
-use prova::texts::Lang;
+use prova_course::embedded_assets;
+use prova_course::practice;
+use prova_ui_texts::Lang;
 
 use crate::fairness::workspace;
 use crate::practice::{failed_checks, of_cause};
@@ -59,7 +59,7 @@ fn run_with_changes(api: &str, env: &str, client: &str, changes: &[&str]) -> (i3
          expect: [requests(lost_at_most: 0, from: \"60s\")])",
         steps.collect::<String>()
     );
-    let hash = prova::kernel::fnv::hash_64(&format!("{scenario}{manifests:?}"));
+    let hash = prova_kernel::fnv::hash_64(&format!("{scenario}{manifests:?}"));
     let dir = test_dir(&format!("repairs-{hash:x}"));
     write_file(&dir, "app.yaml", &manifests.concat());
     write_file(&dir, "run.ron", &scenario);

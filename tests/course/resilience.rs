@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use prova::course::practice::{self, Request};
+use prova_course::practice::{self, Request};
 use serde_json::{Value, json};
 
 use crate::practice::{failed_checks, of_cause};

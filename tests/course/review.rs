@@ -2,9 +2,9 @@
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
-use prova::course::practice::{self, Request};
-use prova::course::review::{Effect, review};
-use prova::texts::Lang;
+use prova_course::practice::{self, Request};
+use prova_course::review::{Effect, review};
+use prova_ui_texts::Lang;
 use rand::seq::{IndexedRandom as _, SliceRandom as _};
 use rand::{RngExt as _, SeedableRng as _};
 use serde_json::{Value, json};

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use prova::book::search::{index, search_pages};
-use prova::book::source_loader::BookSources;
+use prova_book_builder::search::{index, search_pages};
+use prova_book_builder::source_loader::BookSources;
 
 const TOP_RESULTS: usize = 3;
 

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::exercise_attempt::{FIRST_SEED, MORE_SEEDS, class_seeds};
+use prova_course::exercise_attempt::{FIRST_SEED, MORE_SEEDS, class_seeds};
 use serde_json::Value;
 
 use crate::teachers::{run_prova, test_dir, write_file};

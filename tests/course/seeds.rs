@@ -4,12 +4,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use prova::course::grading_seeds::find_lowest;
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions, SharedPrefix};
-use prova::observe::format_trace_lines;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_course::grading_seeds::find_lowest;
+use prova_kernel::SimTime;
+use prova_observe::format_trace_lines;
+use prova_runner::{Run, RunOptions, SharedPrefix};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 
 use crate::teachers::{run_prova, test_dir, write_file};
 

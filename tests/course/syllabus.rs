@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use prova::course::{chapter, embedded_assets};
+use prova_course::{chapter, embedded_assets};
 
 const EDITIONS: [&str; 2] =
     [include_str!("../../book/src/ek-izlence.md"), include_str!("../../book/src/en/ek-izlence.md")];

@@ -4,12 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use prova::course::embedded_assets::{chapter_paths, exercise_file_path, exercise_ids, text};
-use prova::course::exercise_revision::{RevisionStatus, workspace_path};
-use prova::course::{Exercise, load_embedded_exercise};
-use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, InMemorySources, SourceFile};
-use prova::scenario::yaml::parse_yaml_documents;
+use prova_course::embedded_assets::{chapter_paths, exercise_file_path, exercise_ids, text};
+use prova_course::exercise_revision::{RevisionStatus, workspace_path};
+use prova_course::{Exercise, load_embedded_exercise};
+use prova_scenario::diagnostic::Diagnostics;
+use prova_scenario::source::{FileId, InMemorySources, SourceFile};
+use prova_scenario::yaml::parse_yaml_documents;
 use regex_lite::Regex;
 use serde_json::Value;
 

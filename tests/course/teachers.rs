@@ -4,7 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::embedded_assets;
+use prova_course::embedded_assets;
 use serde_json::{Value, json};
 
 const COURSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/book/own-course");

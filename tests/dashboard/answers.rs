@@ -1,9 +1,9 @@
 //! Tests the input box for answers to exercises: sequences of questions, keyboard shortcuts, units and
 //! multiple-choice answers.
 
-use prova::course::typed_answers::parse_quantity;
-use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
-use prova::dashboard::plain_text_renderer::sentences;
+use prova_course::typed_answers::parse_quantity;
+use prova_dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
+use prova_dashboard::plain_text_renderer::sentences;
 
 use crate::exercises::{open_exercise, save};
 use crate::stage::{keys, screen_text};

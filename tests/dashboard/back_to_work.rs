@@ -1,12 +1,12 @@
 //! Tests that a mistake in an exercise leads back to the work, and that its screen shows what the task is about.
 
-use prova::course::LearnerProgress;
-use prova::course::embedded_assets::{exercise_file_path, text};
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::embedded_assets::{exercise_file_path, text};
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_ui_texts::Lang;
 
 use crate::exercises::{open_exercise, save};
 use crate::stage::{English, keys, screen_text};

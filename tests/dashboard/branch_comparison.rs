@@ -6,17 +6,17 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::{Kind, ObjectKey, Pod};
-use prova::cluster::ActorRole;
-use prova::dashboard::page_model::Block;
-use prova::dashboard::picture::{BranchOutcome, Picture};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::{ActorState, SimTime, Span};
-use prova::lab::{Run, Variation, VerdictStatus};
-use prova::narration::expectations::title;
-use prova::narration::number_format::{format_count, rounded_duration};
-use prova::raft::Role;
-use prova::texts::Lang;
+use prova_api::{Kind, ObjectKey, Pod};
+use prova_cluster::ActorRole;
+use prova_dashboard::page_model::Block;
+use prova_dashboard::picture::{BranchOutcome, Picture};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::{ActorState, SimTime, Span};
+use prova_narration::expectations::title;
+use prova_narration::number_format::{format_count, rounded_duration};
+use prova_raft::Role;
+use prova_runner::{Run, Variation, VerdictStatus};
+use prova_ui_texts::Lang;
 
 use crate::interventions::Intervened;
 use crate::size;
@@ -97,7 +97,7 @@ impl World {
         }
         run.play_until(end);
         let (verdict, expected) = (run.report().verdict, run.plan().expect.iter().enumerate());
-        let result = |(number, one): (_, &prova::scenario::syntax_tree::spanned::Spanned<_>)| {
+        let result = |(number, one): (_, &prova_scenario::syntax_tree::spanned::Spanned<_>)| {
             (title(&one.value, Lang::En), verdict.expectation(number))
         };
         let clients = run.seen().unwrap().metrics.clients.values();

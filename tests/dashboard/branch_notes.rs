@@ -1,7 +1,7 @@
 //! Tests that notes, milestones, expectations and counts stay true after the user changes a scenario.
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::plain_text_renderer::sentences;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::plain_text_renderer::sentences;
 
 use crate::stage::{English, keys, open, screen_text};
 

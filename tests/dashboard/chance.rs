@@ -1,8 +1,8 @@
 //! Tests that a step without importance is never named as a cause, although it changes the random latencies.
 
-use prova::kernel::{SimTime, Span};
-use prova::narration::explanation::{Problem, find_causes};
-use prova::texts::Lang;
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Problem, find_causes};
+use prova_ui_texts::Lang;
 
 use crate::interventions::Intervened;
 use crate::size;

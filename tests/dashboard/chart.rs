@@ -1,8 +1,8 @@
 //! The chart of the metrics view, and the causal chain from a pod back to the load.
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::picture::{MetricsChart, Picture};
-use prova::dashboard::plain_text_renderer::sentences;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::picture::{MetricsChart, Picture};
+use prova_dashboard::plain_text_renderer::sentences;
 
 use crate::stage::{English, keys, open, open_text, screen_text};
 

@@ -1,11 +1,11 @@
 //! Tests the pipeline diagrams for API calls, client requests, work queues, etcd writes and address tables.
 //! Each diagram highlights the failed stage and explains the failure.
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::flow_diagram_model::{FlowDiagram, StageOutcome};
-use prova::dashboard::page_model::Block;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::theme::Theme;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::flow_diagram_model::{FlowDiagram, StageOutcome};
+use prova_dashboard::page_model::Block;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_dashboard::theme::Theme;
 
 use crate::stage::{keys, open, screen_text};
 

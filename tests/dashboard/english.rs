@@ -1,13 +1,13 @@
 //! Bookmark and question names are accepted in both Turkish and English.
 
-use prova::course::embedded_assets;
-use prova::course::exercise_schema::localized_exercise;
-use prova::course::grading::{Submission, load_submission};
-use prova::course::scenario_translations::{ScenarioTranslations, bookmark_names};
-use prova::dashboard::app::DisplayOptions;
-use prova::scenario::source::InMemorySources as Files;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_course::embedded_assets;
+use prova_course::exercise_schema::localized_exercise;
+use prova_course::grading::{Submission, load_submission};
+use prova_course::scenario_translations::{ScenarioTranslations, bookmark_names};
+use prova_dashboard::app::DisplayOptions;
+use prova_scenario::source::InMemorySources as Files;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 use crate::stage::{English, keys, open, screen_text};
 
@@ -103,7 +103,7 @@ fn client_names_are_translated_in_english_views() {
     }
     let plan = crate::common::load_builtin_plan("node-failure");
     let sentences = plan.expect.iter().map(|expectation| {
-        prova::narration::expectations::describe_expectation(&expectation.value, Lang::En)
+        prova_narration::expectations::describe_expectation(&expectation.value, Lang::En)
     });
     let sentences = sentences.collect::<Vec<_>>().join("\n");
     assert!(sentences.contains("orders") && !sentences.contains("siparişler"), "{sentences}");

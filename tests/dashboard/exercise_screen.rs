@@ -1,8 +1,8 @@
 //! An exercise's screen shows its task and its result, and its run only on request.
 
-use prova::course::{LearnerProgress, embedded_assets};
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::kernel::Span;
+use prova_course::{LearnerProgress, embedded_assets};
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_kernel::Span;
 
 use crate::exercises::{open_exercise, save};
 use crate::stage::{keys, screen_text};
@@ -59,7 +59,7 @@ fn a_key_that_acts_on_the_run_opens_it() {
 #[test]
 fn a_question_names_no_file_and_its_run_plays_to_the_fault() {
     let mut app = open_exercise("02-b-kim-canli", "start.ron", DisplayOptions::default());
-    let text = prova::dashboard::plain_text_renderer::sentences(&app.screen()).join("\n");
+    let text = prova_dashboard::plain_text_renderer::sentences(&app.screen()).join("\n");
     assert!(text.contains("Hangi düğümün") && !text.contains("answer.ron"), "{text}");
     keys(&mut app, "space");
     while app.is_playing() || app.is_chasing() {

@@ -2,19 +2,19 @@
 //!
 //! The tests act as the host and deliver its messages synchronously.
 
-use prova::course::embedded_assets::WorkspaceSources;
-use prova::course::exercise_attempt::{MORE_SEEDS, grade_attempt, grade_with_seed};
-use prova::course::exercise_schema::localized_exercise;
-use prova::course::grading::load_embedded;
-use prova::course::{
+use prova_course::embedded_assets::WorkspaceSources;
+use prova_course::exercise_attempt::{MORE_SEEDS, grade_attempt, grade_with_seed};
+use prova_course::exercise_schema::localized_exercise;
+use prova_course::grading::load_embedded;
+use prova_course::{
     ExerciseState, LearnerProgress, embedded_assets, load_embedded_exercise, load_submission,
 };
-use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::SimTime;
-use prova::scenario::insert_source_entry::with_field;
-use prova::scenario::source::InMemorySources;
-use prova::texts::Lang;
+use prova_dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::SimTime;
+use prova_scenario::insert_source_entry::with_field;
+use prova_scenario::source::InMemorySources;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, screen_text, wait_for_seek};
 
@@ -51,7 +51,7 @@ pub(crate) fn save(app: &mut App, id: &str, text: &str, seeds: usize) {
     let disk = disk.with(exercise.desk_file(), text);
     let loaded =
         load_submission(&exercise, &exercise.desk_file(), &WorkspaceSources { disk: &disk });
-    let errors = prova::course::ron_loader::render_load_errors(&loaded, lang);
+    let errors = prova_course::ron_loader::render_load_errors(&loaded, lang);
     let Some(submission) = loaded.value else {
         app.news(GradingUpdate::Wrong(errors));
         return;
@@ -469,7 +469,7 @@ fn compound_check_reports_the_failing_object() {
         .and_then(|loaded| loaded.value)
         .expect("it");
     let submission = load_embedded(&exercise, "start").value.expect("its start");
-    let lines = prova::course::grade_submission(&exercise, &submission, None, Lang::En)
+    let lines = prova_course::grade_submission(&exercise, &submission, None, Lang::En)
         .expect("judged")
         .lines;
     let line = lines.iter().find(|line| line.name == "yenilenir").expect("the check");

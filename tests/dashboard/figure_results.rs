@@ -1,10 +1,10 @@
 //! Holds the times and counts in the result of a figure step against the facts of its run.
 
-use prova::api::{Kind, ObjectKey};
-use prova::dashboard::app::App;
-use prova::dashboard::fault_toggles::STEP_GAP;
-use prova::kernel::SimTime;
-use prova::observe::{FactFields, describe_fact};
+use prova_api::{Kind, ObjectKey};
+use prova_dashboard::app::App;
+use prova_dashboard::fault_toggles::STEP_GAP;
+use prova_kernel::SimTime;
+use prova_observe::{FactFields, describe_fact};
 
 use crate::stage::{keys, screen_text};
 

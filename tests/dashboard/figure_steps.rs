@@ -1,16 +1,16 @@
 //! Presses each button of each figure step at 80×24, and checks the cluster, the headline and the result.
 
-use prova::api::{Kind, ObjectKey};
-use prova::cluster::ActorRole;
-use prova::course::LearnerProgress;
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::hosting::chapter_ids;
-use prova::dashboard::lesson_card::LessonCard;
-use prova::kernel::{ActorState, SimTime, Span};
-use prova::lab::Run;
-use prova::texts::Lang;
+use prova_api::{Kind, ObjectKey};
+use prova_cluster::ActorRole;
+use prova_course::LearnerProgress;
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::hosting::chapter_ids;
+use prova_dashboard::lesson_card::LessonCard;
+use prova_kernel::{ActorState, SimTime, Span};
+use prova_runner::Run;
+use prova_ui_texts::Lang;
 
 use crate::figure_results::{check_load_result, check_result};
 use crate::stage::{English, keys, open, screen_text, wait_for_seek};
@@ -324,7 +324,7 @@ fn prompt_forgets_the_output_of_an_earlier_run() {
 
 #[test]
 fn menu_of_the_raft_view_offers_the_leader_unless_a_member_is_selected() {
-    let raft = prova::dashboard::views::VIEWS.iter().find(|view| view.id == "raft").expect("raft");
+    let raft = prova_dashboard::views::VIEWS.iter().find(|view| view.id == "raft").expect("raft");
     for (selection, member) in [("", "etcd-3"), ("down", "etcd-1")] {
         let mut app = open("leader-election", English::options());
         keys(&mut app, &format!("g 20s enter {} {selection} m enter", raft.keys()));

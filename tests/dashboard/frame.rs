@@ -1,10 +1,10 @@
 //! The layout shared by all views, their headlines and collapsed rows.
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::page_model::Block;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::screen_export::cells;
-use prova::dashboard::views::VIEWS;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::page_model::Block;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_dashboard::screen_export::cells;
+use prova_dashboard::views::VIEWS;
 use ratatui::style::Modifier;
 
 use crate::stage::{keys, open, screen_text};

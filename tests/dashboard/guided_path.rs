@@ -1,11 +1,11 @@
 //! The guided path: Enter advances through the course, and answers are not revealed early.
 
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::{ExerciseState, LearnerProgress, embedded_assets};
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::lesson_card::LessonCard;
-use prova::kernel::Span;
-use prova::texts::Lang;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::{ExerciseState, LearnerProgress, embedded_assets};
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::lesson_card::LessonCard;
+use prova_kernel::Span;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, open, screen_text, wait_for_seek};
 
@@ -95,7 +95,7 @@ fn each_chapter_advances_to_the_next_and_the_course_ends_at_the_overview() {
         } else {
             "enter"
         };
-        prova::dashboard::key_press::parse_key_sequence(line)
+        prova_dashboard::key_press::parse_key_sequence(line)
             .into_iter()
             .for_each(|press| app.press(press));
     }
@@ -184,7 +184,7 @@ fn new_session_restores_previous_quiz_results() {
     let stored = app.take_unsaved_lessons().expect("a change").to_text();
     let mut later = App::new(DisplayOptions::default(), LearnerProgress::default());
     later.set_lesson_progress(
-        prova::course::lesson_progress::LessonProgress::parse(&stored).expect("read"),
+        prova_course::lesson_progress::LessonProgress::parse(&stored).expect("read"),
     );
     later.resume_course(None);
     assert_eq!(current_lesson_card(&mut later).count, current_lesson_card(&mut app).count);
@@ -224,7 +224,7 @@ fn lesson_text_hides_the_answer_until_the_user_predicts() {
     let mut app = open("scale-up", options);
     let mut text_after = |line: &str| {
         keys(&mut app, line);
-        prova::dashboard::plain_text_renderer::sentences(&app.screen()).join("\n")
+        prova_dashboard::plain_text_renderer::sentences(&app.screen()).join("\n")
     };
     let prompt = text_after("g 301s enter esc tab");
     assert!(prompt.contains("sizce kaç saniye") && prompt.contains("artmaya başlar"), "{prompt}");
@@ -237,7 +237,10 @@ fn turkish_term_shows_its_english_translation_on_first_use() {
     let id = "17-kampanya-gunu";
     let steps =
         |lang| format!("{:?}", load_lesson(id, lang).expect("a chapter").expect("read").steps);
-    let beside = format!("{:?}", prova::course::chapter(id).and_then(|loaded| loaded.value));
+    let beside = format!(
+        "{:?}",
+        prova_course::localized_chapter(id, Lang::Tr).and_then(|loaded| loaded.value)
+    );
     for text in [steps(Lang::Tr), beside] {
         assert_eq!(text.matches("denetleyicinin (controller) adı").count(), 1, "{text}");
     }

@@ -1,11 +1,11 @@
 //! Tests that the map's headline is accurate, that pressing `w` explains it, and that lessons do not reveal
 //! answers early.
 
-use prova::cluster::ElectionGroup;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::narration::explanation::{Subject, explain};
-use prova::observe::{Fact, FactKind};
-use prova::wire::Note;
+use prova_cluster::ElectionGroup;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_narration::explanation::{Subject, explain};
+use prova_observe::{Fact, FactKind};
+use prova_wire::Note;
 
 use crate::interventions::Intervened;
 use crate::stage::{keys, open, screen_text};
@@ -137,7 +137,7 @@ const WRONG_PROBE: &str = r##"(title: "t", until: "3m", cluster: (nodes: [(name:
 "#)])"##;
 
 fn english() -> DisplayOptions {
-    DisplayOptions { size: (140, 50), lang: prova::texts::Lang::En, ..DisplayOptions::default() }
+    DisplayOptions { size: (140, 50), lang: prova_ui_texts::Lang::En, ..DisplayOptions::default() }
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn diagnosis_has_the_problems_that_the_headline_reports() {
         let text = screen_text(&mut app);
         assert!(text.contains(headline), "{text}");
         let run = app.timeline().expect("a run").1.run();
-        let diagnosis = explain(run, &Subject::Cluster, prova::texts::Lang::En).diagnosis;
+        let diagnosis = explain(run, &Subject::Cluster, prova_ui_texts::Lang::En).diagnosis;
         assert!(diagnosis.iter().any(|found| found.text.contains(finding)), "{diagnosis:?}");
     }
 }
@@ -248,7 +248,7 @@ fn lost_requests_are_explained_by_their_own_service_and_are_past_after_the_repai
     let facts = run.seen().expect("an observation").facts.iter();
     let is_loss = |fact: &Fact| matches!(fact.what, FactKind::Noted(Note::Request(_)));
     let (loss, _) = facts.filter(|(_, fact)| is_loss(fact)).last().expect("a lost request");
-    let explanation = explain(run, &Subject::Fact(loss), prova::texts::Lang::En);
+    let explanation = explain(run, &Subject::Fact(loss), prova_ui_texts::Lang::En);
     assert!(
         explanation.diagnosis.iter().any(|finding| finding.text.contains("9000")),
         "{explanation:?}"
@@ -275,7 +275,7 @@ fn election_sentences_claim_no_lease_and_no_quorum_that_is_missing() {
     isolated.enter("do partition([etcd(3)], [etcd(1), etcd(2)])");
     keys(&mut isolated.app, "g 40500ms enter");
     let etcd =
-        explain(isolated.run(), &Subject::Group(ElectionGroup::Etcd), prova::texts::Lang::En);
+        explain(isolated.run(), &Subject::Group(ElectionGroup::Etcd), prova_ui_texts::Lang::En);
     let remarks: Vec<&str> = etcd.remarks.iter().map(|remark| remark.text.as_str()).collect();
     assert_eq!(remarks, ["etcd-3 leads; a write needs a quorum, which is 2 of 3 members"]);
 }

@@ -7,8 +7,8 @@ mod world;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova::dashboard::picture::Picture;
-use prova::kernel::{SimTime, Span};
+use prova_dashboard::picture::Picture;
+use prova_kernel::{SimTime, Span};
 use regex_lite::{Captures, Regex};
 
 use crate::interventions::Intervened;

@@ -3,11 +3,11 @@
 //! An intervention is a line for the command palette: an action that a menu offers, a kubectl command or a
 //! setting.
 
-use prova::api::Kind;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::page_model::Target;
-use prova::kernel::SimTime;
-use prova::lab::Run;
+use prova_api::Kind;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::page_model::Target;
+use prova_kernel::SimTime;
+use prova_runner::Run;
 use rand::{Rng as _, SeedableRng as _};
 use rand_chacha::ChaCha8Rng;
 

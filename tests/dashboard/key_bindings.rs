@@ -1,12 +1,12 @@
 //! Custom key bindings take effect and appear wherever a key is named.
 
-use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::key_bindings_parser::parse_bindings_file;
-use prova::dashboard::key_press::{Key, KeyPress};
-use prova::dashboard::plain_text_renderer;
-use prova::dashboard::views::VIEWS;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::key_bindings_parser::parse_bindings_file;
+use prova_dashboard::key_press::{Key, KeyPress};
+use prova_dashboard::plain_text_renderer;
+use prova_dashboard::views::VIEWS;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, open, screen_text};
 

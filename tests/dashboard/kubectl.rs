@@ -2,12 +2,12 @@
 
 mod background_jobs;
 
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::key_bindings_parser;
-use prova::dashboard::key_press::KeyPress;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::Span;
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::key_bindings_parser;
+use prova_dashboard::key_press::KeyPress;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::Span;
 
 use crate::stage::{English, digest_of, keys, open, screen_text};
 

@@ -1,14 +1,14 @@
 //! The run that a lesson's commands get, and the notice of an output that differs from the book's.
 
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::script_end::cut_script;
-use prova::course::{LearnerProgress, embedded_assets};
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::hosting::chapter_ids;
-use prova::kernel::{SimTime, Span};
-use prova::scenario::Plan;
-use prova::scenario::insert_source_entry::rebase_paths;
-use prova::texts::Lang;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::script_end::cut_script;
+use prova_course::{LearnerProgress, embedded_assets};
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::hosting::chapter_ids;
+use prova_kernel::{SimTime, Span};
+use prova_scenario::Plan;
+use prova_scenario::insert_source_entry::rebase_paths;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, load_plan, screen_text};
 use crate::{common, size};

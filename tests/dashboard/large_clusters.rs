@@ -1,14 +1,14 @@
 //! The map shows problems even in large clusters.
 
-use prova::api::{
+use prova_api::{
     Condition, ConditionStatus, Kind, Object, ObjectMeta, OwnerReference, Pod, ReplicaSet, Str,
     Time, Uid, well_known_constants,
 };
-use prova::dashboard::app::DisplayOptions;
-use prova::kernel::SimTime;
-use prova::observe::CommittedState;
-use prova::wire::etcd::Value;
-use prova::wire::observer_notes::AppliedRevision;
+use prova_dashboard::app::DisplayOptions;
+use prova_kernel::SimTime;
+use prova_observe::CommittedState;
+use prova_wire::etcd::Value;
+use prova_wire::observer_notes::AppliedRevision;
 
 use crate::stage::{keys, open_text, screen_text};
 

@@ -1,6 +1,6 @@
 //! On a large screen, spare space shows details of the selected row and recent events.
 
-use prova::dashboard::app::DisplayOptions;
+use prova_dashboard::app::DisplayOptions;
 
 use crate::stage::{keys, open, screen_text};
 

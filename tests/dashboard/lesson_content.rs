@@ -1,11 +1,11 @@
 //! Tests the content of lessons: views, figures, tables, the order of options, and stored positions.
 
-use prova::course::LearnerProgress;
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::hosting::chapter_ids;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::hosting::chapter_ids;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, screen_text};
 

@@ -3,21 +3,21 @@
 //! `PROVA_PAGES=FOLDER` writes the stopped picture and the text of each scene page there, for a reader.
 //! `PROVA_CHAPTERS=04,15` limits the walk to these chapters.
 
-use prova::course::LearnerProgress;
-use prova::course::chapter::{ChapterPassage, ProseBlock, chapter_source};
-use prova::course::lesson_steps::{Lesson, LessonStep, load_lesson};
-use prova::course::notes_appendix::{NOTES_APPENDIX, notes_sections};
-use prova::course::scene_marks::parse_conditions;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::hosting::chapter_ids;
-use prova::dashboard::key_press::parse_key_sequence;
-use prova::dashboard::page_model::{Block, Target};
-use prova::dashboard::scene_items::page_items;
-use prova::dashboard::screen_export::{cells, text};
-use prova::dashboard::screen_model::{Focus, Screen};
-use prova::dashboard::selectable_lines::LineSelection;
-use prova::kernel::{OrderedSet, SimTime, Span};
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::chapter::{ChapterPassage, TextBlock, chapter_source};
+use prova_course::lesson_steps::{Lesson, LessonStep, load_lesson};
+use prova_course::notes_appendix::{NOTES_APPENDIX, notes_sections};
+use prova_course::scene_marks::parse_conditions;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::hosting::chapter_ids;
+use prova_dashboard::key_press::parse_key_sequence;
+use prova_dashboard::page_model::{Block, Target};
+use prova_dashboard::scene_items::page_items;
+use prova_dashboard::screen_export::{cells, text};
+use prova_dashboard::screen_model::{Focus, Screen};
+use prova_dashboard::selectable_lines::LineSelection;
+use prova_kernel::{OrderedSet, SimTime, Span};
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, open};
 
@@ -205,8 +205,7 @@ impl Edition {
             (LessonStep::Read(blocks), _) => blocks,
             _ => return None,
         };
-        let announces =
-            matches!(blocks.last(), Some(ProseBlock::Text(text)) if text.ends_with(':'));
+        let announces = matches!(blocks.last(), Some(TextBlock::Text(text)) if text.ends_with(':'));
         announces.then_some("what the last sentence announces does not come next")
     }
 }
@@ -331,8 +330,9 @@ fn current_note(screen: &Screen) -> String {
 
 #[test]
 fn notes_beside_a_run_pause_at_the_frame_of_each_passage() {
-    let chapters =
-        selected_chapters().into_iter().filter_map(|id| prova::course::chapter(&id)?.value);
+    let chapters = selected_chapters()
+        .into_iter()
+        .filter_map(|id| prova_course::localized_chapter(&id, Lang::Tr)?.value);
     let passages: Vec<ChapterPassage> = chapters.flat_map(|chapter| chapter.passages).collect();
     // Skip passages that override the seed, because `prova dashboard` opens the run with the default seed.
     let scenario = |passage: &ChapterPassage| {
@@ -353,8 +353,8 @@ fn notes_beside_a_run_pause_at_the_frame_of_each_passage() {
             }
             let screen = app.screen();
             unseen.retain(|passage| {
-                let Some(ProseBlock::Text(text)) =
-                    passage.blocks.iter().find(|block| matches!(block, ProseBlock::Text(_)))
+                let Some(TextBlock::Text(text)) =
+                    passage.blocks.iter().find(|block| matches!(block, TextBlock::Text(_)))
                 else {
                     return true;
                 };

@@ -1,12 +1,12 @@
 //! Lessons during playback: predictions come before their events, answers stay hidden, and the election view
 //! opens automatically.
 
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::page_model::Page;
-use prova::dashboard::picture::Picture;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::{SimTime, Span};
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::page_model::Page;
+use prova_dashboard::picture::Picture;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::{SimTime, Span};
 
 use crate::stage::{keys, open, open_text, screen_text, wait_for_seek};
 

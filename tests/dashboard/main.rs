@@ -65,18 +65,18 @@ mod whole_headlines;
 mod why;
 mod why_card;
 
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};
-use prova::dashboard::effective_keymap::Keymap;
-use prova::dashboard::key_press::{Key, KeyPress};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::screen_export::{cells, export_ansi_text, export_svg, text};
-use prova::dashboard::theme::{THEMES, Theme};
-use prova::dashboard::views::VIEWS;
-use prova::kernel::Span;
-use prova::lab::{Run, RunOptions};
-use prova::texts::dashboard::views::election::ElectionText;
-use prova::texts::{Key as _, Lang};
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::default_key_bindings::{BINDINGS, Command, KeyBinding};
+use prova_dashboard::effective_keymap::Keymap;
+use prova_dashboard::key_press::{Key, KeyPress};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_dashboard::screen_export::{cells, export_ansi_text, export_svg, text};
+use prova_dashboard::theme::{THEMES, Theme};
+use prova_dashboard::views::VIEWS;
+use prova_kernel::Span;
+use prova_runner::{Run, RunOptions};
+use prova_ui_texts::dashboard::views::election::ElectionText;
+use prova_ui_texts::{Key as _, Lang};
 use ratatui::style::Modifier;
 
 use stage::{English, keys, open, screen_text, wait_for_seek};
@@ -121,7 +121,7 @@ fn overlays_match_their_snapshots() {
         keys(&mut app, line);
         insta::assert_snapshot!(format!("over-{name}"), screen_text(&mut app));
     }
-    let mut home = App::new(DisplayOptions::default(), prova::course::LearnerProgress::default());
+    let mut home = App::new(DisplayOptions::default(), prova_course::LearnerProgress::default());
     insta::assert_snapshot!("home", screen_text(&mut home));
     let mut huge =
         open("node-failure", DisplayOptions { size: (160, 45), ..DisplayOptions::default() });
@@ -157,7 +157,7 @@ fn node_failure_walkthrough_from_the_manual_works_end_to_end() {
     // Find out why the replacement pod was created.
     keys(&mut app, "g 440s enter 2");
     let pod = stage::newest_pod(&mut app);
-    app.point(prova::dashboard::app::Focus::Main, &pod);
+    app.point(prova_dashboard::app::Focus::Main, &pod);
     app.press(KeyPress::letter('w'));
     let causes = screen_text(&mut app);
     assert!(causes.contains("n2") && causes.contains("Neden?"), "{causes}");
@@ -229,7 +229,7 @@ fn plain_transcript_covers_the_screen_text() {
             // The transcript omits a column header if all its cells are empty.
             let heads = stage::headers(&screen.panels[0].page);
             let mut transcript = format!("{} {heads}", sentences(&screen).join(" "));
-            if let Some(prova::dashboard::picture::Picture::Ballot(election)) =
+            if let Some(prova_dashboard::picture::Picture::Ballot(election)) =
                 screen.panels[0].page.picture()
             {
                 // The transcript has a full sentence for each step instead of its label.

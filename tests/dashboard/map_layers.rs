@@ -1,7 +1,7 @@
 //! The map's layers, countdowns and request routes, over real runs.
 
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::texts::Lang;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, open, open_text, screen_text};
 

@@ -1,12 +1,12 @@
 //! The map's log, its headline and the `w` card after interventions: lines about the past, second problems,
 //! disruptions and typed commands.
 
-use prova::dashboard::page_model::Target;
-use prova::dashboard::picture::{ClusterPicture, ElementState, Picture};
-use prova::dashboard::screen_model::Focus;
-use prova::kernel::{SimTime, Span};
-use prova::scenario::parse_action;
-use prova::texts::Lang;
+use prova_dashboard::page_model::Target;
+use prova_dashboard::picture::{ClusterPicture, ElementState, Picture};
+use prova_dashboard::screen_model::Focus;
+use prova_kernel::{SimTime, Span};
+use prova_scenario::parse_action;
+use prova_ui_texts::Lang;
 
 use crate::interventions::Intervened;
 use crate::size;

@@ -1,15 +1,15 @@
 //! Tests that the map shows all relevant problems, and that its menus offer the applicable actions.
 
-use prova::api::Kind;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::page_model::{SizeTier, Target};
-use prova::dashboard::picture::{LayerKind, NodeView, ReportedStatus};
-use prova::dashboard::view_context::{TextFilter, ViewContext};
-use prova::dashboard::views::figure_models::cluster_model;
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{FindingLevel, Subject, diagnose_object, explain};
-use prova::texts::Lang;
+use prova_api::Kind;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::page_model::{SizeTier, Target};
+use prova_dashboard::picture::{LayerKind, NodeView, ReportedStatus};
+use prova_dashboard::view_context::{TextFilter, ViewContext};
+use prova_dashboard::views::figure_models::cluster_model;
+use prova_kernel::SimTime;
+use prova_narration::explanation::{FindingLevel, Subject, diagnose_object, explain};
+use prova_runner::{Run, RunOptions};
+use prova_ui_texts::Lang;
 
 use crate::stage::{English, keys, open, open_text, screen_text};
 use crate::{common, size};
@@ -175,14 +175,14 @@ fn a_repair_comes_first_and_a_pod_without_a_node_has_no_faults() {
     let steps = |target| app.offered_actions(&target).into_iter().map(|(_, step, _)| step);
     let pending = model.backlog().waiting().next().expect("a pending pod").clone();
     assert!(steps(Target::Object(Kind::Pod, pending)).all(|step| step.starts_with("delete(")));
-    let off = Target::Object(Kind::Node, prova::api::ObjectKey::new("", "n3"));
+    let off = Target::Object(Kind::Node, prova_api::ObjectKey::new("", "n3"));
     assert_eq!(steps(off).next().as_deref(), Some("recover(node(\"n3\"))"));
 }
 
 #[test]
 fn settings_are_found_by_the_terms_of_the_course() {
-    let all = prova::scenario::settings::all();
-    for (flag, _) in prova::texts::setting_terms::TERMS {
+    let all = prova_scenario::settings::all();
+    for (flag, _) in prova_ui_texts::setting_terms::TERMS {
         assert!(all.iter().any(|setting| setting.flag == *flag), "{flag} is no setting");
     }
     let rows = [

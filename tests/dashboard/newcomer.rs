@@ -1,11 +1,11 @@
 //! Tests the course on an 80x24 screen.
 
-use prova::course::exercise_attempt::MORE_SEEDS;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::{LearnerProgress, load_embedded_exercise};
-use prova::dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::texts::Lang;
+use prova_course::exercise_attempt::MORE_SEEDS;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::{LearnerProgress, load_embedded_exercise};
+use prova_dashboard::app::{App, DisplayOptions, GradingUpdate, HostEffect};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_ui_texts::Lang;
 
 use crate::exercises::{open_exercise, save};
 use crate::stage::{keys, screen_text};
@@ -35,7 +35,7 @@ fn open_at_matching_step(id: &str, fits: impl Fn(&LessonStep) -> bool) -> App {
 
 #[test]
 fn exercise_panel_shows_zero_passed_seeds_when_all_tried_seeds_fail() {
-    let ids = prova::course::embedded_assets::exercise_ids();
+    let ids = prova_course::embedded_assets::exercise_ids();
     let id = ids.iter().find(|id| id.starts_with("04-b")).expect("the exercise");
     let mut app = App::new(small_screen_options(), LearnerProgress::default());
     app.sit(id).expect("an exercise");
@@ -84,7 +84,7 @@ fn incident_exercises_are_labeled_in_the_lesson_overview_and_list() {
     keys(&mut app, "l vaka");
     let text = screen_text(&mut app);
     assert!(text.contains("03-x-") && !text.contains("03-a-"), "{text}");
-    app.press(prova::dashboard::key_press::KeyPress::ctrl('u'));
+    app.press(prova_dashboard::key_press::KeyPress::ctrl('u'));
     assert!(screen_text(&mut app).contains("01-a-"));
 }
 

@@ -1,7 +1,7 @@
 //! Tests the explanatory notes shown beside a replay, the detail view of a pod, and the task pane.
 
-use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions};
+use prova_course::LearnerProgress;
+use prova_dashboard::app::{App, DisplayOptions};
 
 use crate::stage::{English, keys, open, screen_text};
 

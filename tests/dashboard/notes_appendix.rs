@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use prova::course::LearnerProgress;
-use prova::course::embedded_assets;
-use prova::course::notes_appendix::{NOTES_APPENDIX, notes_sections, resolve_link};
-use prova::course::recaps::recap;
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::hosting::chapter_ids;
-use prova::dashboard::page_model::Target;
-use prova::dashboard::selectable_lines::LineSelection;
-use prova::kernel::Span;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::embedded_assets;
+use prova_course::notes_appendix::{NOTES_APPENDIX, notes_sections, resolve_link};
+use prova_course::recaps::recap;
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::hosting::chapter_ids;
+use prova_dashboard::page_model::Target;
+use prova_dashboard::selectable_lines::LineSelection;
+use prova_kernel::Span;
+use prova_ui_texts::Lang;
 
 use crate::common;
 use crate::stage::{keys, screen_text};

@@ -1,9 +1,9 @@
 //! A user's own notes follow the run, and so does a chapter after the user has scrolled it.
 
-use prova::course::plain_notes::{NotesFile, PlainNotes};
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::page_model::Block;
-use prova::kernel::Span;
+use prova_course::plain_notes::{NotesFile, PlainNotes};
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::page_model::Block;
+use prova_kernel::Span;
 
 use crate::stage::{English, keys, open, screen_text, wait_for_seek};
 

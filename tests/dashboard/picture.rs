@@ -3,13 +3,13 @@
 //! A healthy cluster shows no orange or red. Color is used only for problems: the column shows where a
 //! problem is, and the layer shows what kind it is. Nodes never change position.
 
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::color_palette::Tint;
-use prova::dashboard::default_key_bindings::Command;
-use prova::dashboard::key_press::KeyPress;
-use prova::dashboard::screen_export::cells;
-use prova::dashboard::theme::THEMES;
-use prova::kernel::Span;
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::color_palette::Tint;
+use prova_dashboard::default_key_bindings::Command;
+use prova_dashboard::key_press::KeyPress;
+use prova_dashboard::screen_export::cells;
+use prova_dashboard::theme::THEMES;
+use prova_kernel::Span;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 

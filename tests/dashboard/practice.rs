@@ -1,9 +1,9 @@
 //! Generated incidents in the dashboard.
 
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::practice::{self, Request};
-use prova::course::{ExerciseState, LearnerProgress};
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::practice::{self, Request};
+use prova_course::{ExerciseState, LearnerProgress};
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
 
 use crate::exercises::save;
 use crate::stage::keys;
@@ -25,7 +25,7 @@ fn a_solved_incident_leads_to_a_new_one_of_its_topic() {
 #[test]
 fn incidents_without_a_topic_follow_the_lessons() {
     let request = Request::new(None, 1, 7);
-    let options = DisplayOptions { lang: prova::texts::Lang::En, ..DisplayOptions::default() };
+    let options = DisplayOptions { lang: prova_ui_texts::Lang::En, ..DisplayOptions::default() };
     let next_after = |chapter: &str| {
         let mut app = App::new(options, LearnerProgress::default());
         app.set_lesson_progress(LessonProgress {
@@ -62,7 +62,7 @@ fn a_command_in_another_terminal_is_an_attempt_only_if_it_writes() {
 
 #[test]
 fn an_unsolved_incident_shows_no_diagnosis_even_after_its_hints() {
-    use prova::narration::explanation::{Subject, explain};
+    use prova_narration::explanation::{Subject, explain};
 
     let id = Request::new(Some(&Request::topic_of_cause("service-selector")), 1, 1).id();
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
@@ -90,7 +90,7 @@ fn skip_at_the_prompt_shows_the_solution_and_stays_in_the_incident() {
 #[test]
 fn the_review_of_four_commands_fits_a_small_terminal() {
     let request = Request::new(Some("services"), 1, 7);
-    let options = DisplayOptions { lang: prova::texts::Lang::En, ..DisplayOptions::default() };
+    let options = DisplayOptions { lang: prova_ui_texts::Lang::En, ..DisplayOptions::default() };
     let mut app = App::new(options, LearnerProgress::default());
     app.resize(80, 24);
     app.sit(&request.id()).expect("an incident");
@@ -102,7 +102,7 @@ fn the_review_of_four_commands_fits_a_small_terminal() {
         0,
     );
     let (exercise, journal) = app.take_review_request().expect("a request");
-    app.set_review(&journal, prova::course::review::review(&exercise, &journal).expect("a review"));
+    app.set_review(&journal, prova_course::review::review(&exercise, &journal).expect("a review"));
     let screen = crate::stage::screen_text(&mut app);
     for expected in ["Review of your commands", "no repair (", "1. kubectl", "└─ needed"] {
         assert!(screen.contains(expected), "{expected}:\n{screen}");
@@ -111,8 +111,8 @@ fn the_review_of_four_commands_fits_a_small_terminal() {
 
 #[test]
 fn route_through_an_ingress_includes_its_backend() {
-    use prova::dashboard::picture::LayerKind;
-    use prova::dashboard::views::figure_models::cluster_model;
+    use prova_dashboard::picture::LayerKind;
+    use prova_dashboard::views::figure_models::cluster_model;
 
     let request = Request::new(Some("config"), 2, 7);
     let mut app = App::new(DisplayOptions::default(), LearnerProgress::default());
@@ -141,20 +141,20 @@ fn a_small_terminal_shows_the_outcome_and_the_whole_cause() {
             assert!(app.exercise_view().expect("a view")["cause"].is_string());
             let cx = app.visible_state().expect("giving up opens the views");
             assert!(
-                !cx.explain(&prova::narration::explanation::Subject::Cluster).findings().is_empty()
+                !cx.explain(&prova_narration::explanation::Subject::Cluster).findings().is_empty()
             );
         }
         let (exercise, journal) = app.take_review_request().expect("a request");
         app.set_review(
             &journal,
-            prova::course::review::review(&exercise, &journal).expect("a review"),
+            prova_course::review::review(&exercise, &journal).expect("a review"),
         );
         let screen = crate::stage::screen_text(&mut app);
         assert!(letters(&screen).contains(&letters(&exercise.debrief.why.tr)), "{screen}");
         assert_eq!(app.screen().top.letters().contains("Çözüldü"), is_solved, "{screen}");
         if !is_solved {
             keys(&mut app, "esc w");
-            let why = prova::dashboard::screen_model::Focus::Why;
+            let why = prova_dashboard::screen_model::Focus::Why;
             assert!(app.screen().panels.iter().any(|panel| panel.focus == why));
         }
     }

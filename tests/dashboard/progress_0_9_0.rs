@@ -1,9 +1,9 @@
 //! Opens the lesson positions that release 0.9.0 stored, whose chapters had no figure steps.
 
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::kernel::OrderedMap;
-use prova::texts::Lang;
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_kernel::OrderedMap;
+use prova_ui_texts::Lang;
 
 const ANCHORS: &str = include_str!("../compatibility/0.9.0/lesson-anchors.txt");
 const FINISHED: &str = include_str!("../compatibility/0.9.0/finished-lessons.ron");

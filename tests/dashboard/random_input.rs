@@ -4,16 +4,16 @@
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, HostEffect};
-use prova::dashboard::cells::draw;
-use prova::dashboard::default_key_bindings::BINDINGS;
-use prova::dashboard::hosting::{chapter_ids, handle_click};
-use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::Span;
-use prova::lab::Run;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_dashboard::app::{App, DisplayOptions, HostEffect};
+use prova_dashboard::cells::draw;
+use prova_dashboard::default_key_bindings::BINDINGS;
+use prova_dashboard::hosting::{chapter_ids, handle_click};
+use prova_dashboard::key_press::{Key, KeyPress, parse_key_sequence};
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::Span;
+use prova_runner::Run;
+use prova_ui_texts::Lang;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

@@ -1,15 +1,15 @@
 //! The replayed causes and remedies in the causes panel and the verdict view, and the forks of remedies.
 
-use prova::api::{Kind, ObjectKey};
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::key_press::parse_key_sequence;
-use prova::dashboard::page_model::{Block, Target};
-use prova::dashboard::picture::Headline;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::selectable_lines::LineSelection;
-use prova::dashboard::views::VIEWS;
-use prova::kernel::Span;
-use prova::tell::explanation::Subject;
+use prova_api::{Kind, ObjectKey};
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::key_press::parse_key_sequence;
+use prova_dashboard::page_model::{Block, Target};
+use prova_dashboard::picture::Headline;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_dashboard::selectable_lines::LineSelection;
+use prova_dashboard::views::VIEWS;
+use prova_kernel::Span;
+use prova_narration::explanation::Subject;
 
 use crate::exercises::open_exercise;
 use crate::stage::{English, digest_of, keys, open, open_text, screen_text, wait_for_seek};
@@ -96,7 +96,7 @@ fn one_key_opens_the_best_remedy_beside_the_original() {
     assert!(app.screen().headline.says.starts_with("Run up to"), "{}", plain_text(&mut app));
     wait_for_seek(&mut app);
     let screen = app.screen();
-    let Some(prova::dashboard::picture::Picture::Futures(comparison)) =
+    let Some(prova_dashboard::picture::Picture::Futures(comparison)) =
         screen.panels[0].page.picture()
     else {
         panic!("no comparison: {}", plain_text(&mut app));
@@ -118,7 +118,7 @@ fn remedy_is_measured_against_the_original() {
     text_when_idle(&mut app);
     keys(&mut app, "c end esc 1");
     let run = app.current_branch().expect("a branch").timeline.run();
-    assert_eq!(run.report().verdict.status, prova::lab::VerdictStatus::Failed);
+    assert_eq!(run.report().verdict.status, prova_runner::VerdictStatus::Failed);
     for is_verdict in [false, true] {
         if is_verdict {
             show_verdict(&mut app);
@@ -261,7 +261,7 @@ fn failed_verdict_names_its_cause_and_a_click_opens_a_run_that_passes() {
     assert!((41..60).contains(&app.timeline().expect("a run").1.cursor().at.as_secs()));
     assert_saved_fork_is_the_same_run(&mut app);
     let run = app.current_branch().expect("a branch").timeline.run();
-    assert_eq!(run.report().verdict.status, prova::lab::VerdictStatus::Passed);
+    assert_eq!(run.report().verdict.status, prova_runner::VerdictStatus::Passed);
 }
 
 #[test]

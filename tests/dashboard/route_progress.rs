@@ -1,12 +1,12 @@
 //! Tests the start and the end of the short course, its scores, and its exercises as steps of a lesson.
 
-use prova::course::chapter::chapter_source;
-use prova::course::lesson_progress::{AnswerOutcome, LessonProgress};
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::short_course::SHORT_COURSE;
-use prova::course::{ExerciseState, LearnerProgress};
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::texts::Lang;
+use prova_course::chapter::chapter_source;
+use prova_course::lesson_progress::{AnswerOutcome, LessonProgress};
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::short_course::SHORT_COURSE;
+use prova_course::{ExerciseState, LearnerProgress};
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_ui_texts::Lang;
 
 use crate::exercises::{open_exercise, save};
 use crate::stage::{English, keys, screen_text};

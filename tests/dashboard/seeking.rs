@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
-use prova::dashboard::key_press::{Key, KeyPress, parse_key_sequence};
-use prova::kernel::{Digest, SimTime, Span};
-use prova::lab::{Run, RunOptions, Timeline};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_course::LearnerProgress;
+use prova_dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova_dashboard::key_press::{Key, KeyPress, parse_key_sequence};
+use prova_kernel::{Digest, SimTime, Span};
+use prova_runner::{Run, RunOptions, Timeline};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 
 use crate::stage::{keys, load_plan, open, open_text, screen_text, wait_for_seek};
 
@@ -91,7 +91,7 @@ fn search_in_a_large_cluster_runs_incrementally() {
     timeline.seek(SimTime::ZERO + Span::secs(5));
     let source = "condition(of: \"node/n400\", kind: \"Ready\", is: True)";
     let ready =
-        prova::scenario::load::parse_predicate(source, prova::texts::Lang::Tr).expect("a word");
+        prova_scenario::load::parse_predicate(source, prova_ui_texts::Lang::Tr).expect("a word");
     keys(&mut app, "g 5s enter");
     press_keys(&mut app, "g ilk space Ready=True space node/n400 enter");
     assert!(app.is_chasing());

@@ -1,8 +1,8 @@
 //! Tests the dashboard's `:serve` command. The test itself acts as the server.
 
-use prova::dashboard::app::{App, HostEffect};
-use prova::kernel::{SimTime, Span};
-use prova::lab::{KubectlProgress, KubectlSession};
+use prova_dashboard::app::{App, HostEffect};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{KubectlProgress, KubectlSession};
 
 use crate::stage::{English, digest_of, keys, open, screen_text};
 

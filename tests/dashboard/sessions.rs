@@ -3,13 +3,13 @@
 
 use std::sync::Arc;
 
-use prova::course::LearnerProgress;
-use prova::dashboard::app::{App, DisplayOptions, HostEffect, LoadedScenario};
-use prova::kernel::Digest;
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::source_from_arguments::{ScenarioSource, scenario_source};
-use prova::scenario::{Overrides, Plan, load};
+use prova_course::LearnerProgress;
+use prova_dashboard::app::{App, DisplayOptions, HostEffect, LoadedScenario};
+use prova_kernel::Digest;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::source_from_arguments::{ScenarioSource, scenario_source};
+use prova_scenario::{Overrides, Plan, load};
 
 use crate::common;
 use crate::stage::{digest_of, keys, open};

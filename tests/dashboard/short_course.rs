@@ -1,24 +1,22 @@
 //! Tests the short course: its route, its optional parts, its terms and its times.
 
-use prova::course::LearnerProgress;
-use prova::course::chapter::localized_front_matter;
-use prova::course::chapter_time::ChapterTime;
-use prova::course::directive_parser::{
-    ChapterPart, Directive, parse_all_directives, split_chapter,
-};
-use prova::course::exercise_schema::localized_exercise;
-use prova::course::glossary::{Glossary, GlossaryEntry};
-use prova::course::lesson_steps::{Lesson, LessonStep, load_lesson};
-use prova::course::optional_sections::{optional_heading, split_sections};
-use prova::course::quiz::localized_quiz;
-use prova::course::recaps::recap;
-use prova::course::short_course::SHORT_COURSE;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::dashboard::key_press::parse_key_sequence;
-use prova::dashboard::lesson_card::LessonCard;
-use prova::dashboard::screen_export::{cells, text};
-use prova::kernel::{OrderedMap, OrderedSet};
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::chapter::localized_front_matter;
+use prova_course::chapter_time::ChapterTime;
+use prova_course::directive_parser::{ChapterPart, Directive, parse_all_directives, split_chapter};
+use prova_course::exercise_schema::localized_exercise;
+use prova_course::glossary::{Glossary, GlossaryEntry};
+use prova_course::lesson_steps::{Lesson, LessonStep, load_lesson};
+use prova_course::optional_sections::{optional_heading, split_sections};
+use prova_course::quiz::localized_quiz;
+use prova_course::recaps::recap;
+use prova_course::short_course::SHORT_COURSE;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_dashboard::key_press::parse_key_sequence;
+use prova_dashboard::lesson_card::LessonCard;
+use prova_dashboard::screen_export::{cells, text};
+use prova_kernel::{OrderedMap, OrderedSet};
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, screen_text};
 
@@ -106,7 +104,7 @@ fn walk_route() -> (usize, [Pictures; 2]) {
             }
             let is_prompt = matches!(step, LessonStep::Kubectl(_));
             press(&mut app, if is_prompt { "esc" } else { "" });
-            app.command(prova::dashboard::default_key_bindings::Command::Skip);
+            app.command(prova_dashboard::default_key_bindings::Command::Skip);
         }
         if SHORT_COURSE.last() == Some(&id) {
             press(&mut app, "enter");
@@ -134,8 +132,8 @@ fn directive_text(directive: &Directive<'_>, id: &str, lang: Lang) -> String {
         "alistirma" => {
             let exercise = localized_exercise(directive.args, lang).and_then(|loaded| loaded.value);
             let name = if lang == Lang::En { "text.en.md" } else { "text.md" };
-            let path = prova::course::embedded_assets::exercise_file_path(directive.args, name);
-            let task = prova::course::embedded_assets::text(&path).expect(&path);
+            let path = prova_course::embedded_assets::exercise_file_path(directive.args, name);
+            let task = prova_course::embedded_assets::text(&path).expect(&path);
             format!("{} {task}", exercise.expect(id).title)
         }
         "sinama" => {

@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::Kind;
-use prova::course::LearnerProgress;
-use prova::course::scenario_translations::ScenarioTranslations;
-use prova::dashboard::app::{App, DisplayOptions, LoadedScenario};
-use prova::dashboard::key_press::parse_key_sequence;
-use prova::dashboard::page_model::{Block, Page, Target};
-use prova::dashboard::screen_export::{cells, text};
-use prova::dashboard::selectable_lines::LineSelection;
-use prova::kernel::{Digest, Span};
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, load};
-use prova::texts::Lang;
+use prova_api::Kind;
+use prova_course::LearnerProgress;
+use prova_course::scenario_translations::ScenarioTranslations;
+use prova_dashboard::app::{App, DisplayOptions, LoadedScenario};
+use prova_dashboard::key_press::parse_key_sequence;
+use prova_dashboard::page_model::{Block, Page, Target};
+use prova_dashboard::screen_export::{cells, text};
+use prova_dashboard::selectable_lines::LineSelection;
+use prova_kernel::{Digest, Span};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, Plan, load};
+use prova_ui_texts::Lang;
 
 use crate::common;
 
@@ -80,7 +80,7 @@ pub(crate) fn screen_text(app: &mut App) -> String {
 
 /// The newest database pod as a selection target; it need not be visible.
 pub(crate) fn newest_pod(app: &mut App) -> LineSelection {
-    use prova::dashboard::key_press::{Key, KeyPress};
+    use prova_dashboard::key_press::{Key, KeyPress};
     // Open the pod list as a user would.
     let kinds = app.screen();
     let row = Target::Named("kind/Pod".to_owned());

@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::exercise_schema::{ExpectedAnswer, localized_exercise};
-use prova::course::grading::load_embedded;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::prediction_checks::shuffled_options;
-use prova::course::{Exercise, LearnerProgress, Submission};
-use prova::dashboard::app::{App, HostEffect};
-use prova::dashboard::hosting::chapter_ids;
-use prova::kernel::Span;
-use prova::texts::Lang;
+use prova_course::exercise_schema::{ExpectedAnswer, localized_exercise};
+use prova_course::grading::load_embedded;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::prediction_checks::shuffled_options;
+use prova_course::{Exercise, LearnerProgress, Submission};
+use prova_dashboard::app::{App, HostEffect};
+use prova_dashboard::hosting::chapter_ids;
+use prova_kernel::Span;
+use prova_ui_texts::Lang;
 
 use crate::stage::{English, keys, screen_text};
 use crate::{program, size};

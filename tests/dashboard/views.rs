@@ -2,15 +2,15 @@
 
 use crate::common;
 
-use prova::api::{Kind, ObjectKey};
-use prova::dashboard::page_model::{
+use prova_api::{Kind, ObjectKey};
+use prova_dashboard::page_model::{
     Block, MachineBox, MachineBoxCell, Page, Role, SizeTier, Target, Text,
 };
-use prova::dashboard::view_context::{TextFilter, ViewContext};
-use prova::dashboard::views::{VIEWS, build_comparison_page, causes_page};
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions, compare};
-use prova::texts::Lang;
+use prova_dashboard::view_context::{TextFilter, ViewContext};
+use prova_dashboard::views::{VIEWS, build_comparison_page, causes_page};
+use prova_kernel::SimTime;
+use prova_runner::{Run, RunOptions, compare};
+use prova_ui_texts::Lang;
 
 fn run_at(name: &str, secs: u64) -> Run {
     let plan = common::load_builtin_plan(name);
@@ -315,8 +315,8 @@ fn lost_request_and_scheduling_decision_show_their_causes() {
     let seen = run.seen().expect("the run is observed");
     let last = |kind: &str, subject: &str| {
         let fields =
-            |fact: &prova::observe::Fact| prova::observe::describe_fact(fact, &seen.directory);
-        let matches = |entry: &prova::observe::FactFields| {
+            |fact: &prova_observe::Fact| prova_observe::describe_fact(fact, &seen.directory);
+        let matches = |entry: &prova_observe::FactFields| {
             let text = format!("{:?}", entry.object);
             entry.what == kind && text.contains(subject)
         };

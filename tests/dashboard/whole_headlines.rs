@@ -1,12 +1,12 @@
 //! Renders the stops of the short course and of the three scenarios at 80×24, and finds no headline that is cut.
 
-use prova::course::LearnerProgress;
-use prova::course::lesson_progress::LessonProgress;
-use prova::course::lesson_steps::{LessonStep, load_lesson};
-use prova::course::short_course::SHORT_COURSE;
-use prova::dashboard::app::{App, DisplayOptions};
-use prova::kernel::Span;
-use prova::texts::Lang;
+use prova_course::LearnerProgress;
+use prova_course::lesson_progress::LessonProgress;
+use prova_course::lesson_steps::{LessonStep, load_lesson};
+use prova_course::short_course::SHORT_COURSE;
+use prova_dashboard::app::{App, DisplayOptions};
+use prova_kernel::Span;
+use prova_ui_texts::Lang;
 
 use crate::stage::{keys, open, screen_text};
 

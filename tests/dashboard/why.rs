@@ -1,15 +1,15 @@
 //! Tests that after user actions, `w` and the views report the headline's problem first and blame nothing unrelated.
 
-use prova::api::{Kind, Pod};
-use prova::dashboard::app::Focus;
-use prova::dashboard::page_model::Target;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::dashboard::selectable_lines::LineSelection;
-use prova::kernel::{SimTime, Span};
-use prova::narration::explanation::{Problem, Subject, explain, find_causes};
-use prova::observe::FactKind;
-use prova::texts::Lang;
-use prova::wire::Note;
+use prova_api::{Kind, Pod};
+use prova_dashboard::app::Focus;
+use prova_dashboard::page_model::Target;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_dashboard::selectable_lines::LineSelection;
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Problem, Subject, explain, find_causes};
+use prova_observe::FactKind;
+use prova_ui_texts::Lang;
+use prova_wire::Note;
 
 use crate::interventions::Intervened;
 use crate::map_log::play;
@@ -74,7 +74,7 @@ fn unrelated_change_does_not_displace_the_headline() {
 #[test]
 fn card_of_a_healthy_object_lists_the_problem_of_the_headline() {
     let mut intervened = play("node-failure", &[], 130);
-    let node = Target::Object(Kind::Node, prova::api::ObjectKey::new("", "n1"));
+    let node = Target::Object(Kind::Node, prova_api::ObjectKey::new("", "n1"));
     intervened.app.stand(Focus::Main, &LineSelection::On(node));
     let text = read(&mut intervened, "w");
     let (_, others) = text.split_once("Other problems").expect(&text);

@@ -1,9 +1,9 @@
 //! Tests that the headline and the causes of `w` belong to the problem with which its card opens, and that a verdict
 //! dates its diagnosis.
 
-use prova::dashboard::app::App;
-use prova::dashboard::plain_text_renderer::sentences;
-use prova::kernel::Span;
+use prova_dashboard::app::App;
+use prova_dashboard::plain_text_renderer::sentences;
+use prova_kernel::Span;
 
 use crate::map_log::play;
 use crate::stage::keys;

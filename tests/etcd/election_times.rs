@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use prova::lab::{
+use prova_runner::{
     Run, RunOptions, VerdictStatus, find_measure_by_name, summarize_distribution, sweep,
 };
-use prova::scenario::load::LoadOutcome;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_scenario::load::LoadOutcome;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 
 const LAN: &str = include_str!("../../scenarios/raft/randomized-timeouts.ron");
 const WAN: &str = include_str!("../../scenarios/raft/wan-two-failed.ron");

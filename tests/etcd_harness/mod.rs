@@ -3,15 +3,15 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{
+use prova_etcd::{EtcdConfig, Member};
+use prova_kernel::{
     Cx, DurationDistribution, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SimTime, SiteId,
     Slot, Span, StartReason, World,
 };
-use prova::raft::Role;
-use prova::wire::apiserver_messages::ApiServerIn;
-use prova::wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, EtcdResult, WatchRequest, WatchResponse};
-use prova::wire::{Msg, Note};
+use prova_raft::Role;
+use prova_wire::apiserver_messages::ApiServerIn;
+use prova_wire::etcd::{EtcdIn, EtcdReply, EtcdRequest, EtcdResult, WatchRequest, WatchResponse};
+use prova_wire::{Msg, Note};
 
 /// The etcd members and one client.
 #[derive(Clone)]
@@ -132,7 +132,7 @@ impl EtcdHarness {
             stream: VecDeque::new(),
         };
         let mut sim = Sim::new(world, members + 1, links, seed);
-        sim.observe(prova::kernel::NoteDetailLevel::Full);
+        sim.observe(prova_kernel::NoteDetailLevel::Full);
         peers[founders..].iter().for_each(|slot| sim.leave_out(*slot));
         sim.boot();
         EtcdHarness { sim, sites, last_id: 0 }

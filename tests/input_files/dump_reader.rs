@@ -5,11 +5,11 @@
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
-use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, InMemorySources, SourceFile};
-use prova::scenario::syntax_tree::{SyntaxNode, Value};
-use prova::scenario::yaml::{self, DocumentPart};
-use prova::scenario::{self, Overrides};
+use prova_scenario::diagnostic::Diagnostics;
+use prova_scenario::source::{FileId, InMemorySources, SourceFile};
+use prova_scenario::syntax_tree::{SyntaxNode, Value};
+use prova_scenario::yaml::{self, DocumentPart};
+use prova_scenario::{self as scenario, Overrides};
 
 /// Sample YAML values in every style, separated by `¦`. Each `¶` starts a new line that is indented further
 /// than the value's key.

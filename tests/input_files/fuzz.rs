@@ -7,11 +7,11 @@ use std::path::Path;
 
 use proptest::prelude::*;
 
-use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{InMemorySources, ReadError, SourceFiles};
-use prova::scenario::syntax_tree::SyntaxNode;
-use prova::scenario::{self, Overrides, render_diagnostics, ron};
-use prova::texts::Lang;
+use prova_scenario::diagnostic::Diagnostics;
+use prova_scenario::source::{InMemorySources, ReadError, SourceFiles};
+use prova_scenario::syntax_tree::SyntaxNode;
+use prova_scenario::{self as scenario, Overrides, render_diagnostics, ron};
+use prova_ui_texts::Lang;
 
 /// The inputs to mutate: every valid scenario and manifest.
 fn seed_corpus() -> Vec<(String, String)> {

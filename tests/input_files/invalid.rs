@@ -9,9 +9,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use prova::scenario::source::ReadError;
-use prova::scenario::{self, Overrides, render_diagnostics};
-use prova::texts::Lang;
+use prova_scenario::source::ReadError;
+use prova_scenario::{self as scenario, Overrides, render_diagnostics};
+use prova_ui_texts::Lang;
 
 /// Guards against test files going missing.
 const MIN_INVALID_FILES: usize = 60;
@@ -68,7 +68,7 @@ fn every_invalid_file_has_diagnostics_in_both_languages() {
         for diagnostic in &loaded.diagnostics {
             for lang in [Lang::Tr, Lang::En] {
                 let text = render_diagnostics::render_diagnostic(diagnostic, &loaded.files, lang);
-                let placeholders = prova::texts::extract_placeholder_names(&text);
+                let placeholders = prova_ui_texts::extract_placeholder_names(&text);
                 let unfilled: Vec<_> = placeholders
                     .iter()
                     .filter(|placeholder| text.contains(&format!("{{{placeholder}}}")))
@@ -103,7 +103,7 @@ fn every_diagnostic_code_appears_in_a_golden_file() {
         .iter()
         .map(|name| fs::read_to_string(folder().join(format!("{name}.expected"))).unwrap())
         .collect();
-    let missing: Vec<&str> = prova::texts::diagnostics::all()
+    let missing: Vec<&str> = prova_ui_texts::diagnostics::all()
         .map(|entry| entry.code)
         .filter(|code| !golden.contains(&format!("[{code}]")) && !FILE_CODES.contains(code))
         .filter(|code| !INPUT_CODES.contains(code))

@@ -1,8 +1,8 @@
 //! Tests that one mistake produces one error, which suggests the value that was probably meant.
 
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{self, Overrides, render_diagnostics};
-use prova::texts::Lang;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{self as scenario, Overrides, render_diagnostics};
+use prova_ui_texts::Lang;
 
 const SCENARIO: &str = r#"(
     title: "t", until: "10m",

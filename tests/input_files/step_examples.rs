@@ -1,11 +1,11 @@
 //! Tests the examples that errors in steps show.
 
-use prova::scenario::load::parse_action;
-use prova::scenario::render_diagnostics::render_all_with_summary;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::steps::Action;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_scenario::load::parse_action;
+use prova_scenario::render_diagnostics::render_all_with_summary;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::steps::Action;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 const POD: &str = "{apiVersion: v1, kind: Pod, metadata: {name: db}, spec: {containers: [{name: db, image: nginx}]}}";
 const WEB: &str = "

@@ -1,11 +1,11 @@
 //! Tests API data that is computed from other state: Endpoints, the metrics server's objects and the flags of
 //! the control plane pods.
 
-use prova::lab::ClientOutput;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
 use prova_apimachinery::kubectl_rules::LAST_APPLIED;
 use prova_apimachinery::message::Request;
+use prova_runner::ClientOutput;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 use serde_json::{Value, json};
 
 use crate::session::{EMPTY, MERGE, RestSession, make_deployment};

@@ -1,7 +1,7 @@
 //! Tests `exec` and `attach` sessions: recording for replay, input, authorization, replay and rewind.
 
-use prova::lab::ClientOutput;
 use prova_apimachinery::message::{Caller, JSON, Request};
+use prova_runner::ClientOutput;
 use serde_json::{Value, json};
 
 use crate::session::{EMPTY, RestSession};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use prova::lab::{KubectlProgress, KubectlSession};
-use prova::texts::Lang;
 use prova_apimachinery::field_docs::{self, ANY_KIND, FIELD_DESCRIPTIONS, FIELD_ENUMS, WHOLE_TYPE};
 use prova_apimachinery::schema::builtin_type_table::{BuiltinType, StructDefinition, kinds};
+use prova_runner::{KubectlProgress, KubectlSession};
+use prova_ui_texts::Lang;
 use regex_lite::Regex;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Tests that the built-in kubectl accepts, refuses and converts a manifest as the loader does.
 
-use prova::scenario::load::load_manifests;
-use prova::scenario::source::InMemorySources;
+use prova_scenario::load::load_manifests;
+use prova_scenario::source::InMemorySources;
 
 use crate::kubectl_verbs::Client;
 use crate::session::RestSession;

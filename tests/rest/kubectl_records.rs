@@ -6,9 +6,9 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{KubectlProgress, KubectlSession, RunOptions, Timeline, UserAction};
-use prova::scenario::Plan;
+use prova_kernel::{SimTime, Span};
+use prova_runner::{KubectlProgress, KubectlSession, RunOptions, Timeline, UserAction};
+use prova_scenario::Plan;
 use regex_lite::Regex;
 
 use crate::session::load_plan;

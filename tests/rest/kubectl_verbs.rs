@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use prova::lab::{KubectlProgress, KubectlSession};
 use prova_kubectl::{Environment, IoReply, IoRequest};
+use prova_runner::{KubectlProgress, KubectlSession};
 use serde_json::json;
 
 use crate::session::{EMPTY, RestSession, make_deployment};

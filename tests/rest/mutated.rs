@@ -1,8 +1,8 @@
 //! Seeded random and mutated requests never panic, and every error is a `Status`.
 
-use prova::kernel::{Purpose, Slot, Stream};
-use prova::lab::ClientOutput;
 use prova_apimachinery::message::{Credential, JSON, Request};
+use prova_kernel::{Purpose, Slot, Stream};
+use prova_runner::ClientOutput;
 use serde_json::{Value, json};
 
 use crate::session::{APPLY, EMPTY, MERGE, RestSession, body, config_map, make_deployment};

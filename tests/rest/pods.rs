@@ -1,7 +1,7 @@
 //! The subresources `log` and `exec`.
 
-use prova::lab::ClientOutput;
 use prova_apimachinery::message::Request;
+use prova_runner::ClientOutput;
 use serde_json::{Value, json};
 
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map};

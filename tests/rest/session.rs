@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{
+use prova_apimachinery::message::{JSON, Request, Response};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{
     ClientOutput, KubectlProgress, KubectlSession, OpenClientRequests, Run, RunOptions, Timeline,
 };
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
-use prova_apimachinery::message::{JSON, Request, Response};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
 
 pub(crate) const EMPTY: &str =

@@ -1,7 +1,7 @@
 //! Tests that `kubectl` steps have the same effects and verdicts as the equivalent native steps.
 
-use prova::api::{Kind, ObjectKey};
-use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
+use prova_api::{Kind, ObjectKey};
+use prova_runner::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
 use serde_json::Value;
 
 use crate::session::load_plan;

@@ -1,9 +1,9 @@
 //! Tests how API clients behave with pauses, rewinds, branches and an unavailable control plane. Also tests
 //! the `kubectl` step.
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{ClientOutput, Run, RunOptions, VerdictStatus};
 use prova_apimachinery::message::{JSON, Request};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{ClientOutput, Run, RunOptions, VerdictStatus};
 use serde_json::json;
 
 use crate::session::{CONFIG_MAPS, EMPTY, MERGE, RestSession, config_map, load_plan};

@@ -11,11 +11,11 @@ pub mod size;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use prova::api::Kind;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions, UserAction};
-use prova::scenario::source::ReadError;
-use prova::scenario::{Overrides, Plan, load};
+use prova_api::Kind;
+use prova_kernel::{SimTime, Span};
+use prova_runner::{Run, RunOptions, UserAction};
+use prova_scenario::source::ReadError;
+use prova_scenario::{Overrides, Plan, load};
 use serde_json::Value;
 
 /// A cluster has settled when nothing changes for longer than the longest retry delay, 1000 s.

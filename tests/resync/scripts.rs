@@ -3,8 +3,8 @@
 //! A file consists of sections, each under a `[title]`. `$NAME` is a fragment of `fragments.txt`. A step is
 //! `kubectl COMMAND`, `apply KIND NAME FIELDS`, where `@` repeats the name, or any step of a scenario.
 
-use prova::api::Kind;
-use prova::kernel::{Purpose, Slot, Stream};
+use prova_api::Kind;
+use prova_kernel::{Purpose, Slot, Stream};
 
 fn read_lines(file: &str) -> Vec<String> {
     let text = std::fs::read_to_string(format!("tests/resync/{file}")).expect(file);

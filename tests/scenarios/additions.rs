@@ -1,13 +1,13 @@
 //! Tests that creating Events and objects that were added after release 0.3.0 does not change any pod name.
 
-use prova::api::{Kind, Object, ObjectReference, Str};
-use prova::client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig, Incoming};
-use prova::cluster::{ActorRole, Cluster, ClusterSpec, build};
-use prova::kernel::{Event, Sim, Slot, Span, StartReason, World};
-use prova::wire::api::ApiCall;
-use prova::wire::kubectl_messages::{KubectlCommand, KubectlIn};
-use prova::wire::scheduler_messages::SchedulerIn;
-use prova::wire::{Cx, Msg, Note, additions};
+use prova_api::{Kind, Object, ObjectReference, Str};
+use prova_client::{ApiClient, ClientConfig, EventDetails, EventRecorder, EventsConfig, Incoming};
+use prova_cluster::{ActorRole, Cluster, ClusterSpec, build};
+use prova_kernel::{Event, Sim, Slot, Span, StartReason, World};
+use prova_wire::api::ApiCall;
+use prova_wire::kubectl_messages::{KubectlCommand, KubectlIn};
+use prova_wire::scheduler_messages::SchedulerIn;
+use prova_wire::{Cx, Msg, Note, additions};
 use serde_json::json;
 
 #[derive(Clone, Debug)]
@@ -88,7 +88,7 @@ fn start(control_planes: u32, seed: u64) -> Sim<LaterCluster> {
 
 fn write(sim: &mut Sim<LaterCluster>, write: Write) {
     sim.world_mut().write = write;
-    sim.inject(sim.world().slot, SchedulerIn::Flush(prova::kernel::TimerToken(0)));
+    sim.inject(sim.world().slot, SchedulerIn::Flush(prova_kernel::TimerToken(0)));
 }
 
 /// Creates a Deployment, and performs the write `meanwhile` 20 times while its pods are being created.
@@ -117,7 +117,7 @@ fn deploy(sim: &mut Sim<LaterCluster>, replicas: usize, meanwhile: &Write) -> Ve
 /// The `count` field of each stored Event from the mock component.
 fn event_counts(sim: &Sim<LaterCluster>) -> Vec<i32> {
     let stored = sim.world().cluster.stored(Kind::Event);
-    let events = stored.iter().filter_map(Object::as_kind::<prova::api::Event>);
+    let events = stored.iter().filter_map(Object::as_kind::<prova_api::Event>);
     events.filter(|event| event.source.component == "later").map(|event| event.count).collect()
 }
 

@@ -4,14 +4,14 @@ use crate::common;
 
 use std::sync::Arc;
 
-use prova::api::{Kind, ObjectKey, Pod, Resource as _};
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::observe::{
+use prova_api::{Kind, ObjectKey, Pod, Resource as _};
+use prova_kernel::SimTime;
+use prova_observe::{
     Fact, FactId, Observation, build_causal_chain, describe_fact, explain_with_blocker,
 };
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, load};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, load};
 
 /// Two overlapping faults: a node crashes, and the scheduler is paused a second later.
 const TWO_FAULTS: &str = r#"(
@@ -87,7 +87,7 @@ fn run_at(name: &str, secs: u64) -> Run {
 /// Formats a fact as in the trace: `pod.ready default/web-1 ready=false`.
 fn format_fact(observation: &Observation, fact: &Fact) -> String {
     let entries = describe_fact(fact, &observation.directory);
-    let line = |entry: &prova::observe::FactFields| {
+    let line = |entry: &prova_observe::FactFields| {
         let object = entry.object.as_ref().map(|(kind, key)| format!("{kind} {key}"));
         let fields = entry.fields.iter().map(|(name, value)| format!("{name}={value}"));
         let fields: Vec<String> = fields.collect();

@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::{Overrides, Plan, load};
+use prova_kernel::SimTime;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::{Overrides, Plan, load};
 
 fn start_run(plan: &Arc<Plan>, options: RunOptions) -> Run {
     Run::new(plan.clone(), options).expect("a checked plan is built")
@@ -113,7 +113,7 @@ fn every_scenario_ends_with_the_pod_names_of_release_0_3_0() {
         let pods = run.pods.iter().filter(|pod| pod.namespace != "kube-system");
         let mut names: Vec<&str> = pods.map(|pod| pod.name.as_str()).collect();
         names.sort_unstable();
-        format!("{:016x}", prova::kernel::fnv::hash_64(&names.join(" "))) != hash
+        format!("{:016x}", prova_kernel::fnv::hash_64(&names.join(" "))) != hash
     };
     let renamed: Vec<&str> = pinned.lines().filter(is_renamed).collect();
     assert!(renamed.is_empty(), "see src/kubernetes/wire/additions.rs: {renamed:#?}");
@@ -124,7 +124,7 @@ fn assert_matches_pinned(actual: &BTreeMap<String, String>) {
     compare_with_file("tests/digests.txt", &text);
     // A package can embed only files inside its folder.
     let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    let fingerprint = prova::course::learner_progress::fingerprint(&words);
+    let fingerprint = prova_course::learner_progress::fingerprint(&words);
     compare_with_file("src/ui/dashboard/engine_fingerprint.txt", &format!("{fingerprint}\n"));
 }
 

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::{Kind, Pod, Resource as _};
-use prova::lab::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_api::{Kind, Pod, Resource as _};
+use prova_runner::{Run, RunOptions, Verdict, VerdictCause, VerdictStatus};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 use serde_json::{Value, json};
 
 const CREATED_AT: &str = "2026-03-20T09:00:00Z";
@@ -147,7 +147,7 @@ fn assert_pods_unchanged(label: &str, dump: &str) {
         None,
         "{label}"
     );
-    assert_eq!(prova::lab::unhealthy_objects(&run).len(), 0, "{label}");
+    assert_eq!(prova_runner::unhealthy_objects(&run).len(), 0, "{label}");
 }
 
 fn remove_field(value: &mut Value, field: &str) {

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::{Kind, Node, Pod, Resource as _};
-use prova::lab::{Run, RunOptions};
-use prova::scenario::{LoadOutcome, Overrides, Plan, load};
+use prova_api::{Kind, Node, Pod, Resource as _};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::{LoadOutcome, Overrides, Plan, load};
 
 const SHOP: &str = "scenarios/dumps/shop.yaml";
 

@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use prova::lab::{ExpectationOutcome, Run, RunOptions, RunReport};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_runner::{ExpectationOutcome, Run, RunOptions, RunReport};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 const MANIFEST: &str = r#"
 apiVersion: apps/v1
@@ -288,7 +288,7 @@ fn request_counts_for_the_window_in_which_it_began() {
                 requests(lost_at_most: 0, until: "10s") => no-request"#
             ),
         );
-        assert_eq!(report.end, prova::kernel::SimTime::from_secs(40));
+        assert_eq!(report.end, prova_kernel::SimTime::from_secs(40));
     }
 }
 

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use prova::api::Kind;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::observe::format_trace_lines;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_api::Kind;
+use prova_kernel::{SimTime, Span};
+use prova_observe::format_trace_lines;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 /// Creates and deletes ten pods a minute. `@volumes` and `@expect` are placeholders.
 const CHURN: &str = r##"(title: "churn", until: "66m",

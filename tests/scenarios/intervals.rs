@@ -6,16 +6,16 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 
-use prova::api::conditions::ConditionStatus;
-use prova::api::well_known_constants::READY;
-use prova::api::{
+use prova_api::conditions::ConditionStatus;
+use prova_api::well_known_constants::READY;
+use prova_api::{
     Deployment, HorizontalPodAutoscaler, Lease, Node, ObjectKey, Pod, Resource, TaintEffect,
 };
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::observe::CommittedState;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_kernel::{SimTime, Span};
+use prova_observe::CommittedState;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 const MANUAL_PAGE: &str = "book/manual/timing.md";
 pub(crate) const SEEDS: u64 = 12;

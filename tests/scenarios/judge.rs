@@ -6,11 +6,11 @@ use std::sync::Arc;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{ExpectationOutcome, Run, RunOptions, holds};
-use prova::scenario::expect::Expectation;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_kernel::{SimTime, Span};
+use prova_runner::{ExpectationOutcome, Run, RunOptions, holds};
+use prova_scenario::expect::Expectation;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 
 const MANIFEST: &str = r#"
 apiVersion: apps/v1

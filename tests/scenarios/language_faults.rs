@@ -13,11 +13,11 @@
 
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions, Verdict, VerdictCause};
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::steps::Action;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_runner::{Run, RunOptions, Verdict, VerdictCause};
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::steps::Action;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 use crate::common::RepositoryFiles;
 use crate::side_by_side::parallel_map;

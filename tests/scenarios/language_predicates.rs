@@ -13,13 +13,13 @@
 
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions, RunReport, VerdictCause};
-use prova::scenario::diagnostic::Diagnostic;
-use prova::scenario::expect::EXPECTATIONS;
-use prova::scenario::load::LoadOutcome;
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::{Overrides, Plan, load};
-use prova::texts::Lang;
+use prova_runner::{Run, RunOptions, RunReport, VerdictCause};
+use prova_scenario::diagnostic::Diagnostic;
+use prova_scenario::expect::EXPECTATIONS;
+use prova_scenario::load::LoadOutcome;
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::{Overrides, Plan, load};
+use prova_ui_texts::Lang;
 
 use crate::common::RepositoryFiles;
 use crate::side_by_side::parallel_map;

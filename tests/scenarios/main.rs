@@ -33,10 +33,10 @@ mod verdict_tables;
 
 use std::sync::{Arc, LazyLock};
 
-use prova::api::{Kind, Object, ObjectKey};
-use prova::lab::{ExpectationOutcome, Run, RunOptions, RunReport};
-use prova::scenario::expect::ExpectationSpec as _;
-use prova::scenario::{Overrides, Plan, load};
+use prova_api::{Kind, Object, ObjectKey};
+use prova_runner::{ExpectationOutcome, Run, RunOptions, RunReport};
+use prova_scenario::expect::ExpectationSpec as _;
+use prova_scenario::{Overrides, Plan, load};
 
 /// A scenario that has run to its end.
 struct FinishedRun {

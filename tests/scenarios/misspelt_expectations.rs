@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions, VerdictStatus};
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, load};
+use prova_runner::{Run, RunOptions, VerdictStatus};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, Plan, load};
 
 use super::common::{self, RepositoryFiles};
 

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use prova::api::{Kind, Pod, Resource as _};
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_api::{Kind, Pod, Resource as _};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 const MISSING: &str = "ngnix ngix:1.27 docker.io/library/bussybox nginx:broken nginx:1.27-alpin \
     nginx:12 nginx:management postgres:99999999999 redis:19.0 nginx:99 nginx:999 mysql:9999";

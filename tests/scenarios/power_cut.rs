@@ -5,13 +5,13 @@
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
 
-use prova::api::{Lease, ObjectKey, Pod, TaintEffect};
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::observe::{CommittedState, FactKind};
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, load};
-use prova::wire::Note;
+use prova_api::{Lease, ObjectKey, Pod, TaintEffect};
+use prova_kernel::SimTime;
+use prova_observe::{CommittedState, FactKind};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, load};
+use prova_wire::Note;
 
 use crate::common::RepositoryFiles;
 use crate::intervals::{

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 
 const SCENARIO: &str = r##"(
     title: "t", until: "2m", seed: SEED, cluster: (nodes: [(name: "n", count: 2)], CLUSTER),

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use prova::course::topic_to_run_table::{self, TopicRow};
-use prova::scenario::source::Sources as _;
+use prova_course::topic_to_run_table::{self, TopicRow};
+use prova_scenario::source::Sources as _;
 
 /// The number of rows in table A of the course.
 const ROW_COUNT: usize = 163;

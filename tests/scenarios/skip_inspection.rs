@@ -1,8 +1,8 @@
 //! Tests that a run without inspection data has the same facts and verdict as a full run.
 
-use prova::lab::{Run, RunOptions};
-use prova::observe::{FactKind, format_trace_lines};
-use prova::wire::Note;
+use prova_observe::{FactKind, format_trace_lines};
+use prova_runner::{Run, RunOptions};
+use prova_wire::Note;
 
 use crate::common;
 

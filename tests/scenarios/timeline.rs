@@ -4,16 +4,16 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::{
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Problem, find_causes};
+use prova_observe::FactId;
+use prova_runner::{
     ForkChange, MarkKind, Run, RunOptions, SearchStatus, SeekTarget, Timeline, UserAction, compare,
 };
-use prova::narration::explanation::{Problem, find_causes};
-use prova::observe::FactId;
-use prova::scenario::load::parse_predicate;
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, Plan, load, parse_action, parse_action_with_objects};
-use prova::texts::Lang;
+use prova_scenario::load::parse_predicate;
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, Plan, load, parse_action, parse_action_with_objects};
+use prova_ui_texts::Lang;
 
 struct OverlaySources(Vec<(String, String)>);
 

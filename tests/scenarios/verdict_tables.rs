@@ -17,15 +17,15 @@
 
 use std::sync::Arc;
 
-use prova::api::{Kind, ObjectKey};
-use prova::kernel::SimTime;
-use prova::lab::{
+use prova_api::{Kind, ObjectKey};
+use prova_kernel::SimTime;
+use prova_narration::verdict::{describe_assumption, describe_cause};
+use prova_runner::{
     HostFailure, KubectlProgress, KubectlSession, Run, RunOptions, Timeline, VerdictCause,
 };
-use prova::narration::verdict::{describe_assumption, describe_cause};
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 use crate::common::RepositoryFiles;
 use crate::side_by_side::parallel_map;

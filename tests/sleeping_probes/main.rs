@@ -11,13 +11,13 @@ pub mod size;
 
 use std::sync::Arc;
 
-use prova::api::{Event, Kind};
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions, RunReport};
-use prova::observe::ObjectChange;
-use prova::observe::invalidation_journal::JournalEntry;
-use prova::scenario::source::{InMemorySources, ReadError};
-use prova::scenario::{Overrides, Plan, load};
+use prova_api::{Event, Kind};
+use prova_kernel::SimTime;
+use prova_observe::ObjectChange;
+use prova_observe::invalidation_journal::JournalEntry;
+use prova_runner::{Run, RunOptions, RunReport};
+use prova_scenario::source::{InMemorySources, ReadError};
+use prova_scenario::{Overrides, Plan, load};
 
 struct RunResult {
     run: Run,

@@ -1,6 +1,6 @@
 //! Generates random scenarios with probes of every handler type, and faults that change their results.
 
-use prova::kernel::{Purpose, Slot, Stream};
+use prova_kernel::{Purpose, Slot, Stream};
 use serde_json::{Value, json};
 
 const APPS: usize = 3;

@@ -21,8 +21,6 @@
 
 #[doc(hidden)]
 pub mod addresses;
-#[doc(hidden)]
-pub mod aliases;
 mod built_in_catalog_files;
 mod catalog_entry;
 mod catalog_lookup;
@@ -52,7 +50,3 @@ pub use catalog_lookup::Catalog;
 pub use catalog_rule_types::{Configuration, ImageUserSpec};
 pub use custom_resource_effects::{ActiveCustomResource, CustomResourceEffect};
 pub use parse_catalog_entry::{CatalogEntry, EntryError, EntryErrorKind};
-
-/// The former name of [`commands`].
-#[doc(hidden)]
-pub use commands as shell;

@@ -17,9 +17,6 @@ use crate::kernel::Span;
 
 use super::{Kind, Object, Str, Time, Unstructured};
 
-#[doc(hidden)]
-pub use crate::aliases::certificate_signing_request::*;
-
 /// The signer of kubelet client certificates.
 pub const KUBELET_SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 /// How far a certificate is backdated to tolerate clock skew.

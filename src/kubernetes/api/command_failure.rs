@@ -1,5 +1,7 @@
 //! Why a command failed, independently of the wording of its error message.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use serde_json::Value;
 
 use crate::Str;

@@ -16,9 +16,6 @@ use super::printer_columns::Column;
 use super::quantity::Quantity;
 use super::validation::{self, FieldError};
 
-#[doc(hidden)]
-pub use crate::aliases::horizontal_pod_autoscaler::*;
-
 /// The API version of the core group.
 const CORE: &str = "v1";
 

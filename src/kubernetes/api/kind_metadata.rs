@@ -58,14 +58,11 @@ macro_rules! facts {
             plural: $plural,
             short: &[$($short),*],
             api_version: $version,
-            namespaced: $crate::api::facts::$scope,
+            namespaced: $crate::api::kind_metadata::$scope,
             etcd: concat!("/registry/", $etcd, "/"),
-            counts_generations: $crate::api::facts::$counts,
+            counts_generations: $crate::api::kind_metadata::$counts,
             effect: $crate::api::kind_metadata::KindSupport::$effect,
         }
     };
 }
 pub(super) use facts;
-
-#[doc(hidden)]
-pub use crate::aliases::kind_metadata::*;

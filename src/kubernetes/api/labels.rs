@@ -11,9 +11,6 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::meta::Str;
 use crate::kernel::OrderedMap;
 
-#[doc(hidden)]
-pub use crate::aliases::labels::*;
-
 /// A set of `key: value` pairs, sorted by key; also used for annotations and node selectors.
 ///
 /// An empty set does not allocate, since most objects have no annotations and many have no labels.

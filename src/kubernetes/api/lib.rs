@@ -42,7 +42,6 @@
 extern crate self as api;
 use prova_kernel as kernel;
 
-mod aliases;
 #[expect(missing_docs, reason = "its modules are re-exported as hidden")]
 mod apps;
 #[doc(hidden)]
@@ -95,24 +94,18 @@ pub mod well_known_constants;
 pub use apps::{controller_revision, daemon_set, deployment, replication_controller, stateful_set};
 pub use batch::{cron_job, cron_schedule, job, job_policy, time_zone};
 pub use limits::{limit_range, pod_disruption_budget, priority_class, quota_usage, resource_quota};
-pub use networking::{
-    gateway, ingress, network_policy, service, service_traffic_settings as service_traffic,
-};
+pub use networking::{gateway, ingress, network_policy, service, service_traffic};
 pub use nodes::{
-    declared_features, device_taint_rule, device_taints, dra_resource_claims as resource_claims,
-    node, node_affinity_matching as node_selector,
+    declared_features, device_taint_rule, device_taints, node, node_selector, resource_claims,
 };
 pub use pods::{
-    pod, pod_affinity, pod_env, pod_probes, pod_resize, pod_resources, pod_status, pod_volumes,
-    scheduling_constraints as pod_scheduling, toleration_matching as toleration,
+    pod, pod_affinity, pod_env, pod_probes, pod_resize, pod_resources, pod_scheduling, pod_status,
+    pod_volumes, toleration,
 };
 pub use storage::{
-    csi_storage_capacity as storage_capacity, persistent_volume, persistent_volume_claim,
-    persistent_volume_source as volume_source, storage_class, volume_attachment,
+    persistent_volume, persistent_volume_claim, storage_capacity, storage_class, volume_attachment,
+    volume_source,
 };
-
-#[doc(hidden)]
-pub use crate::aliases::root::*;
 
 pub use borrowed_object_key::KeyRef;
 pub use conditions::{Condition, ConditionStatus, Conditions};

@@ -4,9 +4,6 @@
 
 use std::borrow::Cow;
 
-#[doc(hidden)]
-pub use crate::aliases::name_syntax::*;
-
 /// The maximum length of a DNS label, a label value, or the name part of a label key.
 pub const LABEL_LENGTH_MAX: usize = 63;
 

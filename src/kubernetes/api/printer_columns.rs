@@ -14,9 +14,6 @@ use super::pod::{Container, PodSpec};
 use super::unsimulated_fields::RawFields;
 use crate::kernel::{OrderedSet, Span, StableSort as _};
 
-#[doc(hidden)]
-pub use crate::aliases::printer_columns::*;
-
 /// The placeholder for an unset field that has no default.
 pub(super) const UNSET: &str = "<unset>";
 

@@ -12,9 +12,6 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::meta::Str;
 use crate::kernel::OrderedMap;
 
-#[doc(hidden)]
-pub use crate::aliases::quantity::*;
-
 /// The notation of a quantity.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum QuantityFormat {

@@ -6,9 +6,6 @@ use super::kind_behavior::Describe;
 use super::kind_metadata::{KindMetadata, facts};
 use super::meta::{ObjectMeta, Str};
 
-#[doc(hidden)]
-pub use crate::aliases::service_account::*;
-
 /// The service account of pods that do not specify one.
 pub const DEFAULT_SERVICE_ACCOUNT: Str = arcstr::literal!("default");
 

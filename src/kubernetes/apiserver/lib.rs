@@ -40,7 +40,6 @@ mod actor;
 mod added_events;
 mod admission;
 mod admission_webhook_calls;
-mod aliases;
 mod audit;
 mod auth;
 mod awaiting_authorization_webhook;
@@ -67,9 +66,6 @@ mod write_txn_result;
 
 pub use storage::etcd_keys;
 
-#[doc(hidden)]
-pub use crate::aliases::apiserver::*;
-
 pub use actor::ApiServer;
 pub use admission::{ObservedMutations, PodEdit, injection_requests};
 pub use admission_webhook_calls::WebhookNetwork;
@@ -80,11 +76,5 @@ pub use auth::authorize::WebhookService;
 pub use config::{Config, SETTINGS};
 pub use flag_types::{Cidr, NodePortRange, PluginNames};
 pub use load_balancer::{ApiLoadBalancer, BALANCER_SETTINGS, BalancerConfig};
-pub use storage::bootstrap_objects::bootstrap_objects as first_objects;
+pub use storage::bootstrap_objects::bootstrap_objects;
 pub use storage::encryption_at_rest::{EncryptionConfiguration, EncryptionRule};
-
-/// The former path of these types, kept for compatibility.
-#[doc(hidden)]
-pub mod validation {
-    pub use crate::api::validation::{ErrorType, FieldError};
-}

@@ -27,7 +27,6 @@ use prova_scheduler as scheduler;
 use prova_wire as wire;
 use prova_wire::setting;
 
-mod aliases;
 mod cloud_provider;
 mod cluster_snapshot;
 mod clusterstate;
@@ -61,9 +60,6 @@ use scale_down_actuation::NodeDeletion;
 
 pub use cloud_provider::{NodeGroup, SimulatedCloud};
 pub use config::{Config, SETTINGS};
-
-#[doc(hidden)]
-pub use crate::aliases::autoscaler::*;
 
 /// The autoscaler's service account in `kube-system`.
 /// Source: kubernetes/autoscaler:cluster-autoscaler/cloudprovider/aws/examples.
@@ -213,11 +209,6 @@ impl Autoscaler {
 
     fn arm_scan_timer(&mut self, cx: &mut Cx<'_>) {
         self.scan.arm(cx, self.config.scan_interval, |ticket| AutoscalerIn::Scan(ticket).into());
-    }
-
-    /// When each node became unneeded, by node name.
-    pub const fn unneeded(&self) -> &OrderedMap<Str, SimTime> {
-        &self.unneeded
     }
 
     /// Runs one autoscaling iteration with the node groups reported by the cloud.

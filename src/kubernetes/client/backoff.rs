@@ -69,11 +69,6 @@ impl<K: Ord> BackOff<K> {
         entry.delay
     }
 
-    /// Whether `key` is still in backoff, measured from `event`.
-    pub fn is_in_back_off_since(&self, key: &K, event: SimTime, now: SimTime) -> bool {
-        self.entries.get(key).is_some_and(|entry| entry.holds(self.max, event, now))
-    }
-
     /// Whether `key` is still in backoff at `event`, measured from its last failure.
     pub fn is_in_back_off_since_update(&self, key: &K, event: SimTime) -> bool {
         self.entries.get(key).is_some_and(|entry| {
@@ -176,8 +171,8 @@ mod tests {
         }
         assert_eq!(delays, [10, 20, 40, 80, 160, 300, 300]);
         let last = now.saturating_sub(Span::secs(300));
-        assert!(!back_off.is_in_back_off_since(&"c", last, last + Span::secs(300)));
-        assert!(back_off.is_in_back_off_since(&"c", last, last + Span::secs(299)));
+        assert!(!back_off.is_in_back_off_since_update(&"c", last + Span::secs(300)));
+        assert!(back_off.is_in_back_off_since_update(&"c", last + Span::secs(299)));
         now = last + Span::secs(601);
         assert_eq!(back_off.next("c", now, now), Span::secs(10));
     }

@@ -77,7 +77,6 @@ use prova_api as api;
 use prova_kernel as kernel;
 use prova_wire as wire;
 
-mod aliases;
 mod apiclient;
 mod backoff;
 mod config;
@@ -121,6 +120,3 @@ pub use ratelimit::TokenBucket;
 pub use volume_index::VolumeIndex;
 
 pub use workqueue::{RetryLimit, WorkQueue, requeue_delay};
-
-#[doc(hidden)]
-pub use crate::aliases::client::*;

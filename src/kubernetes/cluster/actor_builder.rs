@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use crate::api::service_account::pod_user_name;
 use crate::api::{Kind, Object, ObjectKey, Str, Taint, TaintEffect, rbac, well_known_constants};
-use crate::apiserver::{ApiLoadBalancer, ApiServer, WebhookNetwork, WebhookService, first_objects};
+use crate::apiserver::{
+    ApiLoadBalancer, ApiServer, WebhookNetwork, WebhookService, bootstrap_objects,
+};
 use crate::client::CandidateHost;
 use crate::controllers::ControllerManager;
 use crate::etcd::{Member, MemberSet};
@@ -93,7 +95,7 @@ pub fn build(spec: &ClusterSpec, seed: u64) -> Result<Sim<Cluster>, BuildError> 
         let is_needed =
             |object: &&Object| !has_bindings || object.meta().name == "kubeadm:cluster-admins";
         let kubeadm = rbac::kubeadm_objects().iter().filter(is_needed).cloned();
-        first_objects(&configs.apiserver).into_iter().chain(kubeadm).collect()
+        bootstrap_objects(&configs.apiserver).into_iter().chain(kubeadm).collect()
     };
     if let Some(snapshot) = &spec.snapshot {
         snapshot.restore_into(&mut cluster, bootstrap());

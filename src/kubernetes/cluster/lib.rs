@@ -51,7 +51,6 @@ use prova_wire::setting;
 mod actor_builder;
 mod actor_directory;
 mod added_events;
-mod aliases;
 mod cloud_provider_wiring;
 mod container_processes;
 mod control_plane_pods;
@@ -88,6 +87,3 @@ pub use spec::{
     CONTAINERD, CRI_O, ClientLocation, ClusterSpec, DEFAULT_ZONE, GroupSpec, HOST_LINK, ImageSpec,
     NodeSpec, OUTSIDE_LINK, OUTSIDE_ZONE, PODS_MAX, TrafficSpec, ZONE_LINK, ZoneLink,
 };
-
-#[doc(hidden)]
-pub use crate::aliases::cluster::*;

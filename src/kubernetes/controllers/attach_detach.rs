@@ -34,9 +34,6 @@ use super::controller_trait::{
 use super::informers::InformerEvent;
 use super::pods_by_pvc::claim_keys;
 
-#[doc(hidden)]
-pub use crate::aliases::attach_detach::*;
-
 /// How long to wait before force-detaching volumes from an unresponsive node.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/attachdetach/attach_detach_controller.go
 /// `ReconcilerMaxWaitForUnmountDuration`.

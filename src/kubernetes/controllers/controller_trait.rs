@@ -76,9 +76,6 @@ use super::volume_binder::VolumeBinderController;
 use super::volume_provisioner::VolumeProvisioner;
 use super::work_queue_runner::{ControllerEntry, Runner};
 
-#[doc(hidden)]
-pub use crate::aliases::reconcile::*;
-
 /// Every controller of the manager, in the order in which they start.
 pub const CONTROLLERS: &[ControllerEntry] = &[
     Runner::<NamespaceController>::ENTRY,
@@ -423,12 +420,6 @@ impl<P> ReconcilePlan<P> {
     pub(crate) fn with_events(mut self, events: Vec<PendingEvent>) -> Self {
         self.events = events;
         self
-    }
-
-    /// The former name of `with_events`.
-    #[doc(hidden)]
-    pub fn saying(self, events: Vec<PendingEvent>) -> Self {
-        self.with_events(events)
     }
 
     /// Sets the reason for this step, if there is one.

@@ -32,9 +32,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::garbage_collector::*;
-
 /// The finalizer for foreground deletion.
 /// Source: kubernetes/apimachinery:pkg/apis/meta/v1/types.go `FinalizerDeleteDependents`.
 pub const FINALIZER_FOREGROUND: Str = arcstr::literal!("foregroundDeletion");

@@ -32,9 +32,6 @@ use super::controller_trait::{
 };
 use super::informers::{Caches, InformerEvent};
 
-#[doc(hidden)]
-pub use crate::aliases::gateway::*;
-
 /// Updates the status of Gateway API objects.
 ///
 /// Soft state: the parsed Gateway API objects are cached in memory.

@@ -24,7 +24,6 @@ use prova_kernel as kernel;
 use prova_wire as wire;
 use prova_wire::setting;
 
-mod aliases;
 mod api_service_availability;
 pub mod attach_detach;
 pub mod certificates;
@@ -73,9 +72,6 @@ pub use work_queues::{enqueue_causes, work_queue_runner};
 pub use ownership::{controller_ref_manager, controller_revisions, expectations, pod_control};
 
 pub use shared_caches::{informers, pod_counts_by_owner, pods_by_pvc};
-
-#[doc(hidden)]
-pub use crate::aliases::root::*;
 
 use crate::wire::api::{ApiCall, Status, StatusReason, VerbAndSubresource};
 

@@ -17,9 +17,6 @@ use super::config::Config;
 use super::controller_trait::{Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::longhorn_pod_labels::*;
-
 /// The servers in a manager pod. Each has a label and a Service.
 const SERVERS: [&str; 3] = ["admission-webhook", "conversion-webhook", "recovery-backend"];
 

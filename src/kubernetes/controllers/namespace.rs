@@ -11,8 +11,7 @@
 //! Source: kubernetes/kubernetes:pkg/controller/namespace/{namespace_controller.go,
 //! deletion/namespaced_resources_deleter.go}.
 
-#[doc(hidden)]
-pub use crate::api::small_core_kinds::FINALIZER_KUBERNETES;
+use crate::api::small_core_kinds::FINALIZER_KUBERNETES;
 use crate::api::{Condition, Kind, Namespace, Object, ObjectKey, Str, Time};
 use crate::client::RetryLimit;
 use crate::kernel::{OrderedMap, Span};
@@ -27,9 +26,6 @@ use super::controller_trait::{
     response_object,
 };
 use super::informers::InformerEvent;
-
-#[doc(hidden)]
-pub use crate::aliases::namespace::*;
 
 /// The delay before cleanup starts, so that every API server has observed the deletion.
 /// Source: kubernetes/kubernetes:pkg/controller/namespace/namespace_controller.go

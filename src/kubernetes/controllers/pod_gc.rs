@@ -20,9 +20,6 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::pod_gc::*;
-
 /// The interval between collections.
 /// Source: kubernetes/kubernetes:pkg/controller/podgc/gc_controller.go `gcCheckPeriod`.
 pub const GC_CHECK_PERIOD: Span = Span::secs(20);

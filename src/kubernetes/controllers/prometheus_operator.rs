@@ -24,10 +24,7 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-pub use stateful_set::{stateful_set, stateful_set_key as set_of, unknown_fields};
-
-#[doc(hidden)]
-pub use crate::aliases::prometheus_operator::*;
+pub use stateful_set::{stateful_set, stateful_set_key, unknown_fields};
 
 /// The operator container, if `object` is the operator's Deployment.
 pub fn operator_container(object: &Object) -> Option<&Container> {

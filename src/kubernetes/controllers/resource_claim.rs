@@ -22,9 +22,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::resource_claim::*;
-
 /// The maximum length of a name before its five-character random suffix.
 const MAX_NAME_PREFIX: usize = 57;
 

@@ -13,9 +13,6 @@ use super::config::Config;
 use super::controller_trait::{CallResult, Controller, ControllerView, QueueHandle, ReconcilePlan};
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::controllers_root_ca_publisher::*;
-
 /// The name of the ConfigMap.
 /// Source: same file, `RootCACertConfigMapName`.
 pub const ROOT_CA: Str = arcstr::literal!("kube-root-ca.crt");

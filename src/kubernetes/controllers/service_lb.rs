@@ -24,9 +24,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::service_lb::*;
-
 /// Blocks deletion of a Service until its load balancer is deleted.
 /// Source: kubernetes/cloud-provider:service/helpers/helper.go `LoadBalancerCleanupFinalizer`.
 const FINALIZER: Str = arcstr::literal!("service.kubernetes.io/load-balancer-cleanup");

@@ -35,9 +35,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::taint_eviction::*;
-
 /// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/tainteviction/taint_eviction.go
 /// `UpdateWorkerSize`.

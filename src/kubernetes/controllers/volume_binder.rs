@@ -37,9 +37,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::volume_binder::*;
-
 /// The default resync period for unbound claims.
 /// Source: kubernetes/kubernetes:pkg/controller/volume/persistentvolume/config/v1alpha1/defaults.go
 /// `PVClaimBinderSyncPeriod`.

@@ -39,9 +39,6 @@ use super::controller_trait::{
 };
 use super::informers::InformerEvent;
 
-#[doc(hidden)]
-pub use crate::aliases::volume_provisioner::*;
-
 /// How long it takes to create or delete a volume.
 ///
 /// Simplified: a typical duration for a cloud disk or a local-path helper pod.

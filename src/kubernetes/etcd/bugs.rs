@@ -10,7 +10,7 @@ use crate::wire::setting_values::OptionalSettingValue;
 #[non_exhaustive]
 pub enum EtcdBug {
     /// A bug in the Raft node.
-    Raft(raft::InjectedRaftBug),
+    Raft(raft::Bug),
     /// A follower acknowledges entries before they are synced to disk.
     AckBeforeFsync,
     /// The applied index is saved later than the data, so a restart applies entries again.
@@ -42,7 +42,7 @@ impl EtcdBug {
 
     /// All bugs, Raft bugs first.
     pub fn all() -> impl Iterator<Item = EtcdBug> {
-        raft::InjectedRaftBug::ALL.into_iter().map(EtcdBug::Raft).chain(Self::MEMBER_BUGS)
+        raft::Bug::ALL.into_iter().map(EtcdBug::Raft).chain(Self::MEMBER_BUGS)
     }
 
     /// Returns the bug's name, as used in the `etcd.bug` setting and the `--bug` flag.

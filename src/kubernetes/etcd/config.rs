@@ -34,10 +34,6 @@ pub struct EtcdConfig {
     ///
     /// Source: etcd-io/etcd:server/embed/config.go, `InitialElectionTickAdvance`.
     pub initial_election_tick_advance: bool,
-    /// This setting has no effect, because a member that is starting up always blocks client requests until
-    /// it has joined the cluster.
-    #[doc(hidden)]
-    pub wait_cluster_ready_timeout: Span,
     /// The retry interval of an unconfirmed linearizable read. Default: 500 ms.
     ///
     /// Source: etcd-io/etcd:server/etcdserver/read/read.go, `readIndexRetryTime`.
@@ -111,7 +107,6 @@ impl Default for EtcdConfig {
             pre_vote: true,
             check_quorum: true,
             initial_election_tick_advance: true,
-            wait_cluster_ready_timeout: Span::secs(5),
             read_index_retry: Span::millis(500),
             snapshot_count: 10_000,
             snapshot_catch_up_entries: 5_000,

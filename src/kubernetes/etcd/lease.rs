@@ -217,7 +217,8 @@ impl Lessor {
     }
 
     /// Returns the earliest time at which [`take_expired`](Self::take_expired) will return a lease.
-    pub fn next_expiry(&self) -> Option<SimTime> {
+    #[cfg(test)]
+    fn next_expiry(&self) -> Option<SimTime> {
         self.expiry_queue.first().map(|(at, _)| *at)
     }
 

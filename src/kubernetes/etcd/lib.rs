@@ -20,7 +20,6 @@ use prova_raft as raft;
 use prova_wire as wire;
 use prova_wire::setting;
 
-mod aliases;
 mod bugs;
 mod clock;
 mod config;
@@ -34,9 +33,6 @@ pub mod request_routing;
 pub mod request_validation;
 pub mod store;
 pub mod watch;
-
-#[doc(hidden)]
-pub use crate::aliases::etcd::*;
 
 pub use bugs::EtcdBug;
 pub use config::{EtcdConfig, RaftSettings, SETTINGS};

@@ -311,7 +311,7 @@ impl Member {
                 let out = self.watch_hub.report_progress(&self.store);
                 send_watch_responses(cx, &mut self.watch_hub, out);
             }
-            EtcdTimer::ServeAnyway | EtcdTimer::Deadline => {}
+            EtcdTimer::Deadline => {}
             EtcdTimer::Trial => self.on_trial_timer(cx),
             EtcdTimer::LinkHeartbeat => self.send_link_heartbeats(cx, false),
             EtcdTimer::PeersConnected => self.advance_election_ticks_if_connected(cx),

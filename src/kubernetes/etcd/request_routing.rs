@@ -11,9 +11,6 @@ use crate::wire::etcd::{
     LeaseKeepAliveResponse, Mutation, NO_LEASE, ResponseHeader,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::etcd_request_routing::*;
-
 /// How a member handles a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RequestRoute {

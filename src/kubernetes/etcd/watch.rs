@@ -20,9 +20,6 @@ use crate::wire::etcd::{
     WatchCreateRequest, WatchId, WatchResponse,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::etcd_watch::*;
-
 /// The maximum number of revisions per catch-up response.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/watcher_group.go, `watchBatchMaxRevs`.

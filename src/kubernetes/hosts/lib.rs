@@ -16,7 +16,6 @@ use prova_kernel as kernel;
 use prova_wire as wire;
 
 mod administrator_activity;
-mod aliases;
 mod docker;
 mod manual_deployment_config;
 mod manual_repair_actor;
@@ -37,9 +36,6 @@ pub use administrator_activity::{
 use docker::Docker;
 pub use manual_deployment_config::{ManualContainer, ManualDeployment, RestartScript};
 use manual_repair_actor::Administrator;
-
-#[doc(hidden)]
-pub use crate::aliases::hosts::*;
 
 /// The actors that exist only in a manual deployment.
 #[derive(Clone, Debug)]

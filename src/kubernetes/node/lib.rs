@@ -13,7 +13,6 @@ use prova_kernel as kernel;
 use prova_wire as wire;
 use prova_wire::setting;
 
-mod aliases;
 pub mod kubelet;
 pub mod proxy;
 pub mod runtime;

@@ -5,7 +5,7 @@
 /// A deliberate bug that can be enabled in a node; see [`Options::bug`](super::Options::bug).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
-pub enum InjectedRaftBug {
+pub enum Bug {
     /// A leader commits an entry of an earlier term by counting its replicas (paper, figure 8).
     CommitOldTerm,
     /// The vote is left out of the hard state on disk, so a restarted member votes again.
@@ -31,9 +31,9 @@ pub enum InjectedRaftBug {
     ReusedReadContext,
 }
 
-impl InjectedRaftBug {
+impl Bug {
     /// All injectable bugs.
-    pub const ALL: [InjectedRaftBug; 11] = [
+    pub const ALL: [Bug; 11] = [
         Self::CommitOldTerm,
         Self::VoteNotPersisted,
         Self::NoLogCheck,

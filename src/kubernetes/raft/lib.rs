@@ -26,7 +26,7 @@
 //!   Otherwise a crash could let it be elected twice in one term, with two different entries at one index.
 //!
 //! Membership changes are single or joint ([`ConfChange`]), and learners are supported. [`Options`] selects
-//! lease reads, the election timeout range and a [`InjectedRaftBug`]. On a protocol violation, a node stops instead of
+//! lease reads, the election timeout range and a [`Bug`]. On a protocol violation, a node stops instead of
 //! panicking ([`Node::failure`]).
 //!
 //! Simplified: writes may overlap and finish late, but they finish in order, and are acknowledged
@@ -39,7 +39,6 @@
 
 #![warn(missing_docs)]
 
-mod aliases;
 mod bugs;
 mod conf_change;
 mod config;
@@ -54,7 +53,7 @@ mod quorum;
 mod ready;
 mod vote_decision;
 
-pub use bugs::InjectedRaftBug;
+pub use bugs::Bug;
 pub use conf_change::{ConfChange, ConfChangeTransition, MembershipChange};
 pub use config::{
     Config, ELECTION_TICK, HEARTBEAT_TICK, MAX_INFLIGHT_MSGS, MAX_SIZE_PER_MSG,
@@ -62,7 +61,7 @@ pub use config::{
 };
 pub use follower_progress::{Progress, ProgressState};
 pub use log_value_types::{
-    Bytes, Entries, Entry, HardState, Index, LogCommand, NodeId, Payload, Position, Snapshot, Term,
+    Bytes, Data, Entries, Entry, HardState, Index, NodeId, Payload, Position, Snapshot, Term,
 };
 pub use message::{Message, MessageBody, ReadContext, VoteKind};
 #[doc(hidden)]
@@ -74,6 +73,3 @@ pub use quorum::{Tally, VoterSet, Votes};
 pub use ready::{NodeStateChange, ReadState, Ready, Role, Write, WriteNumber};
 #[doc(hidden)]
 pub use vote_decision::{VoteDecision, VoteRefusal};
-
-#[doc(hidden)]
-pub use crate::aliases::raft::*;

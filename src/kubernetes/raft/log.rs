@@ -16,7 +16,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::log_value_types::{
-    Bytes, Entries, Entry, Index, LogCommand, Payload, Position, Snapshot, Term,
+    Bytes, Data, Entries, Entry, Index, Payload, Position, Snapshot, Term,
 };
 use super::quorum::VoterSet;
 
@@ -51,7 +51,7 @@ pub(super) struct AppendOutcome {
     pub(super) first_new: Option<Index>,
 }
 
-impl<D: LogCommand, S: Clone> RaftLog<D, S> {
+impl<D: Data, S: Clone> RaftLog<D, S> {
     /// Rebuilds the log from the persisted snapshot and entries. Both may be empty for a new member.
     ///
     /// Errors: a message if the entries are not consecutive or end before the commit index.

@@ -33,7 +33,7 @@ pub type Bytes = u64;
 ///
 /// Commands are opaque to the node, which only needs their size for flow control. Clones should be cheap, so
 /// real users wrap the command in an `Arc`.
-pub trait LogCommand: Clone {
+pub trait Data: Clone {
     /// The encoded size in bytes.
     fn size(&self) -> Bytes;
 
@@ -55,7 +55,7 @@ pub trait LogCommand: Clone {
     }
 }
 
-impl<T: LogCommand> LogCommand for Arc<T> {
+impl<T: Data> Data for Arc<T> {
     fn size(&self) -> Bytes {
         self.as_ref().size()
     }
@@ -73,13 +73,13 @@ impl<T: LogCommand> LogCommand for Arc<T> {
     }
 }
 
-impl LogCommand for String {
+impl Data for String {
     fn size(&self) -> Bytes {
         Bytes::try_from(self.len()).unwrap_or(Bytes::MAX)
     }
 }
 
-impl LogCommand for u64 {
+impl Data for u64 {
     fn size(&self) -> Bytes {
         8
     }
@@ -99,7 +99,7 @@ pub struct Position {
 
 /// The content of one entry.
 ///
-/// A membership change is a command like any other; see [`LogCommand::changes_members`].
+/// A membership change is a command like any other; see [`Data::changes_members`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Payload<D> {
     /// The no-op that a new leader appends in order to commit entries of earlier terms.
@@ -119,7 +119,7 @@ pub struct Entry<D> {
     pub payload: Payload<D>,
 }
 
-impl<D: LogCommand> Entry<D> {
+impl<D: Data> Entry<D> {
     /// The payload size in bytes; 0 for an empty entry.
     pub fn size(&self) -> Bytes {
         match &self.payload {

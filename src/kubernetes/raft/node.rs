@@ -17,7 +17,7 @@ mod state_accessors;
 
 use super::config::Config;
 use super::log::RaftLog;
-use super::log_value_types::{Index, LogCommand, NodeId, Payload, Term};
+use super::log_value_types::{Data, Index, NodeId, Payload, Term};
 use super::message::{Message, MessageBody, VoteKind};
 use super::options::{ElectionTimerResetPolicy, Options};
 use super::persistent_state::Storage;
@@ -118,7 +118,7 @@ pub enum ProposalDropped {
     UncommittedLimit,
 }
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Starts a member from its storage. Empty storage creates a new member.
     ///
     /// Errors: a message if the configuration or the stored state is invalid.

@@ -1,6 +1,6 @@
 //! Optional Raft node behavior: read mode, election timeout range, leader removal and injected bugs.
 
-use super::bugs::InjectedRaftBug;
+use super::bugs::Bug;
 use super::config::Config;
 
 /// How a leader confirms its leadership before serving a read.
@@ -57,7 +57,7 @@ pub struct Options {
     /// Source: etcd-io/raft:raft.go `Config.DisableConfChangeValidation`.
     pub validate_conf_changes: bool,
     /// The deliberate bug to enable. Default: none.
-    pub bug: Option<InjectedRaftBug>,
+    pub bug: Option<Bug>,
 }
 
 impl Default for Options {

@@ -6,12 +6,9 @@
 
 use std::sync::Arc;
 
-use crate::api::{Labels, Node, ObjectKey, Pod, Taint};
+use crate::api::{Labels, Node, ObjectKey, Pod};
 
 use super::node_info::PodInfo;
-
-#[doc(hidden)]
-pub use crate::aliases::scheduler_cluster_events::*;
 
 /// A change in the cluster that may trigger a requeue.
 #[derive(Clone, Debug)]
@@ -57,9 +54,4 @@ impl ClusterEvent {
 
 pub fn node_labels(node: &Node) -> &Labels {
     &node.metadata.labels
-}
-
-/// The taints that prevent scheduling on a node.
-pub fn blocking_taints(node: &Node) -> impl Iterator<Item = &Taint> {
-    node.spec.taints.iter().filter(|taint| taint.effect.forbids_placing())
 }

@@ -350,16 +350,6 @@ impl Snapshot {
         self.pods.get(&uid).map(|placed| &placed.info)
     }
 
-    /// The assigned pods with required anti-affinity.
-    pub fn keeping_away(&self) -> Vec<Uid> {
-        self.with_anti_affinity.iter().copied().collect()
-    }
-
-    /// The assigned pods with affinity terms that affect scoring.
-    pub fn with_likings(&self) -> Vec<Uid> {
-        self.with_scored_affinity.iter().copied().collect()
-    }
-
     /// The pod's node, if that node exists.
     pub fn present_node_of(&self, uid: Uid) -> Option<NodeId> {
         let node = self.pods.get(&uid)?.node;

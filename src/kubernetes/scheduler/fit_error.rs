@@ -11,9 +11,6 @@ use crate::wire::decision_reasons::{NodeRejection, RejectionCause};
 
 use super::framework::PluginId;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_fit_error::*;
-
 /// The reason why a plugin rejects a node. Formatted lazily, since 5,000 rejections usually share two or
 /// three messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -29,9 +29,6 @@ use super::plugins::volume_binding::VolumeBinding;
 use super::plugins::volume_restrictions::VolumeRestrictions;
 use super::plugins::volume_zone::VolumeZone;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_framework::*;
-
 /// The highest score of a node after normalising.
 pub const MAX_NODE_SCORE: i64 = 100;
 

@@ -8,9 +8,6 @@ use crate::client::InformerUpdate;
 use crate::kernel::{OrderedMap, OrderedSet};
 use crate::wire::api::WatchChange;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_lazy_watch_cache::*;
-
 /// The cached objects of the lazily watched kinds.
 #[derive(Clone, Debug, Default)]
 pub struct LazyWatchCache {

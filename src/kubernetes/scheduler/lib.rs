@@ -29,7 +29,6 @@ use prova_wire::setting;
 mod actor;
 #[cfg(test)]
 mod actor_tests;
-mod aliases;
 mod binding_cycle;
 pub mod cluster_events;
 pub mod cluster_snapshot;
@@ -60,9 +59,6 @@ pub mod zone_round_robin;
 pub use indexes::{
     default_spread_selectors, image_index, spread_count_index, topology_interning, volume_binder,
 };
-
-#[doc(hidden)]
-pub use crate::aliases::scheduler::*;
 
 pub use actor::Scheduler;
 pub use config::{Config, SETTINGS};

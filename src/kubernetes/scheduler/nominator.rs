@@ -12,9 +12,6 @@ use super::cluster_snapshot::Snapshot;
 use super::node_info::{NodeId, PodInfo};
 use super::plugins::inter_pod_affinity::{has_required_anti_affinity, has_scored_affinity};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_nominator::*;
-
 /// The pods with a nominated node.
 #[derive(Clone, Debug, Default)]
 pub struct Nominator(OrderedMap<Uid, (Arc<PodInfo>, NodeId)>);

@@ -1,7 +1,5 @@
 //! The types of the plugin registry: entries, extension points and sets of plugins.
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugin_list::*;
 pub use crate::plugins::registry::{PLUGINS, PluginId};
 
 /// An extension point of the scheduling framework.

@@ -16,9 +16,6 @@ use super::cluster_snapshot::Snapshot;
 use super::framework::{FilterStates, Profile};
 use super::node_info::{NodeId, NodeInfo, PodInfo};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_preemption::*;
-
 /// The minimum number of preemption candidates to find, as a percentage of the nodes.
 /// Source: pkg/scheduler/apis/config/v1/defaults.go, `MinCandidateNodesPercentage`.
 pub const MIN_CANDIDATE_NODES_PERCENTAGE: usize = 10;

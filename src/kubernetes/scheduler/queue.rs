@@ -19,9 +19,6 @@ use super::framework::{PluginSet, Profile};
 use super::node_info::PodInfo;
 use super::plugins::priority_sort::{SortKey, sort_key};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_queue::*;
-
 mod preemption_gate;
 
 /// Source: kubernetes/kubernetes:pkg/scheduler/apis/config/v1/defaults.go.

@@ -15,9 +15,6 @@ use super::node_info::{NodeId, PodInfo};
 use super::plugin_result_cache::PluginResultCache;
 use super::preemption::pod_fits_node;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_scheduling_cycle::*;
-
 /// The minimum number of feasible nodes to find.
 /// Source: kubernetes/kubernetes:pkg/scheduler/schedule_one.go `minFeasibleNodesToFind`.
 pub const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;

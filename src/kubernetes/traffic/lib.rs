@@ -9,7 +9,6 @@ use prova_kernel as kernel;
 use prova_wire as wire;
 use prova_wire::setting;
 
-mod aliases;
 mod config;
 mod node_load_balancer;
 mod request_stats;
@@ -32,9 +31,6 @@ use crate::wire::traffic_client_messages::{RateCurve, TrafficIn, TrafficTimer};
 pub use config::{Config, SETTINGS};
 use node_load_balancer::NodeLoadBalancer;
 pub use request_stats::ClientRequestStats;
-
-#[doc(hidden)]
-pub use crate::aliases::traffic::*;
 
 /// The random stream for request arrivals.
 const ARRIVALS: Purpose = Purpose::named("arrivals");

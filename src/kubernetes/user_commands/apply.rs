@@ -265,13 +265,27 @@ fn compute_merge_patch(from: &Value, to: &Value) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::three_way_merge::MergeStrategy;
     use super::*;
     use serde_json::json;
 
+    /// Applies the `spec` of an object, and checks the patch.
+    fn assert_patch((api_version, kind): (&str, &str), parts: [Value; 3], want: Option<Value>) {
+        let nest = |part: Value| json!({"spec": part});
+        let [live, last, now] = parts.map(nest);
+        let next = merge(Schema::built_in(api_version, kind).as_ref(), &last, &now, &live).unwrap();
+        assert_eq!(compute_merge_patch(&live, &next), want.map(nest));
+    }
+
     fn assert_merge_patch(live: Value, last: Value, now: Value, want: Option<Value>) {
-        let next = MergeStrategy::TYPED.merged(&live, &last, &now);
-        assert_eq!(compute_merge_patch(&live, &next), want);
+        assert_patch(("apps/v1", "Deployment"), [live, last, now], want);
+    }
+
+    fn assert_pod_patch(live: Value, last: Value, now: Value, want: Option<Value>) {
+        assert_patch(("v1", "Pod"), [live, last, now], want);
+    }
+
+    fn assert_service_patch(live: Value, last: Value, now: Value, want: Option<Value>) {
+        assert_patch(("v1", "Service"), [live, last, now], want);
     }
 
     #[test]
@@ -342,7 +356,7 @@ mod tests {
             json!({"strategy": {"type": "RollingUpdate"}}),
             Some(json!({"strategy": {"rollingUpdate": null}})),
         );
-        assert_merge_patch(
+        assert_pod_patch(
             json!({"volumes": [{"name": "v", "emptyDir": {}}]}),
             json!({}),
             json!({"volumes": [{"name": "v", "configMap": {"name": "m"}}]}),
@@ -354,8 +368,8 @@ mod tests {
     fn server_defaulted_port_fields_are_kept() {
         let port = json!({"port": 80, "protocol": "TCP", "nodePort": 30080});
         let (last, now) = (json!({"ports": [{"port": 80}]}), json!({"ports": [{"port": 80}]}));
-        assert_merge_patch(json!({"ports": [port]}), last.clone(), now, None);
-        assert_merge_patch(
+        assert_service_patch(json!({"ports": [port]}), last.clone(), now, None);
+        assert_service_patch(
             json!({"ports": [port]}),
             last,
             json!({"ports": [{"port": 8080}]}),
@@ -365,7 +379,7 @@ mod tests {
 
     #[test]
     fn containers_are_merged_by_name() {
-        assert_merge_patch(
+        assert_pod_patch(
             json!({"containers": [{"name": "a", "image": "1", "tty": true}, {"name": "sidecar"}, {"name": "old"}]}),
             json!({"containers": [{"name": "a", "image": "1"}, {"name": "old"}]}),
             json!({"containers": [{"name": "a", "image": "2"}]}),

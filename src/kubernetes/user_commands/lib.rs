@@ -10,7 +10,6 @@
 //! | `command_state_machines` | the state machine of each command |
 //! | `apply` `drain` | `kubectl apply` and `kubectl drain` |
 //! | `edits` | `set image`, `rollout`, `create job`, `taint` and `label`, using the built-in kubectl's logic |
-//! | `three_way_merge` | the public entry point to the merge of `kubectl apply` |
 //! | `etcdctl` | direct requests to etcd |
 //! | `etcd_load` | the etcd load generator |
 //! | `list_flood` | a client that floods the API server with list requests |
@@ -20,7 +19,6 @@ use prova_client as client;
 use prova_kernel as kernel;
 use prova_wire as wire;
 
-mod aliases;
 mod apply;
 mod command_state_machines;
 mod drain;
@@ -28,10 +26,7 @@ mod edits;
 mod etcd_load;
 mod etcdctl;
 mod list_flood;
-pub mod three_way_merge;
 
-#[doc(hidden)]
-pub use crate::aliases::user_commands::*;
 #[doc(hidden)]
 pub use etcdctl::{CLUSTER_ID, EtcdctlLog, EtcdctlOutput, format_alarm};
 
@@ -156,11 +151,6 @@ impl UserCommands {
         {
             cx.note(|| StepReport::AcceptedWrite { command: job.start, call }.into());
         }
-    }
-
-    /// Handles an etcd reply to a command that has a single endpoint.
-    pub fn hear_etcd(&mut self, cx: &mut Cx<'_>, reply: EtcdReply) {
-        self.handle_member_reply(cx, Slot::OUTSIDE, reply);
     }
 
     pub fn handle_member_reply(&mut self, cx: &mut Cx<'_>, from: Slot, reply: EtcdReply) {

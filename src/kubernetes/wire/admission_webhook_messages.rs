@@ -10,9 +10,6 @@ use prova_api::Str;
 use super::cri::ContainerId;
 use super::node_machine_messages::TargetEndpoint;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_admission_webhook_messages::*;
-
 /// The default webhook latency.
 ///
 /// Simplified: assumes an in-cluster webhook that inspects a single object.

@@ -21,9 +21,6 @@ pub use super::api_reply::{
 };
 pub use super::status_errors::{Status, StatusReason};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_api::*;
-
 /// A client-assigned request ID, unique per client.
 pub type CallId = u64;
 

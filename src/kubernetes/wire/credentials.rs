@@ -8,9 +8,6 @@ use std::fmt;
 use crate::kernel::{SimTime, Span};
 use prova_api::{ObjectKey, Str, Uid};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_credentials::*;
-
 /// The name of the cluster's certificate authority, as in kubeadm.
 pub const CLUSTER_CA: Str = arcstr::literal!("kubernetes");
 

@@ -7,9 +7,6 @@ use prova_api::{Kind, Object, ObjectKey};
 
 use super::etcd::{KeyValue, Revision};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_etcd_restore_losses::*;
-
 /// An etcd cluster restored from a snapshot.
 #[derive(Clone, Debug)]
 pub struct EtcdRestoreReport {

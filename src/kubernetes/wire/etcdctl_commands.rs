@@ -13,9 +13,6 @@ use crate::kernel::Span;
 
 use arguments::{Error, UnconsumedFlags, parse_lease_id};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_etcdctl_commands::*;
-
 /// The placeholder ID for `$lease`, the most recently granted lease. The placeholders for `$lease1` (the
 /// first lease), `$lease2` and so on count down from this value.
 pub const LAST_LEASE: LeaseId = -1;

@@ -41,7 +41,6 @@ use prova_raft as raft;
 #[doc(hidden)]
 pub mod additions;
 pub mod admission_webhook_messages;
-mod aliases;
 pub mod api;
 pub mod audit_event;
 #[doc(hidden)]
@@ -93,19 +92,8 @@ pub use inboxes::{
     node_machine_messages, scheduler_messages, traffic_client_messages,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::wire::*;
-
 pub use msg::Msg;
 pub use observer_notes::{FaultEffect, Note};
 
 /// The kernel's handler context, specialized to these message and note types.
 pub type Cx<'a> = crate::kernel::Cx<'a, Msg, Note>;
-
-/// The former name of [`kubectl_messages`].
-#[doc(hidden)]
-pub mod operator {
-    #[doc(hidden)]
-    pub use self::KubectlCommand as Command;
-    pub use super::kubectl_messages::{KubectlCommand, KubectlIn as OperatorIn};
-}

@@ -20,9 +20,6 @@ use super::request_hop::ConnectionHop;
 
 pub use crate::raft::{ElectionVictory, VoteDecision, VoteKind, VoteRefusal};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_observer_notes::*;
-
 /// An event that a component reports to the simulation's observers.
 #[derive(Clone, Debug)]
 pub enum Note {

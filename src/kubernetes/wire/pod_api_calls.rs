@@ -8,9 +8,6 @@ use prova_api::Str;
 use super::api::ApiCall;
 use super::cri::ContainerId;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_pod_api_calls::*;
-
 /// The user name of the cluster's CoreDNS.
 /// Source: kubernetes/kubernetes:cmd/kubeadm/app/phases/addons/dns/manifests.go.
 pub const COREDNS_USER: &str = "system:serviceaccount:kube-system:coredns";

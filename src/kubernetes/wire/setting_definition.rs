@@ -6,9 +6,6 @@
 
 use crate::kernel::Span;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_setting_definition::*;
-
 /// An overridable default of the configuration `C`.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting<C: 'static> {

@@ -7,9 +7,6 @@ use prova_api::{Str, Uid};
 
 use super::cri::ContainerIndex;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_stats_summary::*;
-
 /// A node's capacity and resource usage.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct NodeStats {

@@ -1,8 +1,5 @@
 //! Texts of lessons and exercises.
 
-#[doc(hidden)]
-pub use crate::aliases::course::*;
-
 crate::texts! {
     /// Messages for learners and exercise authors.
     pub enum CourseMessage {
@@ -30,10 +27,6 @@ crate::texts! {
         SeedFails { tr: "çözüm {seed} numaralı tohumda geçmiyor", en: "the solution fails on seed {seed}" },
         DifficultyGone { tr: "çözüm, adımları silinince de geçiyor; `keep` ya da bir denetim ekleyin", en: "the solution passes without its steps, too; add `keep` or a check" },
         NoNote { tr: "{sample} dosyası {name} adlı yanılgının notunu göstermiyor", en: "{sample} does not trigger the note of misconception {name}" },
-        NoVariants { tr: "kıl payı yanlış bir çözüm (almost) ile ikinci bir doğru çözüm (also_right) gerekli", en: "a near-miss (almost) and another good solution (also_right) are needed" },
-        AlmostPasses { tr: "çözümde “{from}” yerine “{to}” yazılınca geçmemeliydi, ama geçiyor", en: "the solution with “{to}” for “{from}” must fail, and passes" },
-        AlsoRightFails { tr: "çözümde “{from}” yerine “{to}” yazılınca da geçmeliydi: {why}", en: "the solution with “{to}” for “{from}” must pass, too: {why}" },
-        NoVariant { tr: "çözümde “{from}” yerine “{to}” denenemedi: {why}", en: "the solution with “{to}” for “{from}” cannot be tried: {why}" },
         ChangesNothing { tr: "solution.ron içinde bu metin geçmiyor", en: "solution.ron has no such words" },
         Lax { tr: "{name} sorusunda yanılma payı, yanıtın kendisi kadar büyük", en: "the tolerance of question {name} is as large as its answer" },
         OnlyFewer { tr: "adımlar yalnızca silinebilir; adım eklenemez ya da değiştirilemez", en: "steps may only be deleted: none is added, none is changed" },
@@ -49,14 +42,11 @@ crate::texts! {
         Minutes { tr: "{minutes} dk", en: "{minutes} min" },
         Head { tr: "{id} · {title} ({minutes} dk)", en: "{id} · {title} ({minutes} min)" },
         Edit { tr: "dosyanız: {file}", en: "your file: {file}" },
-        NotPassed { tr: "{id}: {held}/{all} tuttu", en: "{id}: {held}/{all} held" },
         Passed { tr: "{id}: geçti", en: "{id}: passed" },
         PassedSeeds { tr: "{id}: geçti ({passed}/{all} deneme)", en: "{id}: passed ({passed}/{all} seed(s))" },
-        BrokenSeed { tr: "{seed} numaralı tohumda tutmadı ({passed}/{all} deneme geçti); şansa bağlı olmayan bir çözüm arayın", en: "it breaks on seed {seed} ({passed}/{all} seed(s) passed); look for a solution that needs no luck" },
         Seen { tr: "olan    : {at} anında {seen}", en: "seen    : at {at}: {seen}" },
         SeenPlain { tr: "olan    : {seen}", en: "seen    : {seen}" },
         About { tr: "nesne   : {object}", en: "object  : {object}" },
-        Cause { tr: "neden   : {at} anında {cause}", en: "cause   : at {at}: {cause}" },
         Note { tr: "not     : {note}", en: "note    : {note}" },
         Hint { tr: "ipucu {rung}/{all}: {hint}", en: "hint {rung}/{all}: {hint}" },
         HintHow { tr: "ipucu için: prova learn {shell_id} --hint", en: "for a hint: prova learn {shell_id} --hint" },

@@ -46,7 +46,6 @@ crate::texts! {
         Leaderless { tr: "Sonuç: etcd'nin hiçbir güvenlik özelliği bozulmadı, ama koşu bittiğinde lideri yok (beklenti yazılmamış)", en: "Verdict: no safety property of etcd broke, but it has no leader at the end (no expectations were written)" },
         CommandsFailed { tr: "Sonuç: {count} komut başarısız oldu", en: "Verdict: {count} command(s) failed" },
         Header { tr: "yalnızca etcd · {etcd} üye · tohum {seed}", en: "etcd alone · {etcd} member(s) · seed {seed}" },
-        Started { tr: "etcd başladı: {etcd} üye", en: "etcd has started with {etcd} member(s)" },
         NoView { tr: "Bu kümede yalnızca etcd var; {view} görünümünde gösterilecek bir şey yok. Raft görünümüne bakın.", en: "This cluster is etcd alone, so the view {view} has nothing to show. See the Raft view." },
         Holds { tr: "`{property}` özelliği geçerli", en: "the property `{property}` holds" },
         AllHold { tr: "etcd'nin bütün özellikleri geçerli", en: "all properties of etcd hold" },

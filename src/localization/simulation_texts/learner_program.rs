@@ -1,8 +1,5 @@
 //! Localized messages about a learner's own program when it is used in a simulation run.
 
-#[doc(hidden)]
-pub use crate::aliases::learner_program::*;
-
 crate::texts! {
     /// Messages about the learner's program.
     pub enum LearnerProgramMessage {

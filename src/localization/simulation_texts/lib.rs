@@ -8,7 +8,6 @@
 //! Each step or fault defines its messages in its own file (`prova_scenario::steps`). The same tests cover
 //! them.
 
-mod aliases;
 pub mod argument;
 #[doc(hidden)]
 pub mod autoscaling;
@@ -37,8 +36,6 @@ pub mod version_compatibility;
 pub mod waits;
 mod word_wrap;
 
-#[doc(hidden)]
-pub use crate::aliases::texts::*;
 #[doc(hidden)]
 pub use word_wrap::{WordWrapper, wrap_words};
 

@@ -3,9 +3,6 @@
 //! Names are never inflected: the Turkish suffix goes on the noun after the placeholder (`{pod} adlı pod`,
 //! `{node} düğümünde`). Kubernetes terms are not translated.
 
-#[doc(hidden)]
-pub use crate::aliases::narration::*;
-
 crate::texts! {
     /// The names of fault targets. Each fault's description is in its own file.
     pub enum FaultTargetText {
@@ -51,11 +48,6 @@ crate::texts! {
     /// Messages for all other events.
     pub enum NarrationMessage {
         Bookmark { tr: "yer imi: {name}", en: "bookmark: {name}" },
-        Booted {
-            tr: "küme ayakta: {planes} kontrol düzlemi düğümü, {etcd} etcd üyesi, {nodes} işçi düğüm",
-            en: "the cluster is up: {planes} control plane machine(s), {etcd} etcd member(s), {nodes} worker node(s)",
-        },
-        NodesReady { tr: "{count} düğüm hazır: {names}", en: "{count} node(s) ready: {names}" },
         NodeReady { tr: "{node} adlı düğüm hazır", en: "node {node} is ready" },
         NodeNotReady {
             tr: "{node} adlı düğüm hazır değil: Ready={status} ({reason})",
@@ -132,18 +124,10 @@ crate::texts! {
         PreCandidate { tr: "ön aday", en: "pre-candidate" },
         Leading { tr: "{lease}: {identity} lider oldu", en: "{lease}: {identity} leads" },
         LeadingLost { tr: "{lease}: {identity} artık lider değil; kirasını zamanında yenileyemedi (leader-elect-renew-deadline)", en: "{lease}: {identity} lost the lead: it could not renew its Lease in time (leader-elect-renew-deadline)" },
-        PodsCreated { tr: "{workload}: {count} pod yaratıldı", en: "{workload}: {count} pod(s) created" },
-        PodsReady { tr: "{workload}: {count} pod hazır ({nodes})", en: "{workload}: {count} pod(s) ready ({nodes})" },
-        LastAt { tr: "{text}; sonuncusu {at}", en: "{text}; the last one at {at}" },
         PodsUnready {
             tr: "{workload}: {count} pod artık hazır sayılmıyor ({nodes})",
             en: "{workload}: {count} pod(s) no longer ready ({nodes})",
         },
-        PodsTerminating {
-            tr: "{workload}: {count} pod siliniyor ({nodes})",
-            en: "{workload}: {count} pod(s) terminating ({nodes})",
-        },
-        PodsDeleted { tr: "{workload}: {count} pod silindi", en: "{workload}: {count} pod(s) deleted" },
         PodsRestarted {
             tr: "{workload}: {count} podda konteyner yeniden başladı (önceki çalışma: {why})",
             en: "{workload}: containers restarted in {count} pod(s) (last run: {why})",
@@ -174,26 +158,13 @@ crate::texts! {
             tr: "{service} servisinin hazır uçları {from} → {to}",
             en: "ready endpoints of service {service} {from} → {to}",
         },
-        WithRules { tr: "{text}; kube-proxy kuralları {count} düğümde yenilendi", en: "{text}; kube-proxy rules written on {count} node(s)" },
-        ProxyRules {
-            tr: "kube-proxy kuralları yenilendi: {count} düğüm ({services})",
-            en: "kube-proxy rules written on {count} node(s) ({services})",
-        },
         RequestsLost {
             tr: "{service} servisine giden istekler kayboluyor ({why})",
             en: "requests to service {service} are being lost ({why})",
         },
-        RequestsLostAgain {
-            tr: "{service} servisinde kayıplar yineleniyor: {times} kez, toplam {count} istek ({from} ile {to} arası)",
-            en: "service {service} keeps losing requests: {times} time(s), {count} request(s) (between {from} and {to})",
-        },
         RequestsStillLost {
             tr: "{service} servisi koşunun sonunda hâlâ istek kaybediyor; {from} anından beri {count} istek kayboldu",
             en: "service {service} still loses requests at the end of the run; {count} (was|were) lost (since {from})",
-        },
-        Evicted {
-            tr: "tolerans süresi doldu, podlar tahliye ediliyor (TaintManagerEviction): {workloads}",
-            en: "the toleration has run out, pods are evicted (TaintManagerEviction): {workloads}",
         },
         RequestsServed {
             tr: "{service} servisi yeniden her isteği yanıtlıyor; {from} ile {to} arasında {count} istek kayboldu",
@@ -323,7 +294,6 @@ crate::texts! {
         ErrorStatus { tr: "pod hata koduyla yanıt verdi", en: "the pod answered with an error status" },
         Status { tr: "pod {status} koduyla yanıt verdi", en: "the pod answered with {status}" },
         NoDns { tr: "küme DNS'i yanıt vermiyor", en: "the cluster's DNS does not answer" },
-        AllWorkloads { tr: "bütün iş yükleri", en: "all workloads" },
         AndMore { tr: "ve {count} tane daha", en: "and {count} more" },
         NoNode { tr: "düğümsüz", en: "no node" },
         Unknown { tr: "{what}: {fields}", en: "{what}: {fields}" },
@@ -350,7 +320,6 @@ crate::texts! {
     pub enum NarrationSummary {
         MoreSimilar { tr: "{text} ({count} benzeri daha var)", en: "{text} (and {count} more like it)" },
         MoreLines { tr: "… ve {count} satır daha", en: "… and {count} more line(s)" },
-        SameFor { tr: "aynı durumda {count} nesne daha var ({what}): {names}", en: "the same for {count} more ({what}): {names}" },
         MoreOfCode {
             tr: "{code} kodlu {count} bulgu daha gösterilmedi; `--json` hepsini listeler",
             en: "{count} more diagnostic(s) with the code {code} (is|are) not shown; `--json` lists all",

@@ -1,8 +1,5 @@
 //! Localized messages that describe a request's network path and DNS records.
 
-#[doc(hidden)]
-pub use crate::aliases::network::*;
-
 crate::texts! {
     /// Describes the network path of a request.
     pub enum RequestPathText {

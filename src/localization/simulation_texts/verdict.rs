@@ -4,13 +4,9 @@ mod storage_status;
 
 pub use storage_status::StorageStatusText;
 
-#[doc(hidden)]
-pub use crate::aliases::verdict::*;
-
 crate::texts! {
     /// Messages printed at the end of a run.
     pub enum VerdictText {
-        Scenario { tr: "senaryo: {title}", en: "scenario: {title}" },
         PlainStage {
             tr: "Kubernetes yok · {nodes} makine · tohum {seed}",
             en: "no Kubernetes · {nodes} machine(s) · seed {seed}",
@@ -139,11 +135,6 @@ crate::texts! {
         Expected { tr: "beklenen", en: "expected" },
         Seen { tr: "görülen", en: "seen" },
         SeenAt { tr: "{seen} ({at} anında)", en: "{seen} (at {at})" },
-        Cause { tr: "en yakın neden", en: "nearest cause" },
-        CauseAt { tr: "{at} anında {cause}", en: "at {at}: {cause}" },
-        AskWhy { tr: "ayrıntısı", en: "more" },
-        Counts { tr: "Sayılar", en: "Counts" },
-        VirtualTime { tr: "sanal süre", en: "virtual time" },
         Delivered { tr: "iletilen olay", en: "events delivered" },
         Pods { tr: "pod", en: "pods" },
         PodsText {
@@ -163,11 +154,7 @@ crate::texts! {
             en: "{served} served, {lost} lost, availability {percent}",
         },
         Percent { tr: "%{number}", en: "{number} %" },
-        Bookmarks { tr: "Yer imleri", en: "Bookmarks" },
-        NotReached { tr: "ulaşılmadı", en: "not reached" },
         Digest { tr: "damga", en: "digest" },
-        Again { tr: "aynı koşu", en: "same run" },
-        NotReady { tr: "Sonda hazır olmayan podlar", en: "Pods that are not ready at the end" },
     }
 }
 
@@ -355,10 +342,6 @@ crate::texts! {
         Checkpoint { tr: "{digest}, {delivered} olay", en: "{digest}, {delivered} event(s)" },
         FirstLine { tr: "farklı ilk olay", en: "first event that differs" },
         Missing { tr: "(yok)", en: "(nothing)" },
-        OtherVersion {
-            tr: "kayıt Prova {recorded} ile yazılmış, bu ise Prova {now}; farkın nedeni bu olabilir",
-            en: "the recording was written by Prova {recorded}, this is {now}; that may be the reason",
-        },
     }
 }
 
@@ -420,9 +403,6 @@ crate::texts! {
         Nobody { tr: "kimsenin", en: "nobody" },
         State { tr: "{object}, {at} anında:", en: "{object} at {at}:" },
         Why { tr: "Neden?", en: "Why?" },
-        Because { tr: "çünkü", en: "because" },
-        Beside { tr: "ayrıca", en: "besides" },
-        NoCause { tr: "bu nesneyle ilgili bir olay görülmedi", en: "nothing was recorded about this object" },
         Others { tr: "adı böyle başlayan başka nesneler de var: {names}", en: "others begin with the same name: {names}" },
         Gone { tr: "artık yok", en: "does not exist any more" },
         Columns { tr: "özet", en: "summary" },

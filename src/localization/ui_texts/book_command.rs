@@ -1,8 +1,5 @@
 //! Messages of `prova book`.
 
-#[doc(hidden)]
-pub use crate::aliases::book_command::*;
-
 crate::texts! {
     /// Help and status messages of `prova book`.
     pub enum BookMessage {

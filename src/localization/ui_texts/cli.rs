@@ -1,8 +1,5 @@
 //! Command-line texts: help, usage errors and status messages.
 
-#[doc(hidden)]
-pub use crate::aliases::cli::*;
-
 crate::texts! {
     /// Headings and one-line descriptions of the help pages.
     pub enum HelpText {
@@ -319,7 +316,6 @@ crate::texts! {
             tr: "kubectl apply art arda {count} kez çalışır; her seferinde öncekinin tanımlarının ve webhook'larının hazır olması beklenir. Tek bir apply yetmez, çünkü sonraki dosyalardaki bazı türleri önceki dosyalar tanımlıyor ya da webhook'larıyla denetliyor",
             en: "kubectl apply runs {count} times, each time after the definitions and webhooks of the run before are ready: later files have kinds that earlier ones define or that their webhooks judge, and a single kubectl apply would fail",
         },
-        Remarks { tr: "dosyalarla ilgili notlar:", en: "notes on the files:" },
         NoTerminal { tr: "terminal kullanılamıyor: {reason}", en: "the terminal cannot be used: {reason}" },
         NoTheme { tr: "`{name}` diye bir tema yok; temalar: {names}", en: "there is no theme `{name}`; there are: {names}" },
         BadSize { tr: "`{word}` bir boyut değil; örnek: 80x24 (en az 20x5, en çok 400x200)", en: "`{word}` is not a valid size; example: 80x24 (at least 20x5, at most 400x200)" },

@@ -1,8 +1,5 @@
 //! Messages for line mode and `--repair` in `prova learn`.
 
-#[doc(hidden)]
-pub use crate::aliases::learn_line_mode::*;
-
 crate::texts! {
     /// The commands of line mode and the results of `--repair`.
     pub enum LineModeText {

@@ -3,7 +3,6 @@
 //! They have their own package so that editing a label recompiles only the front ends. The localization
 //! mechanism and the diagnostic, narration and verdict texts are re-exported from `prova-simulation-texts`.
 
-mod aliases;
 pub mod ask;
 pub mod book_command;
 pub mod book_listings;
@@ -30,8 +29,5 @@ pub mod shell;
 pub mod storm;
 pub mod sweep_panics;
 pub mod sweep_plots;
-
-#[doc(hidden)]
-pub use crate::aliases::texts::*;
 
 pub use prova_simulation_texts::*;

@@ -4,9 +4,6 @@ use std::sync::Arc;
 
 use crate::wire::etcd::KeyValue;
 
-#[doc(hidden)]
-pub use crate::aliases::narration_etcd_key_tree::*;
-
 /// One line of the tree.
 #[derive(Clone, Copy, Debug)]
 pub struct KeyTreeLine<'p> {

@@ -21,9 +21,6 @@ use super::client_names::client_name;
 use super::number_format;
 pub use crate::runner::{object_of, service_of};
 
-#[doc(hidden)]
-pub use crate::aliases::narration_expectations::*;
-
 /// The expectation's note, or its description if it has no note.
 pub fn title(expectation: &Expectation, lang: Lang) -> String {
     let note = expectation.note();

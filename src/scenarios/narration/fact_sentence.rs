@@ -9,9 +9,6 @@ use super::client_names::client_name;
 use super::severity_levels::LineSeverity;
 use super::{etcd_restore_losses, fault_target};
 
-#[doc(hidden)]
-pub use crate::aliases::narration_fact_sentence::*;
-
 /// Returns the severity and description of a fact.
 pub fn format_fact(fact: &FactFields, lang: Lang) -> (LineSeverity, String) {
     if fact.what == "fault" {

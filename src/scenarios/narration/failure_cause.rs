@@ -11,9 +11,6 @@ use crate::wire::{FaultEffect, Note};
 use super::expectations;
 use super::fact_sentence::format_fact;
 
-#[doc(hidden)]
-pub use crate::aliases::narration_failure_cause::*;
-
 /// Finds the likely cause of a failed expectation: a fault in its object's causal chain or on its node, a
 /// problem of the object itself, or else the last earlier fault.
 pub fn nearest_cause(

@@ -40,7 +40,6 @@ use prova_simulation_texts as simulation_texts;
 use prova_traffic as traffic;
 use prova_wire as wire;
 
-mod aliases;
 pub mod autoscaling;
 #[doc(hidden)]
 pub mod client_names;
@@ -66,8 +65,5 @@ pub mod unfinished_drains;
 pub mod verdict;
 #[doc(hidden)]
 pub mod written_data;
-
-#[doc(hidden)]
-pub use crate::aliases::narration::*;
 
 pub use severity_levels::LineSeverity;

@@ -3,9 +3,6 @@
 use crate::kernel::{SimTime, Span};
 use crate::simulation_texts::{Lang, localize_decimal};
 
-#[doc(hidden)]
-pub use crate::aliases::narration_number_format::*;
-
 /// Formats a point in time: `62,500 s`.
 pub fn format_timestamp(lang: Lang, at: SimTime) -> String {
     format_seconds(lang, at.as_nanos())

@@ -12,9 +12,6 @@ use crate::simulation_texts::verdict::ExplainText;
 use crate::simulation_texts::verdict::StorageStatusText;
 use crate::simulation_texts::{Key as _, Lang};
 
-#[doc(hidden)]
-pub use crate::aliases::narration_object_state::*;
-
 /// Formats an object name in kubectl style.
 pub fn name(kind: Kind, key: &ObjectKey) -> String {
     super::fact_sentence::object_name(kind, key)

@@ -16,9 +16,6 @@ crate::simulation_texts::texts! {
     }
 }
 
-#[doc(hidden)]
-pub use crate::aliases::narration_observed_values::*;
-
 /// Converts the English text of an observed value to a localized sentence. Unrecognized text is returned unchanged.
 ///
 /// Prova itself calls [`describe_value`], because text from a command or a field can look like another value.

@@ -13,9 +13,6 @@ use crate::wire::setting_definition::SettingValue as _;
 
 use super::{fact_sentence, number_format};
 
-#[doc(hidden)]
-pub use crate::aliases::narration_request_network_path::*;
-
 const MAX_BAR_WIDTH: u64 = 20;
 /// The maximum number of bars in the histogram.
 const MAX_PODS: usize = 12;

@@ -262,7 +262,7 @@ pub fn describe_broken_property(broken: &PropertyViolation, lang: Lang) -> Strin
     let args = [
         ("property", broken.property.name().to_owned()),
         ("at", number_format::format_timestamp(lang, broken.at)),
-        ("seen", crate::runner::etcd_evidence(broken, lang)),
+        ("seen", crate::runner::describe_etcd_violation(broken, lang)),
     ];
     let text = EtcdRunMessage::Violated.fill(lang, &args);
     let Some(exemption) = broken.excuse else { return text };

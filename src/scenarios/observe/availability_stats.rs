@@ -244,15 +244,6 @@ impl Metrics {
         matching.map(|(_, counts)| counts.near).sum()
     }
 
-    /// The number of distinct pods that served one client, or any client, since `from`.
-    pub fn pods_since(&self, client: Option<&str>, from: SimTime) -> u64 {
-        let clients = self.last_served.iter();
-        let matching =
-            clients.filter(|(name, _)| client.is_none_or(|client| client == name.as_str()));
-        let pods = matching.flat_map(|(_, pods)| pods).filter(|(_, at)| **at >= from);
-        pods.map(|(pod, _)| pod).collect::<OrderedSet<_>>().len() as u64
-    }
-
     /// A latency percentile for one client, or the highest among all clients.
     pub fn latency(&self, client: Option<&str>, percent: u64) -> Option<Span> {
         let percentile = |counts: &RequestCounts| counts.latency.percentile(percent);

@@ -1,5 +1,7 @@
 //! A journal of recent changes that tells readers what to re-evaluate.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use std::sync::Arc;
 
 use crate::api::Str;

@@ -53,7 +53,6 @@ use prova_raft as raft;
 use prova_wire as wire;
 
 mod active_faults;
-mod aliases;
 mod api_call_boundaries;
 mod audit_log;
 mod availability_stats;
@@ -141,9 +140,6 @@ use crate::wire::observer_notes::{AppliedRevision, RaftNote, VoteDecision};
 use crate::wire::{Msg, Note};
 use election_log::ElectionLog;
 use invalidation_journal::{InvalidationJournal, JournalEntry};
-
-#[doc(hidden)]
-pub use crate::aliases::root::*;
 
 /// The number of Raft votes and pre-votes that are kept.
 const MAX_VOTES: usize = 4_096;

@@ -3,6 +3,8 @@
 //!
 //! Invariant: memory grows with the number of applied objects and of steps, not with the number of Jobs.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 mod outdated_pods;
 mod taint_evictions;
 

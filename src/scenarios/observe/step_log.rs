@@ -2,6 +2,8 @@
 //!
 //! Invariant: memory grows with the number of injected faults and of commands, and nothing is pruned.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 

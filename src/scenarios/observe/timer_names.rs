@@ -115,7 +115,7 @@ const fn etcd_timer_name(timer: &EtcdTimer) -> &'static str {
         EtcdTimer::Requests | EtcdTimer::ReadRetry(_) => "check requests",
         EtcdTimer::Leases => "check leases",
         EtcdTimer::WatchProgress => "report progress",
-        EtcdTimer::ServeAnyway | EtcdTimer::Defragmented => "serve",
+        EtcdTimer::Defragmented => "serve",
         EtcdTimer::Snapshot(_) => "check snapshot",
         EtcdTimer::LinkHeartbeat | EtcdTimer::PeersConnected => "check peers",
         EtcdTimer::Delayed(_) => "send late",

@@ -23,22 +23,6 @@ pub struct Checkpoint {
     pub digest: String,
 }
 
-/// A recorded run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename = "Recording")]
-pub struct DigestRecording {
-    /// The format version.
-    pub v: u32,
-    /// The input file names, as specified.
-    pub files: Vec<String>,
-    /// The seed.
-    pub seed: u64,
-    /// Command-line overrides to apply on replay.
-    pub overrides: Vec<(String, String)>,
-    /// The periodic digests.
-    pub checkpoints: Vec<Checkpoint>,
-}
-
 /// The point at which two runs diverge.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DigestDivergence {

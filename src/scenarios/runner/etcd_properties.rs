@@ -136,7 +136,7 @@ pub(super) fn unexplained_violations(run: &Run) -> impl Iterator<Item = Invarian
         law: broken.property.name(),
         at: broken.at,
         event: broken.event,
-        seen: describe_violation(broken, Lang::En),
+        seen: describe_etcd_violation(broken, Lang::En),
     })
 }
 
@@ -181,7 +181,7 @@ pub(super) fn evaluate_state(state: EtcdState, observation: &Observation) -> Eva
 }
 
 /// Describes the evidence for a violated property.
-pub fn describe_violation(broken: &PropertyViolation, lang: Lang) -> String {
+pub fn describe_etcd_violation(broken: &PropertyViolation, lang: Lang) -> String {
     macro_rules! by_name {
         ($($name:ident)+) => { match broken.evidence { $(Evidence::$name => ViolationDetail::$name,)+ } };
     }

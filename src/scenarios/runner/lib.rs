@@ -22,7 +22,6 @@
 //! | `variation` `replays` | a run with one change; a search that replays such runs within a limit |
 //! | `state_diff` `predicate_across_seeds` | comparison of two states; one predicate over many seeds |
 //! | `sweep` `parallel_map` | many seeds on all cores, same result for any number of threads |
-//! | `legacy_wrappers` | names from before 0.1.0 |
 //! | `api_clients` `kubectl_session` | API clients of a timeline; the built-in kubectl as one of them |
 //! | `shrink` | minimizes the steps of a failing run |
 //! | `operating_cost` | downtime and manual work, for expectations and comparisons |
@@ -43,7 +42,6 @@ use prova_simulation_texts as simulation_texts;
 use prova_wire as wire;
 
 mod action_journal;
-mod aliases;
 mod api_clients;
 mod branch_on_past_action;
 mod checkpoints;
@@ -57,7 +55,6 @@ mod guarantees;
 mod incremental_seek;
 mod judge;
 mod kubectl_session;
-mod legacy_wrappers;
 mod linearizability_check;
 mod missed_steps;
 mod observed_value;
@@ -85,12 +82,11 @@ pub use action_journal::{CommandStarts, UserAction, UserActions};
 pub use api_clients::{ClientOutput, OpenClientRequests};
 pub use cluster_spec::build_cluster_spec;
 pub use digest_recording::{
-    CHECKPOINT_EVERY, Checkpoint, DigestDivergence, DigestRecording, checkpoint, first_difference,
-    record,
+    CHECKPOINT_EVERY, Checkpoint, DigestDivergence, checkpoint, first_difference, record,
 };
 pub use etcd_properties::LeaderStability;
 #[doc(hidden)]
-pub use etcd_properties::describe_violation as etcd_evidence;
+pub use etcd_properties::describe_etcd_violation;
 #[doc(hidden)]
 pub use final_health::liveness_probes::container_with_unknown_probe_port;
 #[doc(hidden)]
@@ -127,8 +123,6 @@ pub use judge::{ExpectationEvaluator, ExpectationFailure, ExpectationOutcome};
 #[doc(hidden)]
 pub use kubectl_session::{KubectlProgress, KubectlSession};
 #[doc(hidden)]
-pub use legacy_wrappers::{Journal, UserActionEntry, evaluate_across_seeds};
-#[doc(hidden)]
 pub use missed_steps::MAY_MISS;
 #[doc(hidden)]
 pub use observed_value::{ObservedRequests, ObservedValue, OperandLabel, ReplicaCount};
@@ -150,9 +144,7 @@ pub use run::{Run, RunOptions, RunReport};
 #[doc(hidden)]
 pub use runtime::is_bare_word;
 pub use shrink::shrink;
-pub use state_diff::{
-    ObjectDiffKind as FieldDifference, ObjectDifference, compare, differing_fields,
-};
+pub use state_diff::{ObjectDiffKind, ObjectDifference, compare, differing_fields};
 pub use sweep::{DistributionSummary, Sample, SweepResult, summarize_distribution, sweep};
 pub use sweep_measurements::{MEASURES, SweepMeasure, find_measure_by_name};
 pub use timeline::{MarkKind, TimeMarker, Timeline, TimelinePosition};
@@ -169,6 +161,3 @@ pub use verdict::expectation_subject::{narrow_to_deciding_part, object_of, servi
 pub use verdict::{
     Assumption, Untested, Verdict, VerdictCause, VerdictReason, VerdictStatus, unconditional_caveat,
 };
-
-#[doc(hidden)]
-pub use crate::aliases::runner::*;

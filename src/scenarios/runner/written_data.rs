@@ -1,5 +1,7 @@
 //! Tracks whether written files and stored database orders are still available.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::api::volume_source::StorageMedium;
 use crate::api::{Kind, Object, ObjectKey, Pod, PodPhase, Str};
 use crate::images::reference::repository;

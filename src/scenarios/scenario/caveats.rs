@@ -48,8 +48,6 @@ use crate::syntax_tree::{SyntaxNode, Value};
 use object_index::ObjectIndex;
 
 #[doc(hidden)]
-pub use crate::aliases::scenario_caveats::*;
-#[doc(hidden)]
 pub use custom_resources::find_unsimulated_scaler;
 #[doc(hidden)]
 pub use predict_generated_secrets::missing_generated_secrets;

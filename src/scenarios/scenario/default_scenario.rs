@@ -27,9 +27,6 @@ use crate::steps::create_job::CreateJob;
 use crate::syntax_tree::spanned::Spanned;
 use crate::wire::cri::ContainerIndex;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_default_scenario::*;
-
 /// The virtual run time for standalone manifests, unless their specs imply a longer one.
 const DEFAULT_DURATION: TimeSpan = TimeSpan::mins(10);
 

@@ -13,9 +13,6 @@ use super::syntax_tree::deserializer::{self, DeserializeContext};
 use super::syntax_tree::{SyntaxNode, Value};
 use super::{ron, settings};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_insert_source_entry::*;
-
 /// Appends `entry` to the list `list` (`steps`, `expect`), creating it if needed. Returns `None` if the text
 /// is not a scenario.
 pub fn append_list_entry(text: &str, list: &str, entry: &str) -> Option<String> {

@@ -36,7 +36,6 @@ use prova_node::runtime;
 use prova_simulation_texts as simulation_texts;
 use prova_wire as wire;
 
-mod aliases;
 pub mod caveats;
 pub mod check;
 pub mod context;
@@ -65,9 +64,6 @@ pub mod source_from_arguments;
 pub mod steps;
 pub mod target;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario::*;
-
 pub use load::{
     LoadOutcome, Overrides, ScenarioExtras, check_with_extras, load, load_manifests, parse_action,
     parse_action_with_objects, parse_live_action,
@@ -88,7 +84,3 @@ pub const fn template(lang: crate::simulation_texts::Lang) -> &'static str {
         crate::simulation_texts::Lang::En => include_str!("template.en.ron"),
     }
 }
-
-/// The former name of the Turkish [`template`].
-#[doc(hidden)]
-pub const TEMPLATE: &str = template(crate::simulation_texts::Lang::Tr);

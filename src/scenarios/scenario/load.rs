@@ -44,9 +44,6 @@ pub use rendered_charts::assumed_definitions;
 #[doc(hidden)]
 pub use step_examples::add_step_examples;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_load::*;
-
 /// The result of a load: the value, if there were no errors, and all diagnostics.
 #[derive(Clone, Debug)]
 pub struct LoadOutcome<T> {

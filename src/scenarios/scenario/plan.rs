@@ -29,9 +29,6 @@ use crate::syntax_tree::spanned::Spanned;
 
 pub use external_entry_point::ExternalEntryPoint;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_plan::*;
-
 /// The time at which the manifests are applied, once leaders are elected and nodes registered. Earlier
 /// commands find no objects.
 ///

@@ -11,9 +11,6 @@ use super::schema::Scenario;
 use super::source::Span;
 use super::syntax_tree::Value;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_remove_source_entry::*;
-
 /// Removes the step with this index in time order, if it exists. Returns `None` if the text is not a
 /// scenario.
 pub fn without_step(text: &str, number: usize) -> Option<String> {

@@ -31,9 +31,6 @@ pub use node_group_autoscaling::Autoscale;
 pub use webhook_responses::Webhook;
 pub use without_kubernetes::{BeforeKubernetes, ManualContainers, Night, RestartScriptSpec};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_schema::*;
-
 /// The supported version of the scenario language.
 pub const LANGUAGE_VERSION: u32 = 1;
 

@@ -32,7 +32,6 @@ use crate::simulation_texts::diagnostics::component_flags::{
 };
 use crate::simulation_texts::{Key as _, Lang, LocalizedText};
 use crate::source::SourceFiles;
-use crate::wire::setting_definition::AT_LEAST;
 use crate::yaml;
 
 pub(crate) use conflicts::{Conflict, find_conflicts};
@@ -42,10 +41,6 @@ pub(crate) use resolve_assignments::{
 };
 #[doc(hidden)]
 pub use resolve_assignments::{assign_setting, check_assignment};
-use value_conversion::AT_MOST;
-
-#[doc(hidden)]
-pub use crate::aliases::scenario_settings::*;
 
 /// A configurable setting of a component.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -180,17 +175,6 @@ pub fn expected_kind(expected: &str) -> Option<Expected> {
     })
 }
 
-/// Localizes an expected-format description.
-pub fn describe_expected(expected: &'static str, lang: Lang) -> String {
-    if let Some(min) = expected.strip_prefix(AT_LEAST) {
-        return Expected::AtLeast.fill(lang, &[("least", min)]);
-    }
-    if let Some(max) = expected.strip_prefix(AT_MOST) {
-        return FlagFormat::AtMost.fill(lang, &[("most", max)]);
-    }
-    localized_expected_format(expected).map_or(expected, |words| words.template(lang)).to_owned()
-}
-
 /// An expected-format description in both languages.
 fn localized_expected_format(expected: &str) -> Option<LocalizedText> {
     let form = || FlagFormat::ALL.iter().find(|form| form.text(Lang::En) == expected);
@@ -319,8 +303,7 @@ mod tests {
         for (text, fits) in [("1ns", false), ("999ms", false), ("1s", true), ("0s", true)] {
             assert_eq!(compaction.accepts(text).is_ok(), fits, "{text}");
         }
-        let expected = compaction.accepts("1ns").expect_err("too small");
-        assert_eq!(describe_expected(expected, Lang::Tr), "en az 1s");
+        assert_eq!(compaction.accepts("1ns"), Err("at least 1s"));
         assert_eq!(
             find("node-monitor-period").map(|setting| setting.accepts("0s")),
             Ok(Err("at least 100ms"))

@@ -17,9 +17,6 @@ use crate::settings;
 use crate::source::{ReadError, Sources, resolve_relative_path};
 use crate::steps::Action;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_source_from_arguments::*;
-
 /// A scenario's text and file name. Paths in the text are relative to that file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScenarioSource {

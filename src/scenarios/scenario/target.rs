@@ -7,9 +7,6 @@ use serde::Deserialize;
 use crate::scalar_types::ObjectRef;
 use crate::syntax_tree::spanned::Spanned;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_target::*;
-
 /// A machine, zone or component of the cluster.
 ///
 /// Worker machines have the names that the scenario gives them. Control plane machines and etcd

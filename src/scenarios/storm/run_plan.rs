@@ -118,7 +118,8 @@ pub(super) fn run_once(plan: StormPlan) -> Result<PlanRun, String> {
         let ExpectationOutcome::Broken(found) = outcome else { return None };
         // If the run stopped early, a liveness check that has not passed yet does not count as failed.
         let is_decided = found.at < report.end || !check.is_liveness || run.is_over();
-        is_decided.then(|| violation(check.property.to_owned(), found.at, &found.seen))
+        is_decided
+            .then(|| violation(check.property.to_owned(), found.at, &found.observed.to_string()))
     });
     let invariants = report
         .violations

@@ -38,9 +38,6 @@ pub struct RelatedLocation {
 #[doc(inline)]
 pub use crate::simulation_texts::argument::PlaceholderValue;
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostic::*;
-
 /// An error, warning or note about an input file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {

@@ -5,9 +5,6 @@
 
 use crate::simulation_texts::fold_case_and_diacritics;
 
-#[doc(hidden)]
-pub use crate::aliases::did_you_mean::*;
-
 /// Returns up to three candidates that are similar to `word`, best first.
 ///
 /// A word matches if the edit distance is at most a third of its length (clamped to 1..=3), or if one word is

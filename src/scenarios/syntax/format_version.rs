@@ -2,6 +2,8 @@
 //!
 //! The version is read first, because the rest of a newer file may have an unknown structure.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::simulation_texts::diagnostics::CodeText;
 
 use super::diagnostic::{Diagnostic, Diagnostics};

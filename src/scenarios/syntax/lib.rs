@@ -19,7 +19,6 @@ use prova_images as images;
 use prova_kernel as kernel;
 use prova_simulation_texts as simulation_texts;
 
-mod aliases;
 pub mod diagnostic;
 pub mod did_you_mean;
 #[doc(hidden)]

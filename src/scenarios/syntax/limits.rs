@@ -37,7 +37,7 @@ limits! {
     RON_TOKENS: usize = 2_000_000;
     /// The maximum nesting depth of a container's shell script. Code that is nested more deeply is not
     /// interpreted.
-    SHELL_DEPTH: u32 = crate::images::commands::NESTING_MAX;
+    SHELL_DEPTH: u32 = crate::images::commands::limits::MAX_SYNTAX_DEPTH;
     // These are defined and documented in `prova-shell`.
     #[doc(hidden)] SHELL_FILE_BYTES: usize = shell_limits::MAX_FILE_BYTES;
     #[doc(hidden)] SHELL_VOLUME_BYTES: usize = shell_limits::MAX_VOLUME_BYTES;

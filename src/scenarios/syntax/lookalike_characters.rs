@@ -3,6 +3,8 @@
 //! These characters often appear in text that is copied from web pages, chat applications and word
 //! processors.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::diagnostic::Diagnostic;
 use crate::simulation_texts::diagnostics::input::{self, CharacterName};
 use crate::simulation_texts::diagnostics::yaml_syntax;

@@ -15,9 +15,6 @@ use crate::simulation_texts::diagnostics::input::InputLimitMessage;
 use crate::simulation_texts::{Key as _, Lang};
 use crate::source::{Position, SourceFile, SourceFiles, SourceLocation, Span};
 
-#[doc(hidden)]
-pub use crate::aliases::render_diagnostics::*;
-
 const TAB_WIDTH: usize = 4;
 const MAX_EXCERPT_COLUMNS: usize = 120;
 const COLUMNS_BEFORE_CARET: usize = 60;

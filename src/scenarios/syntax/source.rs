@@ -7,9 +7,6 @@ use std::sync::Arc;
 
 use super::normalize_windows_paths::{is_absolute, normalize_path};
 
-#[doc(hidden)]
-pub use crate::aliases::source::*;
-
 /// Provides the contents of source files by name.
 ///
 /// The CLI reads from disk, tests from memory, and the web front end from the browser. Closures with the

@@ -15,7 +15,7 @@ use crate::status_responses;
 const YAML: &str = "application/yaml";
 
 /// The media type of protobuf bodies.
-pub(crate) const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
+pub(crate) const PROTOBUF: &str = prova_apimachinery::protobuf::MEDIA_TYPE;
 
 /// One media range of the header.
 #[derive(Clone, Copy, Debug, Default)]

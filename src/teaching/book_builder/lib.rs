@@ -33,7 +33,6 @@ use prova_dashboard as dashboard;
 use prova_figures as figures;
 use prova_ui_texts as ui_texts;
 
-mod aliases;
 mod checks;
 mod illustrations;
 mod languages;
@@ -62,9 +61,6 @@ pub use scenario_runs::{animation_model, run_cache, scenario_input_values, scena
 #[cfg(feature = "book")]
 pub use site::{build, serve, site_inventory, web_engine};
 pub use site::{html_postprocess, minify, search};
-
-#[doc(hidden)]
-pub use crate::aliases::book::*;
 
 /// An error in the book's sources, with its location.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -26,7 +26,6 @@ use prova_scenario as scenario;
 use prova_simulation_texts::{self as simulation_texts, texts};
 use prova_wire as wire;
 
-mod aliases;
 mod assets;
 #[doc(hidden)]
 pub mod exam;
@@ -67,9 +66,6 @@ pub use lessons::{directive_parser, lesson_steps, option_order, quiz_gift, scene
 pub use saved_progress::{learner_progress, progress_recovery};
 #[doc(hidden)]
 pub use saved_progress::{lesson_progress, shown_solutions};
-
-#[doc(hidden)]
-pub use crate::aliases::course::*;
 
 pub use exercises::exercise_schema::{Exercise, load_embedded_exercise};
 pub use grader::exercise_attempt::{ExerciseAttempt, GradedRun, grade_attempt};

@@ -8,9 +8,6 @@ use ratatui::style::Color;
 
 use super::theme::palette_index_to_rgb;
 
-#[doc(hidden)]
-pub use crate::aliases::color_palette::*;
-
 /// The semantic colour of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tint {

@@ -9,9 +9,6 @@ use crate::ui_texts::{LocalizedText, fold_case_and_diacritics};
 
 use super::key_press::{Key, KeyPress};
 
-#[doc(hidden)]
-pub use crate::aliases::default_key_bindings::*;
-
 /// A command that is run by a key or from the palette.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Command {

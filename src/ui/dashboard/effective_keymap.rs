@@ -12,9 +12,6 @@ use super::default_key_bindings::{BINDINGS, Command, OVERRIDABLE_DEFAULTS, find_
 use super::key_press::{Key, KeyPress};
 use super::views::VIEWS;
 
-#[doc(hidden)]
-pub use crate::aliases::effective_keymap::*;
-
 const KEY_PLACEHOLDER_PREFIX: &str = "key_";
 
 /// Maps keys to commands. The default value has the default bindings.

@@ -19,9 +19,6 @@ use super::lesson_panel::prose_to_lines;
 use super::lesson_prose::highlight_inline_code;
 use super::page_model::{Block, Page, Role, Target, Text};
 
-#[doc(hidden)]
-pub use crate::aliases::exercise_panel::*;
-
 /// The grading status of the learner's file.
 #[derive(Clone, Debug, Default)]
 pub enum GradingStatus {

@@ -6,9 +6,6 @@
 
 use super::page_model::{Role, Target, Text};
 
-#[doc(hidden)]
-pub use crate::aliases::flow_diagram_model::*;
-
 /// A flow diagram with a caption, pinned to the top of its page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FlowDiagram {

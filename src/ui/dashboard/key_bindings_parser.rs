@@ -28,9 +28,6 @@ use super::effective_keymap::{Keymap, view_for_key};
 use super::key_press::{Key, KeyPress, key_names, parse_key};
 use super::views::VIEWS;
 
-#[doc(hidden)]
-pub use crate::aliases::key_bindings_parser::*;
-
 /// The supported file format version.
 pub const VERSION: u32 = 1;
 

@@ -9,9 +9,6 @@ use prova_shell::line_editor::EditKey;
 
 use crate::ui_texts::fold_case_and_diacritics;
 
-#[doc(hidden)]
-pub use crate::aliases::key_press::*;
-
 /// A key on the keyboard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Key {

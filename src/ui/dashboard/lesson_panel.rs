@@ -2,7 +2,7 @@
 //! the current time.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage, ProseBlock, is_untranslated, strip_checkbox};
+use crate::course::chapter::{ChapterPassage, TextBlock, is_untranslated, strip_checkbox};
 use crate::course::lesson_steps::FILE_NAME_LEVEL;
 use crate::kernel::{OrderedMap, SimTime, Span};
 use crate::narration::number_format;
@@ -18,8 +18,6 @@ use super::page_model::{Block, Page, PassageView, Role, Target, Text};
 
 mod scenario_notes;
 
-#[doc(hidden)]
-pub use crate::aliases::lesson_panel::*;
 pub(crate) use scenario_notes::replace_introduction;
 pub use scenario_notes::{adapt_chapter_to_scenario, notes_page};
 
@@ -83,8 +81,8 @@ impl PredictionPrompt {
     }
 
     /// Removes sentences that contain both the bookmark's name and a number.
-    fn redact_answer(&self, block: &mut ProseBlock) {
-        let ProseBlock::Text(text) = block else { return };
+    fn redact_answer(&self, block: &mut TextBlock) {
+        let TextBlock::Text(text) = block else { return };
         let name = fold_case_and_diacritics(&self.name);
         let answers = |sentence: &str| {
             sentence.contains(|ch: char| ch.is_ascii_digit())
@@ -183,10 +181,10 @@ impl<'r> LessonPanel<'r> {
         let first = passage
             .blocks
             .iter()
-            .find_map(|block| if let ProseBlock::Text(text) = block { Some(text) } else { None })?;
-        let mut text = ProseBlock::Text(first.replace('`', ""));
+            .find_map(|block| if let TextBlock::Text(text) = block { Some(text) } else { None })?;
+        let mut text = TextBlock::Text(first.replace('`', ""));
         self.question().iter().for_each(|question| question.redact_answer(&mut text));
-        let ProseBlock::Text(text) = text else { return None };
+        let TextBlock::Text(text) = text else { return None };
         Some(split_sentences(&text).take(SENTENCES).collect::<Vec<_>>().join(" "))
     }
 
@@ -265,9 +263,9 @@ impl<'r> LessonPanel<'r> {
             None => passage_target_and_label(passage, bookmark, at, lang),
         };
         // Omit the commands for opening the scenario, which is already open.
-        let opens_scenario = |block: &ProseBlock| matches!(block, ProseBlock::Code(lines) if lines.iter().all(|line| line.starts_with("prova ")));
-        let is_shown = |block: &&ProseBlock| !(self.covers_scenario() && opens_scenario(block));
-        let mut blocks: Vec<ProseBlock> =
+        let opens_scenario = |block: &TextBlock| matches!(block, TextBlock::Code(lines) if lines.iter().all(|line| line.starts_with("prova ")));
+        let is_shown = |block: &&TextBlock| !(self.covers_scenario() && opens_scenario(block));
+        let mut blocks: Vec<TextBlock> =
             passage.blocks.iter().filter(is_shown).map(plain_block).collect();
         if let Some(question) = self.question() {
             blocks.iter_mut().for_each(|block| question.redact_answer(block));
@@ -338,17 +336,17 @@ fn mark_time(marks: &[TimeMarker], name: &str) -> Option<SimTime> {
 }
 
 /// Removes the backticks of inline code, and the checkbox that marks the right option of a prediction.
-fn plain_block(block: &ProseBlock) -> ProseBlock {
+fn plain_block(block: &TextBlock) -> TextBlock {
     let plain = |text: &str| text.replace('`', "");
     match block {
-        ProseBlock::Heading(FILE_NAME_LEVEL, text) | ProseBlock::Quote(text) => {
-            ProseBlock::Quote(plain(text))
+        TextBlock::Heading(FILE_NAME_LEVEL, text) | TextBlock::Quote(text) => {
+            TextBlock::Quote(plain(text))
         }
-        ProseBlock::Heading(level, text) => ProseBlock::Heading(*level, plain(text)),
-        ProseBlock::Text(text) => ProseBlock::Text(plain(text)),
-        ProseBlock::Item(text) => ProseBlock::Item(plain(strip_checkbox(text).0)),
-        ProseBlock::Row(cells) => ProseBlock::Row(cells.iter().map(|cell| plain(cell)).collect()),
-        ProseBlock::Code(_) | ProseBlock::Exercise(_) | ProseBlock::Quiz(_) => block.clone(),
+        TextBlock::Heading(level, text) => TextBlock::Heading(*level, plain(text)),
+        TextBlock::Text(text) => TextBlock::Text(plain(text)),
+        TextBlock::Item(text) => TextBlock::Item(plain(strip_checkbox(text).0)),
+        TextBlock::Row(cells) => TextBlock::Row(cells.iter().map(|cell| plain(cell)).collect()),
+        TextBlock::Code(_) | TextBlock::Exercise(_) | TextBlock::Quiz(_) => block.clone(),
     }
 }
 
@@ -396,29 +394,29 @@ fn passage_target_and_label(
 }
 
 /// Converts prose blocks to unwrapped lines.
-pub fn prose_to_lines(blocks: &[ProseBlock], words: MessageFormatter<'_>) -> Vec<Text> {
+pub fn prose_to_lines(blocks: &[TextBlock], words: MessageFormatter<'_>) -> Vec<Text> {
     let mut lines = Vec::new();
     for block in blocks {
         match block {
-            ProseBlock::Heading(_, text) => lines.push(Text::new(Role::Title, text.as_str())),
-            ProseBlock::Text(text) => lines.push(Text::plain(text.as_str())),
-            ProseBlock::Item(text) => {
+            TextBlock::Heading(_, text) => lines.push(Text::new(Role::Title, text.as_str())),
+            TextBlock::Text(text) => lines.push(Text::plain(text.as_str())),
+            TextBlock::Item(text) => {
                 lines.push(Text::new(Role::Faint, "- ").and(Role::Plain, text.as_str()))
             }
-            ProseBlock::Quote(text) => lines.push(Text::new(Role::Accent, text.as_str())),
-            ProseBlock::Code(code) => {
+            TextBlock::Quote(text) => lines.push(Text::new(Role::Accent, text.as_str())),
+            TextBlock::Code(code) => {
                 lines.extend(
                     code.iter().map(|line| {
                         Text::new(Role::Faint, CODE_MARGIN).and(Role::Key, line.as_str())
                     }),
                 );
             }
-            ProseBlock::Row(cells) => lines.push(Text::plain(cells.join("  ·  "))),
-            ProseBlock::Exercise(id) => {
+            TextBlock::Row(cells) => lines.push(Text::plain(cells.join("  ·  "))),
+            TextBlock::Exercise(id) => {
                 let text = words.fill(DashboardText::ExerciseHere, &[("id", id.as_str())]);
                 lines.push(Text::state(Role::Act, text, false));
             }
-            ProseBlock::Quiz(id) => {
+            TextBlock::Quiz(id) => {
                 let text = words.fill(DashboardText::QuizHere, &[("id", id.as_str())]);
                 lines.push(Text::state(Role::Unknown, text, false));
             }

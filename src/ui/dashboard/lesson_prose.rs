@@ -2,7 +2,7 @@
 
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::TextBlock;
 use crate::course::lesson_steps::FILE_NAME_LEVEL;
 
 use super::lesson_card::Paragraph;
@@ -14,33 +14,33 @@ const MAX_TABLE_WIDTH: usize = 88;
 const COMMANDS: [&str; 7] =
     ["prova ", "kubectl ", "helm ", "kind ", "minikube ", "cargo ", "curl "];
 
-pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<Paragraph> {
-    let is_row = |block: &ProseBlock| matches!(block, ProseBlock::Row(_));
+pub(super) fn blocks_to_paragraphs(blocks: &[TextBlock], columns: u16) -> Vec<Paragraph> {
+    let is_row = |block: &TextBlock| matches!(block, TextBlock::Row(_));
     let mut paragraphs: Vec<Paragraph> = Vec::new();
-    let mut before: Option<&ProseBlock> = None;
+    let mut before: Option<&TextBlock> = None;
     for group in blocks.chunk_by(|block, next| is_row(block) && is_row(next)) {
         let with_prefix = |lead: &str, text: &str| Paragraph {
             lead: Text::new(Role::Key, lead),
             ..Paragraph::new(Text::plain(text))
         };
         match group.first() {
-            Some(ProseBlock::Heading(_, text)) => {
+            Some(TextBlock::Heading(_, text)) => {
                 let heading = Paragraph::new(Text::new(Role::Title, text.as_str()));
                 paragraphs.push(Paragraph { keep_with_next: true, ..heading });
             }
-            Some(ProseBlock::Text(text)) => {
+            Some(TextBlock::Text(text)) => {
                 paragraphs.push(Paragraph {
                     keep_with_next: text.ends_with(':'),
                     ..with_prefix("", text)
                 });
             }
-            Some(ProseBlock::Item(text)) => {
-                let is_joined = matches!(before, Some(ProseBlock::Item(_)));
+            Some(TextBlock::Item(text)) => {
+                let is_joined = matches!(before, Some(TextBlock::Item(_)));
                 paragraphs.push(Paragraph { is_joined, ..with_prefix("- ", text) });
             }
-            Some(ProseBlock::Quote(text)) => paragraphs.push(with_prefix("  ", text)),
-            Some(ProseBlock::Code(lines)) => {
-                let is_named = matches!(before, Some(ProseBlock::Heading(FILE_NAME_LEVEL, _)));
+            Some(TextBlock::Quote(text)) => paragraphs.push(with_prefix("  ", text)),
+            Some(TextBlock::Code(lines)) => {
+                let is_named = matches!(before, Some(TextBlock::Heading(FILE_NAME_LEVEL, _)));
                 let is_shell = !is_named
                     && lines
                         .first()
@@ -55,10 +55,10 @@ pub(super) fn blocks_to_paragraphs(blocks: &[ProseBlock], columns: u16) -> Vec<P
                     lines.map(|(index, line)| code_paragraph(&line, index > 0 || is_named)),
                 );
             }
-            Some(ProseBlock::Row(_)) => {
+            Some(TextBlock::Row(_)) => {
                 paragraphs.extend(table_paragraphs(group, usize::from(columns)))
             }
-            Some(ProseBlock::Exercise(_) | ProseBlock::Quiz(_)) | None => {}
+            Some(TextBlock::Exercise(_) | TextBlock::Quiz(_)) | None => {}
         }
         before = group.last();
     }
@@ -154,9 +154,9 @@ fn code_paragraph(line: &str, is_joined: bool) -> Paragraph {
 }
 
 /// Uses columns if they fit. Otherwise each row becomes a title followed by `header: value` lines.
-fn table_paragraphs(blocks: &[ProseBlock], columns: usize) -> Vec<Paragraph> {
-    let cells = |block: &ProseBlock| {
-        let ProseBlock::Row(cells) = block else { return Vec::new() };
+fn table_paragraphs(blocks: &[TextBlock], columns: usize) -> Vec<Paragraph> {
+    let cells = |block: &TextBlock| {
+        let TextBlock::Row(cells) = block else { return Vec::new() };
         cells.iter().map(|cell| cell.replace('`', "")).collect()
     };
     let rows: Vec<Vec<String>> = blocks.iter().map(cells).collect();

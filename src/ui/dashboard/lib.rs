@@ -54,7 +54,6 @@ use prova_traffic as traffic;
 use prova_ui_texts as ui_texts;
 use prova_wire as wire;
 
-mod aliases;
 pub mod app;
 pub mod cells;
 pub mod color_palette;
@@ -87,10 +86,3 @@ pub mod selectable_lines;
 pub mod theme;
 pub mod view_context;
 pub mod views;
-
-/// Re-exports `prova-prompt-shell` under its former module path, for compatibility.
-#[doc(hidden)]
-pub use prova_prompt_shell as workstation;
-
-#[doc(hidden)]
-pub use crate::aliases::dashboard::*;

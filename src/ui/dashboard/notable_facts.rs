@@ -6,9 +6,6 @@ use crate::narration::fact_sentence::format_fact;
 use crate::observe::{FactFields, FactId, Observation, describe_fact};
 use crate::ui_texts::Lang;
 
-#[doc(hidden)]
-pub use crate::aliases::notable_facts::*;
-
 /// The number of earlier facts to scan to detect an ongoing series of lost requests.
 const LOOKBACK_FACTS: u32 = 400;
 /// Lost requests that are less than this far apart belong to the same series.

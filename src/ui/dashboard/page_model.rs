@@ -10,9 +10,6 @@ use crate::observe::FactId;
 use super::flow_diagram_model::FlowDiagram;
 use super::picture::Picture;
 
-#[doc(hidden)]
-pub use crate::aliases::page_model::*;
-
 /// The semantic role of a piece of text. A theme maps each role to a style.
 ///
 /// State is never conveyed by colour alone: text with a state role must include its icon ([`Role::sign`]) and

@@ -14,9 +14,6 @@ use super::screen_model::{Console, Focus, Screen};
 use super::screen_reader::{SpokenLine, describe_page_with_targets};
 use super::selectable_lines::LineSelection;
 
-#[doc(hidden)]
-pub use crate::aliases::plain_text_renderer::*;
-
 /// Describes a screen as a list of sentences.
 pub fn sentences(screen: &Screen) -> Vec<String> {
     collect_sentences(screen)

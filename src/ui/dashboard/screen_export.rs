@@ -13,9 +13,6 @@ use super::theme::{Theme, palette_index_to_rgb};
 use crate::kernel::OrderedMap;
 use crate::ui_texts::escaping::escape_xml;
 
-#[doc(hidden)]
-pub use crate::aliases::screen_export::*;
-
 /// Renders a screen into a new buffer.
 pub fn cells(screen: &Screen, theme: &Theme) -> Buffer {
     let (width, height) = screen.size;
@@ -143,14 +140,6 @@ pub fn export_animation(screens: &[(Screen, usize)], theme: &Theme) -> String {
         "{}\n<style>@media (prefers-reduced-motion:no-preference){{\n{style}}}</style>\n{body}</svg>\n",
         head.join("\n")
     )
-}
-
-/// The legacy inline variant of [`export_svg`]. `id` is the ID of its title element.
-#[doc(hidden)]
-pub fn export_inline_svg(screen: &Screen, theme: &Theme, id: &str, title: &str) -> String {
-    let (id, title) = (escape_xml(id), escape_xml(title));
-    let head = format!("<title id=\"{id}\">{title}</title>");
-    render_svg(&cells(screen, theme), &format!("aria-labelledby=\"{id}\""), &head)
 }
 
 fn pixel_size(buffer: &Buffer) -> (usize, usize) {

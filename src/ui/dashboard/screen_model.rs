@@ -17,9 +17,6 @@ use super::page_model::{Page, SizeTier, Text};
 use super::picture::Headline;
 use super::selectable_lines::LineSelection;
 
-#[doc(hidden)]
-pub use crate::aliases::screen_model::*;
-
 /// The panel that has keyboard focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Focus {
@@ -268,15 +265,6 @@ pub fn tier_for_screen_size((columns, rows): (u16, u16)) -> SizeTier {
         SizeTier::Normal
     } else {
         SizeTier::Small
-    }
-}
-
-/// The number of panels shown at this size tier.
-pub fn panel_count(tier: SizeTier) -> usize {
-    match tier {
-        SizeTier::Small | SizeTier::Normal => 1,
-        SizeTier::Wide => 2,
-        SizeTier::Huge => 3,
     }
 }
 

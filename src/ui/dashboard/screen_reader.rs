@@ -13,9 +13,6 @@ use super::page_model::{
 use super::picture::text_description::sentences;
 use super::selectable_lines::LineSelection;
 
-#[doc(hidden)]
-pub use crate::aliases::screen_reader::*;
-
 /// A sentence and the page line that it describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SpokenLine {

@@ -5,9 +5,6 @@
 
 use super::page_model::{Block, Page, Target};
 
-#[doc(hidden)]
-pub use crate::aliases::selectable_lines::*;
-
 /// Identifies a selectable line of a page.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LineSelection {

@@ -16,9 +16,6 @@ use crate::ui_texts::LocalizedText;
 use super::color_palette::{BLACK, DARK, LIGHT, Palette, SIXTEEN};
 use super::page_model::Role;
 
-#[doc(hidden)]
-pub use crate::aliases::theme::*;
-
 /// The styles of the text roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {

@@ -9,9 +9,6 @@ use crate::wire::Note;
 
 use super::page_model::{SizeTier, Target};
 
-#[doc(hidden)]
-pub use crate::aliases::view_context::*;
-
 /// The read-only input of a view.
 #[derive(Clone, Copy, Debug)]
 pub struct ViewContext<'a> {

@@ -1,6 +1,6 @@
 //! The fields that the API server and the controllers add to objects, and those that they omit.
 
-use prova::api::{Kind, Object};
+use prova_api::{Kind, Object};
 use serde_json::json;
 
 use super::{POD_SPEC, apply_step, core_object, expect_at, field_predicate, run_scenario};

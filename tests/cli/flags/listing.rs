@@ -26,7 +26,7 @@ fn every_setting_is_listed_with_its_source_and_actual_default() {
     let catalog = catalog();
     assert_eq!(catalog["schema"], "prova.settings/1");
     let settings = catalog["settings"].as_array().unwrap();
-    assert_eq!(settings.len(), prova::scenario::settings::all().len());
+    assert_eq!(settings.len(), prova_scenario::settings::all().len());
     assert!(settings.iter().all(|setting| !setting["source"].as_str().unwrap().is_empty()));
     let options: Vec<String> = settings
         .iter()

@@ -1,13 +1,13 @@
 //! Tests of settings: the listing, unsupported upstream names and upstream value syntax.
 
-use prova::cluster::Configs;
-use prova::kernel::Span;
-use prova::lab::build_cluster_spec;
-use prova::scenario::diagnostic::Severity;
-use prova::scenario::insert_source_entry::with_setting;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{self, Overrides, Plan};
-use prova::texts::Lang;
+use prova_cluster::Configs;
+use prova_kernel::Span;
+use prova_runner::build_cluster_spec;
+use prova_scenario::diagnostic::Severity;
+use prova_scenario::insert_source_entry::with_setting;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{self as scenario, Overrides, Plan};
+use prova_ui_texts::Lang;
 
 mod effects;
 mod listing;
@@ -51,9 +51,9 @@ fn load_configs(in_file: &str, options: &[&str]) -> Configs {
 fn changed_settings(options: &[&str]) -> String {
     let [set, from_file] =
         [load_configs("", options), load_configs(&format_setting_entries(options), &[])]
-            .map(|configs| prova::cluster::settings(&configs));
+            .map(|configs| prova_cluster::settings(&configs));
     assert_eq!(set, from_file, "{options:?}");
-    let defaults = prova::cluster::settings(&Configs::default());
+    let defaults = prova_cluster::settings(&Configs::default());
     let changed = set.iter().filter(|setting| !defaults.contains(setting));
     let changed = changed.map(|(component, flag, _, value)| format!("{component}.{flag}={value}"));
     changed.collect::<Vec<_>>().join(" ")

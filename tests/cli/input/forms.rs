@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use prova::scenario::text_encoding::decode;
+use prova_scenario::text_encoding::decode;
 use serde_json::json;
 
 use super::{CONFIG_MAP, WEB, check_files, check_manifest, parse_documents};

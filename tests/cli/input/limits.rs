@@ -1,6 +1,6 @@
 //! Input that exceeds a limit is rejected, and the largest supported cluster is within the limits.
 
-use prova::scenario::limits::{
+use prova_scenario::limits::{
     self, DOCUMENTS, FILE_BYTES, FINDINGS_SHOWN, OBJECT_BYTES, OBJECT_VALUES, SCALAR_BYTES,
 };
 use serde_json::json;

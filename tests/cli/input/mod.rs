@@ -4,10 +4,10 @@ mod causes;
 mod forms;
 mod limits;
 
-use prova::scenario::diagnostic::Diagnostics;
-use prova::scenario::source::{FileId, InMemorySources, SourceFile};
-use prova::scenario::{self, Overrides, render_diagnostics, yaml};
-use prova::texts::Lang;
+use prova_scenario::diagnostic::Diagnostics;
+use prova_scenario::source::{FileId, InMemorySources, SourceFile};
+use prova_scenario::{self as scenario, Overrides, render_diagnostics, yaml};
+use prova_ui_texts::Lang;
 use serde_json::Value;
 
 const WEB: &str = "\

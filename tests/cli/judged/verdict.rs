@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use prova::lab::{Assumption, Run, RunOptions, VerdictStatus, sweep};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
+use prova_runner::{Assumption, Run, RunOptions, VerdictStatus, sweep};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 use serde_json::Value;
 
 use super::ExpectedOutcome::{self, Failed, Passed, Refused};

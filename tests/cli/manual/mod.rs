@@ -121,7 +121,7 @@ fn cli_manual_documents_every_command_and_option() {
             assert!(has_word(&page, option), "command-line.md lacks `{option}` of `{verb}`");
         }
     }
-    for measure in prova::lab::MEASURES {
+    for measure in prova_runner::MEASURES {
         assert!(has_word(&page, measure.name), "command-line.md lacks `{}`", measure.name);
     }
 }
@@ -129,7 +129,7 @@ fn cli_manual_documents_every_command_and_option() {
 #[test]
 fn dashboard_manual_documents_every_view() {
     let page = read_page("book/manual/dashboard.md");
-    for view in prova::dashboard::views::VIEWS {
+    for view in prova_dashboard::views::VIEWS {
         assert!(page.contains(&format!("| `{}` |", view.id)), "dashboard.md lacks `{}`", view.id);
     }
 }

@@ -6,7 +6,7 @@
 use std::cell::Cell;
 use std::iter::once;
 
-use prova::scenario::schema::{Many, Scenario};
+use prova_scenario::schema::{Many, Scenario};
 use serde::de::value::{Error, MapAccessDeserializer, MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 
@@ -198,7 +198,7 @@ fn missing_reference_entry_is_detected() {
 
 #[test]
 fn catalog_docs_cover_every_entry_field_and_keyword() {
-    use prova::programs::Program;
+    use prova_images::Program;
     let page = read_page("book/manual/catalog.md").replace('?', "");
     let found = Cell::new(None);
     let _ = <Program as serde::Deserialize>::deserialize(Probe { path: &[], found: &found });
@@ -215,5 +215,5 @@ fn catalog_docs_cover_every_entry_field_and_keyword() {
     entries.retain(|entry| !entry.is_documented_in(&page));
     assert_eq!(entries, []);
     let example = page.split_once("```text\n").and_then(|(_, rest)| rest.split_once("```"));
-    assert!(prova::programs::CatalogEntry::parse(example.unwrap().0).is_ok());
+    assert!(prova_images::CatalogEntry::parse(example.unwrap().0).is_ok());
 }

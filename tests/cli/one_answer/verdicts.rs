@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::sample::select;
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Finding, FindingLevel, Subject, explain};
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_narration::explanation::{Finding, FindingLevel, Subject, explain};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 use serde_json::{Value, json};
 
 use crate::{FolderSources, folder, prova, stdout_text};

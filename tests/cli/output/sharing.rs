@@ -2,8 +2,8 @@
 
 use std::process::Stdio;
 
-use prova::course::embedded_assets::exercise_ids;
-use prova::course::learner_progress::{LearnerProgress, parse};
+use prova_course::embedded_assets::exercise_ids;
+use prova_course::learner_progress::{LearnerProgress, parse};
 
 use super::{
     assert_bash_exit_code, assert_exit_code, assert_exits, bash, command, file_contains,

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use prova::course::embedded_assets;
-use prova::texts::escaping::{escape_unprintable, shell_quote, unescape_printable_json};
-use prova::texts::output_files::OutputFileText;
+use prova_course::embedded_assets;
+use prova_ui_texts::escaping::{escape_unprintable, shell_quote, unescape_printable_json};
+use prova_ui_texts::output_files::OutputFileText;
 use serde_json::{Value, json};
 
 use super::{
@@ -62,7 +62,7 @@ fn dir_with_control_chars(name: &str) -> PathBuf {
 
 #[test]
 fn output_messages_have_english_and_turkish_text() {
-    prova::texts::assert_all_keys_translated::<OutputFileText>();
+    prova_ui_texts::assert_all_keys_translated::<OutputFileText>();
 }
 
 #[test]

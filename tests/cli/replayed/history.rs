@@ -4,17 +4,17 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use prova::api::{Kind, Node, ObjectKey, Pod, TaintEffect};
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Condition, Finding};
-use prova::narration::explanation::{EarlierProblem, FindingLevel, HistorySearch, Past, Phase};
-use prova::narration::explanation::{Subject, Wait, WaitKind, explain, waits_before};
-use prova::observe::{FactKind, Observation};
-use prova::scenario::{Overrides, Plan, load, settings};
-use prova::texts::Lang;
-use prova::wire::Note;
-use prova::wire::setting_definition::SettingValue as _;
+use prova_api::{Kind, Node, ObjectKey, Pod, TaintEffect};
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Condition, Finding};
+use prova_narration::explanation::{EarlierProblem, FindingLevel, HistorySearch, Past, Phase};
+use prova_narration::explanation::{Subject, Wait, WaitKind, explain, waits_before};
+use prova_observe::{FactKind, Observation};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::{Overrides, Plan, load, settings};
+use prova_ui_texts::Lang;
+use prova_wire::Note;
+use prova_wire::setting_definition::SettingValue as _;
 
 use super::reason_checks::{active_pods, false_claim, max_length, pull_times};
 use crate::FolderSources;

@@ -1,14 +1,14 @@
 //! Decides from a run's settings, objects and facts whether a reason can be true. It uses no diagnosis.
 
-use prova::api::{Event, Kind, Object, Pod, Resource as _};
-use prova::cluster::ElectionGroup;
-use prova::kernel::{ActorState, SimTime, Span};
-use prova::lab::Run;
-use prova::narration::explanation::{Phase, Wait, WaitKind};
-use prova::observe::FactKind;
-use prova::scenario::settings;
-use prova::wire::setting_definition::SettingValue as _;
-use prova::wire::{FaultEffect, Note};
+use prova_api::{Event, Kind, Object, Pod, Resource as _};
+use prova_cluster::ElectionGroup;
+use prova_kernel::{ActorState, SimTime, Span};
+use prova_narration::explanation::{Phase, Wait, WaitKind};
+use prova_observe::FactKind;
+use prova_runner::Run;
+use prova_scenario::settings;
+use prova_wire::setting_definition::SettingValue as _;
+use prova_wire::{FaultEffect, Note};
 
 /// The time that requests, work queues and timestamps in whole seconds add to a timer.
 const LATENCY: Span = Span::secs(3);

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use prova::api::certificate_signing_request::x509::{self, CertificateRequest, Der};
+use prova_api::certificate_signing_request::x509::{self, CertificateRequest, Der};
 use rcgen::{CertificateParams, DnType, KeyPair};
 
 use super::*;

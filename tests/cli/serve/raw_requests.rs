@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::time::Duration;
 
-use prova::kernel::{Purpose, Slot, Stream};
 use prova_apimachinery::message::Request;
 use prova_http_server::LoopbackClient;
 use prova_http_server::server_limits::{MAX_ANONYMOUS_REQUESTS, MAX_BODY_BYTES, MAX_HEAD_BYTES};
+use prova_kernel::{Purpose, Slot, Stream};
 
 use super::{CONFIG_MAPS, ServerProcess, empty_dir};
 

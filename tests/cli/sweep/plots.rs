@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use prova::figures::distribution::{
+use prova_figures::distribution::{
     DistributionChart, ReferenceCurve, SampleCurve, render_svg, render_terminal,
 };
-use prova::texts::Lang;
+use prova_ui_texts::Lang;
 use serde_json::Value;
 use unicode_width::UnicodeWidthStr as _;
 
@@ -113,7 +113,7 @@ fn plot_renders_reference_curve_and_scales_axis_to_fit() {
 #[test]
 fn labelled_plot_marks_the_widest_step_and_not_the_tail() {
     let chart = make_chart(&[("<ours>", [vec![100; 5], vec![200; 4], vec![500]].concat())]);
-    let plot = prova::figures::distribution::render_labelled_svg(
+    let plot = prova_figures::distribution::render_labelled_svg(
         &chart,
         "",
         Some((0, "retry")),

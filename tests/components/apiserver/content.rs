@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use proptest::prelude::*;
 use proptest::sample::Index;
-use prova::api::{Kind, Object, Quantity, ServiceAccount, Str, well_known_constants};
-use prova::kernel::Digest;
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, load};
-use prova::wire::api::{ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch};
-use prova::wire::apiserver_messages::ApiServerIn;
-use prova::wire::kubectl_messages::{DrainFlags, KubectlCommand, KubectlIn};
+use prova_api::{Kind, Object, Quantity, ServiceAccount, Str, well_known_constants};
+use prova_kernel::Digest;
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, load};
+use prova_wire::api::{ApiCall, ApiOk, DeleteOptions, ObjectPart, Patch};
+use prova_wire::apiserver_messages::ApiServerIn;
+use prova_wire::kubectl_messages::{DrainFlags, KubectlCommand, KubectlIn};
 use serde_json::{Value, json};
 
 use super::harness::ApiServerHarness;
@@ -60,7 +60,7 @@ fn running_pod() -> Value {
 /// A harness with the default ServiceAccount, so that pods can be created.
 fn harness_with_service_account() -> ApiServerHarness {
     let mut harness = start_cluster(1, 1);
-    let metadata = prova::api::ObjectMeta::named("default", "default");
+    let metadata = prova_api::ObjectMeta::named("default", "default");
     let account = ServiceAccount { metadata };
     call_for_object(&mut harness, ApiCall::Create { object: account.into() });
     harness
@@ -225,7 +225,7 @@ fn command_digest(command: KubectlCommand) -> Digest {
 fn run_digest(harness: &ApiServerHarness, object: Object) -> Digest {
     let mut harness = harness.clone();
     harness.send((0, 0), ADMIN, ApiCall::Create { object });
-    harness.advance_by(prova::kernel::Span::secs(1));
+    harness.advance_by(prova_kernel::Span::secs(1));
     harness.sim.digest()
 }
 
@@ -237,7 +237,7 @@ fn string_strategy() -> impl Strategy<Value = Str> {
 fn command_strategy() -> impl Strategy<Value = KubectlCommand> {
     let key = || {
         (string_strategy(), string_strategy())
-            .prop_map(|(namespace, name)| prova::api::ObjectKey::new(namespace, name))
+            .prop_map(|(namespace, name)| prova_api::ObjectKey::new(namespace, name))
     };
     let kind = || prop::sample::select(vec![Kind::Deployment, Kind::StatefulSet, Kind::DaemonSet]);
     prop_oneof![
@@ -327,7 +327,7 @@ fn deserialize_json<T: serde::de::DeserializeOwned>(json: Value) -> T {
 fn mutating_call_strategy() -> impl Strategy<Value = (String, ApiCall)> {
     let call = (string_strategy(), patch_strategy(), prop::option::of(0i64..2), 0..3).prop_map(
         |(name, patch, grace_period_seconds, which)| {
-            let key = prova::api::ObjectKey::new("default", name);
+            let key = prova_api::ObjectKey::new("default", name);
             let options = DeleteOptions { grace_period_seconds, ..DeleteOptions::default() };
             match which {
                 0 => ApiCall::Patch { kind: Kind::Pod, key, patch: Box::new(patch) },
@@ -367,7 +367,7 @@ proptest! {
     fn different_calls_have_different_digests(first in mutating_call_strategy(), other in mutating_call_strategy()) {
         let same = first.0 == other.0;
         let [first, other] = [first, other].map(|(_, call)| {
-            let request = prova::wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call, spelled: None };
+            let request = prova_wire::api::ApiRequest { id: 1, user: ADMIN.into(), login: None, call, spelled: None };
             let mut digest = Digest::default();
             ApiServerIn::Request(Box::new(request)).digest(&mut digest);
             digest

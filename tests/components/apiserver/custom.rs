@@ -1,7 +1,7 @@
 //! Validation of custom resources against their CRD.
 
-use prova::api::{Kind, Object, ObjectKey};
-use prova::wire::api::{ApiCall, Patch};
+use prova_api::{Kind, Object, ObjectKey};
+use prova_wire::api::{ApiCall, Patch};
 use serde_json::{Value, json};
 
 use super::{ADMIN, start_cluster, status_code};

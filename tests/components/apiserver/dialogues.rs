@@ -9,11 +9,11 @@ use std::sync::Arc;
 
 use super::dialogue;
 use super::harness::{ApiServerHarness, format_watch_change};
-use prova::api::{Kind, LabelSelector, Object, ObjectKey, Uid};
-use prova::apiserver::Config;
-use prova::kernel::Span;
-use prova::wire::admission_webhook_messages::WebhookResponseSpec;
-use prova::wire::api::{
+use prova_api::{Kind, LabelSelector, Object, ObjectKey, Uid};
+use prova_apiserver::Config;
+use prova_kernel::Span;
+use prova_wire::admission_webhook_messages::WebhookResponseSpec;
+use prova_wire::api::{
     ApiCall, ApiOk, DeleteOptions, DeletionPropagation, FieldSelector, ListWatchScope, ObjectPart,
     Patch, Status,
 };

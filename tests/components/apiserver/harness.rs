@@ -3,21 +3,21 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use prova::api::Object;
-use prova::apiserver::{ApiLoadBalancer, ApiServer, BalancerConfig, Config};
-use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{
+use prova_api::Object;
+use prova_apiserver::{ApiLoadBalancer, ApiServer, BalancerConfig, Config};
+use prova_etcd::{EtcdConfig, Member};
+use prova_kernel::{
     Cx, DurationDistribution, Event, LinkSpec, Links, NoteRecord, Observer, Sim, SiteId, Slot,
     Span, StartReason, World,
 };
-use prova::wire::api::{
+use prova_wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, ListWatchScope, Status, WatchChange, WatchEvent,
     WatchRateLimit, WatchStartRequest,
 };
-use prova::wire::apiserver_balancer_messages::BalancerIn;
-use prova::wire::apiserver_messages::ApiServerIn;
-use prova::wire::etcd::{EtcdIn, EtcdReply};
-use prova::wire::{Msg, Note};
+use prova_wire::apiserver_balancer_messages::BalancerIn;
+use prova_wire::apiserver_messages::ApiServerIn;
+use prova_wire::etcd::{EtcdIn, EtcdReply};
+use prova_wire::{Msg, Note};
 
 const CLIENTS: usize = 3;
 
@@ -177,7 +177,7 @@ impl ApiServerHarness {
             links.place(slot(index), *site);
         }
         let mut sim = Sim::new(world, actors, links, 1);
-        sim.observe(prova::kernel::NoteDetailLevel::Full);
+        sim.observe(prova_kernel::NoteDetailLevel::Full);
         sim.boot();
         ApiServerHarness { sim, recorder: CallRecorder::default(), sites, next_call: 1, pace: None }
     }
@@ -185,7 +185,7 @@ impl ApiServerHarness {
     pub(crate) fn wait_until_ready(&mut self) {
         for _ in 0..400 {
             self.advance_by(Span::millis(50));
-            if self.sim.world().servers.iter().all(prova::apiserver::ApiServer::is_ready) {
+            if self.sim.world().servers.iter().all(prova_apiserver::ApiServer::is_ready) {
                 return self.advance_by(Span::secs(1));
             }
         }
@@ -278,7 +278,7 @@ impl ApiServerHarness {
         &mut self,
         (client, server): (usize, usize),
         user: &str,
-        (watch, kind, from): (u32, prova::api::Kind, u64),
+        (watch, kind, from): (u32, prova_api::Kind, u64),
         scope: ListWatchScope,
     ) {
         let to = self.sim.world().server_slot(server);

@@ -13,16 +13,16 @@ use std::collections::BTreeMap;
 
 use harness::{ApiServerHarness, format_watch_change};
 use proptest::prelude::*;
-use prova::api::{ConfigMap, Kind, Object, ObjectKey, ObjectMeta, Pod, Uid};
-use prova::apiserver::Config;
-use prova::kernel::{Slot, Span};
-use prova::wire::Note;
-use prova::wire::api::{
+use prova_api::{ConfigMap, Kind, Object, ObjectKey, ObjectMeta, Pod, Uid};
+use prova_apiserver::Config;
+use prova_kernel::{Slot, Span};
+use prova_wire::Note;
+use prova_wire::api::{
     ApiCall, ApiOk, ApiReply, DeleteOptions, FieldSelector, ListWatchScope, Patch, StatusReason,
     WatchChange, WatchRateLimit,
 };
-use prova::wire::apiserver_balancer_messages::BalancerIn;
-use prova::wire::apiserver_messages::ApiServerIn;
+use prova_wire::apiserver_balancer_messages::BalancerIn;
+use prova_wire::apiserver_messages::ApiServerIn;
 
 const ADMIN: &str = "kubernetes-admin";
 
@@ -50,7 +50,7 @@ fn annotate_call(name: &str, value: &str) -> ApiCall {
     ApiCall::Patch { kind: Kind::ConfigMap, key: ObjectKey::new("default", name), patch }
 }
 
-fn status_code(result: Option<Result<ApiOk, prova::wire::api::Status>>) -> u16 {
+fn status_code(result: Option<Result<ApiOk, prova_wire::api::Status>>) -> u16 {
     match result {
         None => 0,
         Some(Ok(_)) => 200,

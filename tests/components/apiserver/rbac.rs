@@ -1,9 +1,9 @@
 //! RBAC: default roles, aggregation and privilege escalation prevention.
 
-use prova::api::{Kind, Object, ObjectKey, rbac};
-use prova::apiserver::Config;
-use prova::kernel::Span;
-use prova::wire::api::{ApiCall, ApiOk, ListWatchScope, ObjectPart, Patch};
+use prova_api::{Kind, Object, ObjectKey, rbac};
+use prova_apiserver::Config;
+use prova_kernel::Span;
+use prova_wire::api::{ApiCall, ApiOk, ListWatchScope, ObjectPart, Patch};
 use serde_json::{Value, json};
 
 use super::harness::ApiServerHarness;

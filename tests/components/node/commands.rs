@@ -1,7 +1,7 @@
 //! Container behavior derived from the container's command.
 
-use prova::api::pod::{ContainerStatus, RestartPolicy};
-use prova::api::{Container, Pod, PodPhase, Str};
+use prova_api::pod::{ContainerStatus, RestartPolicy};
+use prova_api::{Container, Pod, PodPhase, Str};
 
 use super::harness::{NodeHarness, make_pod};
 use super::log_times;

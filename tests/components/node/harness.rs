@@ -3,26 +3,26 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::{
+use prova_api::{
     Container, EndpointSlice, Event as EventText, Kind, Labels, Object, ObjectKey, Pod, Service,
     Time, Uid,
 };
-use prova::kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, StartReason, World};
-use prova::kubelet::{Config as KubeletConfig, Kubelet, NodeProperties};
-use prova::proxy::{CacheUpdateMemo, Config as ProxyConfig, Proxy};
-use prova::runtime::{Config as RuntimeConfig, MachineSpec, PodNetworkRoutes, Runtime};
-use prova::traffic::{ClientOrigin, Config as TrafficConfig, TrafficClient, TrafficGenerator};
-use prova::wire::api::{
+use prova_kernel::{Event, LinkSpec, Links, Sim, SimTime, Slot, Span, StartReason, World};
+use prova_node::kubelet::{Config as KubeletConfig, Kubelet, NodeProperties};
+use prova_node::proxy::{CacheUpdateMemo, Config as ProxyConfig, Proxy};
+use prova_node::runtime::{Config as RuntimeConfig, MachineSpec, PodNetworkRoutes, Runtime};
+use prova_traffic::{ClientOrigin, Config as TrafficConfig, TrafficClient, TrafficGenerator};
+use prova_wire::api::{
     ApiCall, ApiOk, ApiReply, ApiRequest, ApiResponse, ConnectionCounters, DeleteOptions,
     FieldSelector, ListWatchScope, Patch, Status, StatusReason, WatchChange, WatchEvent,
 };
-use prova::wire::apiserver_messages::ApiServerIn;
-use prova::wire::cri::RuntimeReply;
-use prova::wire::kube_proxy_messages::ProxyIn;
-use prova::wire::kubelet_messages::KubeletIn;
-use prova::wire::node_machine_messages::{EntryPoint, RuntimeFault, RuntimeIn};
-use prova::wire::traffic_client_messages::{RateCurve, TrafficIn};
-use prova::wire::{Cx, Msg, Note};
+use prova_wire::apiserver_messages::ApiServerIn;
+use prova_wire::cri::RuntimeReply;
+use prova_wire::kube_proxy_messages::ProxyIn;
+use prova_wire::kubelet_messages::KubeletIn;
+use prova_wire::node_machine_messages::{EntryPoint, RuntimeFault, RuntimeIn};
+use prova_wire::traffic_client_messages::{RateCurve, TrafficIn};
+use prova_wire::{Cx, Msg, Note};
 
 pub(crate) const API: Slot = Slot(0);
 pub(crate) const KUBELET: Slot = Slot(1);
@@ -226,7 +226,7 @@ impl FakeApi {
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
             (Object::Node(node), Patch::Status(Object::Node(update))) => {
-                let mut changed = prova::api::Node::clone(&node);
+                let mut changed = prova_api::Node::clone(&node);
                 changed.status = update.status.clone();
                 Ok(ApiOk::Object(self.store(cx, changed.into(), WatchChange::Modified)))
             }
@@ -380,7 +380,7 @@ impl NodeHarness {
             address: facts.address.clone(),
             pod_prefix: facts.pod_prefix(),
             cpu_milli: 2000,
-            stock: prova::runtime::NodeResourceLimits::default(),
+            stock: prova_node::runtime::NodeResourceLimits::default(),
             routes: Arc::new(PodNetworkRoutes::to([("n1".into(), MACHINE)])),
         };
         let client = TrafficClient {
@@ -481,7 +481,7 @@ pub(crate) fn make_pod(name: &str, change: impl FnOnce(&mut Pod, &mut Container)
 
 /// Builds the Service `web` and an EndpointSlice that lists the given pods.
 pub(crate) fn web_service(pods: &[&Pod]) -> (Service, EndpointSlice) {
-    use prova::api::service::{
+    use prova_api::service::{
         Endpoint, EndpointConditions, EndpointPort, SERVICE_NAME_LABEL, ServicePort,
     };
     let mut service = Service::default();
@@ -499,7 +499,7 @@ pub(crate) fn web_service(pods: &[&Pod]) -> (Service, EndpointSlice) {
             addresses: vec![pod.status.pod_ip.clone()],
             conditions: EndpointConditions { ready: true, serving: true, terminating: false },
             node_name: pod.spec.node_name.clone(),
-            target_ref: Some(prova::api::ObjectReference::to(Kind::Pod, &pod.metadata)),
+            target_ref: Some(prova_api::ObjectReference::to(Kind::Pod, &pod.metadata)),
             ..Endpoint::default()
         })
         .collect();

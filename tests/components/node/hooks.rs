@@ -1,6 +1,6 @@
 //! Lifecycle hooks: postStart delays the running state, and preStop counts against the grace period.
 
-use prova::api::{Container, Pod};
+use prova_api::{Container, Pod};
 use serde_json::{Value, json};
 
 use super::harness::{NodeHarness, make_pod};

@@ -12,13 +12,13 @@ mod starting;
 use std::sync::Arc;
 
 use harness::{KUBELET, MACHINE, NodeHarness, PROXY, make_pod, web_service};
-use prova::api::pod::{Probe, RestartPolicy};
-use prova::api::{
+use prova_api::pod::{Probe, RestartPolicy};
+use prova_api::{
     ConditionStatus, Container, Kind, Node, Object, Pod, PodPhase, Quantity, well_known_constants,
 };
-use prova::kernel::Span;
-use prova::wire::api::{ApiCall, ObjectPart, Patch};
-use prova::wire::node_machine_messages::{AppModel, BehaviorChange, RuntimeFault};
+use prova_kernel::Span;
+use prova_wire::api::{ApiCall, ObjectPart, Patch};
+use prova_wire::node_machine_messages::{AppModel, BehaviorChange, RuntimeFault};
 
 /// The times, in milliseconds, of the log lines that contain `word`.
 fn log_times(harness: &mut NodeHarness, word: &str) -> Vec<u64> {
@@ -38,8 +38,8 @@ fn one_second_probe() -> Probe {
     Probe { period_seconds: 1, ..Probe::default() }
 }
 
-fn key(name: &str) -> prova::api::ObjectKey {
-    prova::api::ObjectKey::new("default", name)
+fn key(name: &str) -> prova_api::ObjectKey {
+    prova_api::ObjectKey::new("default", name)
 }
 
 #[test]
@@ -363,7 +363,7 @@ fn kubelet_rejects_a_pod_that_does_not_fit() {
 }
 
 fn node(harness: &NodeHarness) -> Arc<Node> {
-    let key = (Kind::Node, prova::api::ObjectKey::new("", "n1"));
+    let key = (Kind::Node, prova_api::ObjectKey::new("", "n1"));
     let Some(Object::Node(node)) = harness.api().objects.get(&key) else { panic!("no node") };
     node.clone()
 }
@@ -394,7 +394,7 @@ fn node_marked_unknown_reports_ready_within_ten_seconds() {
         condition.status = ConditionStatus::Unknown;
         condition.reason = "NodeStatusUnknown".into();
     }
-    let key = prova::api::ObjectKey::new("", "n1");
+    let key = prova_api::ObjectKey::new("", "n1");
     let patch = Box::new(Patch::Status(reported.into()));
     harness.call(ApiCall::Patch { kind: Kind::Node, key, patch });
     harness.run_until(61);

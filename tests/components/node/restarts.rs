@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use prova::api::pod::{ContainerStatus, Probe, RestartPolicy};
-use prova::api::pod_probes::HttpGetAction;
-use prova::api::{Container, IntOrString, Pod, PodPhase, Str};
-use prova::wire::api::{ApiCall, ObjectPart};
+use prova_api::pod::{ContainerStatus, Probe, RestartPolicy};
+use prova_api::pod_probes::HttpGetAction;
+use prova_api::{Container, IntOrString, Pod, PodPhase, Str};
+use prova_wire::api::{ApiCall, ObjectPart};
 
 use super::harness::{KUBELET, MACHINE, NodeHarness, PROXY, make_pod};
 use super::{one_second_probe, without_times};

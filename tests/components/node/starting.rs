@@ -1,17 +1,17 @@
 //! Container start failures and recovery.
 
-use prova::api::pod::ContainerStateWaiting;
-use prova::api::{ConfigMap, Container, Labels, ObjectMeta, Str};
-use prova::kernel::{NoteDetailLevel, NoteRecord, Observer, SimTime, Span};
-use prova::wire::node_machine_messages::RuntimeFault;
-use prova::wire::{Msg, Note};
+use prova_api::pod::ContainerStateWaiting;
+use prova_api::{ConfigMap, Container, Labels, ObjectMeta, Str};
+use prova_kernel::{NoteDetailLevel, NoteRecord, Observer, SimTime, Span};
+use prova_wire::node_machine_messages::RuntimeFault;
+use prova_wire::{Msg, Note};
 use serde_json::{Value, json};
 
 use super::harness::{API, KUBELET, NodeHarness, NodeWorld, make_pod};
 use super::{log_times, without_times};
 
 /// A pod with extra container `fields` and the given `volumes`.
-fn pod_with_fields_and_volumes(name: &str, fields: Value, volumes: Value) -> prova::api::Pod {
+fn pod_with_fields_and_volumes(name: &str, fields: Value, volumes: Value) -> prova_api::Pod {
     make_pod(name, |pod, container| {
         let mut json = serde_json::to_value(&*container).unwrap();
         json.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
@@ -57,7 +57,7 @@ fn container_restarts_from_a_cached_configmap_without_an_api_server() {
     harness.run_until(10);
     harness.sim.crash(API);
     harness.run_until(12);
-    let pod = prova::api::ObjectKey::new("default", "oven");
+    let pod = prova_api::ObjectKey::new("default", "oven");
     harness.inject_fault(RuntimeFault::CrashContainer {
         pod,
         container: None,
@@ -93,10 +93,8 @@ fn volume_mount_is_retried_with_backoff() {
     let missing = format!("oven {prefix}configmap references non-existent config key: salt");
     assert_eq!(without_times(&log), [missing]);
     let object = config_map("recipe", "salt").into();
-    harness.call(prova::wire::api::ApiCall::Update {
-        object,
-        part: prova::wire::api::ObjectPart::Main,
-    });
+    harness
+        .call(prova_wire::api::ApiCall::Update { object, part: prova_wire::api::ObjectPart::Main });
     harness.run_until(75);
     assert!(harness.pod("oven").unwrap().is_ready());
 }
@@ -161,10 +159,10 @@ fn restarted_kubelet_does_not_refetch_config_of_running_pods() {
     let from = json!({"envFrom": [{"configMapRef": {"name": "recipe"}}]});
     harness.create(pod_with_fields_and_volumes("oven", from, json!([])));
     harness.run_until(10);
-    harness.call(prova::wire::api::ApiCall::Delete {
-        kind: prova::api::Kind::ConfigMap,
-        key: prova::api::ObjectKey::new("default", "recipe"),
-        options: prova::wire::api::DeleteOptions::default(),
+    harness.call(prova_wire::api::ApiCall::Delete {
+        kind: prova_api::Kind::ConfigMap,
+        key: prova_api::ObjectKey::new("default", "recipe"),
+        options: prova_wire::api::DeleteOptions::default(),
     });
     harness.sim.crash(KUBELET);
     harness.sim.run_for(Span::secs(1));
@@ -179,7 +177,7 @@ fn restarted_kubelet_does_not_refetch_config_of_running_pods() {
 struct FileUpdates(Vec<SimTime>);
 
 impl Observer<NodeWorld> for FileUpdates {
-    fn before(&mut self, _event: &prova::kernel::Event<Msg>) {}
+    fn before(&mut self, _event: &prova_kernel::Event<Msg>) {}
 
     fn after(&mut self, _world: &NodeWorld, notes: &mut Vec<NoteRecord<Note>>) {
         let files = notes.drain(..).filter(|record| matches!(record.note, Note::Files { .. }));
@@ -199,10 +197,8 @@ fn mounted_configmap_updates_within_90_seconds() {
     ));
     harness.run_until(20);
     let object = config_map("recipe", "pepper").into();
-    harness.call(prova::wire::api::ApiCall::Update {
-        object,
-        part: prova::wire::api::ObjectPart::Main,
-    });
+    harness
+        .call(prova_wire::api::ApiCall::Update { object, part: prova_wire::api::ObjectPart::Main });
     let mut updates = FileUpdates::default();
     harness.sim.observe(NoteDetailLevel::Full);
     harness.sim.run_until(SimTime::from_secs(300), &mut updates);

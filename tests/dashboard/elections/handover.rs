@@ -1,6 +1,6 @@
 //! Tests that the election picture distinguishes a handover from a crash and a timeout.
 
-use prova::kernel::SimTime;
+use prova_kernel::SimTime;
 
 use super::picture_of;
 use crate::interventions::Intervened;

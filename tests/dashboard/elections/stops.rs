@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use prova::cluster::ElectionGroup;
-use prova::dashboard::app::{App, DisplayOptions, Focus};
-use prova::dashboard::page_model::Block;
-use prova::dashboard::picture::{ElectionPicture, Picture};
-use prova::dashboard::screen_export::cells;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::observe::election_log::ElectionEventKind;
-use prova::scenario::Plan;
-use prova::texts::dashboard::views::election::ElectionStep;
+use prova_cluster::ElectionGroup;
+use prova_dashboard::app::{App, DisplayOptions, Focus};
+use prova_dashboard::page_model::Block;
+use prova_dashboard::picture::{ElectionPicture, Picture};
+use prova_dashboard::screen_export::cells;
+use prova_kernel::{SimTime, Span};
+use prova_observe::election_log::ElectionEventKind;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::Plan;
+use prova_ui_texts::dashboard::views::election::ElectionStep;
 
 use crate::stage::{English, keys, open, open_plan, screen_text};
 use crate::{common, size};

@@ -1,8 +1,8 @@
 //! The claims of the chart's headline and of the autoscaler's decision.
 
-use prova::api::{Kind, ObjectKey};
-use prova::cluster::ActorRole;
-use prova::kernel::Span;
+use prova_api::{Kind, ObjectKey};
+use prova_cluster::ActorRole;
+use prova_kernel::Span;
 use regex_lite::Captures;
 use serde_json::Value;
 

@@ -1,10 +1,10 @@
 //! The claims of the map's headline.
 
-use prova::api::{Kind, Pod};
-use prova::cluster::{ActorRole, ElectionGroup};
-use prova::kernel::{ActorState, Span};
-use prova::observe::RequestTotals;
-use prova::runtime::PodActivity;
+use prova_api::{Kind, Pod};
+use prova_cluster::{ActorRole, ElectionGroup};
+use prova_kernel::{ActorState, Span};
+use prova_node::runtime::PodActivity;
+use prova_observe::RequestTotals;
 use regex_lite::Captures;
 
 use super::Claim;
@@ -65,7 +65,7 @@ pub(super) const CLAIMS: &[Claim] = &[
     }),
     (r"(\S+) is being updated", |world, found| {
         let sets = world.stored(Kind::ReplicaSet);
-        let has_pods = |set: &&prova::api::Object| !world.pods_of(&set.meta().name).is_empty();
+        let has_pods = |set: &&prova_api::Object| !world.pods_of(&set.meta().name).is_empty();
         let revisions = sets.iter().filter(|set| set.meta().name.starts_with(&found[1]));
         // A `Recreate` rollout has no new ReplicaSet while the old pods terminate.
         let is_recreated = world
@@ -193,7 +193,7 @@ fn pod_ends_in_time(world: &World<'_>, found: &Captures<'_>) -> bool {
 
 fn free_cpu(world: &World<'_>, node: &str) -> i64 {
     let stored = world.json(Kind::Node, node);
-    let allocatable = serde_json::from_value::<prova::api::Quantity>(
+    let allocatable = serde_json::from_value::<prova_api::Quantity>(
         stored["status"]["allocatable"]["cpu"].clone(),
     );
     let requested =
@@ -203,8 +203,7 @@ fn free_cpu(world: &World<'_>, node: &str) -> i64 {
 
 fn free_memory(world: &World<'_>, node: &str) -> i64 {
     let allocatable = world.json(Kind::Node, node)["status"]["allocatable"]["memory"].clone();
-    let allocatable: prova::api::Quantity =
-        serde_json::from_value(allocatable).expect("a quantity");
+    let allocatable: prova_api::Quantity = serde_json::from_value(allocatable).expect("a quantity");
     let node = node.into();
     let requests = world.seen().model.pods_on(&node).map(|pod| RequestTotals::of(pod).memory);
     allocatable.milli_value() / 1_000 - requests.sum::<i64>()
@@ -217,7 +216,7 @@ fn etcd_members(world: &World<'_>) -> (u64, u64) {
 }
 
 /// The leader and the highest term.
-fn etcd_leader(world: &World<'_>) -> Option<(prova::kernel::Slot, Option<u64>)> {
+fn etcd_leader(world: &World<'_>) -> Option<(prova_kernel::Slot, Option<u64>)> {
     let cluster = world.run.sim().world();
     let leader = cluster.leader(ElectionGroup::Etcd, |slot| world.is_running(slot))?;
     Some((leader, cluster.etcd().map(|member| member.node().term()).max()))

@@ -1,12 +1,12 @@
 //! What the predicates may read: the processes, etcd's objects, the containers and the request counters.
 
-use prova::api::{Kind, Object, ObjectKey, Pod, Resource as _};
-use prova::cluster::ActorRole;
-use prova::kernel::{ActorState, KernelNote, SimTime, Slot, Span};
-use prova::lab::Run;
-use prova::observe::{FactKind, Observation};
-use prova::runtime::PodActivity;
-use prova::wire::Note;
+use prova_api::{Kind, Object, ObjectKey, Pod, Resource as _};
+use prova_cluster::ActorRole;
+use prova_kernel::{ActorState, KernelNote, SimTime, Slot, Span};
+use prova_node::runtime::PodActivity;
+use prova_observe::{FactKind, Observation};
+use prova_runner::Run;
+use prova_wire::Note;
 use regex_lite::Captures;
 use serde_json::Value;
 
@@ -93,7 +93,7 @@ impl World<'_> {
         let Object::Node(node) = found? else { return None };
         let ready = node.status.conditions.get("Ready")?;
         Some(ready.last_transition_time?.0)
-            .filter(|_| ready.status != prova::api::ConditionStatus::True)
+            .filter(|_| ready.status != prova_api::ConditionStatus::True)
     }
 
     pub(super) fn crashed_at(&self, name: &str) -> Option<SimTime> {

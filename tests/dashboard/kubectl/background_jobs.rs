@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use prova::dashboard::workstation::{Status, Workstation};
-use prova::kernel::{SimTime, Span};
-use prova::lab::{RunOptions, Timeline};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_kernel::{SimTime, Span};
+use prova_prompt_shell::{Status, Workstation};
+use prova_runner::{RunOptions, Timeline};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 const SCENARIO: &str = r#"(title: "jobs", until: "5m", cluster: (nodes: [(name: "n", count: 1)], etcd: 3), steps: [])"#;
 const SETUP: &str = "kubectl run web --image=nginx; kubectl run box --image=busybox -- sleep 999

@@ -5,14 +5,14 @@ mod stage;
 
 use std::collections::BTreeSet;
 
-use prova::api::{Kind, ObjectKey};
-use prova::dashboard::page_model::{LaneArrow, Page, PageRow, SizeTier, Target};
-use prova::dashboard::view_context::{TextFilter, ViewContext};
-use prova::dashboard::views::VIEWS;
-use prova::kernel::{EventId, NoteDetailLevel};
-use prova::lab::{Run, RunOptions};
-use prova::observe::Observation;
-use prova::texts::Lang;
+use prova_api::{Kind, ObjectKey};
+use prova_dashboard::page_model::{LaneArrow, Page, PageRow, SizeTier, Target};
+use prova_dashboard::view_context::{TextFilter, ViewContext};
+use prova_dashboard::views::VIEWS;
+use prova_kernel::{EventId, NoteDetailLevel};
+use prova_observe::Observation;
+use prova_runner::{Run, RunOptions};
+use prova_ui_texts::Lang;
 
 use stage::{
     ViewSelection, assert_contains, calls, cells, default_selection, deliveries, lanes, millis,
@@ -112,7 +112,7 @@ fn all_messages() -> ViewSelection {
 
 /// The leader election scenario, just after etcd has replicated a write.
 fn run_until_write_replicated() -> Run {
-    run_at("leader-election", prova::kernel::SimTime::from_nanos(58_390_000_000))
+    run_at("leader-election", prova_kernel::SimTime::from_nanos(58_390_000_000))
 }
 
 #[test]
@@ -226,7 +226,7 @@ fn scheduler_view_shows_the_chosen_node_and_filter_reasons() {
     let run = run_at("first-pod", secs(30));
     let seen = run.seen().expect("the run is observed");
     let key = ObjectKey::new("default", "ilk-pod");
-    let pod = seen.model.of::<prova::api::Pod>().find(|pod| pod.metadata.key() == key);
+    let pod = seen.model.of::<prova_api::Pod>().find(|pod| pod.metadata.key() == key);
     let node = pod.expect("the pod").spec.node_name.clone();
     let scheduler = render_page(&run, "scheduler", &default_selection());
     assert_contains(&scheduler, &["etkin zamanlayıcı: ★ scheduler-1", &format!("Karar: ● {node}")]);

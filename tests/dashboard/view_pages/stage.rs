@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use prova::dashboard::page_model::{
+use prova_dashboard::page_model::{
     Block, Page, PageRow, SequenceDiagram, SizeTier, Table, Target, Text,
 };
-use prova::dashboard::screen_reader::describe_page;
-use prova::dashboard::view_context::{TextFilter, ViewContext};
-use prova::dashboard::views::VIEWS;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::observe::{Delivery, LoggedCall};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_dashboard::screen_reader::describe_page;
+use prova_dashboard::view_context::{TextFilter, ViewContext};
+use prova_dashboard::views::VIEWS;
+use prova_kernel::{SimTime, Span};
+use prova_observe::{Delivery, LoggedCall};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 use super::common;
 

@@ -1,12 +1,12 @@
 //! Tests of the history checker: client histories with one violation each, and a long valid one.
 
-use prova::kernel::{SimTime, Slot, Span};
-use prova::wire::etcd::{
+use prova_kernel::{SimTime, Slot, Span};
+use prova_wire::etcd::{
     EtcdRequest, EtcdResponse, Event, KeyRange, LeaseGrantRequest, LeaseGrantResponse, PutResponse,
     RangeRequest, RangeResponse, RequestOp, ResponseHeader, TxnRequest, WatchCreateRequest,
     WatchResponse,
 };
-use prova::wire::etcd_load_messages::ClientHistoryEvent;
+use prova_wire::etcd_load_messages::ClientHistoryEvent;
 
 use super::*;
 

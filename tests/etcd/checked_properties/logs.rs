@@ -1,7 +1,7 @@
 //! Tests of the Raft and store checks, using members with one defect each in their term, log or store.
 
-use prova::wire::etcd::MemberChange;
-use prova::wire::observer_notes::AppliedRevision;
+use prova_wire::etcd::MemberChange;
+use prova_wire::observer_notes::AppliedRevision;
 
 use super::*;
 

@@ -7,10 +7,10 @@ mod runs;
 
 use std::sync::Arc;
 
-use prova::kernel::{SimTime, Span};
-use prova::observe::{EtcdChecks, InspectMember, ObservedMemberState, StoreBaseline};
-use prova::raft::{Entry, HardState, Index, NodeId, Payload, Position, Role, Term, VoterSet};
-use prova::wire::etcd::{Command, KeyValue, Mutation, PutRequest};
+use prova_kernel::{SimTime, Span};
+use prova_observe::{EtcdChecks, InspectMember, ObservedMemberState, StoreBaseline};
+use prova_raft::{Entry, HardState, Index, NodeId, Payload, Position, Role, Term, VoterSet};
+use prova_wire::etcd::{Command, KeyValue, Mutation, PutRequest};
 
 #[derive(Clone)]
 struct FakeMember {

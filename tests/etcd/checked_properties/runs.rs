@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use prova::kernel::SimTime;
-use prova::lab::{ExpectationOutcome, Run, RunOptions, find_measure_by_name};
-use prova::scenario::load::LoadOutcome;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load};
+use prova_kernel::SimTime;
+use prova_runner::{ExpectationOutcome, Run, RunOptions, find_measure_by_name};
+use prova_scenario::load::LoadOutcome;
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load};
 
 const ETCD_ONLY: &str = "control_planes: 0, etcd: 5, nodes: []";
 

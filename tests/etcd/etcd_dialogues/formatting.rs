@@ -1,7 +1,7 @@
 //! Formats responses, watch responses and Raft events for the transcripts.
 
-use prova::wire::etcd::{EtcdResponse, EtcdResult, Event, EventType, WatchResponse};
-use prova::wire::observer_notes::{RaftNote, RaftRole};
+use prova_wire::etcd::{EtcdResponse, EtcdResult, Event, EventType, WatchResponse};
+use prova_wire::observer_notes::{RaftNote, RaftRole};
 
 pub(crate) fn format_result(result: &EtcdResult) -> String {
     let response = match result {

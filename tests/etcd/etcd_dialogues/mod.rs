@@ -10,10 +10,10 @@ mod formatting;
 
 use std::fmt::Write as _;
 
-use prova::etcd::EtcdConfig;
-use prova::kernel::{DurationDistribution, SimTime, Slot, Span};
-use prova::wire::Note;
-use prova::wire::etcd::{
+use prova_etcd::EtcdConfig;
+use prova_kernel::{DurationDistribution, SimTime, Slot, Span};
+use prova_wire::Note;
+use prova_wire::etcd::{
     CompactRequest, DeleteRangeRequest, EtcdRequest, KeyRange, LeaseGrantRequest, LeaseId,
     LeaseTimeToLiveRequest, PutRequest, RangeRequest, WatchCreateRequest, WatchRequest,
 };
@@ -95,7 +95,7 @@ impl Interpreter {
         let option =
             |name: &str| words.iter().find_map(|word| word.strip_prefix(name)?.strip_prefix('='));
         let mut config = EtcdConfig::default();
-        for setting in prova::etcd::SETTINGS {
+        for setting in prova_etcd::SETTINGS {
             if let Some(value) = option(setting.name) {
                 (setting.set)(&mut config, value).ok()?;
             }

@@ -6,11 +6,11 @@ mod rules;
 
 use std::sync::Arc;
 
-use prova::lab::{Run, RunOptions};
-use prova::observe::FactKind;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
-use prova::wire::Note;
+use prova_observe::FactKind;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
+use prova_wire::Note;
 
 /// The log of a run. Each line has a time in milliseconds and a command with its output or a fault with its
 /// target.

@@ -1,8 +1,8 @@
 //! Tests of etcd server behavior: availability, membership changes and watch cancellation.
 
-use prova::etcd::EtcdConfig;
-use prova::kernel::{Slot, Span};
-use prova::wire::etcd::{
+use prova_etcd::EtcdConfig;
+use prova_kernel::{Slot, Span};
+use prova_wire::etcd::{
     EtcdError, EtcdRequest, EtcdResponse, LeaseGrantRequest, NO_LEASE, PutRequest,
 };
 

@@ -7,14 +7,14 @@ mod schedules;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{ActorState, DurationDistribution, NoteRecord, Slot, Span};
-use prova::wire::Note;
-use prova::wire::etcd::{
+use prova_etcd::{EtcdConfig, Member};
+use prova_kernel::{ActorState, DurationDistribution, NoteRecord, Slot, Span};
+use prova_wire::Note;
+use prova_wire::etcd::{
     EtcdRequest, EtcdResponse, KeyRange, LeaseGrantRequest, PutRequest, RangeRequest, Revision,
     WatchCreateRequest, WatchRequest,
 };
-use prova::wire::observer_notes::{RaftNote, RaftRole};
+use prova_wire::observer_notes::{RaftNote, RaftRole};
 
 use etcd_harness::EtcdHarness;
 

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use prova::kernel::Span;
-use prova::lab::{Run, RunOptions};
-use prova::observe::FactKind;
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
-use prova::wire::Note;
+use prova_kernel::Span;
+use prova_observe::FactKind;
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
+use prova_wire::Note;
 
 /// Runs `steps` on several seeds, with etcd-1 leading from 10 s on; `expect` must hold in each.
 fn run_seeds(members: u32, steps: &[(&str, &str)], expect: &str) -> Vec<Run> {

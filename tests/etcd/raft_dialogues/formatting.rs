@@ -1,6 +1,6 @@
 //! Formats entries, facts and messages for the transcripts.
 
-use prova::raft::{Entry, MessageBody, NodeStateChange, Payload};
+use prova_raft::{Entry, MessageBody, NodeStateChange, Payload};
 
 use super::RaftTestMessage;
 
@@ -12,7 +12,7 @@ pub(crate) fn payload_text(entry: &Entry<String>) -> String {
 }
 
 /// Formats an index and its term, for example `7t3`.
-pub(crate) fn format_position(position: prova::raft::Position) -> String {
+pub(crate) fn format_position(position: prova_raft::Position) -> String {
     format!("{}t{}", position.index, position.term)
 }
 

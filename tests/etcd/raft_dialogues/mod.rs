@@ -11,7 +11,7 @@ mod formatting;
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use prova::raft::{
+use prova_raft::{
     Config, Entry, HardState, Message, Node, NodeId, Payload, ReadContext, Ready, Role, Storage,
     VoterSet, Write,
 };

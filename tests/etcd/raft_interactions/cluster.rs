@@ -1,6 +1,6 @@
 //! Executes the commands of the interaction files on our nodes.
 
-use prova::raft::{
+use prova_raft::{
     ConfChange, ConfChangeTransition, Config, HardState, MembershipChange, Message, MessageBody,
     Node, NodeId, Options, Position, ReadConfirmationMode, Snapshot, Storage, VoterSet, Write,
 };

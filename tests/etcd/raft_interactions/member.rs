@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use prova::raft::{Entry, Index, Message, MessageBody, Node, NodeId, Role, Storage, Write};
+use prova_raft::{Entry, Index, Message, MessageBody, Node, NodeId, Role, Storage, Write};
 
 use super::transcript::{self, TestProposal, format_field};
 

@@ -1,7 +1,7 @@
 //! Formats Prova's Raft values as they appear in upstream transcripts, and selects the lines to compare.
 
-use prova::raft::{
-    ConfChange, Entry, LogCommand, Message, MessageBody, NodeId, Position, Progress, ProgressState,
+use prova_raft::{
+    ConfChange, Data, Entry, Message, MessageBody, NodeId, Position, Progress, ProgressState,
     Snapshot,
 };
 
@@ -12,7 +12,7 @@ pub(super) struct TestProposal {
     pub(super) change: Option<ConfChange>,
 }
 
-impl LogCommand for TestProposal {
+impl Data for TestProposal {
     fn size(&self) -> u64 {
         self.text.size()
     }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use prova::raft::{
+use prova_raft::{
     Config, Index, MessageBody, Node, NodeId, Payload, Position, ProposalDropped, ReadContext,
     Role, Snapshot, Storage, Term, VoteKind, VoterSet,
 };

@@ -1,6 +1,6 @@
 //! Helpers for driving a single Raft node.
 
-use prova::raft::{
+use prova_raft::{
     Config, Entries, Entry, HardState, Index, Message, MessageBody, Node, NodeId, Payload,
     Position, Role, Storage, Term, VoteKind, VoterSet, Write,
 };

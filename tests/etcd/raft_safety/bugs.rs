@@ -5,14 +5,14 @@ use std::panic::catch_unwind;
 
 use super::*;
 
-fn options(bug: Option<InjectedRaftBug>) -> Options {
+fn options(bug: Option<Bug>) -> Options {
     let mut options = Options::default();
     options.bug = bug;
     options
 }
 
 /// Runs `schedule` twice, and asserts that it passes without the bug and fails with it.
-fn assert_bug_causes(bug: InjectedRaftBug, violation: &str, schedule: fn(Options)) {
+fn assert_bug_causes(bug: Bug, violation: &str, schedule: fn(Options)) {
     schedule(options(None));
     let panic = catch_unwind(|| schedule(options(Some(bug)))).expect_err("the bug does damage");
     let message = panic.downcast_ref::<String>().map(String::as_str);
@@ -48,7 +48,7 @@ impl RaftCluster {
 #[test]
 fn committing_an_old_term_entry_by_replica_count_violates_leader_completeness() {
     // Figure 8 of the paper with three members.
-    assert_bug_causes(InjectedRaftBug::CommitOldTerm, "4 leader completeness", |options| {
+    assert_bug_causes(Bug::CommitOldTerm, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         (0..3).for_each(|_| cluster.propose(0));
         cluster.run_among(&[1], 1);
@@ -67,7 +67,7 @@ fn committing_an_old_term_entry_by_replica_count_violates_leader_completeness() 
 
 #[test]
 fn unpersisted_vote_bug_causes_two_leaders_in_one_term() {
-    assert_bug_causes(InjectedRaftBug::VoteNotPersisted, "two leaders", |options| {
+    assert_bug_causes(Bug::VoteNotPersisted, "two leaders", |options| {
         let mut cluster = RaftCluster::with_options(
             (3, 3),
             random_scripts::small_limits_config((false, false)),
@@ -87,7 +87,7 @@ fn unpersisted_vote_bug_causes_two_leaders_in_one_term() {
 
 #[test]
 fn voting_without_the_log_check_violates_leader_completeness() {
-    assert_bug_causes(InjectedRaftBug::NoLogCheck, "4 leader completeness", |options| {
+    assert_bug_causes(Bug::NoLogCheck, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
         cluster.run_among(&[1, 2], 4);
@@ -97,7 +97,7 @@ fn voting_without_the_log_check_violates_leader_completeness() {
 
 #[test]
 fn skipping_the_read_quorum_check_causes_a_stale_read() {
-    assert_bug_causes(InjectedRaftBug::ReadWithoutQuorum, "a read would miss", |options| {
+    assert_bug_causes(Bug::ReadWithoutQuorum, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.elect_among(&[2, 3]);
         cluster.run_among(&[2, 3], 4);
@@ -107,7 +107,7 @@ fn skipping_the_read_quorum_check_causes_a_stale_read() {
 
 #[test]
 fn reading_before_the_first_commit_of_a_term_causes_a_stale_read() {
-    assert_bug_causes(InjectedRaftBug::ReadBeforeCommit, "a read would miss", |options| {
+    assert_bug_causes(Bug::ReadBeforeCommit, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
         cluster.run_among(&[1, 2], 2);
@@ -120,7 +120,7 @@ fn reading_before_the_first_commit_of_a_term_causes_a_stale_read() {
 
 #[test]
 fn truncate_on_append_bug_violates_leader_completeness() {
-    assert_bug_causes(InjectedRaftBug::TruncateOnAppend, "4 leader completeness", |options| {
+    assert_bug_causes(Bug::TruncateOnAppend, "4 leader completeness", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
         let old = cluster.find_in_flight("MsgApp", 2);
@@ -133,7 +133,7 @@ fn truncate_on_append_bug_violates_leader_completeness() {
 
 #[test]
 fn committing_past_the_match_index_violates_state_machine_safety() {
-    assert_bug_causes(InjectedRaftBug::CommitBeyondMatch, "5 state machine safety", |options| {
+    assert_bug_causes(Bug::CommitBeyondMatch, "5 state machine safety", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.propose(0);
         cluster.run_among(&[1], 1);
@@ -146,7 +146,7 @@ fn committing_past_the_match_index_violates_state_machine_safety() {
 
 #[test]
 fn resetting_the_timer_on_a_rejected_vote_blocks_elections() {
-    assert_bug_causes(InjectedRaftBug::ResetTimerOnRejectedVote, "no leader", |options| {
+    assert_bug_causes(Bug::ResetTimerOnRejectedVote, "no leader", |options| {
         let mut cluster = RaftCluster::with_options((3, 3), Config::new(NodeId(1)), options);
         cluster.with_node(0, Node::campaign);
         cluster.run_among(&[1, 2], 10);
@@ -164,45 +164,37 @@ fn resetting_the_timer_on_a_rejected_vote_blocks_elections() {
 
 #[test]
 fn overlapping_config_changes_create_disjoint_majorities() {
-    assert_bug_causes(
-        InjectedRaftBug::OverlappingConfigChanges,
-        "4 leader completeness",
-        |options| {
-            let mut cluster = RaftCluster::with_leader((3, 5), options);
-            cluster.submit(0, TestCommand::add_voter(4));
-            cluster.submit(0, TestCommand::add_voter(5));
-            cluster.run_among(&[1, 2], 2);
-            cluster.propose(0);
-            cluster.run_among(&[1, 4, 5], 16);
-            cluster.elect_among(&[2, 3]);
-        },
-    );
+    assert_bug_causes(Bug::OverlappingConfigChanges, "4 leader completeness", |options| {
+        let mut cluster = RaftCluster::with_leader((3, 5), options);
+        cluster.submit(0, TestCommand::add_voter(4));
+        cluster.submit(0, TestCommand::add_voter(5));
+        cluster.run_among(&[1, 2], 2);
+        cluster.propose(0);
+        cluster.run_among(&[1, 4, 5], 16);
+        cluster.elect_among(&[2, 3]);
+    });
 }
 
 #[test]
 fn a_repeated_snapshot_overwrites_committed_entries() {
-    assert_bug_causes(
-        InjectedRaftBug::SnapshotOverwritesLog,
-        "7 the commit index never falls",
-        |options| {
-            let mut cluster = RaftCluster::with_leader((3, 3), options);
-            cluster.propose(0);
-            cluster.run_among(&[1, 2], 4);
-            cluster.compact(0, 0);
-            cluster.tick(0, 1, 0);
-            cluster.run_rounds(4);
-            let snapshot = cluster.find_in_flight("MsgSnap", 3);
-            cluster.run_rounds(4);
-            cluster.propose(0);
-            cluster.run_among(&[1, 3], 4);
-            cluster.deliver(snapshot);
-        },
-    );
+    assert_bug_causes(Bug::SnapshotOverwritesLog, "7 the commit index never falls", |options| {
+        let mut cluster = RaftCluster::with_leader((3, 3), options);
+        cluster.propose(0);
+        cluster.run_among(&[1, 2], 4);
+        cluster.compact(0, 0);
+        cluster.tick(0, 1, 0);
+        cluster.run_rounds(4);
+        let snapshot = cluster.find_in_flight("MsgSnap", 3);
+        cluster.run_rounds(4);
+        cluster.propose(0);
+        cluster.run_among(&[1, 3], 4);
+        cluster.deliver(snapshot);
+    });
 }
 
 #[test]
 fn reusing_a_read_context_causes_a_stale_read() {
-    assert_bug_causes(InjectedRaftBug::ReusedReadContext, "a read would miss", |options| {
+    assert_bug_causes(Bug::ReusedReadContext, "a read would miss", |options| {
         let mut cluster = RaftCluster::with_leader((3, 3), options);
         cluster.start_tracked_read(0);
         cluster.run_rounds(1);
@@ -230,10 +222,7 @@ fn member_fails_with_an_error_after_losing_acknowledged_entries() {
 
 #[test]
 fn bug_names_round_trip() {
-    assert_eq!(
-        InjectedRaftBug::ALL.map(|bug| InjectedRaftBug::named(bug.name())),
-        InjectedRaftBug::ALL.map(Some)
-    );
+    assert_eq!(Bug::ALL.map(|bug| Bug::named(bug.name())), Bug::ALL.map(Some));
 }
 
 proptest! {
@@ -241,7 +230,7 @@ proptest! {
 
     #[test]
     fn no_injected_bug_makes_a_node_panic(
-        bug in proptest::sample::select(&InjectedRaftBug::ALL[..]),
+        bug in proptest::sample::select(&Bug::ALL[..]),
         switches in any::<(bool, bool)>(),
         script in proptest::collection::vec(any::<[u8; 3]>(), 0..700),
     ) {

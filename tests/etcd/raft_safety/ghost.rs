@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use prova::raft::{Entry, Index, NodeId, NodeStateChange, Ready, Role, Storage, Term};
+use prova_raft::{Entry, Index, NodeId, NodeStateChange, Ready, Role, Storage, Term};
 
 use super::{HashState, RaftCluster, TestCommand, member_index};
 

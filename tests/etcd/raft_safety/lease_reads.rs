@@ -1,7 +1,7 @@
 //! Tests that lease reads need no heartbeat round, are safe while clocks agree, and can be stale if the
 //! leader is paused.
 
-use prova::raft::ReadConfirmationMode;
+use prova_raft::ReadConfirmationMode;
 
 use super::*;
 

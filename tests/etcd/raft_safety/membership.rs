@@ -1,6 +1,6 @@
 //! Membership change commands for the test cluster, and their tests.
 
-use prova::raft::{ConfChange, ConfChangeTransition, MembershipChange, ProposalDropped};
+use prova_raft::{ConfChange, ConfChangeTransition, MembershipChange, ProposalDropped};
 
 use super::*;
 
@@ -38,7 +38,7 @@ impl TestCommand {
     }
 }
 
-impl LogCommand for TestCommand {
+impl Data for TestCommand {
     fn size(&self) -> u64 {
         8
     }

@@ -7,9 +7,9 @@
 use std::collections::VecDeque;
 
 use proptest::prelude::*;
-use prova::raft::{
-    Config, Entry, Index, InjectedRaftBug, LogCommand, Message, MessageBody, Node, NodeId, Options,
-    Payload, ReadContext, Role, Storage, VoteKind, VoterSet, Write,
+use prova_raft::{
+    Bug, Config, Data, Entry, Index, Message, MessageBody, Node, NodeId, Options, Payload,
+    ReadContext, Role, Storage, VoteKind, VoterSet, Write,
 };
 
 mod bugs;

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use prova::etcd::request_validation::RequestLimits;
-use prova::etcd::store::{MvccStore, StoreConfig};
-use prova::etcd::watch::WatchHub;
-use prova::kernel::SimTime;
-use prova::wire::etcd::{
+use prova_etcd::request_validation::RequestLimits;
+use prova_etcd::store::{MvccStore, StoreConfig};
+use prova_etcd::watch::WatchHub;
+use prova_kernel::SimTime;
+use prova_wire::etcd::{
     CompactRequest, Compare, CompareOp, CompareTarget, DeleteRangeRequest, EtcdRequest, Event,
     KeyRange, KeyValue, Mutation, PutRequest, RangeFilter, RangeRequest, RequestOp, Revision,
     SortOrder, SortTarget, TxnRequest, WatchCreateRequest,

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use prova::wire::etcd::{
+use prova_wire::etcd::{
     Compare, CompareOp, CompareTarget, DeleteRangeRequest, KeyRange, KeyValue, LeaseId, Mutation,
     NO_LEASE, RangeRequest, RequestOp, Revision, SortOrder, SortTarget, TxnRequest,
 };
@@ -149,7 +149,7 @@ impl StoreModel {
 
 /// Returns whether `key` is in `range`, without using the code under test.
 fn is_key_in_range(range: &KeyRange, key: &str) -> bool {
-    use prova::wire::etcd::RangeEnd::{FromKey, Prefix, Single, Until};
+    use prova_wire::etcd::RangeEnd::{FromKey, Prefix, Single, Until};
     let key = key.as_bytes();
     let start = range.key.as_bytes();
     match &range.end {
@@ -163,7 +163,7 @@ fn is_key_in_range(range: &KeyRange, key: &str) -> bool {
 fn put_pair(
     pairs: &mut KeyValueMap,
     key: &str,
-    put: &prova::wire::etcd::PutRequest,
+    put: &prova_wire::etcd::PutRequest,
     revision: Revision,
 ) {
     let before = pairs.get(key);

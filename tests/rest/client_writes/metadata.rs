@@ -1,9 +1,9 @@
 //! UIDs, finalizers, the metadata of subresource writes, and fields that are derived on reading.
 
-use prova::kernel::SimTime;
-use prova::lab::ClientOutput;
 use prova_apimachinery::message::{Caller, Credential};
 use prova_apimachinery::secret_tokens;
+use prova_kernel::SimTime;
+use prova_runner::ClientOutput;
 
 use super::*;
 use crate::session::{CONFIG_MAPS, DEPLOYMENTS, EMPTY, body, make_deployment};

@@ -1,6 +1,6 @@
 //! Writes that are accepted with a warning.
 
-use prova::lab::VerdictStatus;
+use prova_runner::VerdictStatus;
 
 use super::*;
 use crate::session::{CONFIG_MAPS, EMPTY};

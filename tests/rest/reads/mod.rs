@@ -9,12 +9,12 @@ mod watches;
 
 use std::sync::Arc;
 
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, load};
 use prova_apimachinery::message::{Request, Response};
+use prova_kernel::SimTime;
 use prova_rest_api::{RequestOutcome, ResponseStream, RestContext, handle};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, load};
 use serde_json::Value;
 
 const CORE: &str = "/api/v1/namespaces/default";

@@ -1,7 +1,7 @@
 //! Tests how the API server returns objects: API versions, required fields, timestamps and the `scale`
 //! subresource.
 
-use prova::api::Kind;
+use prova_api::Kind;
 use prova_apimachinery::schema::Schema;
 use prova_apimachinery::time;
 use serde_json::{Value, json};

@@ -1,9 +1,9 @@
 //! Tests that explanations show the calculation that a HorizontalPodAutoscaler reported, and what set it off.
 
-use prova::api::HorizontalPodAutoscaler;
-use prova::kernel::SimTime;
-use prova::narration::autoscaling::decision_history;
-use prova::texts::Lang;
+use prova_api::HorizontalPodAutoscaler;
+use prova_kernel::SimTime;
+use prova_narration::autoscaling::decision_history;
+use prova_ui_texts::Lang;
 
 use super::reasons::check;
 use super::{explain_named, run_until};

@@ -1,9 +1,9 @@
 //! Tests of what a verdict and its diagnosis say about requests and probes that wait for CPU.
 
-use prova::lab::Run;
-use prova::narration::explanation::explain_failure;
-use prova::scenario::source::Sources as _;
-use prova::texts::Lang;
+use prova_narration::explanation::explain_failure;
+use prova_runner::Run;
+use prova_scenario::source::Sources as _;
+use prova_ui_texts::Lang;
 
 use crate::common::RepositoryFiles;
 

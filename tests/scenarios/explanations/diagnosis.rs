@@ -1,10 +1,10 @@
 //! Tests that the diagnosis of a broken manifest shows the values that were compared, in both languages.
 
-use prova::api::{Kind, ObjectKey};
-use prova::narration::explanation::{
+use prova_api::{Kind, ObjectKey};
+use prova_narration::explanation::{
     Explanation, Relation, Subject, WaitKind, explain, explain_without_answers,
 };
-use prova::texts::Lang;
+use prova_ui_texts::Lang;
 
 use super::{built_in, deployment, explain_named, run_until, scenario_of};
 

@@ -1,7 +1,7 @@
 //! Tests of a request loop in a pod: its rate, and how the verdict and the explanation of a rescale name it.
 
-use prova::kernel::{SimTime, Span};
-use prova::lab::Run;
+use prova_kernel::{SimTime, Span};
+use prova_runner::Run;
 
 use super::overload::assumptions;
 use super::reasons::check;

@@ -1,10 +1,10 @@
 //! Tests of nodes that are full, join late or are deleted, and of read-only volumes.
 
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::narration::fact_sentence::format_fact;
-use prova::observe::describe_fact;
-use prova::texts::Lang;
+use prova_kernel::SimTime;
+use prova_narration::fact_sentence::format_fact;
+use prova_observe::describe_fact;
+use prova_runner::{Run, RunOptions};
+use prova_ui_texts::Lang;
 
 use super::{built_in, deployment, explain_named, run_until, scenario_of};
 
@@ -101,7 +101,7 @@ fn deleted_node_gets_no_requests_until_it_registers_again() {
     let mut run = run_with_deleted_node("ClusterIP", "");
     assert_eq!(lost_between(&mut run, 240, 360), 0);
     let machine = run.sim().world().runtime("n2").expect("a machine");
-    assert!(machine.health_check_result(&prova::api::ObjectKey::new("default", "web")).is_some());
+    assert!(machine.health_check_result(&prova_api::ObjectKey::new("default", "web")).is_some());
 }
 
 #[test]

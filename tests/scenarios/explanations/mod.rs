@@ -22,13 +22,13 @@ mod waits;
 
 use std::sync::Arc;
 
-use prova::api::ObjectKey;
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Explanation, Subject, explain};
-use prova::scenario::source::{ReadError, Sources};
-use prova::scenario::{Overrides, load};
-use prova::texts::Lang;
+use prova_api::ObjectKey;
+use prova_kernel::SimTime;
+use prova_narration::explanation::{Explanation, Subject, explain};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{ReadError, Sources};
+use prova_scenario::{Overrides, load};
+use prova_ui_texts::Lang;
 
 use crate::common::RepositoryFiles;
 

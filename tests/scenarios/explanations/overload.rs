@@ -1,10 +1,10 @@
 //! Tests of the rule by which a pod is overloaded, and of what the verdict and the diagnosis then say.
 
-use prova::kernel::SimTime;
-use prova::lab::{Run, VerdictStatus};
-use prova::narration::explanation::explain_failure;
-use prova::narration::verdict::{describe_assumption, describe_cause};
-use prova::texts::Lang;
+use prova_kernel::SimTime;
+use prova_narration::explanation::explain_failure;
+use prova_narration::verdict::{describe_assumption, describe_cause};
+use prova_runner::{Run, VerdictStatus};
+use prova_ui_texts::Lang;
 
 use super::reasons::check;
 use super::run_until;

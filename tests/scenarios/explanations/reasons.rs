@@ -1,10 +1,10 @@
 //! Tests that explanations give the reasons that the scheduler, the controllers and the cluster autoscaler
 //! recorded.
 
-use prova::api::{Kind, ObjectKey};
-use prova::kernel::Span;
-use prova::narration::explanation::{Explanation, Subject, WaitKind, explain, waits_before};
-use prova::texts::Lang;
+use prova_api::{Kind, ObjectKey};
+use prova_kernel::Span;
+use prova_narration::explanation::{Explanation, Subject, WaitKind, explain, waits_before};
+use prova_ui_texts::Lang;
 
 use super::{explain_named, run_until};
 

@@ -4,13 +4,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use prova::api::Kind;
-use prova::kernel::{SimTime, Span};
-use prova::lab::{Run, RunOptions};
-use prova::narration::explanation::{Subject, explain};
-use prova::observe::{Fact, Observation, describe_fact};
-use prova::scenario::Plan;
-use prova::texts::Lang;
+use prova_api::Kind;
+use prova_kernel::{SimTime, Span};
+use prova_narration::explanation::{Subject, explain};
+use prova_observe::{Fact, Observation, describe_fact};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::Plan;
+use prova_ui_texts::Lang;
 
 use crate::common::{load_builtin_plan, sampled_scenario_names};
 use crate::side_by_side::parallel_map;

@@ -1,9 +1,9 @@
 //! Tests that each delay in an explanation is attributed to the right setting or field: changing that value
 //! must change the delay.
 
-use prova::kernel::Span;
-use prova::narration::explanation::{Wait, WaitKind, waits_before};
-use prova::texts::Lang;
+use prova_kernel::Span;
+use prova_narration::explanation::{Wait, WaitKind, waits_before};
+use prova_ui_texts::Lang;
 
 use super::{built_in, deployment, explain_named, run_until, scenario_of};
 use crate::side_by_side::parallel_map;

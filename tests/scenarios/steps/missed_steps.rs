@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use prova::kernel::SimTime;
-use prova::lab::{Run, RunOptions, Timeline, UserAction, Verdict, VerdictCause, VerdictStatus};
-use prova::scenario::source::InMemorySources;
-use prova::scenario::{Overrides, Plan, load, parse_action};
-use prova::texts::Lang;
+use prova_kernel::SimTime;
+use prova_runner::{Run, RunOptions, Timeline, UserAction, Verdict, VerdictCause, VerdictStatus};
+use prova_scenario::source::InMemorySources;
+use prova_scenario::{Overrides, Plan, load, parse_action};
+use prova_ui_texts::Lang;
 
 const MANIFEST: &str = "
 apiVersion: apps/v1

@@ -6,11 +6,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::kernel::{Purpose, Slot, Stream};
-use prova::lab::{Run, RunOptions};
-use prova::scenario::source::{InMemorySources, Sources as _};
-use prova::scenario::steps::Action;
-use prova::scenario::{Overrides, load};
+use prova_kernel::{Purpose, Slot, Stream};
+use prova_runner::{Run, RunOptions};
+use prova_scenario::source::{InMemorySources, Sources as _};
+use prova_scenario::steps::Action;
+use prova_scenario::{Overrides, load};
 
 use crate::common::{RepositoryFiles, load_builtin_plan, scenario_names};
 

@@ -1,6 +1,6 @@
 //! `k8s/cel`: results and errors of CEL expressions.
 
-use prova::api::cel::{
+use prova_api::cel::{
     AuthorizerCheck, AuthorizerDecision, Expression, OpaqueValue, Value, VariableResolver,
     VariableTypes,
 };

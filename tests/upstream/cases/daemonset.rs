@@ -1,7 +1,7 @@
 //! `k8s/daemonset`: node eligibility, and which node updates trigger a sync.
 
-use prova::api::{Kind, Node, Object, PodSpec};
-use prova::controllers::daemonset::node_eligibility::NodeEligibility;
+use prova_api::{Kind, Node, Object, PodSpec};
+use prova_controllers::daemonset::node_eligibility::NodeEligibility;
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq};

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use prova::api::well_known_constants::READY;
-use prova::api::{
+use prova_api::well_known_constants::READY;
+use prova_api::{
     Condition, Kind, Object, OwnerReference, Pod, PodDisruptionBudget, Resource, Str, Time, Uid,
 };
-use prova::controllers::disruption::status;
+use prova_controllers::disruption::status;
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq};

@@ -3,16 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::service::{Endpoint, EndpointPort};
-use prova::api::service_traffic::{HintTarget, OptionalEndpointHints};
-use prova::api::well_known_constants::LABEL_ZONE;
-use prova::api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
-use prova::controllers::endpoint_slice::changes_since_sync::SyncScope;
-use prova::controllers::endpoint_slice::pods_to_endpoints;
-use prova::controllers::endpoint_slice::reconciler::{
+use prova_api::service::{Endpoint, EndpointPort};
+use prova_api::service_traffic::{HintTarget, OptionalEndpointHints};
+use prova_api::well_known_constants::LABEL_ZONE;
+use prova_api::{EndpointSlice, Kind, Labels, Node, Object, Pod, Resource, Service, Str};
+use prova_controllers::endpoint_slice::changes_since_sync::SyncScope;
+use prova_controllers::endpoint_slice::pods_to_endpoints;
+use prova_controllers::endpoint_slice::reconciler::{
     self, SliceChanges, has_same_unreserved_labels,
 };
-use prova::controllers::endpoint_slice::topology_hints::{self, ZoneAmounts};
+use prova_controllers::endpoint_slice::topology_hints::{self, ZoneAmounts};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::{Kind, Object, Quantity, Uid};
-use prova::kernel::{SimTime, Span};
-use prova::kubelet::Config;
-use prova::kubelet::eviction_policy::{
+use prova_api::{Kind, Object, Quantity, Uid};
+use prova_kernel::{SimTime, Span};
+use prova_node::kubelet::Config;
+use prova_node::kubelet::eviction_policy::{
     EvictionCandidate, EvictionManagerState, EvictionResource, sort_by_eviction_order,
 };
-use prova::wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
+use prova_wire::stats_summary::{ContainerStats, NodeStats, PodStats, ResourceStats};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use prova::api::node_selector::NodeSelectorError;
-use prova::api::pod::{
+use prova_api::node_selector::NodeSelectorError;
+use prova_api::pod::{
     Affinity, NodeAffinity, NodeSelector, NodeSelectorTerm, PreferredSchedulingTerm,
     ResourceRequirements,
 };
-use prova::api::{
+use prova_api::{
     Container, LabelRequirement, Labels, Node, ObjectMeta, Operator, Pod, PodSpec, Quantity,
     ResourceList, Str, Taint, TaintEffect, Toleration, Uid,
 };
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::node_info::PodInfo;
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::node_info::PodInfo;
 use serde_json::Value;
 
 /// Iterates over the elements of a JSON array. Yields nothing if the value is not an array.
@@ -66,7 +66,7 @@ pub(crate) fn containers(value: &Value) -> Result<Arc<[Container]>, String> {
         let requests = resources(&requests)?;
         Ok(Container {
             resources: ResourceRequirements { requests, ..ResourceRequirements::default() },
-            restart_policy: sidecar.then_some(prova::api::pod::RestartPolicy::Always),
+            restart_policy: sidecar.then_some(prova_api::pod::RestartPolicy::Always),
             ..Container::default()
         })
     };
@@ -169,7 +169,7 @@ pub(crate) fn requirement(
 ) -> Result<LabelRequirement, NodeSelectorError> {
     let (key, operator, values) = parts;
     let operator = Operator::named(operator.as_str().unwrap_or(""))
-        .ok_or_else(|| prova::api::node_selector::unsupported_operator_error(path))?;
+        .ok_or_else(|| prova_api::node_selector::unsupported_operator_error(path))?;
     Ok(LabelRequirement {
         key: string_or_empty(key),
         operator,
@@ -220,7 +220,7 @@ pub(crate) fn affinity(
 /// Compares scores by node with those that a case expects.
 pub(crate) fn check_scores(
     snapshot: &Snapshot,
-    nodes: &[prova::scheduler::node_info::NodeId],
+    nodes: &[prova_scheduler::node_info::NodeId],
     scores: &[i64],
     expect: &Value,
 ) -> Result<(), String> {

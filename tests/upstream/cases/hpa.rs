@@ -2,24 +2,24 @@
 
 use std::sync::Arc;
 
-use prova::api::conditions::Condition;
-use prova::api::pod::PodPhase;
-use prova::api::well_known_constants::{CPU, READY};
-use prova::api::{Container, ObjectMeta, Pod, Quantity, Str, Time};
-use prova::controllers::hpa::Config;
-use prova::controllers::hpa::replica_calculator::{
+use prova_api::conditions::Condition;
+use prova_api::pod::PodPhase;
+use prova_api::well_known_constants::{CPU, READY};
+use prova_api::{Container, ObjectMeta, Pod, Quantity, Str, Time};
+use prova_controllers::hpa::Config;
+use prova_controllers::hpa::replica_calculator::{
     CalculatorContext, PodMetric, PodMetricMap, ReplicaProposal, Tolerances,
     per_pod_value_replicas, replicas_for_average_value, replicas_for_resource,
     replicas_for_total_value,
 };
-use prova::controllers::hpa::scaling_behavior::{
+use prova_controllers::hpa::scaling_behavior::{
     BehaviorRules, DirectionRules, PolicyAmount, RatePolicy, ReplicaRange, ScaleEvent, ScaleEvents,
     SelectPolicy, apply_limits, replica_change_in_period,
 };
-use prova::controllers::hpa::stabilization::{
+use prova_controllers::hpa::stabilization::{
     Recommendation, StabilizationWindows, stabilize_recommendation,
 };
-use prova::kernel::{SimTime, Span};
+use prova_kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::pod::{Affinity, PodSpec};
-use prova::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
-use prova::api::{LabelRequirement, LabelSelector, Pod};
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::fit_error::FilterRejection;
-use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
-use prova::scheduler::plugins::inter_pod_affinity::InterPodAffinity;
+use prova_api::pod::{Affinity, PodSpec};
+use prova_api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
+use prova_api::{LabelRequirement, LabelSelector, Pod};
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::fit_error::FilterRejection;
+use prova_scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
+use prova_scheduler::plugins::inter_pod_affinity::InterPodAffinity;
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -56,7 +56,7 @@ fn check_filter<S>(
     expect: &Value,
     snapshot: &Snapshot,
     filtered: &PreFiltered<S>,
-    run_filter: impl Fn(&S, prova::scheduler::node_info::NodeId) -> Result<(), FilterRejection>,
+    run_filter: impl Fn(&S, prova_scheduler::node_info::NodeId) -> Result<(), FilterRejection>,
 ) -> Result<(), String> {
     let state = match filtered {
         PreFiltered::Skip => None,

@@ -5,16 +5,16 @@ mod sync;
 
 use std::sync::Arc;
 
-use prova::api::job::CompletionMode;
-use prova::api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
-use prova::api::well_known_constants::READY;
-use prova::api::{Condition, Container, Job, Pod, PodPhase, Str, Time, Uid};
-use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::completion_indexes::{self, COMPLETION_INDEX, IndexIntervals};
-use prova::controllers::job::pod_failure_backoff::{self, BackoffRecord};
-use prova::controllers::job::sync_plan::{self, FINALIZER};
-use prova::controllers::replicaset::deletion_order::DeletionOrder;
-use prova::kernel::{SimTime, Span};
+use prova_api::job::CompletionMode;
+use prova_api::pod::{ContainerState, ContainerStateTerminated, ContainerStatus, RestartPolicy};
+use prova_api::well_known_constants::READY;
+use prova_api::{Condition, Container, Job, Pod, PodPhase, Str, Time, Uid};
+use prova_controllers::job::backoff_per_index;
+use prova_controllers::job::completion_indexes::{self, COMPLETION_INDEX, IndexIntervals};
+use prova_controllers::job::pod_failure_backoff::{self, BackoffRecord};
+use prova_controllers::job::sync_plan::{self, FINALIZER};
+use prova_controllers::replicaset::deletion_order::DeletionOrder;
+use prova_kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, first_field, text_or};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use prova::api::label_selector_parser::{RequirementError, Selector, SelectorRequirement};
-use prova::api::{Labels, Str};
+use prova_api::label_selector_parser::{RequirementError, Selector, SelectorRequirement};
+use prova_api::{Labels, Str};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

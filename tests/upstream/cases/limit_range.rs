@@ -1,6 +1,6 @@
 //! `k8s/limit_range`: LimitRange admission.
 
-use prova::api::{Kind, LimitRange, Object, Resource};
+use prova_api::{Kind, LimitRange, Object, Resource};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq};

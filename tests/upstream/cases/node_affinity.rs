@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use prova::api::label_selector_parser::Selector;
-use prova::api::node_selector::{
+use prova_api::label_selector_parser::Selector;
+use prova_api::node_selector::{
     NodeSelectorError, RequiredNodeAffinity, sum_matching_term_weights, try_convert_requirement,
     validate_preferred_terms,
 };
-use prova::api::pod::{NodeAffinity as Affinity, PodSpec};
-use prova::api::{Labels, Pod};
-use prova::scheduler::framework::ScorePlugin;
-use prova::scheduler::plugins::node_affinity::NodeAffinity;
+use prova_api::pod::{NodeAffinity as Affinity, PodSpec};
+use prova_api::{Labels, Pod};
+use prova_scheduler::framework::ScorePlugin;
+use prova_scheduler::plugins::node_affinity::NodeAffinity;
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

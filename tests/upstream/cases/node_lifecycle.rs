@@ -2,24 +2,24 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::conditions::{Condition, ConditionStatus, Conditions};
-use prova::api::well_known_constants::{LABEL_REGION, LABEL_ZONE, READY};
-use prova::api::{
+use prova_api::conditions::{Condition, ConditionStatus, Conditions};
+use prova_api::well_known_constants::{LABEL_REGION, LABEL_ZONE, READY};
+use prova_api::{
     Lease, Node, ObjectKey, ObjectMeta, Pod, Str, Taint, TaintEffect, Time, Toleration,
 };
-use prova::controllers::controller_trait::PendingEvent;
-use prova::controllers::node_lifecycle::Config;
-use prova::controllers::node_lifecycle::heartbeat_monitor::{
+use prova_controllers::controller_trait::PendingEvent;
+use prova_controllers::node_lifecycle::Config;
+use prova_controllers::node_lifecycle::heartbeat_monitor::{
     NodeHealthData, pod_not_ready_condition, unknown_conditions,
 };
-use prova::controllers::node_lifecycle::zone_eviction_rates::{
+use prova_controllers::node_lifecycle::zone_eviction_rates::{
     LABEL_EXCLUDE_DISRUPTION, NodeZone, ReadyCounts, ZoneState, ZoneTracker,
 };
-use prova::controllers::taint_eviction::{
+use prova_controllers::taint_eviction::{
     EvictionEvent, EvictionTimer, TimerDecision, TolerationTime, min_toleration_time,
     toleration_time,
 };
-use prova::kernel::{OrderedMap, SimTime, Span};
+use prova_kernel::{OrderedMap, SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, first_field, text_or};
@@ -94,7 +94,7 @@ fn check_zone_state(input: &Value, expect: &Value) -> Result<(), String> {
             }
         }
         let now = SimTime::from_secs(T0 + 5 * pass as u64);
-        zones.judge(&counts, &config, now);
+        zones.update_states(&counts, &config, now);
         let states: BTreeMap<String, &str> = zones
             .states()
             .map(|(zone, state)| (format!("{}/{}", zone.region, zone.zone), zone_state_name(state)))
@@ -159,7 +159,8 @@ fn run_monitor_passes(input: &Value) -> Option<(Conditions, bool, u64)> {
         lease.spec.renew_time =
             latest_time_not_after(&input["lease_renewed"], now).map(time_after_start);
         let lease = lease.spec.renew_time.is_some().then_some(lease);
-        let observed = NodeHealthData::look(health, &node, lease.as_ref(), time_after_start(now));
+        let observed =
+            NodeHealthData::observe(health, &node, lease.as_ref(), time_after_start(now));
         if observed.is_silent(&config, time_after_start(now))
             && let Some(conditions) = unknown_conditions(&node, time_after_start(now))
         {

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use prova::api::{Kind, Object, ObjectKey};
-use prova::controllers::controller_trait::Controller;
-use prova::controllers::pod_gc::{PodGarbageCollector, PodGcKey, QUARANTINE_TIME};
-use prova::kernel::{SimTime, Span};
+use prova_api::{Kind, Object, ObjectKey};
+use prova_controllers::controller_trait::Controller;
+use prova_controllers::pod_gc::{PodGarbageCollector, PodGcKey, QUARANTINE_TIME};
+use prova_kernel::{SimTime, Span};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -81,9 +81,9 @@ fn parse_object(kind: Kind, value: &Value, index: usize) -> Result<Object, Strin
         json["status"] = json!({"conditions": [{"type": "Ready", "status": status}]});
     }
     let mut object = Object::from_json(kind, json).map_err(|error| error.to_string())?;
-    let created = prova::api::Time(SimTime::from_secs(3_600 * (hours + 1)));
+    let created = prova_api::Time(SimTime::from_secs(3_600 * (hours + 1)));
     let meta = object.meta_mut();
-    meta.uid = prova::api::Uid::new(hours + 1);
+    meta.uid = prova_api::Uid::new(hours + 1);
     meta.creation_timestamp = Some(created);
     meta.deletion_timestamp = (value["leaving"] == true).then_some(created);
     Ok(object)

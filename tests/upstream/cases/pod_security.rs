@@ -1,11 +1,11 @@
 //! `k8s/pod_security`: Pod Security Standards and namespace policies.
 
-use prova::api::pod_security::{
+use prova_api::pod_security::{
     NamespacePolicy, PodSecurityStandard, PodSecurityViolation, SecurityLevel,
     apply_volume_source_defaults, existing_pod_warnings, has_image_changes, label_errors,
     violations,
 };
-use prova::api::{Kind, Labels, Object, Pod, Resource};
+use prova_api::{Kind, Labels, Object, Pod, Resource};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

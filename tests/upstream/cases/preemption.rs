@@ -4,12 +4,12 @@ use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use prova::api::{Kind, Object, Pod, PodDisruptionBudget, Resource, Str, Time, Uid};
-use prova::kernel::SimTime;
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::Profile;
-use prova::scheduler::node_info::{NodeId, PodInfo};
-use prova::scheduler::preemption::{
+use prova_api::{Kind, Object, Pod, PodDisruptionBudget, Resource, Str, Time, Uid};
+use prova_kernel::SimTime;
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::Profile;
+use prova_scheduler::node_info::{NodeId, PodInfo};
+use prova_scheduler::preemption::{
     PreemptionCandidate, VictimPolicy, compare_by_importance, find_candidates,
     select_best_candidate, target_candidate_count,
 };

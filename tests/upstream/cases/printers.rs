@@ -1,6 +1,6 @@
 //! `k8s/printers`: the output of `kubectl get`.
 
-use prova::api::{Kind, Object, Time};
+use prova_api::{Kind, Object, Time};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

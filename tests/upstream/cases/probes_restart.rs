@@ -1,17 +1,17 @@
 //! `k8s/probes_restart`: pod phase, restart decisions, back-off, probe thresholds.
 
-use prova::api::pod::{
+use prova_api::pod::{
     ContainerState, ContainerStateRunning, ContainerStateTerminated, ContainerStateWaiting,
     ContainerStatus, Probe, RestartPolicy,
 };
-use prova::api::{Container, PodPhase, PodSpec, PodStatus};
-use prova::client::{BackOff, requeue_delay};
-use prova::kernel::{SharedList, SimTime, Span};
-use prova::kubelet::{
+use prova_api::{Container, PodPhase, PodSpec, PodStatus};
+use prova_client::{BackOff, requeue_delay};
+use prova_kernel::{SharedList, SimTime, Span};
+use prova_node::kubelet::{
     LastRun, ObservedContainer, PodStatusContext, ProbeOutcomeCounter, container_status,
     has_any_container_started, pod_phase, should_restart,
 };
-use prova::wire::cri::{ProbeKind, RunState};
+use prova_wire::cri::{ProbeKind, RunState};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

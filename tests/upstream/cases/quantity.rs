@@ -1,7 +1,7 @@
 //! `k8s/quantity`: parsing, canonical form, arithmetic.
 
-use prova::api::Quantity;
-use prova::api::quantity::{QuantityFormat, QuantityParts};
+use prova_api::Quantity;
+use prova_api::quantity::{QuantityFormat, QuantityParts};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -1,7 +1,7 @@
 //! `k8s/quota`: quota constraints, usage and scopes.
 
-use prova::api::{Kind, Object, Resource, ResourceList, ResourceQuota, Time, quota_usage};
-use prova::kernel::{SimTime, Span};
+use prova_api::{Kind, Object, Resource, ResourceList, ResourceQuota, Time, quota_usage};
+use prova_kernel::{SimTime, Span};
 use serde_json::{Map, Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -1,7 +1,7 @@
 //! `k8s/rbac`: rule matching, authorization through bindings, and rule coverage.
 
-use prova::api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
-use prova::api::{Kind, Object, Str};
+use prova_api::rbac::{PolicyRule, RbacPolicy, RbacUser, RequestTarget, uncovered_rules};
+use prova_api::{Kind, Object, Str};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq};

@@ -3,13 +3,13 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use prova::api::pod::ContainerStatus;
-use prova::api::well_known_constants::READY;
-use prova::api::{Condition, Labels, Pod, PodPhase, Str, Time};
-use prova::controllers::replicaset::deletion_order::{
+use prova_api::pod::ContainerStatus;
+use prova_api::well_known_constants::READY;
+use prova_api::{Condition, Labels, Pod, PodPhase, Str, Time};
+use prova_controllers::replicaset::deletion_order::{
     ANNOTATION_DELETION_COST, DeletionOrder, RankedPod, pods_to_delete,
 };
-use prova::kernel::{SimTime, Span};
+use prova_kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

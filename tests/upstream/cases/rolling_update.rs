@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use prova::api::deployment::{DeploymentStatus, RollingUpdate, StrategyType};
-use prova::api::well_known_constants::PROGRESSING;
-use prova::api::{
+use prova_api::deployment::{DeploymentStatus, RollingUpdate, StrategyType};
+use prova_api::well_known_constants::PROGRESSING;
+use prova_api::{
     Condition, ConditionStatus, Deployment, IntOrString, Labels, PodTemplateSpec, ReplicaSet, Str,
     Time, Uid,
 };
-use prova::controllers::deployment::proportional_scaling::ScaleOperation;
-use prova::controllers::deployment::{
+use prova_controllers::deployment::proportional_scaling::ScaleOperation;
+use prova_controllers::deployment::{
     proportional_scaling, replica_counts, revision_history, rolling_update, status, template_hash,
 };
-use prova::kernel::{SimTime, Span};
+use prova_kernel::{SimTime, Span};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -1,12 +1,12 @@
 //! `k8s/scheduler_fit`: resource fit, error messages, the number of nodes to find, and queue backoff.
 
-use prova::api::pod::PodSpec;
-use prova::api::{Labels, RawFields, Str};
-use prova::scheduler::fit_error::{FilterReason, FitError};
-use prova::scheduler::framework::FilterPlugin;
-use prova::scheduler::plugins::node_resources_fit::NodeResourcesFit;
-use prova::scheduler::queue::backoff_duration;
-use prova::scheduler::scheduling_cycle::target_feasible_node_count;
+use prova_api::pod::PodSpec;
+use prova_api::{Labels, RawFields, Str};
+use prova_scheduler::fit_error::{FilterReason, FitError};
+use prova_scheduler::framework::FilterPlugin;
+use prova_scheduler::plugins::node_resources_fit::NodeResourcesFit;
+use prova_scheduler::queue::backoff_duration;
+use prova_scheduler::scheduling_cycle::target_feasible_node_count;
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -110,7 +110,7 @@ fn parse_amount_by_prefix(value: &Value, words: &[&str]) -> Result<u64, String> 
         .find(|(name, _)| named(name))
         .ok_or_else(|| format!("no field of {words:?}"))?;
     if let Some(text) = value.as_str() {
-        let span: prova::kernel::Span = text.parse().map_err(|e| format!("{text}: {e:?}"))?;
+        let span: prova_kernel::Span = text.parse().map_err(|e| format!("{text}: {e:?}"))?;
         return Ok(span.as_nanos());
     }
     let number = value.as_f64().ok_or_else(|| format!("{name} is no number"))?;
@@ -129,7 +129,7 @@ fn check_backoff(case: &ConformanceCase) -> Result<(), String> {
     let attempts = fixtures::object_entries(input).find(|(name, _)| name.contains("attempt"));
     let attempts = fixtures::parse_integer(attempts.ok_or("no attempts")?.1)?;
     let attempts = u32::try_from(attempts).map_err(|e| e.to_string())?;
-    let span = prova::kernel::Span::nanos;
+    let span = prova_kernel::Span::nanos;
     let got = backoff_duration(span(initial), span(max), attempts).as_nanos();
     check_eq("back-off", &got, &parse_amount_by_prefix(case.expect(), &[""])?)
 }

@@ -1,15 +1,15 @@
 //! `k8s/scheduler_score_resources`: resource allocation and balance scores.
 
-use prova::api::Labels;
-use prova::api::pod::PodSpec;
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::ScorePlugin;
-use prova::scheduler::node_info::{NodeId, PodInfo};
-use prova::scheduler::plugins::node_resources_balanced_allocation::NodeResourcesBalancedAllocation;
-use prova::scheduler::plugins::node_resources_fit::{
+use prova_api::Labels;
+use prova_api::pod::PodSpec;
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::ScorePlugin;
+use prova_scheduler::node_info::{NodeId, PodInfo};
+use prova_scheduler::plugins::node_resources_balanced_allocation::NodeResourcesBalancedAllocation;
+use prova_scheduler::plugins::node_resources_fit::{
     NodeResourcesFit, ScoringStrategy, interpolate_piecewise_linear,
 };
-use prova::scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
+use prova_scheduler::plugins::resource_scoring_inputs::{ConfigError, WeightedResource};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -5,24 +5,24 @@
 
 use std::sync::Arc;
 
-use prova::api::stateful_set::{
+use prova_api::stateful_set::{
     PodManagementPolicy, RollingUpdateStatefulSet, StatefulSetStatus, UpdateStrategyType,
 };
-use prova::api::well_known_constants::READY;
-use prova::api::{
+use prova_api::well_known_constants::READY;
+use prova_api::{
     Condition, Container, ControllerRevision, IntOrString, Kind, ObjectMeta, OwnerReference,
     PersistentVolumeClaim, Pod, PodPhase, StatefulSet, Str, Time, Uid,
 };
-use prova::controllers::controller_revisions::{
+use prova_controllers::controller_revisions::{
     self, DesiredRevision, PendingRevisionCall, RevisionLookup,
 };
-use prova::controllers::statefulset::plan_pod_changes::{
+use prova_controllers::statefulset::plan_pod_changes::{
     OperationPhases, PodOperationKind, StatefulSetSnapshot, max_unavailable, plan_operations,
 };
-use prova::controllers::statefulset::pod_identity::{self, TemplateRevision, pod_revision_label};
-use prova::controllers::statefulset::{status, truncate_history};
-use prova::kernel::SimTime;
-use prova::wire::api::{ApiCall, ApiOk};
+use prova_controllers::statefulset::pod_identity::{self, TemplateRevision, pod_revision_label};
+use prova_controllers::statefulset::{status, truncate_history};
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, ApiOk};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -140,7 +140,7 @@ fn check_storage(input: &Value, expect: &Value) -> Result<(), String> {
         None => Some(json!([volume(text_or(input, "volume", "datadir"), &input["claim"])])),
     };
     if let Some(volumes) = volumes {
-        let volumes: Vec<prova::api::pod_volumes::Volume> =
+        let volumes: Vec<prova_api::pod_volumes::Volume> =
             serde_json::from_value(volumes).map_err(|error| error.to_string())?;
         pod.spec.volumes = volumes.into();
     }

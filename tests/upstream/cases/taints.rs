@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use prova::api::pod::PodSpec;
-use prova::api::toleration::find_untolerated_taint;
-use prova::api::{Labels, Pod, Taint};
-use prova::scheduler::framework::{FilterPlugin, ScorePlugin};
-use prova::scheduler::plugins::taint_toleration::TaintToleration;
+use prova_api::pod::PodSpec;
+use prova_api::toleration::find_untolerated_taint;
+use prova_api::{Labels, Pod, Taint};
+use prova_scheduler::framework::{FilterPlugin, ScorePlugin};
+use prova_scheduler::plugins::taint_toleration::TaintToleration;
 
 use super::case::{ConformanceCase, check_eq, text_or};
 use super::fixtures;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::meta::Time;
-use prova::api::pod::{NodeSelector, NodeSelectorTerm, PodSpec, TopologySpreadConstraint};
-use prova::api::{LabelRequirement, LabelSelector, Node, ObjectKey, Operator, Pod, Service, Str};
-use prova::kernel::OrderedMap;
-use prova::scheduler::cluster_snapshot::Snapshot;
-use prova::scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
-use prova::scheduler::node_info::NodeId;
-use prova::scheduler::plugins::pod_topology_spread::{FilterState, PodTopologySpread};
+use prova_api::meta::Time;
+use prova_api::pod::{NodeSelector, NodeSelectorTerm, PodSpec, TopologySpreadConstraint};
+use prova_api::{LabelRequirement, LabelSelector, Node, ObjectKey, Operator, Pod, Service, Str};
+use prova_kernel::OrderedMap;
+use prova_scheduler::cluster_snapshot::Snapshot;
+use prova_scheduler::framework::{FilterPlugin, PreFiltered, ScorePlugin};
+use prova_scheduler::node_info::NodeId;
+use prova_scheduler::plugins::pod_topology_spread::{FilterState, PodTopologySpread};
 use serde_json::Value;
 
 use super::case::{ConformanceCase, check_eq, text_or};

@@ -1,7 +1,7 @@
 //! `k8s/validation`: API server validation of names and objects.
 
-use prova::api::validation::{self, ErrorType, FieldError};
-use prova::api::{IntOrString, Kind, Object, name_syntax};
+use prova_api::validation::{self, ErrorType, FieldError};
+use prova_api::{IntOrString, Kind, Object, name_syntax};
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -15,7 +15,7 @@ pub(crate) fn run(case: &ConformanceCase) -> Result<(), String> {
         "object" => check_object(input, expect),
         "url_covers" => {
             let text = |field| text_or(input, field, "");
-            let covers = prova::api::rbac::url_covers(text("owner"), text("requested"));
+            let covers = prova_api::rbac::url_covers(text("owner"), text("requested"));
             check_eq("covers", &Some(covers), &expect["covers"].as_bool())
         }
         _ => case.unknown_kind(),

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::api::persistent_volume::find_best_volume;
-use prova::api::{
+use prova_api::persistent_volume::find_best_volume;
+use prova_api::{
     Kind, Object, ObjectKey, PersistentVolume, PersistentVolumeClaim, Resource, StorageClass, Str,
 };
-use prova::controllers::volume_binder::{VolumeBinderController, VolumeBinderKey};
-use prova::scheduler::framework::{FilterPlugin, PreFiltered};
-use prova::scheduler::plugins::volume_binding::VolumeBinding;
-use prova::scheduler::volume_binder::VolumeChoice;
+use prova_controllers::volume_binder::{VolumeBinderController, VolumeBinderKey};
+use prova_scheduler::framework::{FilterPlugin, PreFiltered};
+use prova_scheduler::plugins::volume_binding::VolumeBinding;
+use prova_scheduler::volume_binder::VolumeChoice;
 use serde_json::{Value, json};
 
 use super::case::{ConformanceCase, check_eq, text_or};
@@ -72,7 +72,7 @@ fn uid(value: &Value) -> Value {
         .unwrap_or("")
         .bytes()
         .fold(0, |sum: u64, byte| sum.wrapping_mul(31) + u64::from(byte));
-    if bits == 0 { Value::Null } else { prova::api::Uid::new(bits).to_string().into() }
+    if bits == 0 { Value::Null } else { prova_api::Uid::new(bits).to_string().into() }
 }
 
 fn without_nulls(json: Value) -> Value {
@@ -166,8 +166,8 @@ fn check_pod_filter(
     let mounts: Vec<Value> = array_elements(mounted).map(mount).collect();
     let pod =
         json!({"metadata": {"namespace": "myns", "name": "pod"}, "spec": {"volumes": mounts}});
-    let pod = parse_object::<prova::api::Pod>(Kind::Pod, pod)?;
-    let info = fixtures::pod_info(prova::api::Pod::clone(&pod));
+    let pod = parse_object::<prova_api::Pod>(Kind::Pod, pod)?;
+    let info = fixtures::pod_info(prova_api::Pod::clone(&pod));
     let state = match VolumeBinding.pre_filter(&info, &mut snapshot) {
         PreFiltered::Skip => return check_eq("filter", &json!("skipped"), &expect["filter"]),
         PreFiltered::Rejected(refusal) => {

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use prova::api::{Kind, Object, ObjectKey, PodPhase, Time};
-use prova::client::{InformerId, InformerUpdate};
-use prova::controllers::Config;
-use prova::controllers::controller_trait::{
+use prova_api::{Kind, Object, ObjectKey, PodPhase, Time};
+use prova_client::{InformerId, InformerUpdate};
+use prova_controllers::Config;
+use prova_controllers::controller_trait::{
     CallResult, Controller, ControllerView, NextStep, PendingEvent,
 };
-use prova::controllers::informers::Caches;
-use prova::kernel::SimTime;
-use prova::wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
+use prova_controllers::informers::Caches;
+use prova_kernel::SimTime;
+use prova_wire::api::{ApiCall, ApiOk, Patch, Status, StatusReason, WatchChange};
 
 const MAX_STEPS: usize = 20;
 

@@ -236,8 +236,9 @@ pub fn classify_host(host: &str, port: Option<i32>, answers: bool) -> Option<Ser
 
 #[cfg(test)]
 mod tests {
-    use crate::aliases::shell::{FileChanges, LOCALHOST, ServiceDependency, beside};
+    use crate::Catalog;
     use crate::api::{PodSpec, Str};
+    use crate::commands::{FileChanges, LOCALHOST, ServiceDependency, predict_exec};
     use crate::container_index::ContainerIndex;
 
     #[test]
@@ -267,8 +268,14 @@ mod tests {
             let lookup = |need: &ServiceDependency| {
                 (need.service == LOCALHOST && !default_ports.contains(&need.port)).then_some(false)
             };
-            let found =
-                beside((&spec, ContainerIndex(0)), &words, FileChanges::default(), &lookup).1;
+            let found = predict_exec(
+                Catalog::built_in(),
+                (&spec, ContainerIndex(0)),
+                &words,
+                FileChanges::default(),
+                &lookup,
+            )
+            .1;
             assert_eq!(found, code, "{image} {command} {name}");
         }
     }

@@ -161,7 +161,6 @@ pub(super) fn endless_behavior() -> CommandBehavior {
         load: StressLoad::default(),
         in_vain: None,
         asks: None,
-        heard: Vec::new(),
         files: FileChanges::default(),
         last_words: None,
         crash: None,

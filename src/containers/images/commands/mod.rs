@@ -94,7 +94,7 @@ pub use listeners::probe_responses::known_probe_failure;
 pub use listeners::server_arguments::with_predicted_server;
 pub(crate) use listeners::server_arguments::words_outside_script;
 #[doc(hidden)]
-pub use prova_shell::limits::{self, MAX_SYNTAX_DEPTH as NESTING_MAX};
+pub use prova_shell::limits;
 #[doc(hidden)]
 pub use script_programs::{ProgramHistory, ProgramRole, ScriptPrograms, StartedProgram};
 #[doc(hidden)]
@@ -173,8 +173,6 @@ pub struct CommandBehavior {
     pub in_vain: Option<Span>,
     /// The first Service that could not be reached.
     pub asks: Option<ServiceDependency>,
-    /// Always empty. The field remains because it is part of the public API.
-    pub heard: Vec<(ServiceDependency, Option<bool>)>,
     /// The files that the command creates and removes.
     pub files: FileChanges,
     /// The termination message.

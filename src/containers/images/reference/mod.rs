@@ -9,9 +9,6 @@ mod validate_image_reference;
 pub use popular_images::{is_unverified, nonexistent_image_error};
 pub use validate_image_reference::validate_reference;
 
-#[doc(hidden)]
-pub use crate::aliases::reference::*;
-
 /// Why an image cannot be pulled.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,8 +55,6 @@ impl PullErrorKind {
 
 /// The version of the `latest` tag, greater than all others.
 pub const LATEST: (u32, u32) = (u32::MAX, u32::MAX);
-/// The inclusive range of all versions.
-pub const ALL_VERSIONS: ((u32, u32), (u32, u32)) = ((0, 0), LATEST);
 
 /// Reserved domains that never resolve to a registry.
 /// Source: RFC 2606, RFC 6761.

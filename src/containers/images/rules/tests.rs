@@ -1,6 +1,8 @@
 //! Tests of the built-in entries: rejected settings, removed executables and heaps.
 
-use crate::aliases::image_facts::*;
+use super::pretouched_heap_bytes;
+use super::resource_estimates::memory_for_version;
+use crate::Catalog;
 
 #[test]
 fn programs_reject_unknown_and_removed_settings() {
@@ -29,18 +31,23 @@ fn programs_reject_unknown_and_removed_settings() {
         ("postgis/postgis:16-3.4", "--max-conections=5", true),
     ];
     for (image, option, expected) in rows {
-        let facts = facts_of(image).expect("it is known");
-        let actual = facts.refuses(image, std::iter::empty(), std::iter::once(option));
+        let entry = Catalog::built_in().program(image);
+        let actual =
+            entry.rejected_setting(image, std::iter::empty(), std::iter::once(option)).is_some();
         assert_eq!(actual, expected, "{image} {option}");
     }
     let rejects_maxmemory = |value: &str| {
-        let facts = facts_of("redis:7").expect("it is known");
-        facts.refuses("redis:7", std::iter::empty(), ["--maxmemory", value].into_iter())
+        let entry = Catalog::built_in().program("redis:7");
+        entry
+            .rejected_setting("redis:7", std::iter::empty(), ["--maxmemory", value].into_iter())
+            .is_some()
     };
     assert!(rejects_maxmemory("256Mi") && !rejects_maxmemory("256mb"));
     let rejects_root = |image: &str| {
-        let facts = facts_of(image).expect("it is known");
-        facts.refuses(image, std::iter::once(("MYSQL_USER", "root")), std::iter::empty())
+        let entry = Catalog::built_in().program(image);
+        entry
+            .rejected_setting(image, std::iter::once(("MYSQL_USER", "root")), std::iter::empty())
+            .is_some()
     };
     assert!(rejects_root("mysql:5.7") && rejects_root("mariadb:11") && !rejects_root("mongo"));
 }
@@ -56,8 +63,8 @@ fn removed_executables_are_missing_from_newer_images() {
         ("mariadb:10.6", "mysqladmin", false),
         ("mariadb:11.4", "mariadb-admin", false),
     ] {
-        let facts = facts_of(image).expect("it is known");
-        assert_eq!(facts.lacks(image, program), is_removed, "{image} {program}");
+        let entry = Catalog::built_in().program(image);
+        assert_eq!(entry.is_executable_removed(image, program), is_removed, "{image} {program}");
     }
 }
 
@@ -70,8 +77,13 @@ fn jvm_heap_counts_as_startup_memory_only_when_pretouched() {
         ("cassandra", "-Xmx512M", None),
     ];
     for (image, options, bytes) in rows {
-        assert_eq!(heap(image, std::iter::once(options)), bytes, "{image} {options}");
+        let heap = pretouched_heap_bytes(Catalog::built_in(), image, std::iter::once(options));
+        assert_eq!(heap, bytes, "{image} {options}");
     }
+
+    let least_memory = |image| memory_for_version(Catalog::built_in().program(image).memory, image);
+    let unbound_memory =
+        |image| memory_for_version(Catalog::built_in().program(image).default_heap, image);
     assert!(least_memory("mysql:8.0") > least_memory("mysql:5.7"));
     assert!(unbound_memory("elasticsearch:7.10.2") > 1 << 30);
     assert_eq!(unbound_memory("elasticsearch:8.14.0"), 0);

@@ -7,9 +7,6 @@ use crate::api::time_zone::{
 };
 use crate::kernel::Span;
 
-#[doc(hidden)]
-pub use crate::aliases::batch_cron_schedule::*;
-
 const NANOS_PER_SECOND: i64 = 1_000_000_000;
 const HOUR: i64 = 3600;
 const DAY: i64 = 86_400;

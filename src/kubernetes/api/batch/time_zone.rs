@@ -7,9 +7,6 @@
 
 pub use crate::kernel::calendar::{date_from_days, days_since_epoch};
 
-#[doc(hidden)]
-pub use crate::aliases::batch_time_zone::*;
-
 /// Seconds since 1970-01-01T00:00:00Z.
 pub type UnixSeconds = i64;
 

@@ -66,9 +66,6 @@ pub use runtime_cost::{BUDGET, CONDITIONS_BUDGET, EXCEEDED};
 pub use types::{CelType, FieldTypes};
 pub use value::{MapKey, RESERVED, Value};
 
-#[doc(hidden)]
-pub use crate::aliases::cel::*;
-
 /// Resolves variables by their full name, such as `object` or `variables.replicas`.
 pub trait VariableResolver {
     /// Returns the value of a variable, or `None` if it is undefined.

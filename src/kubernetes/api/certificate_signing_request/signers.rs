@@ -5,6 +5,8 @@
 //!
 //! Source: kubernetes/kubernetes:pkg/controller/certificates/signer/signer.go, pkg/apis/certificates/helpers.go.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::Value;

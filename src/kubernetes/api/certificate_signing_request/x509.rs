@@ -2,6 +2,8 @@
 //!
 //! Source: RFC 2986 (requests), RFC 5280 (certificates), RFC 7468 (PEM).
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::Value;

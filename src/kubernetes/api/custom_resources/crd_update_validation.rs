@@ -12,7 +12,7 @@ use crate::api::Unstructured;
 use crate::api::validation::FieldError;
 
 /// Validates the changes of an update. `crd_validation` validates the new definition itself.
-pub fn check(new: &Unstructured, old: &Unstructured, errors: &mut Vec<FieldError>) {
+pub fn validate_crd_update(new: &Unstructured, old: &Unstructured, errors: &mut Vec<FieldError>) {
     for field in ["scope", "names.kind", "group", "names.plural"] {
         let at = format!("/spec/{}", field.replace('.', "/"));
         let value = new.at(&at).and_then(Json::as_str).unwrap_or_default();

@@ -316,7 +316,7 @@ mod tests {
         let changed = |path: &str, value: Json| {
             let (old, new) = (crd_with_field(("/spec/a", json!(1))), crd_with_field((path, value)));
             let mut errors = Vec::new();
-            crd_update_validation::check(&new, &old, &mut errors);
+            crd_update_validation::validate_crd_update(&new, &old, &mut errors);
             errors.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
         let other = json!([{"name": "v2", "served": true, "storage": true}]);

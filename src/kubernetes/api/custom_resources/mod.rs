@@ -46,15 +46,12 @@ use super::object::Object;
 use super::unstructured::Unstructured;
 use super::validation::FieldError;
 
-pub use crd_update_validation::check as check_change;
-pub(super) use crd_validation::validate_crd as check_schemas;
+pub use crd_update_validation::validate_crd_update;
+pub(super) use crd_validation::validate_crd;
 #[doc(hidden)]
-pub use normalization::prune_and_default as prune_and_default_json;
+pub use normalization::prune_and_default;
 #[doc(hidden)]
 pub use scale_subresource::ScalePaths;
-
-#[doc(hidden)]
-pub use crate::aliases::custom_resources::*;
 
 /// The fields that every object has, regardless of its schema.
 const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];

@@ -9,7 +9,7 @@ use crate::kernel::StableSort as _;
 use super::{META_FIELDS, child_path};
 
 /// Prunes unknown fields and applies defaults. Returns the paths of the pruned fields.
-pub fn prune_and_default(object: &mut Json, schema: &Json) -> Vec<String> {
+pub fn prune_and_default_json(object: &mut Json, schema: &Json) -> Vec<String> {
     let mut unknown = Vec::new();
     prune_unknown_fields(object, (Some(schema), false), "", &mut unknown);
     drop_nulls(object, Some(schema));
@@ -153,8 +153,8 @@ mod tests {
             "x-kubernetes-preserve-unknown-fields": true, "items": items}}});
         let object = json!({"a": [{"c": 1, "b": {"d": 2}}]});
         // Unknown fields inside a declared field are still pruned according to that field's schema.
-        assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d"]);
+        assert_eq!(prune_and_default_json(&mut object.clone(), &schema), ["a[0].b.d"]);
         schema["properties"]["a"]["x-kubernetes-preserve-unknown-fields"] = json!(false);
-        assert_eq!(prune_and_default(&mut object.clone(), &schema), ["a[0].b.d", "a[0].c"]);
+        assert_eq!(prune_and_default_json(&mut object.clone(), &schema), ["a[0].b.d", "a[0].c"]);
     }
 }

@@ -195,7 +195,7 @@ fn rejects_crd_with_a_rule_that_does_not_compile() {
         let schema = json!({"type": "object", "x-kubernetes-validations": [{"rule": rule}],
             "properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}});
         let mut errors = Vec::new();
-        check_schemas(&crd_with_schema(&schema), &mut errors);
+        validate_crd(&crd_with_schema(&schema), &mut errors);
         errors.iter().map(ToString::to_string).collect::<Vec<_>>()
     };
     assert_eq!(errors_for("self.a > 1 && !has(oldSelf.b)"), [""; 0]);

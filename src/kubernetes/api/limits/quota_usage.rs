@@ -19,9 +19,6 @@ use crate::api::{
     Service, Str, Time, pod_resources,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::limits_quota_usage::*;
-
 /// The kinds whose object count quota can also be written as just the plural name, without the `count/`
 /// prefix.
 /// Source: pkg/quota/v1/evaluator/core/registry.go, `legacyObjectCountAliases`.

@@ -7,9 +7,6 @@ use serde::Deserialize;
 
 use crate::api::{IntOrString, ObjectKey, Service, Str, Unstructured, json_deserializer};
 
-#[doc(hidden)]
-pub use crate::aliases::networking_ingress::*;
-
 /// The annotation used before IngressClass was introduced.
 pub(crate) const LEGACY_CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 

@@ -4,4 +4,4 @@ pub mod gateway;
 pub mod ingress;
 pub mod network_policy;
 pub mod service;
-pub mod service_traffic_settings;
+pub mod service_traffic;

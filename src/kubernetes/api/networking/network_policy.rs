@@ -9,9 +9,6 @@ use serde::Deserialize;
 
 use crate::api::{IntOrString, LabelSelector, Labels, Pod, Str, Unstructured, json_deserializer};
 
-#[doc(hidden)]
-pub use crate::aliases::networking_network_policy::*;
-
 /// The rules of one NetworkPolicy.
 #[derive(Clone, Debug)]
 pub struct PolicyRules {

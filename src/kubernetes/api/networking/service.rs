@@ -16,9 +16,6 @@ use crate::api::small_core_kinds::ObjectReference;
 use crate::api::validation::{self, FieldError};
 use crate::api::{defaulting, service_defaults, well_known_constants};
 
-#[doc(hidden)]
-pub use crate::aliases::networking_service::*;
-
 /// Exposes a set of pods under a stable name and address.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]

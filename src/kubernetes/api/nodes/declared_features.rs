@@ -10,9 +10,6 @@ use serde_json::Value;
 
 use crate::api::{PodSpec, Str};
 
-#[doc(hidden)]
-pub use crate::aliases::nodes_declared_features::*;
-
 const RESTART_ALL: Str = arcstr::literal!("RestartAllContainersOnContainerExits");
 
 /// The features that kubelets declare since 1.36, sorted.

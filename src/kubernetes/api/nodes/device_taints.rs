@@ -12,9 +12,6 @@ use crate::api::device_taint_rule::DeviceTaint;
 use crate::api::resource_claims::DeviceId;
 use crate::api::{DeviceTaintRule, Object, Str, json_deserializer};
 
-#[doc(hidden)]
-pub use crate::aliases::nodes_device_taints::*;
-
 /// The effect that evicts pods using the device.
 pub const NO_EXECUTE: &str = "NoExecute";
 

@@ -3,6 +3,6 @@
 pub mod declared_features;
 pub mod device_taint_rule;
 pub mod device_taints;
-pub mod dra_resource_claims;
 pub mod node;
-pub mod node_affinity_matching;
+pub mod node_selector;
+pub mod resource_claims;

@@ -25,9 +25,6 @@ pub use namespace_policy::{
 
 use check_helpers::PodUnderCheck;
 
-#[doc(hidden)]
-pub use crate::aliases::pod_security::*;
-
 /// A level of the Pod Security Standards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SecurityLevel {

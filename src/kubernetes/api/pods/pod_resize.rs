@@ -21,9 +21,6 @@ use crate::api::pod_status::ContainerStatus;
 use crate::api::quantity::ResourceList;
 use crate::api::well_known_constants;
 
-#[doc(hidden)]
-pub use crate::aliases::pods_pod_resize::*;
-
 /// An optional value for a field that is rarely set. It is boxed to save memory, and is excluded from hashes
 /// when unset.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,9 +15,6 @@ use crate::api::pod::{Container, PodSpec, RestartPolicy};
 use crate::api::pod_status::QosClass;
 use crate::api::quantity::{Quantity, ResourceList};
 
-#[doc(hidden)]
-pub use crate::aliases::pods_pod_resources::*;
-
 /// Adds the amounts of `other` to `list`.
 pub fn add_resources(list: &mut ResourceList, other: &ResourceList) {
     for (name, amount) in other {

@@ -27,9 +27,6 @@ pub use bootstrap_policy::{
     bootstrap_objects, is_controller_account, is_default_object, kubeadm_objects,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::rbac::*;
-
 const WILDCARD: &str = "*";
 
 /// A rule of a role, which allows verbs on resources or URLs.

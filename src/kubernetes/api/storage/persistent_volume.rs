@@ -20,9 +20,6 @@ use crate::api::volume_source::{
 };
 use crate::kernel::StableSort as _;
 
-#[doc(hidden)]
-pub use crate::aliases::storage_persistent_volume::*;
-
 /// The resource name in capacities and requests.
 const STORAGE: &str = "storage";
 

@@ -15,9 +15,6 @@ use crate::api::printer_columns::{self, Column};
 use crate::api::quantity::ResourceList;
 use crate::api::validation::FieldError;
 
-#[doc(hidden)]
-pub use crate::aliases::storage_persistent_volume_claim::*;
-
 const STORAGE: Str = arcstr::literal!("storage");
 
 /// The annotation with the node that the scheduler selected for provisioning a claim's volume.

@@ -9,9 +9,6 @@ use crate::api::meta::{ObjectMeta, Str};
 use crate::api::printer_columns::Column;
 use crate::api::validation::FieldError;
 
-#[doc(hidden)]
-pub use crate::aliases::storage_volume_attachment::*;
-
 /// The requested or completed attachment of a volume to a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]

@@ -91,9 +91,6 @@ pub use pods::ephemeral_containers::validate_ephemeral_containers;
 pub use pods::pod_resize::validate_resize;
 pub use pods::security_annotations::APP_ARMOR;
 
-#[doc(hidden)]
-pub use crate::aliases::validation::*;
-
 /// Returns all validation errors of a new object.
 pub fn validate_create(object: &Object) -> Vec<FieldError> {
     let mut errors = Vec::new();

@@ -83,7 +83,7 @@ const UPDATE_VALIDATORS: &[(Kind, UpdateValidator)] = &[
     }),
     (Kind::CustomResourceDefinition, |new, old, errors| {
         validate_unstructured(new, errors);
-        crate::api::custom_resources::check_change(new, old, errors);
+        crate::api::custom_resources::validate_crd_update(new, old, errors);
     }),
     (Kind::Ingress, |new, old, errors| {
         let (old_errors, mut new_errors) = validate_old_and_new(old, new);
@@ -181,7 +181,7 @@ fn check_crd(definition: &Unstructured, errors: &mut Vec<FieldError>) {
         let detail = "must have exactly one version marked as storage version";
         errors.push(FieldError::invalid("spec.versions", "", detail));
     }
-    crate::api::custom_resources::check_schemas(definition, errors);
+    crate::api::custom_resources::validate_crd(definition, errors);
 }
 
 /// Validates an update. A binding's `roleRef` is immutable, which prevents privilege escalation.

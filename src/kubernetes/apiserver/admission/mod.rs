@@ -49,7 +49,7 @@ use enabled_plugins::enabled_plugins;
 pub(super) use admission_webhooks::WebhookCall;
 pub(super) use default_toleration_seconds::Tolerations;
 pub use observed_mutations::{ObservedMutations, PodEdit, injection_requests};
-pub(super) use registrations::{AdmissionRegistrations, KINDS as REGISTRATIONS};
+pub(super) use registrations::{AdmissionRegistrations, REGISTRATIONS};
 
 /// The admission operation. Posting a subresource (`binding`, `eviction`) is also a create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

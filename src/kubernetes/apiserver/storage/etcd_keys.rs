@@ -6,9 +6,6 @@ use crate::wire::etcd::{Key, Value};
 use super::write_txn;
 use crate::service_allocator;
 
-#[doc(hidden)]
-pub use crate::aliases::apiserver_etcd_keys::*;
-
 /// The key prefix of a kind, including the trailing slash.
 pub const fn key_prefix_for_kind(kind: Kind) -> &'static str {
     kind.facts().etcd

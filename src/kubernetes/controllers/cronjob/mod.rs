@@ -14,8 +14,6 @@
 pub mod schedule_times;
 mod sync;
 
-#[doc(hidden)]
-pub use crate::aliases::cronjob::*;
 #[cfg(test)]
 mod tests;
 

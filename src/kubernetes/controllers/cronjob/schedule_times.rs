@@ -8,9 +8,6 @@ use crate::api::cron_schedule::{Schedule, wrap_like_go_duration};
 use crate::api::time_zone::UnixSeconds;
 use crate::kernel::Span;
 
-#[doc(hidden)]
-pub use crate::aliases::cronjob_schedule_times::*;
-
 /// The margin for clock skew added to the requeue delay.
 ///
 /// Source: kubernetes/kubernetes:pkg/controller/cronjob/cronjob_controllerv2.go `nextScheduleDelta`.

@@ -42,9 +42,6 @@ use node_eligibility::NodeEligibility;
 use sync::DaemonSetControllerState;
 pub use sync::DaemonSetSync;
 
-#[doc(hidden)]
-pub use crate::aliases::daemonset::*;
-
 /// The initial and maximum backoff before a failed pod is replaced.
 /// Source: kubernetes/kubernetes:cmd/kube-controller-manager/app/apps.go
 /// (`startDaemonSetController`).

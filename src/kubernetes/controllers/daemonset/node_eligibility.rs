@@ -23,9 +23,6 @@ use crate::api::{
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
-#[doc(hidden)]
-pub use crate::aliases::daemonset_node_eligibility::*;
-
 /// The taint on a node whose network is not configured. Source: kubernetes/api:core/v1/well_known_taints.go.
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
 /// The label that holds the template generation at pod creation.

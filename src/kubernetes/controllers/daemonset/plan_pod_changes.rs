@@ -16,9 +16,6 @@ use super::super::replicaset::status::is_available;
 use super::node_eligibility::{EligibilityResult, NodeEligibility, target_node};
 use super::per_node_status::{DaemonNodeState, NodeCounts};
 
-#[doc(hidden)]
-pub use crate::aliases::daemonset_plan_pod_changes::*;
-
 /// A pair of pods on one node: the pod from the current revision and the pod from an older revision.
 type NewAndOldPods = (Option<Arc<Pod>>, Option<Arc<Pod>>);
 

@@ -28,9 +28,6 @@ pub mod status;
 mod sync;
 pub mod template_hash;
 
-#[doc(hidden)]
-pub use crate::aliases::deployment::*;
-
 #[cfg(test)]
 mod tests;
 

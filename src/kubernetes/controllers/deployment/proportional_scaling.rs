@@ -14,9 +14,6 @@ use super::replica_counts::{
     replica_count,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::deployment_proportional_scaling::*;
-
 /// Scales a ReplicaSet, or only updates its annotations if `from == to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScaleOperation {

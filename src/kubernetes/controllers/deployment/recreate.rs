@@ -9,9 +9,6 @@ use crate::api::{Pod, ReplicaSet};
 use super::proportional_scaling::ScaleOperation;
 use super::replica_counts::{active_replica_sets, actual_replica_count};
 
-#[doc(hidden)]
-pub use crate::aliases::controllers_deployment_recreate::*;
-
 /// Scales every old ReplicaSet to zero.
 pub fn plan_scale_old_sets_to_zero(old: &[Arc<ReplicaSet>]) -> Vec<ScaleOperation> {
     active_replica_sets(old).iter().filter_map(|rs| ScaleOperation::of(rs, 0)).collect()

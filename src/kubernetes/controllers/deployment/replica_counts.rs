@@ -12,9 +12,6 @@ use std::sync::Arc;
 use crate::api::deployment::{RollingUpdate, StrategyType};
 use crate::api::{Deployment, IntOrString, ReplicaSet, Str};
 
-#[doc(hidden)]
-pub use crate::aliases::deployment_replica_counts::*;
-
 /// The annotation that records the Deployment's replica count when it last scaled this ReplicaSet.
 pub const ANNOTATION_DESIRED_REPLICAS: Str =
     arcstr::literal!("deployment.kubernetes.io/desired-replicas");

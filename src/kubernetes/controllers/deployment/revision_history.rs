@@ -7,8 +7,7 @@
 
 use std::sync::Arc;
 
-#[doc(hidden)]
-pub use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
+use crate::api::well_known_constants::ANNOTATION_LAST_APPLIED;
 use crate::api::well_known_constants::ANNOTATION_REVISION;
 use crate::api::{Deployment, Labels, ReplicaSet, Str};
 use crate::kernel::StableSort as _;
@@ -17,9 +16,6 @@ use super::replica_counts::{
     ANNOTATION_DESIRED_REPLICAS, ANNOTATION_MAX_REPLICAS, compare_by_creation, max_replicas,
     set_replicas_annotations,
 };
-
-#[doc(hidden)]
-pub use crate::aliases::deployment_revision_history::*;
 
 /// The annotation that lists a ReplicaSet's previous revision numbers after rollbacks.
 pub const ANNOTATION_REVISION_HISTORY: Str =

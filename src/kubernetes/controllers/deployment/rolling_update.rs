@@ -18,9 +18,6 @@ use super::replica_counts::{
     new_rs_new_replicas, replica_count,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::deployment_rolling_update::*;
-
 /// The maximum number of pods per ReplicaSet that are checked for availability. It bounds the cost of a large
 /// rollout, which syncs several times for each pod.
 const MAX_EXAMINED_PODS: usize = 256;

@@ -16,9 +16,6 @@ use super::replica_counts::{
     replica_count,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::deployment_status::*;
-
 /// Reasons for Deployment conditions.
 pub mod reason {
     use crate::api::Str;

@@ -11,9 +11,6 @@ use crate::kernel::fnv;
 
 use super::replica_counts::compare_by_creation;
 
-#[doc(hidden)]
-pub use crate::aliases::controllers_deployment_template_hash::*;
-
 /// The alphabet for generated names. It has no vowels, to avoid forming words.
 /// Source: k8s.io/apimachinery `pkg/util/rand`.
 const SAFE_ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";

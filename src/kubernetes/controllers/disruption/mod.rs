@@ -10,9 +10,6 @@
 
 pub mod status;
 
-#[doc(hidden)]
-pub use crate::aliases::disruption::*;
-
 use std::sync::Arc;
 
 use crate::api::{

@@ -16,9 +16,6 @@ use crate::kernel::{OrderedMap, Span};
 
 use super::super::informers::Caches;
 
-#[doc(hidden)]
-pub use crate::aliases::disruption_status::*;
-
 /// How long an evicted pod counts as disrupted if its deletion is not observed.
 /// Source: as above, `DeletionTimeout`.
 const DELETION_TIMEOUT: Span = Span::mins(2);

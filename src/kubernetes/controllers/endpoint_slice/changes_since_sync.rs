@@ -10,9 +10,6 @@ use crate::api::service::Endpoint;
 use crate::api::{EndpointSlice, Str};
 use crate::kernel::{OrderedSet, SharedMap};
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice_changes_since_sync::*;
-
 /// The changes affecting one Service since its last sync.
 #[derive(Clone, Debug, Default)]
 pub struct ServiceChanges {

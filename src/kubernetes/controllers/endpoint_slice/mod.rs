@@ -25,9 +25,6 @@ pub mod reconciler;
 pub mod slice_version_tracker;
 pub mod topology_hints;
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice::*;
-
 use std::sync::Arc;
 
 use crate::api::service::SERVICE_NAME_LABEL;

@@ -15,9 +15,6 @@ use crate::api::{
 use crate::client::SelectorIndex;
 use crate::kernel::{OrderedMap, StableSort as _};
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice_pods_to_endpoints::*;
-
 /// The default port protocol.
 const TCP: Str = arcstr::literal!("TCP");
 

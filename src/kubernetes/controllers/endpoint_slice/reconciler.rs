@@ -17,9 +17,6 @@ use crate::kernel::{OrderedMap, OrderedSet, StableSort as _};
 use super::changes_since_sync::SyncScope;
 use super::pods_to_endpoints::{DesiredEndpoints, EndpointGroup, endpoint_id};
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice_reconciler::*;
-
 /// The label that identifies a slice's managing controller.
 /// Source: kubernetes/api:discovery/v1/well_known_labels.go `LabelManagedBy`.
 pub const MANAGED_BY_LABEL: Str = arcstr::literal!("endpointslice.kubernetes.io/managed-by");

@@ -6,9 +6,6 @@
 use crate::api::{EndpointSlice, ObjectKey, Uid};
 use crate::kernel::OrderedMap;
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice_slice_version_tracker::*;
-
 /// The expected cache state of one slice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ExpectedSlice {

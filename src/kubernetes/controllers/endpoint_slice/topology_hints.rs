@@ -14,9 +14,6 @@ use crate::kernel::{OrderedMap, OrderedSet};
 use super::super::controller_trait::{ControllerView, PendingEvent};
 use super::reconciler::SliceChanges;
 
-#[doc(hidden)]
-pub use crate::aliases::endpoint_slice_topology_hints::*;
-
 /// Control-plane nodes are excluded from the allocation.
 /// Source: topologycache.go `hasExcludedLabels`.
 const EXCLUDED_NODE_LABELS: [&str; 2] =

@@ -29,9 +29,6 @@ use super::stabilization::{
     Recommendation, last_recommended, stabilize_recommendation, stabilize_scale_down,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::hpa_desired_replicas::*;
-
 /// Condition: the target's scale can be read and written.
 pub const ABLE_TO_SCALE: Str = arcstr::literal!("AbleToScale");
 /// Condition: the HPA can compute a replica count.
@@ -115,12 +112,6 @@ impl ScaleDecision {
             if is_zero { ("ScaledToZero", "scaled") } else { ("NotScaledToZero", "did not scale") };
         let message = format!("the HPA controller {verb} the workload to zero");
         self.set(SCALED_TO_ZERO, is_zero.into(), (reason.into(), message.into()), now);
-    }
-
-    /// The former name of `record_event`.
-    #[doc(hidden)]
-    pub fn tell(&mut self, reason: Str, message: impl Into<Str>) {
-        self.record_event(reason, message);
     }
 
     /// Records a `Normal` Event.

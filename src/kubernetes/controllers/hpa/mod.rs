@@ -35,9 +35,6 @@ mod scale_target;
 pub mod scaling_behavior;
 pub mod stabilization;
 
-#[doc(hidden)]
-pub use crate::aliases::hpa::*;
-
 use std::ops::ControlFlow;
 use std::sync::Arc;
 

@@ -23,9 +23,6 @@ use super::config::Config;
 use super::pod_groups::PodGroups;
 use super::resource_requests::calculate_requests;
 
-#[doc(hidden)]
-pub use crate::aliases::hpa_replica_calculator::*;
-
 /// One usage sample of a pod.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PodMetric {

@@ -13,9 +13,6 @@ use crate::wire::hpa_report::ReplicaLimit;
 use super::replica_calculator::ceil_to_i32;
 use super::stabilization::StabilizationWindows;
 
-#[doc(hidden)]
-pub use crate::aliases::hpa_scaling_behavior::*;
-
 /// Determines which scaling policy applies when there are several.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SelectPolicy {

@@ -7,9 +7,6 @@
 use crate::api::{Str, Time};
 use crate::kernel::{SimTime, Span};
 
-#[doc(hidden)]
-pub use crate::aliases::hpa_stabilization::*;
-
 /// A past replica recommendation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recommendation {

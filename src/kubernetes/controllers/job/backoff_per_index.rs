@@ -15,9 +15,6 @@ use super::pod_failure_backoff::{BackoffRecord, pod_finish_time};
 use super::policy::{is_failed, match_failure_policy};
 use super::sync_plan::has_tracking_finalizer;
 
-#[doc(hidden)]
-pub use crate::aliases::job_backoff_per_index::*;
-
 /// The annotation that holds the number of earlier failures of the pod's index.
 /// Source: kubernetes/api:batch/v1/types.go `JobIndexFailureCountAnnotation`.
 pub const FAILURE_COUNT: Str = arcstr::literal!("batch.kubernetes.io/job-index-failure-count");

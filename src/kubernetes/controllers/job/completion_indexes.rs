@@ -10,9 +10,6 @@ use crate::kernel::StableSort as _;
 
 use super::super::replicaset::deletion_order::DeletionOrder;
 
-#[doc(hidden)]
-pub use crate::aliases::job_completion_indexes::*;
-
 /// The annotation and label that hold a pod's completion index.
 /// Source: kubernetes/api:batch/v1/types.go `JobCompletionIndexAnnotation`.
 pub const COMPLETION_INDEX: Str = arcstr::literal!("batch.kubernetes.io/job-completion-index");

@@ -28,9 +28,6 @@ pub mod sync_plan;
 mod tests;
 pub mod ttl_after_finished;
 
-#[doc(hidden)]
-pub use crate::aliases::job::*;
-
 use std::sync::Arc;
 
 use crate::api::pod::RestartPolicy;

@@ -10,9 +10,6 @@ use crate::api::well_known_constants::READY;
 use crate::api::{ConditionStatus, Pod, Time};
 use crate::kernel::{SimTime, Span};
 
-#[doc(hidden)]
-pub use crate::aliases::job_pod_failure_backoff::*;
-
 /// The delay after the first failure.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `DefaultJobPodFailureBackOff`.
 pub const INITIAL_BACKOFF: Span = Span::secs(10);

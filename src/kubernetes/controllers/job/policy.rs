@@ -10,9 +10,6 @@ use crate::api::{Job, Pod, PodPhase};
 
 use super::completion_indexes::IndexIntervals;
 
-#[doc(hidden)]
-pub use crate::aliases::job_policy::*;
-
 /// The result of applying the pod failure policy to a failed pod.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FailurePolicyMatch {

@@ -22,9 +22,6 @@ use super::completion_indexes::{self, IndexIntervals, valid_completion_index};
 use super::pod_failure_backoff::{self, BackoffRecord};
 use super::policy::{self, is_failed, match_failure_policy};
 
-#[doc(hidden)]
-pub use crate::aliases::job_plan::*;
-
 /// The maximum number of pods that one sync creates or deletes.
 /// Source: kubernetes/kubernetes:pkg/controller/job/job_controller.go `MaxPodCreateDeletePerSync`.
 pub const MAX_PODS_PER_SYNC: usize = 500;

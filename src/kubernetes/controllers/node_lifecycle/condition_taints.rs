@@ -15,9 +15,6 @@ use crate::api::well_known_constants::{
 use crate::api::{Kind, Node, Resource, Str, Taint, TaintEffect, Time};
 use crate::wire::api::{ApiCall, Patch};
 
-#[doc(hidden)]
-pub use crate::aliases::node_lifecycle_condition_taints::*;
-
 const NETWORK_UNAVAILABLE: Str = arcstr::literal!("NetworkUnavailable");
 const TAINT_NETWORK_UNAVAILABLE: Str = arcstr::literal!("node.kubernetes.io/network-unavailable");
 

@@ -13,9 +13,6 @@ use crate::kernel::Span;
 
 use super::config::Config;
 
-#[doc(hidden)]
-pub use crate::aliases::node_lifecycle_heartbeat_monitor::*;
-
 /// The reason of a condition that the kubelet never reported.
 pub const NODE_STATUS_NEVER_UPDATED: Str = arcstr::literal!("NodeStatusNeverUpdated");
 /// The reason of a condition that the kubelet stopped reporting.
@@ -47,7 +44,7 @@ struct ReadyTimestamps {
 
 impl NodeHealthData {
     /// Updates the health data from the kubelet's two kinds of heartbeat: the node's status and its Lease.
-    pub(crate) fn observe(
+    pub fn observe(
         previous: Option<NodeHealthData>,
         node: &Node,
         lease: Option<&Lease>,
@@ -75,17 +72,6 @@ impl NodeHealthData {
             health.probe = now;
         }
         health
-    }
-
-    /// The former name of `observe`.
-    #[doc(hidden)]
-    pub fn look(
-        previous: Option<NodeHealthData>,
-        node: &Node,
-        lease: Option<&Lease>,
-        now: Time,
-    ) -> NodeHealthData {
-        Self::observe(previous, node, lease, now)
     }
 
     fn starting_at(at: Time, ready: Option<ReadyTimestamps>) -> NodeHealthData {

@@ -49,9 +49,6 @@ use health_check_writes::{ReadyChange, mark_pods_not_ready, pod_not_ready_event}
 use heartbeat_monitor::NodeHealthData;
 use zone_eviction_rates::{DisruptionChange, NodeZone, ZoneTracker};
 
-#[doc(hidden)]
-pub use crate::aliases::node_lifecycle::*;
-
 /// The number of workers.
 /// Source: kubernetes/kubernetes:pkg/controller/nodelifecycle/node_lifecycle_controller.go
 /// `scheduler.UpdateWorkerSize`.

@@ -16,9 +16,6 @@ use crate::kernel::{OrderedMap, SimTime, Span};
 
 use super::config::Config;
 
-#[doc(hidden)]
-pub use crate::aliases::node_lifecycle_zone_eviction_rates::*;
-
 /// Nodes with this label are ignored when computing a zone's state.
 /// Source: kubernetes/api:core/v1/well_known_labels.go `LabelNodeExcludeDisruption`.
 pub const LABEL_EXCLUDE_DISRUPTION: Str = arcstr::literal!("node.kubernetes.io/exclude-disruption");
@@ -130,19 +127,8 @@ impl ZoneTracker {
         self.states.iter().map(|(zone, state)| (zone, *state))
     }
 
-    /// The former name of `update_states`.
-    #[doc(hidden)]
-    pub fn judge(
-        &mut self,
-        counts: &OrderedMap<NodeZone, ReadyCounts>,
-        config: &Config,
-        now: SimTime,
-    ) -> DisruptionChange {
-        self.update_states(counts, config, now)
-    }
-
     /// Recomputes the zone states and eviction rates.
-    pub(crate) fn update_states(
+    pub fn update_states(
         &mut self,
         counts: &OrderedMap<NodeZone, ReadyCounts>,
         config: &Config,

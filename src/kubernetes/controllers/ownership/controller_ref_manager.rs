@@ -13,9 +13,6 @@ use crate::wire::api::{ApiCall, Patch};
 
 use crate::controller_trait::{CallResult, response_object};
 
-#[doc(hidden)]
-pub use crate::aliases::controller_ref_manager::*;
-
 /// The candidate objects, grouped into those that the owner keeps, adopts and releases.
 #[derive(Clone, Debug)]
 pub struct OwnershipClaims<R> {

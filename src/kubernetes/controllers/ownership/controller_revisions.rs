@@ -22,9 +22,6 @@ use super::pod_control::{AdoptionProgress, AdoptionState};
 use crate::controller_trait::{CallResult, ControllerView, response_object};
 use crate::deployment::template_hash;
 
-#[doc(hidden)]
-pub use crate::aliases::controller_revisions::*;
-
 /// The ControllerRevision label that holds the hash in its name.
 /// Source: kubernetes/kubernetes:pkg/controller/history/controller_history.go.
 pub const LABEL_HASH: Str = arcstr::literal!("controller.kubernetes.io/hash");

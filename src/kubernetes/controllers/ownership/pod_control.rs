@@ -19,9 +19,6 @@ use crate::informers::Cached;
 use crate::replicaset::is_namespace_terminating;
 use crate::replicaset::status::{FAILED_CREATE, FAILED_DELETE};
 
-#[doc(hidden)]
-pub use crate::aliases::pod_control::*;
-
 const SUCCESSFUL_CREATE: Str = arcstr::literal!("SuccessfulCreate");
 const SUCCESSFUL_DELETE: Str = arcstr::literal!("SuccessfulDelete");
 

@@ -14,9 +14,6 @@ use crate::api::{Pod, PodPhase, Str, Time};
 use crate::kernel::OrderedMap;
 use crate::wire::decision_reasons::{DeletionCriterion, DeletionRanking};
 
-#[doc(hidden)]
-pub use crate::aliases::replicaset_deletion_order::*;
-
 /// Pods with a higher cost are deleted later. A missing or invalid value counts as 0.
 pub const ANNOTATION_DELETION_COST: Str =
     arcstr::literal!("controller.kubernetes.io/pod-deletion-cost");

@@ -22,8 +22,6 @@ pub use replication_controller::ReplicaSetLike;
 pub mod deletion_order;
 pub mod status;
 
-#[doc(hidden)]
-pub use crate::aliases::replicaset::*;
 #[cfg(test)]
 mod tests;
 

@@ -11,9 +11,6 @@ use crate::kernel::Span;
 
 use super::super::pod_counts_by_owner::{PodGroupCounts, uses_per_pod_labels};
 
-#[doc(hidden)]
-pub use crate::aliases::replicaset_status::*;
-
 /// Whether the pod has been ready for `min_ready_seconds`.
 pub fn is_available(pod: &Pod, min_ready_seconds: i32, now: Time) -> bool {
     time_until_available(pod, min_ready_seconds, now) == Some(Span::ZERO)

@@ -37,9 +37,6 @@ use zone_totals::ZoneTotals;
 pub use super::cache_event::{InformerEvent, ObjectVersionPair};
 pub use super::pod_counts_by_owner::PodSelector;
 
-#[doc(hidden)]
-pub use crate::aliases::informers::*;
-
 /// Indexes every kind by controller UID.
 const BY_CONTROLLER: IndexId = IndexId(0);
 /// Indexes objects without a controller by namespace.

@@ -7,9 +7,6 @@ use crate::api::{LabelRequirement, LabelSelector, Labels, Pod, Uid};
 use crate::client::PER_POD_LABELS;
 use crate::kernel::SharedMap;
 
-#[doc(hidden)]
-pub use crate::aliases::pod_counts_by_owner::*;
-
 /// Returns a pod's labels, excluding those whose values differ between the pods of a workload.
 pub fn shared_labels(labels: &Labels) -> Labels {
     crate::client::shared_labels(labels)

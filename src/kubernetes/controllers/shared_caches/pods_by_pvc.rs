@@ -3,9 +3,6 @@
 use crate::api::{ObjectKey, Pod, Str};
 use crate::kernel::{OrderedMap, OrderedSet};
 
-#[doc(hidden)]
-pub use crate::aliases::pods_by_pvc::*;
-
 /// The keys of the claims that a pod references.
 pub fn claim_keys(pod: &Pod) -> impl Iterator<Item = ObjectKey> {
     pod.claim_names().map(|name| ObjectKey::new(pod.metadata.namespace.clone(), name))

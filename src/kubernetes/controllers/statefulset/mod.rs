@@ -24,8 +24,6 @@ mod settled_pods;
 pub mod status;
 mod sync;
 
-#[doc(hidden)]
-pub use crate::aliases::statefulset::*;
 #[cfg(test)]
 mod tests;
 

@@ -23,9 +23,6 @@ use super::super::replicaset::status::is_available;
 use super::pod_identity::{self, TemplateRevision, pod_revision_label};
 use super::pvc_retention;
 
-#[doc(hidden)]
-pub use crate::aliases::statefulset_plan_pod_changes::*;
-
 /// The maximum number of pods processed at once.
 /// Source: kubernetes/kubernetes:pkg/controller/statefulset/stateful_set_control.go `MaxBatchSize`.
 pub const MAX_BATCH_SIZE: usize = 500;

@@ -13,9 +13,6 @@ use crate::api::{Kind, Object, ObjectMeta, Pod, PodTemplateSpec, StatefulSet, St
 use super::super::controller_ref_manager::owner_reference;
 use super::super::controller_revisions::LABEL_REVISION;
 
-#[doc(hidden)]
-pub use crate::aliases::statefulset_pod_identity::*;
-
 /// The label that holds the pod's name, so that a Service can select a single pod.
 /// Source: kubernetes/api:apps/v1/types.go `StatefulSetPodNameLabel`.
 pub const LABEL_POD_NAME: Str = arcstr::literal!("statefulset.kubernetes.io/pod-name");

@@ -17,9 +17,6 @@ use crate::wire::api::{ApiCall, Patch};
 use super::super::controller_ref_manager::owner_reference;
 use super::pod_identity;
 
-#[doc(hidden)]
-pub use crate::aliases::statefulset_pvc_retention::*;
-
 /// Returns whether an owner reference matches the owner's kind and name. The UID is not compared.
 fn is_reference_to_owner(reference: &OwnerReference, kind: Kind, owner: &ObjectMeta) -> bool {
     reference.kind == kind && reference.name == owner.name

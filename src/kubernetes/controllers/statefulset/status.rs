@@ -11,9 +11,6 @@ use crate::api::{Pod, PodPhase, StatefulSet, Str, Time};
 use super::super::replicaset::status::is_available;
 use super::pod_identity::pod_revision_label;
 
-#[doc(hidden)]
-pub use crate::aliases::statefulset_status::*;
-
 /// Computes the status from the pods.
 pub fn calculate_status(
     set: &StatefulSet,

@@ -6,9 +6,6 @@
 
 use crate::kernel::{EventId, OrderedMap};
 
-#[doc(hidden)]
-pub use crate::aliases::enqueue_causes::*;
-
 /// The event that caused each key to be enqueued.
 #[derive(Clone, Debug)]
 pub struct EnqueueCauses<K> {

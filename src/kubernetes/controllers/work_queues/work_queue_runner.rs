@@ -23,9 +23,6 @@ use crate::controller_trait::{
 use crate::informers::InformerEvent;
 use crate::wire::decision_reasons::ReasonNote;
 
-#[doc(hidden)]
-pub use crate::aliases::runner::*;
-
 /// The base processing time of a sync.
 ///
 /// Simplified: all controllers use the same typical value.

@@ -83,10 +83,10 @@ impl Member {
         }
     }
 
-    /// Returns whether [`raft::InjectedRaftBug::ReusedReadContext`] is enabled. If so, the member retries a read with the
+    /// Returns whether [`raft::Bug::ReusedReadContext`] is enabled. If so, the member retries a read with the
     /// context of its first attempt.
     pub(super) fn has_reused_read_context_bug(&self) -> bool {
-        self.has_bug(EtcdBug::Raft(raft::InjectedRaftBug::ReusedReadContext))
+        self.has_bug(EtcdBug::Raft(raft::Bug::ReusedReadContext))
     }
 
     /// Returns whether any peer lists this member as never started, even if that peer's member list is out of

@@ -44,9 +44,6 @@ use crate::wire::etcd::{
     Mutation, Revision,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::etcd_store::*;
-
 /// The revision of an empty store.
 ///
 /// Source: etcd-io/etcd:server/storage/mvcc/kvstore.go, `NewStore`.

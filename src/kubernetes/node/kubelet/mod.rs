@@ -47,9 +47,6 @@ mod volumes;
 use node_management::client_certificate_rotation;
 pub use node_management::eviction_policy;
 
-#[doc(hidden)]
-pub use crate::aliases::kubelet::*;
-
 use std::sync::Arc;
 
 use crate::api::{Node, ObjectKey, Pod, Str, Time, Uid};

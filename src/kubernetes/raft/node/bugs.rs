@@ -1,31 +1,27 @@
-//! The deliberately incorrect code for each [`InjectedRaftBug`].
+//! The deliberately incorrect code for each [`Bug`].
 //!
 //! The regular code calls `has_bug` to skip a check, or calls a `bug_` function, which has no effect unless
 //! its bug is enabled.
 
 use super::{Node, RoleState};
-use crate::bugs::InjectedRaftBug;
-use crate::log_value_types::{HardState, Index, LogCommand, Position};
+use crate::bugs::Bug;
+use crate::log_value_types::{Data, HardState, Index, Position};
 use crate::message::ReadContext;
 use crate::ready::NodeStateChange;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
-    pub(super) fn has_bug(&self, bug: InjectedRaftBug) -> bool {
+impl<D: Data, S: Clone> Node<D, S> {
+    pub(super) fn has_bug(&self, bug: Bug) -> bool {
         self.options.bug == Some(bug)
     }
 
     pub(super) fn apply_unpersisted_vote_bug(&self, state: HardState) -> HardState {
-        if self.has_bug(InjectedRaftBug::VoteNotPersisted) {
-            HardState { vote: None, ..state }
-        } else {
-            state
-        }
+        if self.has_bug(Bug::VoteNotPersisted) { HardState { vote: None, ..state } } else { state }
     }
 
     pub(super) fn apply_truncate_on_append_bug(&mut self, prev: Position) {
         let has_tail =
             prev.index >= self.log.committed_index() && prev.index < self.log.last_position().index;
-        if self.has_bug(InjectedRaftBug::TruncateOnAppend) && has_tail && self.log.matches(prev) {
+        if self.has_bug(Bug::TruncateOnAppend) && has_tail && self.log.matches(prev) {
             let from = prev.index + 1;
             self.log.truncate(from);
             self.writes.truncate(from);
@@ -36,11 +32,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     /// If the bug is enabled, makes the leader's heartbeats carry a commit index that is not capped at the
     /// follower's match index.
     pub(super) fn apply_uncapped_commit_bug(&self, correct: Index) -> Index {
-        if self.has_bug(InjectedRaftBug::CommitBeyondMatch) {
-            self.log.committed_index()
-        } else {
-            correct
-        }
+        if self.has_bug(Bug::CommitBeyondMatch) { self.log.committed_index() } else { correct }
     }
 
     /// If the bug is enabled, makes a follower commit up to the end of its log, even if it does not match the
@@ -51,11 +43,11 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         leader_commit: Index,
     ) -> Index {
         let unverified = leader_commit.min(self.log.last_position().index);
-        if self.has_bug(InjectedRaftBug::CommitBeyondMatch) { unverified } else { correct }
+        if self.has_bug(Bug::CommitBeyondMatch) { unverified } else { correct }
     }
 
     pub(super) fn apply_timer_reset_bug(&mut self) {
-        if self.has_bug(InjectedRaftBug::ResetTimerOnRejectedVote) {
+        if self.has_bug(Bug::ResetTimerOnRejectedVote) {
             self.clock.election_elapsed = 0;
         }
     }
@@ -65,7 +57,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         &self,
         correct: Option<ReadContext>,
     ) -> Option<ReadContext> {
-        if self.has_bug(InjectedRaftBug::ReusedReadContext)
+        if self.has_bug(Bug::ReusedReadContext)
             && let RoleState::Leader(lead) = &self.state
         {
             return lead.reads.confirming.last().map(|read| read.context);
@@ -76,7 +68,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     /// If the bug is enabled, a heartbeat response confirms the pending read that has the same context,
     /// regardless of how old the heartbeat is.
     pub(super) fn apply_context_match_bug(&self, answered: ReadContext) -> ReadContext {
-        if self.has_bug(InjectedRaftBug::ReusedReadContext)
+        if self.has_bug(Bug::ReusedReadContext)
             && let RoleState::Leader(lead) = &self.state
         {
             let read = lead.reads.confirming.iter().rfind(|read| read.context == answered);

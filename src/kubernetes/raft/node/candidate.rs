@@ -1,12 +1,12 @@
 //! The candidate role: pre-vote, then the election.
 
 use super::{Node, RoleState};
-use crate::log_value_types::{LogCommand, NodeId};
+use crate::log_value_types::{Data, NodeId};
 use crate::message::{MessageBody, VoteKind};
 use crate::quorum::{Tally, Votes};
 use crate::ready::NodeStateChange;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Starts an election, as if the election timeout had expired.
     pub fn campaign(&mut self) {
         let kind = if self.config.pre_vote { VoteKind::PreVote } else { VoteKind::Vote };

@@ -1,9 +1,9 @@
 //! Advances many ticks at once, for callers whose ticks are too short to simulate individually.
 
 use super::{Node, RoleState};
-use crate::log_value_types::LogCommand;
+use crate::log_value_types::Data;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Returns the number of ticks until the next timer fires, which is at least 1. For `jitter`, see
     /// [`Node::tick`].
     #[doc(hidden)]

@@ -1,15 +1,15 @@
 //! The follower role: appends entries from the leader and responds to vote requests.
 
 use super::{Node, RoleState};
-use crate::bugs::InjectedRaftBug;
+use crate::bugs::Bug;
 use crate::log::AppendOutcome;
-use crate::log_value_types::{Entries, Index, LogCommand, NodeId, Position, Snapshot, Term};
+use crate::log_value_types::{Data, Entries, Index, NodeId, Position, Snapshot, Term};
 use crate::message::{MessageBody, VoteKind};
 use crate::options::ReadConfirmationMode;
 use crate::ready::NodeStateChange;
 use crate::vote_decision::{VoteDecision, VoteRefusal};
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Accepts `from` as this term's leader. Returns whether to process its message.
     pub(super) fn accept_leader(&mut self, from: NodeId) -> bool {
         self.lease_promised = self.config.election_tick;
@@ -94,7 +94,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     pub(super) fn handle_snapshot(&mut self, from: NodeId, snapshot: Snapshot<S>) {
         let position = snapshot.position;
         let is_known = position.index <= self.log.committed_index() || self.log.matches(position);
-        if is_known && !self.has_bug(InjectedRaftBug::SnapshotOverwritesLog) {
+        if is_known && !self.has_bug(Bug::SnapshotOverwritesLog) {
             // The log has these entries, so only advance the commit index.
             self.commit_to(position.index);
         } else if snapshot.voters.is_member(self.config.id) {
@@ -181,7 +181,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
         candidate_last: Position,
     ) -> Option<VoteRefusal> {
         // A committed entry is on a majority, so this keeps a candidate that lacks one from winning.
-        if !self.log.is_up_to_date(candidate_last) && !self.has_bug(InjectedRaftBug::NoLogCheck) {
+        if !self.log.is_up_to_date(candidate_last) && !self.has_bug(Bug::NoLogCheck) {
             let voter_last = self.log.last_position();
             return Some(VoteRefusal::LogBehind { candidate: candidate_last, voter: voter_last });
         }

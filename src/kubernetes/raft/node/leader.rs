@@ -1,9 +1,9 @@
 //! The leader role: orders proposals, counts replicas, and detects the loss of its quorum.
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::bugs::InjectedRaftBug;
+use crate::bugs::Bug;
 use crate::follower_progress::{AppendDue, Progress};
-use crate::log_value_types::{Bytes, Entry, Index, LogCommand, NodeId, Payload};
+use crate::log_value_types::{Bytes, Data, Entry, Index, NodeId, Payload};
 use crate::message::MessageBody;
 use crate::quorum::VoterSet;
 use crate::ready::NodeStateChange;
@@ -64,7 +64,7 @@ impl LeaderState {
     }
 }
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Resets all progress and appends an empty entry.
     ///
     /// Entries from earlier terms can only be committed through this entry. Source: Raft paper 5.4.2 and 8.
@@ -124,7 +124,7 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     /// Counting replicas of an older entry would be wrong: figure 8 of the paper shows how such
     /// an entry can still be overwritten. Source: Raft paper 5.4.2.
     pub(super) fn maybe_commit(&mut self) -> bool {
-        let any_term = self.has_bug(InjectedRaftBug::CommitOldTerm);
+        let any_term = self.has_bug(Bug::CommitOldTerm);
         let RoleState::Leader(lead) = &mut self.state else { return false };
         let index = self.voters.committed(|id| lead.match_index(id));
         let can_commit = self.log.term(index).is_some_and(|term| term == self.term || any_term);

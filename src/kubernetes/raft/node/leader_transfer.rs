@@ -4,10 +4,10 @@
 
 use super::{Node, RoleState};
 use crate::follower_progress::AppendDue;
-use crate::log_value_types::{LogCommand, NodeId};
+use crate::log_value_types::{Data, NodeId};
 use crate::message::{MessageBody, VoteKind};
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Requests a leadership transfer to `to`, unless it is a learner. A follower forwards the request.
     ///
     /// The leader drops proposals until `to` has taken over or an election time-out has passed.

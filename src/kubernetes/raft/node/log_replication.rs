@@ -2,13 +2,13 @@
 
 use super::{Node, RoleState};
 use crate::follower_progress::{AppendDue, ProgressState};
-use crate::log_value_types::{Entries, Index, LogCommand, NodeId, Position};
+use crate::log_value_types::{Data, Entries, Index, NodeId, Position};
 use crate::message::{MessageBody, ReadContext};
 
 /// A batch of entries that can be reused for the next follower.
 type SharedBatch<D> = Option<(Index, Entries<D>)>;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Sends the scheduled appends. Followers at the same index share one batch.
     pub(super) fn flush_appends(&mut self) {
         let RoleState::Leader(lead) = &mut self.state else { return };

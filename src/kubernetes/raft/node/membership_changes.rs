@@ -11,13 +11,13 @@
 //! Source: etcd-io/raft:raft.go `applyConfChange`, `switchToConfig`, `pendingConfIndex`, `hup`.
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::bugs::InjectedRaftBug;
+use crate::bugs::Bug;
 use crate::conf_change::ConfChange;
 use crate::follower_progress::{AppendDue, Progress};
-use crate::log_value_types::{Entry, Index, LogCommand, NodeId, Payload};
+use crate::log_value_types::{Data, Entry, Index, NodeId, Payload};
 use crate::quorum::VoterSet;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Applies a committed membership change. Call this before `applied`.
     ///
     /// Errors: a message if the change is invalid. Every member then ignores it.
@@ -66,8 +66,8 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     /// empty entry, and the client gets no response.
     pub(super) fn append_conf_change(&mut self, data: D) -> Result<Index, ProposalDropped> {
         let is_valid = self.voters.is_joint() == data.leaves_joint();
-        let is_pending = self.pending_conf_index().is_some()
-            && !self.has_bug(InjectedRaftBug::OverlappingConfigChanges);
+        let is_pending =
+            self.pending_conf_index().is_some() && !self.has_bug(Bug::OverlappingConfigChanges);
         if self.options.validate_conf_changes && (is_pending || !is_valid) {
             return self.append_entry(Payload::Empty);
         }
@@ -99,6 +99,6 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     pub(super) fn has_unapplied_change(&self) -> bool {
         let unapplied = self.log.applied() + 1..=self.log.committed_index();
         let entries = unapplied.filter_map(|index| self.log.entry(index));
-        entries.filter_map(Entry::data).any(LogCommand::changes_members)
+        entries.filter_map(Entry::data).any(Data::changes_members)
     }
 }

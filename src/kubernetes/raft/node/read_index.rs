@@ -17,8 +17,8 @@
 use std::collections::VecDeque;
 
 use super::{Node, ProposalDropped, RoleState};
-use crate::bugs::InjectedRaftBug;
-use crate::log_value_types::{Index, LogCommand, NodeId};
+use crate::bugs::Bug;
+use crate::log_value_types::{Data, Index, NodeId};
 use crate::message::{Message, MessageBody, ReadContext};
 use crate::options::ReadConfirmationMode;
 use crate::ready::ReadState;
@@ -82,7 +82,7 @@ impl ReadQueue {
     }
 }
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Requests the read index for a linearizable read. The result is returned in `Ready::reads`.
     ///
     /// Errors: [`ProposalDropped::NoLeader`]. A forwarded request may be lost; etcd retries every 500 ms.
@@ -106,9 +106,8 @@ impl<D: LogCommand, S: Clone> Node<D, S> {
     pub(super) fn handle_read_index(&mut self, from: NodeId, context: ReadContext) {
         let committed = self.log.committed_index();
         let knows_commit = self.log.term(committed) == Some(self.term);
-        let knows_commit = knows_commit || self.has_bug(InjectedRaftBug::ReadBeforeCommit);
-        let is_confirmed =
-            self.holds_read_lease() || self.has_bug(InjectedRaftBug::ReadWithoutQuorum);
+        let knows_commit = knows_commit || self.has_bug(Bug::ReadBeforeCommit);
+        let is_confirmed = self.holds_read_lease() || self.has_bug(Bug::ReadWithoutQuorum);
         // A leader that is the only voter can confirm reads without heartbeats, but its commit index may be
         // out of date after a restart.
         let inherits_nothing = knows_commit || self.log.term(committed + 1) == Some(self.term);

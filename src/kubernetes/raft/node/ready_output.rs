@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::{Node, RoleState};
-use crate::log_value_types::{HardState, Index, LogCommand, NodeId, Snapshot, Term};
+use crate::log_value_types::{Data, HardState, Index, NodeId, Snapshot, Term};
 use crate::message::VoteKind;
 use crate::quorum::VoterSet;
 use crate::ready::{Ready, Write, WriteNumber};
@@ -50,7 +50,7 @@ impl WriteTracker {
     }
 }
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// Whether `ready` would return any work.
     #[inline]
     pub fn has_ready(&self) -> bool {

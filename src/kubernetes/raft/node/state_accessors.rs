@@ -3,14 +3,12 @@
 use super::{Node, RoleState};
 use crate::config::Config;
 use crate::follower_progress::Progress;
-use crate::log_value_types::{
-    Entry, HardState, Index, LogCommand, NodeId, Position, Snapshot, Term,
-};
+use crate::log_value_types::{Data, Entry, HardState, Index, NodeId, Position, Snapshot, Term};
 use crate::options::Options;
 use crate::quorum::VoterSet;
 use crate::ready::Role;
 
-impl<D: LogCommand, S: Clone> Node<D, S> {
+impl<D: Data, S: Clone> Node<D, S> {
     /// This node's ID.
     pub fn id(&self) -> NodeId {
         self.config.id

@@ -38,9 +38,6 @@ use extended_resources::ExtendedRequest;
 pub(super) use extended_resources::has_extended_requests;
 use requests::DeviceRequest;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_devices::*;
-
 /// The kinds that describe devices and their allocation.
 pub(super) const KINDS: [Kind; 4] =
     [Kind::DeviceClass, Kind::ResourceClaim, Kind::ResourceSlice, Kind::DeviceTaintRule];

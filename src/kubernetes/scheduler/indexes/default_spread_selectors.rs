@@ -9,9 +9,6 @@ use crate::api::{
 use crate::client::SelectorIndex;
 use crate::kernel::{FixedMap, OrderedMap};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_default_spread_selectors::*;
-
 /// The selector cache is cleared when it reaches this many entries. Each StatefulSet pod needs its own entry,
 /// because its labels are unique.
 const MAX_MEMO_ENTRIES: usize = 1024;

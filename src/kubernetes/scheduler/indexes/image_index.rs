@@ -5,9 +5,6 @@ use crate::kernel::FixedMap;
 
 use crate::node_info::NodeId;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_image_index::*;
-
 /// An image and the nodes that have it.
 #[derive(Clone, Debug, Default)]
 pub struct ImageState {

@@ -13,9 +13,6 @@ use crate::kernel::{FixedMap, OrderedMap};
 use super::topology_interning::TopologyKeyId;
 use crate::node_info::{NodeId, NodeInfo};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_spread_count_index::*;
-
 /// Identifies a set of pods that have the same namespace and labels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PodClassId(u32);

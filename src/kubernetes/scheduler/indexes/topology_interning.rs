@@ -8,9 +8,6 @@ use crate::kernel::FixedMap;
 
 use crate::node_info::NodeId;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_topology_interning::*;
-
 /// A registered topology key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TopologyKeyId(u32);

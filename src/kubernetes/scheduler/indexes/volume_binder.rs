@@ -19,9 +19,6 @@ use crate::kernel::{OrderedMap, StableSort as _};
 use super::volumes_by_node::VolumesByNode;
 use crate::lazy_watch_cache::LazyWatchCache;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_volume_binder::*;
-
 /// The kinds that describe CSI storage capacity.
 pub(crate) const CAPACITY_KINDS: [Kind; 2] = [Kind::CSIDriver, Kind::CSIStorageCapacity];
 

@@ -10,9 +10,6 @@ use crate::node_info::{NodeId, NodeInfo, PodInfo};
 
 use super::{to_f64, truncate_to_i64};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins_image_locality::*;
-
 /// The minimum total image size, in bytes. A node with less than this gets a score of 0.
 const MIN_THRESHOLD: i64 = 23 * 1024 * 1024;
 /// The image size per container that gets the maximum score \[bytes\].

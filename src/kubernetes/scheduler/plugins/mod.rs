@@ -74,9 +74,6 @@ crate::plugin_registration::register_plugins! {
     node_declared_features::NodeDeclaredFeatures filter(PreFilter, Filter);
 }
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins::*;
-
 /// Truncates like Go's `int64(x)`.
 #[expect(clippy::cast_possible_truncation, reason = "truncation is intended")]
 pub(crate) fn truncate_to_i64(value: f64) -> i64 {

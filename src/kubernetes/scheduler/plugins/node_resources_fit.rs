@@ -18,9 +18,6 @@ use super::resource_scoring_inputs::{
     ConfigError, ScoredRequest, WeightedResource, default_resources, scored_requests,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins_node_resources_fit::*;
-
 #[derive(Clone, Debug)]
 pub struct NodeResourcesFit {
     /// Extended resources that are not checked.

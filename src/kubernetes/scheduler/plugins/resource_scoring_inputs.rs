@@ -6,9 +6,6 @@ use crate::api::{Str, well_known_constants};
 use crate::node_info::{NodeInfo, PodInfo};
 use crate::resource_amounts::is_scalar;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins_resource_scoring_inputs::*;
-
 /// A scored resource and its weight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WeightedResource {

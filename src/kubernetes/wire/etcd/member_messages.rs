@@ -42,7 +42,7 @@ pub type RaftSnapshotPayload = Option<Arc<StoreImage>>;
 /// A Raft message between two members.
 pub type PeerMessage = raft::Message<Arc<Command>, RaftSnapshotPayload>;
 
-impl raft::LogCommand for Command {
+impl raft::Data for Command {
     fn size(&self) -> Bytes {
         Command::size(self) as Bytes
     }
@@ -66,8 +66,6 @@ pub enum EtcdTimer {
     Leases,
     /// Send progress notifications to idle watchers.
     WatchProgress,
-    /// Unused, because a member waits indefinitely for its cluster.
-    ServeAnyway,
     /// Defragmentation of the database file has finished.
     Defragmented,
     /// The delivery timeout for a snapshot sent to the member with this Raft ID.
@@ -119,7 +117,6 @@ impl EtcdTimer {
             EtcdTimer::ReadRetry(number) => number << 8 | 0x13,
             EtcdTimer::Leases => 0x14,
             EtcdTimer::WatchProgress => 0x15,
-            EtcdTimer::ServeAnyway => 0x17,
             EtcdTimer::Defragmented => 0x1d,
             EtcdTimer::LinkHeartbeat => 0x18,
             EtcdTimer::PeersConnected => 0x19,

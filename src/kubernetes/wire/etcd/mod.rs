@@ -45,9 +45,6 @@ pub use watch::{
     WatchResponse,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::wire_etcd::*;
-
 /// A message to an etcd member.
 #[derive(Debug, Clone)]
 pub enum EtcdIn {

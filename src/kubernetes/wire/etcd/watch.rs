@@ -82,10 +82,6 @@ impl Event {
     pub fn kind(&self) -> EventType {
         if self.kv.is_tombstone() { EventType::Delete } else { EventType::Put }
     }
-
-    pub fn is_create(&self) -> bool {
-        !self.kv.is_tombstone() && self.kv.create_revision == self.kv.mod_revision
-    }
 }
 
 /// A response on a watch stream. The events of one revision are never split across responses.

@@ -6,9 +6,6 @@ use crate::admission_webhook_messages::AdmissionWebhookCall;
 use crate::api::{ApiRequest, WatchId, WatchStartRequest};
 use crate::etcd::EtcdReply;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_apiserver_messages::*;
-
 /// A message to an API server.
 #[derive(Clone, Debug)]
 pub enum ApiServerIn {

@@ -7,9 +7,6 @@ use prova_api::{ObjectKey, Str};
 
 use crate::api::{ApiReply, ClientTimer};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_cloud_provider_messages::*;
-
 /// A message to the cloud provider.
 #[derive(Clone, Debug)]
 pub enum CloudIn {

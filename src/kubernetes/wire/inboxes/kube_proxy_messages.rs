@@ -6,9 +6,6 @@ use crate::api::{ApiReply, ClientTimer};
 use crate::pod_api_calls::PodApiCallSequence;
 use crate::setting_definition::SettingValue;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_kube_proxy_messages::*;
-
 /// A message to a node's kube-proxy.
 #[derive(Clone, Debug)]
 pub enum ProxyIn {

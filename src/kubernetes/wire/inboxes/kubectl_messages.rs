@@ -13,9 +13,6 @@ use crate::credentials::{Login, TokenRequest};
 use crate::etcd::EtcdRequest;
 use crate::etcdctl_commands::EtcdctlRequest;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_kubectl_messages::*;
-
 /// A message to kubectl.
 #[derive(Clone, Debug)]
 pub enum KubectlIn {

@@ -6,9 +6,6 @@ use std::sync::Arc;
 use crate::kernel::{Digest, OrderedMap, Span, TimerToken};
 use prova_api::Str;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_manual_deployment_messages::*;
-
 /// The time at which the application is first deployed, by manifests or by hand. Later commands count as
 /// maintenance.
 pub const SET_UP_AT: Span = Span::secs(5);

@@ -7,9 +7,6 @@ use prova_api::{ObjectKey, Str, Time};
 
 use crate::api::{ApiReply, ClientTimer};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_metrics_server_messages::*;
-
 /// A message to the metrics server.
 #[derive(Clone, Debug)]
 pub enum MetricsIn {

@@ -25,9 +25,6 @@ use crate::pod_api_calls::{InformerGroup, ListOutcome};
 
 pub use app_model::{AppModel, AppModelOverrides};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_runtime::*;
-
 /// A message to a node's machine.
 #[derive(Clone, Debug)]
 pub enum RuntimeIn {

@@ -11,9 +11,6 @@ use prova_api::{EndpointSlice, ObjectKey, Service, Str};
 
 use crate::node_machine_messages::{DialRequest, ServiceRules, TargetEndpoint};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_dns::*;
-
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct DnsRecord {
     pub name: String,

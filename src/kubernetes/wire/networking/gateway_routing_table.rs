@@ -13,9 +13,6 @@ use prova_api::{Kind, Labels, Namespace, ObjectKey, PodSpec, Service, Str, Time,
 use super::ingress_routing_table::{MatchedRoute, Url};
 use crate::images::reference::repository;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_gateway_routing_table::*;
-
 /// The `spec.controllerName` of the GatewayClasses that Traefik manages.
 ///
 /// Simplified: controllers that create pods and a Service per Gateway (Envoy Gateway, Istio, NGINX Gateway

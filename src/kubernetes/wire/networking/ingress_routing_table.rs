@@ -10,9 +10,6 @@ use crate::images::reference::repository;
 
 use super::ingress_annotations::{self, PathOptions};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_ingress_routing_table::*;
-
 /// The annotation that marks the default IngressClass.
 const DEFAULT_CLASS: &str = "ingressclass.kubernetes.io/is-default-class";
 

@@ -9,9 +9,6 @@ use prova_api::{Container, Labels, Namespace, ObjectKey, Pod, PodSpec, Str};
 
 use crate::node_machine_messages::TargetEndpoint;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_network_policy_table::*;
-
 const NAMESPACE_NAME_LABEL: Str = arcstr::literal!("kubernetes.io/metadata.name");
 
 /// The NetworkPolicy state that a node enforces.

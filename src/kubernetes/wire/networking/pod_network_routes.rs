@@ -3,9 +3,6 @@
 use crate::kernel::{FixedMap, Slot};
 use prova_api::Str;
 
-#[doc(hidden)]
-pub use crate::aliases::wire_pod_network_routes::*;
-
 /// Maps node names to machines. All machines share these pod network routes.
 #[derive(Clone, Debug, Default)]
 pub struct PodNetworkRoutes {

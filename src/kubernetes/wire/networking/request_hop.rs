@@ -9,9 +9,6 @@ use super::dns::DnsLookupResult;
 use crate::kube_proxy_messages::LoadBalancingConfig;
 use crate::node_machine_messages::{EntryPoint, TargetEndpoint};
 
-#[doc(hidden)]
-pub use crate::aliases::wire_request_hop::*;
-
 /// One machine's routing decision for a connection.
 #[derive(Clone, Debug)]
 pub struct ConnectionHop {

@@ -1,8 +1,5 @@
 //! P03xx: manifests that match the schema but fail Kubernetes' validation.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_api_validation::*;
-
 super::codes! {
     BAD_QUANTITY = "P0301" {
         "`{path}` geçerli bir miktar değil: `{found}`", "`{path}` is not a quantity: `{found}`";

@@ -103,10 +103,6 @@ crate::texts! {
             tr: "{object}: yeni podların imajı, Prova'nın yerleşik bilgisine göre herkese açık imaj deposundan çekilemez (P0223). Düğümleriniz çekebiliyorsa: --set image-registry-public=false",
             en: "{object}: by Prova's built-in knowledge, the image of the new pods cannot be pulled from a public registry (P0223). If your nodes can pull it: --set image-registry-public=false",
         },
-        JobSucceeds {
-            tr: "{object} tamamlanmış ya da hiçbir podu başarısız olmadan çalışıyor",
-            en: "{object} complete, or running with no failed pod",
-        },
         AssumeCrds {
             tr: "özel türlerin tanımlarını (CRD) kümede kurulu sayar",
             en: "Assume that the definitions (CRDs) of custom kinds are installed",

@@ -1,8 +1,5 @@
 //! P06xx: cluster dumps.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_cluster_dump::*;
-
 super::codes! {
     VALUES_DROPPED = "P0601" {
         "ortam değişkenlerinin değerleri okunmadı ({count}): aralarında parola olabilir; `args` ve ConfigMap içerikleri korunur",

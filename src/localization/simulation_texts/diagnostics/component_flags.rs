@@ -1,8 +1,5 @@
 //! P045x and P046x: unknown or unsimulated flags, and invalid flag values.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_component_flags::*;
-
 super::codes! {
     UNKNOWN_SETTING = "P0451" {
         "`{name}` adlı bir ayar yok", "there is no setting called `{name}`";
@@ -219,7 +216,6 @@ crate::texts! {
             tr: "rr (sırayla) ya da sh (istemcinin adresine göre)",
             en: "rr (round robin) or sh (source hashing)",
         },
-        AtLeast { tr: "en az {least}", en: "at least {least}" },
         Word { tr: "boşluksuz bir sözcük", en: "a word without spaces" },
         Words { tr: "virgülle ayrılmış sözcükler", en: "words with commas between them" },
         Modes {

@@ -1,8 +1,5 @@
 //! P05xx: impossible scenarios: invalid times and windows, and contradictions.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_contradictions::*;
-
 super::codes! {
     STEP_AFTER_END = "P0501" {
         "benzetim {until} anında bitiyor; {at} anına hiç ulaşılmayacak",

@@ -1,8 +1,5 @@
 //! P08xx: chapters and the learner's progress.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_course::*;
-
 super::codes! {
     MISSING_CHAPTER_HEADER = "P0801" {
         "`{file}` bir ders başlığıyla başlamıyor", "`{file}` does not begin with a chapter header";

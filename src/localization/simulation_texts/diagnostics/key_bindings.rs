@@ -1,8 +1,5 @@
 //! P09xx: the user's key bindings for the dashboard.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_key_bindings::*;
-
 super::codes! {
     NO_SUCH_COMMAND = "P0901" {
         "`{name}` adlı bir komut yok", "there is no command called `{name}`";

@@ -27,9 +27,6 @@ pub mod schema_mismatch;
 pub mod webhooks;
 pub mod yaml_syntax;
 
-#[doc(hidden)]
-pub use crate::aliases::texts_diagnostics::*;
-
 /// The texts of one diagnostic code.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CodeText {
@@ -131,13 +128,10 @@ crate::texts! {
     pub enum SecondaryLabel {
         FirstHere { tr: "ilki burada", en: "the first one is here" },
         OpenedHere { tr: "burada açılmış", en: "opened here" },
-        SelectorHere { tr: "seçici burada", en: "the selector is here" },
         LabelsHere { tr: "etiketler burada", en: "the labels are here" },
         OtherHere { tr: "öteki burada", en: "the other one is here" },
         LimitHere { tr: "sınır burada", en: "the limit is here" },
         UntilHere { tr: "benzetim burada biter", en: "the end of the run is here" },
-        DefinedHere { tr: "burada tanımlanmış", en: "defined here" },
-        MeantHere { tr: "burada kullanılmış", en: "used here" },
     }
 }
 

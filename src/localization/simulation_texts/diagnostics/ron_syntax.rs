@@ -1,8 +1,5 @@
 //! P01xx (second half): RON syntax errors, and malformed values of the scenario language.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_ron_syntax::*;
-
 super::codes! {
     RON_UNEXPECTED = "P0150" {
         "{expected} beklenirken {found} bulundu", "expected {expected}, found {found}";

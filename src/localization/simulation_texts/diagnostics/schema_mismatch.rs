@@ -1,8 +1,5 @@
 //! P02xx: well-formed documents that do not match the expected schema.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_schema_mismatch::*;
-
 super::codes! {
     UNKNOWN_FIELD = "P0201" {
         "`{owner}` içinde `{field}` adlı bir alan yok", "`{owner}` has no field called `{field}`";
@@ -162,7 +159,6 @@ crate::texts! {
         Map { tr: "eşleme", en: "a mapping" },
         Nothing { tr: "boş değer", en: "nothing" },
         Word { tr: "seçenek adı", en: "the name of a choice" },
-        Value { tr: "değer", en: "a value" },
         Tuple { tr: "parantez içinde değerler", en: "values in brackets" },
         Duration { tr: "süre (\"50s\")", en: "a duration (\"50s\")" },
         Size { tr: "boyut (\"512Mi\")", en: "a size (\"512Mi\")" },

@@ -1,8 +1,5 @@
 //! P04xx: names in a scenario that are unknown or refer to the wrong kind of thing.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_unknown_names::*;
-
 super::codes! {
     UNKNOWN_NODE = "P0401" {
         "{name} adlı bir düğüm yok", "there is no node called {name}";

@@ -1,8 +1,5 @@
 //! P047x: admission webhooks and their configuration in a scenario.
 
-#[doc(hidden)]
-pub use crate::aliases::diagnostics_webhooks::*;
-
 super::codes! {
     WEBHOOK_ASSUMED_TO_ALLOW = "P0471" {
         "şu webhook'ların yanıtı tanımlanmamış; her isteğe izin verdikleri varsayılıyor: {names}",

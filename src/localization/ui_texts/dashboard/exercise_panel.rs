@@ -1,8 +1,5 @@
 //! Texts of the dashboard's exercise panel.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_exercise_panel::*;
-
 crate::texts! {
     pub enum ExercisePanelText {
         Name { tr: "Görev", en: "Task" },
@@ -60,7 +57,6 @@ crate::texts! {
         HintLast { tr: "Başka ipucu yok; {key_exercises} ile başka bir alıştırmaya geçebilir, {key_begin_again} ile baştan başlayabilirsiniz.", en: "There is no further hint; {key_exercises} goes to another exercise, {key_begin_again} begins again." },
         FileName { tr: "Dosyanız: {file} ({key_edit} ile açılır).", en: "Your file: {file} ({key_edit} opens it)." },
         OpenRun { tr: "Koşuyu görmek için: {key}", en: "To see the run: {key}" },
-        RunTitle { tr: "Koşu", en: "Run" },
         NoRunYet { tr: "Koşu, dosyanız okununca burada açılır.", en: "The run opens here when your file can be read." },
         WantsNumber { tr: "Yanıt bir sayı ya da süre olmalı: 12 · 7,5 dk · 1m30s", en: "This question needs a number or a time: 12 · 7.5 min · 1m30s" },
         WantsWords { tr: "Yanıt {count} numaradan oluşmalı; her birini bir kez yazın ve virgülle ayırın.", en: "This question needs {count} numbers with commas between, each once." },
@@ -122,8 +118,5 @@ crate::texts! {
         NoPassing { tr: "Karşılaştırılacak koşu yok: hiçbir deneme geçmedi.", en: "There is nothing to compare with: no seed passed." },
         SeedBranch { tr: "tohum {seed}", en: "seed {seed}" },
         Mark { tr: "tutmadı: {name}", en: "failed: {name}" },
-        // No longer shown, but public since release 0.1.0.
-        Head { tr: "{id} · {title}", en: "{id} · {title}" },
-        Cause { tr: "neden: {at} anında {cause}", en: "cause at {at}: {cause}" },
     }
 }

@@ -1,8 +1,5 @@
 //! General texts of the dashboard: prompts, notices, hints and the list of lessons.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_general::*;
-
 crate::texts! {
     /// General dashboard messages.
     pub enum DashboardText {
@@ -123,11 +120,6 @@ crate::texts! {
         ValueLabel { tr: "değer", en: "value" },
         SecondsLabel { tr: "değer (saniye)", en: "value (seconds)" },
         ValueHow { tr: "Enter, koşuyu bu değerle çatallar; asıl koşu da kalır.", en: "Enter forks the run with this value; the original run is kept." },
-        NoSetting { tr: "Böyle bir ayar yok: {name}", en: "There is no such flag: {name}" },
-        BadValue {
-            tr: "{name} ayarı “{value}” değerini alamaz; beklenen: {expected}, öntanımlı: {default}",
-            en: "{name} cannot be “{value}”; expected: {expected}, default: {default}",
-        },
         SeedTitle { tr: "Hangi tohum?", en: "Which seed?" },
         SeedLabel { tr: "tohum", en: "seed" },
         NoSeed { tr: "Tohum, sıfır ya da pozitif bir tam sayı olmalı.", en: "A seed is a whole number, zero or more." },
@@ -167,14 +159,12 @@ crate::texts! {
             tr: "Bir senaryo açılınca: {key_play} oynatır, {key_next_event} sonraki olaya gider, {key_why} nedenini söyler, {key_help} bütün tuşları gösterir.",
             en: "In a scenario: {key_play} plays, {key_next_event} goes to the next event, {key_why} says why, {key_help} shows all keys.",
         },
-        HomeLessons { tr: "Dersler", en: "Lessons" },
         HomeNotes { tr: "Ek: ders notlarının her başlığından ilgili koşuya", en: "Appendix: from each heading of the course notes to its replay" },
         NotesReplays { tr: "Koşular (Enter açar; Esc ile adım adım buraya dönülür)", en: "Replays (Enter opens one; Esc steps back here)" },
         NotesCorrections { tr: "Notların söylediği ve bizim eklediğimiz", en: "What the notes say, and what we add" },
         HomeScenarios { tr: "Senaryolar", en: "Scenarios" },
         HomeLesson { tr: "Bölüm", en: "Chapter" },
         HomeScenario { tr: "Senaryo", en: "Scenario" },
-        HomeExercises { tr: "Alıştırma", en: "Exercises" },
         HomeMinutes { tr: "Ders + alıştırma", en: "Lesson + exercises" },
         HomeName { tr: "Ad", en: "Name" },
         HomeTitle { tr: "Başlık", en: "Title" },
@@ -221,10 +211,5 @@ crate::texts! {
             tr: "+ eklenenler, − silinenler, ≠ değişen alanlar. Zamanda ilerledikçe sağ taraf değişir. Enter nesneyi açar, Esc farkı kapatır.",
             en: "+ added, − removed, ≠ changed fields. The right side follows the cursor. Enter opens an object, Esc closes.",
         },
-        // No longer shown, but public since release 0.1.0.
-        LessonOther { tr: "Ders asıl koşuyu anlatır; bu dalda süreler ve olaylar başka olabilir.", en: "The lesson tells the original run; on this branch times and events may differ." },
-        NowAt { tr: "şimdi {at}", en: "now at {at}" },
-        BranchTook { tr: "“{since}” anından bu yana {came} geçti; asıl koşuda {took}.", en: "Since “{since}” it took {came}; in the original run {took}." },
-        LessonMore { tr: "{text} · {key_why}: neden? · {key_next_panel}: dersin tamamı", en: "{text} · {key_why}: why? · {key_next_panel}: the whole lesson" },
     }
 }

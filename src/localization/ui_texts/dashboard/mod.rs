@@ -14,36 +14,3 @@ pub mod kubectl;
 pub mod own_notes;
 pub mod screen_reader;
 pub mod views;
-
-#[doc(hidden)]
-pub use crate::aliases::texts_dashboard::*;
-
-// The old module paths of the view texts.
-#[doc(hidden)]
-pub mod views_a {
-    #[doc(hidden)]
-    pub use self::{
-        CauseViewText as WhyWords, ClusterMapText as MapWords, EventLogText as LogWords,
-        FactFieldLabel as FieldWords, MetricsViewText as FigureWords, NetworkViewText as NetWords,
-        ObjectViewText as ObjectWords,
-    };
-    pub use super::views::cluster_map::ClusterMapText;
-    pub use super::views::events::EventLogText;
-    pub use super::views::fact_fields::FactFieldLabel;
-    pub use super::views::metrics::MetricsViewText;
-    pub use super::views::net::NetworkViewText;
-    pub use super::views::objects::ObjectViewText;
-    pub use super::views::why::CauseViewText;
-}
-#[doc(hidden)]
-pub mod views_b {
-    #[doc(hidden)]
-    pub use self::{
-        MessageViewText as MessageWords, RaftViewText as RaftWords,
-        RequestViewText as RequestWords, SchedulerViewText as SchedulerWords,
-    };
-    pub use super::views::api_requests::RequestViewText;
-    pub use super::views::messages::MessageViewText;
-    pub use super::views::raft::RaftViewText;
-    pub use super::views::scheduler::SchedulerViewText;
-}

@@ -1,8 +1,5 @@
 //! Screen reader descriptions of visual content.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_screen_reader::*;
-
 crate::texts! {
     /// Text alternatives for visual elements.
     pub enum ScreenReaderText {

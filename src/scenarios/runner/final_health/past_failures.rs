@@ -5,6 +5,8 @@
 //! a pod counts as a step if that kubectl was started with `exec`, `kubectl run` or `kubectl create job`, but not
 //! if it is the command of an applied manifest.
 
+#![expect(missing_docs, reason = "`prova` does not export these items")]
+
 use crate::Run;
 use crate::api::meta::EPOCH_UNIX_SECS;
 use crate::api::well_known_constants::DISRUPTION_TARGET;

@@ -36,12 +36,6 @@ impl Run {
         }
     }
 
-    /// The former name of [`Run::prune_facts`].
-    #[doc(hidden)]
-    pub fn forget_facts(&mut self) {
-        self.prune_facts();
-    }
-
     /// Whether the report needs facts that were discarded, in which case the run must be replayed with its
     /// full history.
     #[doc(hidden)]

@@ -58,8 +58,7 @@ pub(super) fn find(run: &Run, outcomes: &[ExpectationOutcome]) -> Vec<Untested> 
             .or_else(|| missing_samples::check(number, &history))
             .or_else(|| before_window::check_earlier_match((number, expectation), &history))
             .or_else(|| before_window::check_prior_state((number, expectation), run))?;
-        // Unknown objects and overdue clients are already reported with their own verdict causes, which are
-        // part of the released API.
+        // Unknown objects and overdue clients are already reported with their own verdict causes.
         let is_reported = unknown_objects::find_in_expectation(expectation, run).is_some()
             || pending_requests::find_overdue_client(expectation, run).is_some();
         (!is_reported).then(|| found.of_expectation(number))

@@ -9,7 +9,7 @@ use crate::did_you_mean::find_similar_words;
 use crate::expect::ExpectationSpec;
 use crate::kernel::{OrderedMap, SimTime};
 use crate::manifest::Manifest;
-use crate::manifest::rules::{is_dns_subdomain, is_label_key, is_label_value};
+use crate::manifest::rules::{is_dns1123_subdomain, is_label_value, is_qualified_name};
 use crate::plan::APPLY_AT;
 use crate::scalar_types::Duration;
 use crate::schema::{Addon, Bookmark, Cluster, LANGUAGE_VERSION, NodeGroup, Scenario, Traffic};
@@ -159,7 +159,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
     let mut first: OrderedMap<String, Span> = OrderedMap::new();
     for group in groups {
         let name = &group.name;
-        if !is_dns_subdomain(&name.value) {
+        if !is_dns1123_subdomain(&name.value) {
             let diagnostic =
                 Diagnostic::error(&api_validation::BAD_NAME, check.location(name.span));
             check.push_diagnostic(
@@ -167,7 +167,7 @@ fn check_node_groups(groups: &[NodeGroup], check: &mut ScenarioChecker<'_>) {
             );
         }
         for (key, value) in &group.labels {
-            if !is_label_key(&key.value) {
+            if !is_qualified_name(&key.value) {
                 let diagnostic =
                     Diagnostic::error(&api_validation::BAD_LABEL_KEY, check.location(key.span));
                 check.push_diagnostic(

@@ -5,7 +5,7 @@
 ///
 /// Source: kubernetes/kubernetes:pkg/kubelet/events/event.go, pkg/kubelet/lifecycle/predicate.go,
 /// pkg/controller/*, pkg/scheduler.
-pub const REASONS: &[&str] = &[
+pub const EVENT_REASONS: &[&str] = &[
     "AmbiguousSelector",
     "BackOff",
     "BackoffLimitExceeded",

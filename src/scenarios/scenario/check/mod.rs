@@ -28,7 +28,7 @@ use contradictory_steps::check_contradictions;
 pub(crate) use flags::apply_set_options;
 pub use interactive_step::LiveClusterState;
 #[doc(hidden)]
-pub use known_event_reasons::REASONS as EVENT_REASONS;
+pub use known_event_reasons::EVENT_REASONS;
 use name_inventory::initial_node_count;
 pub(crate) use name_inventory::{NameInventory, machine_names, scale_up_node_names};
 pub(crate) use name_resolution::split_namespace_and_name;
@@ -43,9 +43,6 @@ use crate::scalar_types::Duration;
 use crate::simulation_texts::diagnostics::{CodeText, component_flags, contradictions};
 use crate::source::{FileId, SourceLocation, Span};
 use crate::syntax_tree::spanned::Spanned;
-
-#[doc(hidden)]
-pub use crate::aliases::scenario_check::*;
 
 /// Whether controllers create objects of this kind, so that their names cannot be checked before a run.
 #[doc(hidden)]

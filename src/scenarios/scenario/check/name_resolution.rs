@@ -1,13 +1,13 @@
 //! Checks that every name in a scenario resolves.
 
 use super::ScenarioChecker;
-use super::known_event_reasons::REASONS;
+use super::known_event_reasons::EVENT_REASONS;
 use crate::api::priority_class::SYSTEM_CLASSES;
 use crate::api::{Kind, ObjectKey, rbac};
 use crate::diagnostic::Diagnostic;
 use crate::did_you_mean::find_similar_words;
 use crate::expect::field_path::FieldPath;
-use crate::manifest::rules::is_label_key;
+use crate::manifest::rules::is_qualified_name;
 use crate::manifest::{SYSTEM_NAMESPACES, kind_has_field};
 use crate::runtime::matches_image;
 use crate::scalar_types::ObjectRef;
@@ -367,10 +367,11 @@ impl ScenarioChecker<'_> {
 
     /// Warns about an unknown Event reason.
     pub fn reason(&mut self, reason: &Spanned<String>) {
-        if !REASONS.contains(&reason.value.as_str()) {
+        if !EVENT_REASONS.contains(&reason.value.as_str()) {
             // Suggest nothing for a reason that contains `OOM`. `Killing` would be the closest match, but no
             // Event reports an OOM kill.
-            let candidates = REASONS.iter().copied().filter(|_| !reason.value.contains("OOM"));
+            let candidates =
+                EVENT_REASONS.iter().copied().filter(|_| !reason.value.contains("OOM"));
             let suggestions = find_similar_words(&reason.value, candidates);
             let diagnostic =
                 Diagnostic::warning(&unknown_names::UNKNOWN_REASON, self.location(reason.span));
@@ -382,7 +383,7 @@ impl ScenarioChecker<'_> {
 
     /// Checks that a taint key is a valid label key.
     pub fn label_key(&mut self, key: &Spanned<String>) {
-        if !is_label_key(&key.value) {
+        if !is_qualified_name(&key.value) {
             let diagnostic = Diagnostic::error(
                 &crate::simulation_texts::diagnostics::api_validation::BAD_LABEL_KEY,
                 self.location(key.span),

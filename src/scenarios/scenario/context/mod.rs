@@ -15,7 +15,6 @@ mod execute_step;
 mod fault_reports;
 mod joining_nodes;
 mod overlapping_faults;
-mod released_names;
 mod resolve_targets;
 
 use std::sync::Arc;
@@ -44,9 +43,6 @@ use deferred_actions::PendingShutdown;
 pub use deferred_actions::{DeferredAction, FaultEnding};
 #[doc(hidden)]
 pub use etcd_member_faults::MemberFaultEnding;
-
-#[doc(hidden)]
-pub use crate::aliases::scenario_context::*;
 
 /// The interval between increments of a gradual fault.
 const GROWTH_INTERVAL: Span = Span::secs(5);

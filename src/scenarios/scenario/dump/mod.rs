@@ -72,9 +72,6 @@ pub(crate) use manifest_values::{ManifestValues, mark_object};
 pub use placeholder_objects::collect_config_refs;
 pub(crate) use redact_secrets::{has_server_metadata, is_dump, redact_exported_file};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_dump::*;
-
 const MAX_LISTED_NAMES: usize = 8;
 
 /// The state of a cluster, imported from a dump.

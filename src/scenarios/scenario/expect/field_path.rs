@@ -12,9 +12,6 @@ use serde_json::Value;
 
 use crate::api::omitempty_numbers::is_omitted_when_zero;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_expect_field_path::*;
-
 /// One segment of a field path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FieldPathSegment {

@@ -18,9 +18,6 @@ pub mod subject;
 pub mod throughout;
 pub mod upkeep;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_expect::*;
-
 use serde::Deserialize;
 
 use crate::check::ScenarioChecker;
@@ -90,22 +87,4 @@ expectations! {
     Requests "requests" (requests::Requests),
     Settles "settles" (sometime::Sometime),
     Upkeep "upkeep" (upkeep::Upkeep),
-}
-
-// These modules keep the former type names of four expectations available.
-#[doc(hidden)]
-pub mod always {
-    pub use super::throughout::Throughout as Always;
-}
-#[doc(hidden)]
-pub mod eventually {
-    pub use super::sometime::Sometime as Eventually;
-}
-#[doc(hidden)]
-pub mod never {
-    pub use super::throughout::Throughout as Never;
-}
-#[doc(hidden)]
-pub mod settles {
-    pub use super::sometime::Sometime as Settles;
 }

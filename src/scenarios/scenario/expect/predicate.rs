@@ -14,9 +14,6 @@ use crate::scalar_types::ObjectRef;
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::Election;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_expect_predicate::*;
-
 /// A condition on the cluster at one point in time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -59,9 +59,6 @@ pub mod slow_link;
 pub mod stop_member;
 pub mod torn_write;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_faults::*;
-
 use crate::kernel::Stream;
 
 use super::steps::StepAction;
@@ -83,9 +80,3 @@ pub trait Fault: StepAction + Sized {
     /// Formats the fault in scenario syntax.
     fn written(&self) -> String;
 }
-
-/// The legacy list of fault keywords, including the three steps that end faults: `recover`, `resume` and
-/// `heal`.
-#[doc(hidden)]
-pub const FAULTS: &[&str] =
-    super::steps::Action::WORDS.split_at(super::steps::Action::FAULTS.len() + 3).0;

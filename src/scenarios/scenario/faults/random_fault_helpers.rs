@@ -7,9 +7,6 @@ use crate::scalar_types::{Duration, ObjectRef};
 use crate::syntax_tree::spanned::Spanned;
 use crate::target::{Election, FaultTarget};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_faults_random_fault_helpers::*;
-
 const MAX_DURATION_SECS: u64 = 120;
 
 /// The possible fault targets in a plan.

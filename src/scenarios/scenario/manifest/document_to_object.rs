@@ -37,10 +37,9 @@ pub struct ManifestObject {
     pub node: SyntaxNode,
 }
 
-/// Parses all objects of a manifest and reports its diagnostics.
-///
-/// `part` is the manifest's span in the file, or `None` for the whole file.
-pub fn parse_and_diagnose_manifest(
+/// Parses a manifest for a cluster with the default settings.
+#[cfg(test)]
+pub(super) fn parse_and_diagnose_manifest(
     files: &SourceFiles,
     (id, part): (FileId, Option<Span>),
     diagnostics: &mut Diagnostics,
@@ -48,9 +47,10 @@ pub fn parse_and_diagnose_manifest(
     parse_for_cluster(files, (id, part), None, Severity::Error, diagnostics)
 }
 
-/// Like [`parse_and_diagnose_manifest`], for a cluster that may set `service-node-port-range`.
+/// Parses all objects of a manifest and reports its diagnostics.
 ///
-/// `tab_severity` applies to the tabs that only `kubectl` refuses.
+/// `part` is the manifest's span in the file, or `None` for the whole file. `node_port_range` is the cluster's
+/// `service-node-port-range`, if it sets one. `tab_severity` applies to the tabs that only `kubectl` refuses.
 pub(crate) fn parse_for_cluster(
     files: &SourceFiles,
     (id, part): (FileId, Option<Span>),

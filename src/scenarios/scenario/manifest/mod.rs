@@ -28,12 +28,9 @@ pub(crate) use cross_object_checks::{
     SYSTEM_NAMESPACES, check_cross_object_rules, missing_namespaces,
 };
 pub(crate) use document_to_object::parse_for_cluster;
-pub use document_to_object::{Manifest, ManifestObject, parse_and_diagnose_manifest};
+pub use document_to_object::{Manifest, ManifestObject};
 pub(crate) use json_to_api_types::move_to_namespace;
 pub(crate) use prerequisites::{CustomKinds, find_apply_start_indexes, rules_match_create};
 pub(crate) use static_pod_checks::check_static_pods;
 pub(crate) use unsimulated_objects::report_unsimulated_objects;
 pub(crate) use validation_errors::check_custom_resources;
-
-#[doc(hidden)]
-pub use crate::aliases::scenario_manifest::*;

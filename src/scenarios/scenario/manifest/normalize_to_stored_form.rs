@@ -164,8 +164,11 @@ mod tests {
     fn parse_manifest_objects(text: &str) -> Option<Vec<Object>> {
         let (mut files, mut diagnostics) = (SourceFiles::new(), Diagnostics::new());
         let id = files.add("a.yaml", text.to_owned());
-        let manifest =
-            super::super::parse_and_diagnose_manifest(&files, (id, None), &mut diagnostics);
+        let manifest = super::super::document_to_object::parse_and_diagnose_manifest(
+            &files,
+            (id, None),
+            &mut diagnostics,
+        );
         let objects = manifest.objects.into_iter().map(|item| item.object).collect();
         (!diagnostics.has_errors()).then_some(objects)
     }

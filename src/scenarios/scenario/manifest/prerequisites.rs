@@ -132,7 +132,7 @@ fn served_kinds(object: &Object) -> Vec<Kind> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::manifest::parse_and_diagnose_manifest;
+    use crate::manifest::document_to_object::parse_and_diagnose_manifest;
     use crate::source::SourceFiles;
     use serde_json::json;
 

@@ -10,9 +10,6 @@ use crate::steps::{OfferedAction, SelectedTarget, StepAction, StepEffect};
 use crate::syntax_tree::spanned::Spanned;
 use crate::wire::kubectl_messages::{DrainFlags, KubectlCommand};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_drain::*;
-
 /// `drain("n2")`: cordons the node and evicts every pod, waiting where a disruption budget requires it.
 /// `uncordon` makes the node schedulable again.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

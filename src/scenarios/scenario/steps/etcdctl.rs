@@ -16,9 +16,6 @@ use crate::wire::etcd::{CompactRequest, EtcdRequest};
 use crate::wire::etcdctl_commands::{self, Endpoints, EtcdctlRequest};
 use crate::wire::kubectl_messages::KubectlCommand;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_etcdctl::*;
-
 /// `etcdctl("alarm list")`, `etcdctl("get /registry/pods --prefix --keys-only --consistency=s
 /// --endpoints=etcd-2")`: runs an etcdctl command line. Supports `get`, `put`, `del`, `txn`, `watch`,
 /// `lease`, `compact` (`compact $rev` up to the newest revision), `defrag`, `alarm list`, `alarm disarm`,

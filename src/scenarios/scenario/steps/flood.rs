@@ -11,9 +11,6 @@ use crate::steps::StepAction;
 use crate::syntax_tree::spanned::Spanned;
 use crate::wire::kubectl_messages::{self, KubectlCommand};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_flood::*;
-
 /// `flood(by: "serviceaccount/reports/robot", list: "pods", at_once: 400, duration: "3m")`: a client with
 /// this account lists all objects of a kind in a loop. It retries when it is throttled or denied.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

@@ -50,9 +50,6 @@ use crate::simulation_texts::{Lang, LocalizedText};
 pub use dashboard_menu_actions::{OfferedAction, SelectedTarget};
 pub use step_trait::{FaultDescription, StepAction, StepEffect};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps::*;
-
 /// Generates a random fault of one kind.
 type FaultGenerator = fn(&mut Stream, &FaultTargets) -> Option<Action>;
 
@@ -274,10 +271,6 @@ impl Action {
 pub fn fault_description(name: &str) -> Option<&'static FaultDescription> {
     Action::EVENTS.iter().copied().flatten().find(|description| description.name == name)
 }
-
-/// The keywords in [`Action::WORDS`] that neither inject nor end a fault. Kept for compatibility.
-#[doc(hidden)]
-pub const STEPS: &[&str] = Action::WORDS.split_at(super::faults::FAULTS.len()).1;
 
 #[cfg(test)]
 mod tests {

@@ -12,9 +12,6 @@ use crate::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_resize::*;
-
 /// `resize("pod/db", requests: {"cpu": "500m"}, limits: {"memory": "1Gi"})`: omitted resources are unchanged.
 /// The owner's template is not modified, so a replacement pod gets the old resources.
 #[derive(Clone, Debug, PartialEq, Deserialize)]

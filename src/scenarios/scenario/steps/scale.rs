@@ -10,9 +10,6 @@ use crate::steps::{OfferedAction, SelectedTarget, StepAction};
 use crate::syntax_tree::spanned::Spanned;
 use crate::wire::kubectl_messages::KubectlCommand;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_scale::*;
-
 /// Sets the replica count of a workload: `scale("deployment/frontend", 5)`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Scale")]

@@ -16,9 +16,6 @@ use crate::wire::credentials::{
 };
 use crate::wire::kubectl_messages::KubectlCommand;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_use_context::*;
-
 /// `use_context(user: "ayse", groups: ["dev"])`: sends later commands with this user's certificate, subject
 /// to RBAC. `use_context("kubernetes-admin")` switches back to the administrator; a service account is
 /// `system:serviceaccount:NAMESPACE:NAME`.

@@ -14,9 +14,6 @@ use crate::syntax_tree::spanned::Spanned;
 use crate::wire::FaultEffect;
 use crate::wire::node_machine_messages::RuntimeFault;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_steps_write::*;
-
 /// `write(of: "pod/db-0", path: "/var/lib/db/rows", text: "42")`: writes the text to the file as soon as the
 /// container runs. The pod's volumes determine where it is stored. Use the `data` expectation to check that
 /// it survives.

@@ -58,7 +58,7 @@ use std::sync::Arc;
 
 use crate::kernel::{Span, Stream};
 use crate::observe::PropertyViolation;
-use crate::runner::{Run, etcd_evidence};
+use crate::runner::{Run, describe_etcd_violation};
 use crate::ui_texts::Lang;
 use crate::wire::etcd_properties::Property;
 
@@ -110,8 +110,8 @@ pub(super) fn add_safety_violations(run: &Run, violations: &mut Vec<StormViolati
     for broken in run.broken_properties().iter().filter(|broken| broken.excuse.is_none()) {
         let property = broken.property.name().to_owned();
         if violations.iter().all(|violation| violation.property != property) {
-            let (at_ns, seen) = (broken.at.as_nanos(), etcd_evidence(broken, Lang::En));
-            let seen_in_turkish = Some(etcd_evidence(broken, Lang::Tr));
+            let (at_ns, seen) = (broken.at.as_nanos(), describe_etcd_violation(broken, Lang::En));
+            let seen_in_turkish = Some(describe_etcd_violation(broken, Lang::Tr));
             violations.push(StormViolation { property, at_ns, seen, seen_in_turkish });
         }
     }

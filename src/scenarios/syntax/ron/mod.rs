@@ -8,6 +8,3 @@ mod lexer;
 mod parser;
 
 pub use parser::parse_ron_file;
-
-#[doc(hidden)]
-pub use crate::aliases::ron::*;

@@ -25,9 +25,6 @@ use crate::limits;
 use crate::simulation_texts::diagnostics::schema_mismatch::{self, ValueTypeName};
 use crate::simulation_texts::diagnostics::{api_validation, ron_syntax};
 
-#[doc(hidden)]
-pub use crate::aliases::syntax_tree_deserializer::*;
-
 /// Deserializes `node` into a `T`, recording every error in `cx`.
 ///
 /// `root` is the document name used in messages, such as `Deployment` or `scenario`. Returns `None` if a

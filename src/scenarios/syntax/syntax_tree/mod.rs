@@ -10,9 +10,6 @@ mod deserializer_errors;
 pub mod spanned;
 pub mod value_path;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_syntax_tree::*;
-
 use serde_json::{Map, Value as Json};
 
 use crate::simulation_texts::diagnostics::schema_mismatch::ValueTypeName;

@@ -2,9 +2,6 @@
 
 use std::fmt;
 
-#[doc(hidden)]
-pub use crate::aliases::syntax_tree_value_path::*;
-
 /// A field path, kept on the stack during traversal and formatted only for diagnostics.
 #[derive(Clone, Copy, Debug)]
 pub enum ValuePath<'a> {

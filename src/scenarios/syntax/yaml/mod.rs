@@ -21,6 +21,3 @@ pub use manifest_documents::parse_manifest_documents;
 #[doc(hidden)]
 pub use reader::object_by_object::{DocumentPart, read_streaming};
 pub use reader::{YamlDocument, parse_yaml_documents};
-
-#[doc(hidden)]
-pub use crate::aliases::yaml::*;

@@ -28,7 +28,7 @@ use serde_json::{Value, json};
 use self::derived_fields::ConversionDirection;
 use crate::served_resources::ServedResource;
 
-pub(crate) use self::defaults::align_defaults_with_stored as align_defaults;
+pub(crate) use self::defaults::align_defaults_with_stored;
 
 /// Like [`to_served`], but with every `Time` in whole seconds and the status's empty values as a real server
 /// returns them.
@@ -93,7 +93,7 @@ impl From<String> for DecodeError {
     }
 }
 
-/// The inverse of [`to_served`] without a time offset, after [`align_defaults`].
+/// The inverse of [`to_served`] without a time offset, after [`align_defaults_with_stored`].
 ///
 /// Invariant: serving the result again gives the same JSON. A field that equals its derived value is not
 /// stored, even if it was before.

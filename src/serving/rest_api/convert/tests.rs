@@ -49,7 +49,7 @@ fn a_served_object_converts_back_to_the_stored_one() {
         let (resource, object) =
             (ServedResource::from_kind(kind, api_version), make_stored_object(kind, json));
         let mut served = to_served(&resource, &object, 0);
-        align_defaults(&mut served, &object, &[], false);
+        align_defaults_with_stored(&mut served, &object, &[], false);
         let mut restored = from_served(&resource, served.clone()).expect("a served object");
         // The API server also applies defaults before comparing.
         restored.complete();

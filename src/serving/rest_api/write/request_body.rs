@@ -25,7 +25,7 @@ pub(super) const MERGE_PATCH: &str = "application/merge-patch+json";
 pub(super) const STRATEGIC_MERGE_PATCH: &str = "application/strategic-merge-patch+json";
 pub(super) const APPLY_PATCH: &str = "application/apply-patch+yaml";
 const YAML: &str = "application/yaml";
-const PROTOBUF: &str = "application/vnd.kubernetes.protobuf";
+const PROTOBUF: &str = prova_apimachinery::protobuf::MEDIA_TYPE;
 
 /// Source: kubernetes/apiserver:pkg/server/config.go `MaxRequestBodyBytes`.
 const MAX_BODY_BYTES: usize = 3 << 20;

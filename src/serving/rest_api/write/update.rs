@@ -221,7 +221,7 @@ impl UpdatedObject for ObjectUpdateRequest {
         restore_markers(&mut desired, &|| {
             self.revisions.iter().chain([current]).cloned().collect()
         });
-        convert::align_defaults(&mut desired, current, &self.revisions, is_legacy);
+        convert::align_defaults_with_stored(&mut desired, current, &self.revisions, is_legacy);
         let mut object = to_recorded_object(route, desired, Some(current))?;
         if self.legacy_templates && object.template().is_some() {
             object.apply_legacy_template_defaults();

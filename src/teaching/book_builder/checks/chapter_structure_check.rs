@@ -18,9 +18,6 @@ use crate::loading::source_loader::BookSources;
 use crate::page_html::glossary;
 use crate::page_html::interactive_widgets::correct_answer_indexes;
 
-#[doc(hidden)]
-pub use crate::aliases::chapter_structure_check::*;
-
 /// The maximum number of words before the first correction: the introduction, prediction, result and
 /// explanation.
 pub const MAX_MAIN_IDEA_WORDS: usize = 2000;

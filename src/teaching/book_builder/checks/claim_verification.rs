@@ -9,9 +9,6 @@ use crate::scenario::source::{ReadError, Sources};
 use crate::scenario::{Overrides, load, render_diagnostics};
 use crate::ui_texts::Lang;
 
-#[doc(hidden)]
-pub use crate::aliases::claim_verification::*;
-
 /// The result of verifying a claim.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClaimResult {

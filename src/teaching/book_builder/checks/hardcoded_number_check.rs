@@ -11,9 +11,6 @@ use crate::languages::english_numbers;
 use crate::languages::turkish_numbers::{is_ordinal, parse_number_word, to_lowercase, unit_factor};
 use crate::loading::directive_parser::parse_all_directives;
 
-#[doc(hidden)]
-pub use crate::aliases::hardcoded_number_check::*;
-
 /// The accepted reasons for a hard-coded quantity in `{{#elle REASON}}…{{/elle}}`. See `book/README.md`.
 pub const REASONS: [&str; 7] = ["ornek", "hesap", "oneri", "secenek", "kaynak", "kabaca", "iddia"];
 

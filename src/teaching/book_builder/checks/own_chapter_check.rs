@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::course::chapter::{self, Chapter, PassageKind, ProseBlock, strip_checkbox};
+use crate::course::chapter::{self, Chapter, PassageKind, TextBlock, strip_checkbox};
 use crate::course::embedded_assets::{self, EmbeddedSources};
 use crate::course::quiz::localized_quiz;
 use crate::course::ron_loader::render_load_errors;
@@ -147,7 +147,7 @@ impl ChapterCheck<'_> {
         }
         let message = OwnCourseText::NoExercise.fill(self.lang, &[("name", id)]);
         let Chapter { head, passages } = self.chapter;
-        let block = ProseBlock::Exercise(id.to_owned());
+        let block = TextBlock::Exercise(id.to_owned());
         // A course that leaves out an exercise of a copied chapter has always verified, and must still do so.
         // Unlike a misspelt ID, that one is the same in the front matter and the text, and resembles no other.
         let is_left_out = head.exercises.iter().any(|listed| listed == id)
@@ -188,7 +188,7 @@ impl ChapterCheck<'_> {
     /// Counts the right answers as the lesson reads them, which allows more spellings than the book does.
     fn check_prediction(&mut self, name: &str, line: usize) {
         let (chapter, kind) = (self.chapter, PassageKind::Prediction(name.to_owned()));
-        let is_right = |block: &&ProseBlock| matches!(block, ProseBlock::Item(option) if strip_checkbox(option).1);
+        let is_right = |block: &&TextBlock| matches!(block, TextBlock::Item(option) if strip_checkbox(option).1);
         for passage in chapter.passages.iter().filter(|passage| passage.kind == kind) {
             let count = passage.blocks.iter().filter(is_right).count();
             if count != 1 {

@@ -13,9 +13,6 @@ use crate::loading::directive_parser::{parse_all_directives, split_args};
 use crate::loading::source_loader::{BookSources, scenario_file};
 use crate::site::search::visible_text;
 
-#[doc(hidden)]
-pub use crate::aliases::topic_coverage::*;
-
 /// The number of rows in each course table. Table A lists the topics in the course notes, and table B lists
 /// the mistakes in those notes.
 pub const ROWS: [(char, u32); 2] = [('A', 163), ('B', 80)];

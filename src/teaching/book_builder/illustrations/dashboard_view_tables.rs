@@ -9,19 +9,13 @@ use crate::dashboard::app::{App, DisplayOptions, LoadedScenario};
 use crate::dashboard::default_key_bindings::Command;
 use crate::dashboard::key_press::{Key, KeyPress};
 use crate::dashboard::page_model::{Block, Table};
-use crate::dashboard::screen_export::export_svg;
 use crate::dashboard::screen_model::Screen;
-use crate::dashboard::views::{self, VIEWS};
+use crate::dashboard::views::VIEWS;
 use crate::kernel::Span;
 use crate::scenario::plan::Plan;
-use crate::scenario::source::Sources;
-use crate::scenario::{Overrides, load};
 use crate::ui_texts::Lang;
 
 use crate::page_html::directive_expansion::escape;
-
-#[doc(hidden)]
-pub use crate::aliases::dashboard_view_tables::*;
 
 /// Selects a table from a dashboard view.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -126,33 +120,4 @@ fn render_screen(plan: Plan, at: &str, view: &ViewTableSpec, lang: Lang) -> Opti
     }
     app.hush();
     Some(app.screen())
-}
-
-/// Extracts the view name from the arguments of the former screenshot directive.
-#[doc(hidden)]
-pub fn view_name_from_args(args: &[String]) -> &str {
-    let option = |name: &str| args.iter().find_map(|word| word.strip_prefix(name));
-    option("görünüm=").or_else(|| option("gorunum=")).unwrap_or("map")
-}
-
-/// Looks up a dashboard view by name.
-#[doc(hidden)]
-pub fn find_view_by_name(name: &str) -> Option<&'static views::View> {
-    VIEWS.iter().find(|entry| entry.id == name)
-}
-
-/// Renders a view as HTML, or returns `None` if the scenario, time or view does not exist.
-#[doc(hidden)]
-pub fn render_view_figure(
-    file: &str,
-    at: &str,
-    view: &str,
-    sources: &dyn Sources,
-) -> Option<String> {
-    let plan = load(&[file], &Overrides::default(), sources).value?;
-    let view =
-        ViewTableSpec { name: view.to_owned(), list: false, columns: Vec::new(), last: None };
-    let picture =
-        export_svg(&render_screen(plan, at, &view, Lang::Tr)?, DisplayOptions::default().theme);
-    Some(format!("<div class=\"kare-resim\">{picture}</div>"))
 }

@@ -15,9 +15,6 @@ use crate::languages::turkish_numbers::{format_number, localize_number};
 use crate::page_html::directive_expansion::escape;
 use crate::scenario_runs::scenario_measurements::to_sim_time;
 
-#[doc(hidden)]
-pub use crate::aliases::sequence_diagram::*;
-
 /// How often the delivery log is read. It must be read regularly because old entries are dropped.
 const POLL_INTERVAL: Span = Span::millis(20);
 

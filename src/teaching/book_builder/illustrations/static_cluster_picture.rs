@@ -28,9 +28,6 @@ use crate::scenario_runs::scenario_measurements::{
     build_eventually_expectation, start_run, to_sim_time,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::static_cluster_picture::*;
-
 /// A static picture of one point in time.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(rename = "Drawing")]

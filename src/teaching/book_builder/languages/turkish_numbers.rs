@@ -6,9 +6,6 @@ use crate::ui_texts::{Key as _, Lang};
 use super::english_numbers;
 use crate::scenario_runs::scenario_measurements::SCALE;
 
-#[doc(hidden)]
-pub use crate::aliases::turkish_numbers::*;
-
 /// One half, in thousandths.
 const HALF: u64 = SCALE / 2;
 

@@ -16,9 +16,6 @@ use crate::illustrations::figure_stills::LiveFigureSpec;
 use crate::illustrations::static_cluster_picture::DrawingSpec;
 use crate::scenario_runs::scenario_input_values::InputNumber;
 
-#[doc(hidden)]
-pub use crate::aliases::chapter_ron_schema::*;
-
 /// All numbers and figures that a chapter computes from scenarios.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize)]
 #[serde(default)]

@@ -27,9 +27,6 @@ use crate::checks::topic_coverage::{check_topic_runs, check_topic_section, find_
 use crate::scenario_runs::run_cache::ChapterResults;
 use crate::site::search;
 
-#[doc(hidden)]
-pub use crate::aliases::source_loader::*;
-
 /// The source of a chapter.
 #[derive(Clone, Debug)]
 pub struct ChapterSource {

@@ -22,9 +22,6 @@ use crate::loading::directive_parser::{ChapterPart, Directive, split_args, split
 use crate::loading::listings;
 use crate::loading::source_loader::{BookSources, ChapterSource, page_name};
 
-#[doc(hidden)]
-pub use crate::aliases::directive_expansion::*;
-
 /// Renders a chapter as Markdown for mdBook.
 pub fn render_chapter(chapter: &ChapterSource, book: &BookSources) -> String {
     let body = chapter.text.split_once("-->").map_or("", |(_, body)| body);
@@ -85,11 +82,6 @@ fn render_byline(chapter: &ChapterSource, book: &BookSources) -> String {
         let _ = write!(out, "{separator} <a href=\"{id}.html\">{title}</a>");
     }
     out + "</p>\n"
-}
-
-/// Expands the directives in `text`.
-pub fn expand_directives(text: &str, book: &BookSources) -> String {
-    expand_in_file(text, "", book)
 }
 
 /// Expands directives without markup, for callers that escape the result.

@@ -15,9 +15,6 @@ use crate::scenario_runs::animation_model::{
     LaneSegment, LaneState, RecordedAnimation, sample_time,
 };
 
-#[doc(hidden)]
-pub use crate::aliases::interactive_widgets::*;
-
 /// The number of characters that fit in a full-width segment on a phone.
 const LANE_WIDTH_CHARS: usize = 42;
 

@@ -11,9 +11,6 @@ use super::interactive_widgets::render_inline_markdown;
 use crate::languages::turkish_numbers::{format_number, localize_number};
 use crate::scenario_runs::scenario_measurements::SCALE;
 
-#[doc(hidden)]
-pub use crate::aliases::quiz_html::*;
-
 /// Renders a question with its answers. The HTML works without scripts.
 pub fn render_question(quiz: &Quiz) -> String {
     render_localized_question(Lang::Tr, quiz)

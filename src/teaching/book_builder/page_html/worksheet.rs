@@ -12,9 +12,6 @@ use super::interactive_widgets::{parse_prediction, render_inline_markdown};
 use crate::loading::directive_parser::parse_all_directives;
 use crate::loading::source_loader::{BookSources, ChapterSource};
 
-#[doc(hidden)]
-pub use crate::aliases::worksheet::*;
-
 const ANSWER_LINE: &str = "<p class=\"cizgi\"></p>";
 
 /// Renders the worksheets of all chapters.

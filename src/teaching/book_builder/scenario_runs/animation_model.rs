@@ -9,9 +9,6 @@ use super::animation_lane_state::{LaneHistory, evaluate_predicate, sample_lane};
 use super::scenario_measurements::{build_eventually_expectation, start_run, to_sim_time};
 use crate::loading::chapter_ron_schema::{AnimationSpec, LaneSource, LaneTone};
 
-#[doc(hidden)]
-pub use crate::aliases::animation_model::*;
-
 /// The state of a lane at one sample.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LaneState {

@@ -19,9 +19,6 @@ use crate::loading::listings::Listings;
 use crate::loading::source_loader::{BookSources, ProjectDirectory, scenario_file};
 use crate::page_html::interactive_widgets;
 
-#[doc(hidden)]
-pub use crate::aliases::run_cache::*;
-
 /// The results of all runs, keyed by the names that the chapters use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChapterResults {

@@ -12,9 +12,6 @@ use crate::scenario::{ron, settings};
 use super::scenario_measurements::{SCALE, load_plan};
 use crate::loading::source_loader::scenario_file;
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_input_values::*;
-
 /// A number that is an input of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Input")]

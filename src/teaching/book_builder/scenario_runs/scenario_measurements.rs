@@ -23,9 +23,6 @@ use super::animation_lane_state::{count_pods, field_value};
 use super::scenario_input_values::parse_amount;
 use crate::loading::chapter_ron_schema::{MeasuredNumber, MeasuredQuantity};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_measurements::*;
-
 /// The fixed-point scale: values are stored in thousandths.
 pub const SCALE: u64 = 1000;
 

@@ -3,9 +3,6 @@
 
 use std::fmt::Write as _;
 
-#[doc(hidden)]
-pub use crate::aliases::html_postprocess::*;
-
 /// Names that a screen reader should pronounce in English.
 const ENGLISH_NAMES: &[&str] = &[
     "Binding",

@@ -1,8 +1,5 @@
 //! Minifies HTML pages so that they load quickly on phones using slow classroom networks.
 
-#[doc(hidden)]
-pub use crate::aliases::minify::*;
-
 /// Elements around which line breaks are insignificant.
 const BLOCK_ELEMENTS: &[&str] = &[
     "aside", "div", "figure", "h1", "h2", "h3", "li", "ol", "p", "section", "table", "tbody",

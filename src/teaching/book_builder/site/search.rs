@@ -17,9 +17,6 @@ use crate::ui_texts::{Lang, fold_case_and_diacritics};
 use crate::loading::directive_parser::{ChapterPart, Directive, split_chapter};
 use crate::loading::source_loader::{Appendix, BookSources, page_name};
 
-#[doc(hidden)]
-pub use crate::aliases::search::*;
-
 /// Shortest stem that two forms of a word must share.
 pub const MIN_STEM_LENGTH: usize = 4;
 /// The maximum number of letters by which two forms may differ after a shared stem.

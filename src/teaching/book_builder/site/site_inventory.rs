@@ -35,11 +35,6 @@ pub fn write_inventory(site: &Path) -> io::Result<()> {
     std::fs::write(site.join(INVENTORY_FILE), lines)
 }
 
-/// Whether the directory has an inventory.
-pub fn has_inventory(site: &Path) -> bool {
-    site.join(INVENTORY_FILE).is_file()
-}
-
 /// Finds a file in the directory that was not created by a book build.
 ///
 /// Errors: any I/O error, including when `site` is a file.

@@ -6,9 +6,6 @@ use crate::scenario::LoadOutcome;
 
 use super::ron_loader;
 
-#[doc(hidden)]
-pub use crate::aliases::course_note_corrections::*;
-
 /// A correction of the notes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Correction {

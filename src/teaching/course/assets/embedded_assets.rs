@@ -11,9 +11,6 @@ use prova_scenarios::SCENARIOS;
 use crate::kernel::OrderedMap;
 use crate::scenario::source::{ReadError, Sources};
 
-#[doc(hidden)]
-pub use crate::aliases::embedded_assets::*;
-
 /// The directory of the learner's exercise files, relative to where `prova learn` runs.
 pub const WORKSPACE_DIR: &str = "alistirmalar";
 

@@ -10,9 +10,6 @@ use crate::scenario::syntax_tree::deserializer::{self, DeserializeContext};
 use crate::scenario::{LoadOutcome, ron};
 use crate::simulation_texts::diagnostics::unreadable_files as file_texts;
 
-#[doc(hidden)]
-pub use crate::aliases::ron_loader::*;
-
 /// The files loaded so far and their diagnostics.
 #[derive(Default)]
 pub(crate) struct RonLoader {

@@ -9,9 +9,6 @@ use crate::simulation_texts::Lang;
 
 use super::{embedded_assets, ron_loader};
 
-#[doc(hidden)]
-pub use crate::aliases::scenario_translations::*;
-
 /// English translations, keyed by the Turkish text. Text without a translation is left unchanged.
 #[derive(Clone, Debug, Default)]
 pub struct ScenarioTranslations {

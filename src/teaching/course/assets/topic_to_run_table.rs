@@ -6,9 +6,6 @@ use crate::scenario::LoadOutcome;
 
 use super::ron_loader;
 
-#[doc(hidden)]
-pub use crate::aliases::topic_to_run_table::*;
-
 /// A topic of the course notes.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Row")]

@@ -28,9 +28,6 @@ use crate::grader::grading_texts::GradingMessage;
 use crate::grader::prediction_checks;
 use crate::lessons::{chapter, quiz_checks};
 
-#[doc(hidden)]
-pub use crate::aliases::exercise_author_checks::*;
-
 const HINT_LEVELS: usize = 4;
 /// The seed count is divided by this number when alternative solutions are verified. They run on 20 of 100
 /// seeds, the same number as a learner's solution.
@@ -366,12 +363,6 @@ fn check_steps_required(exercise: &Exercise, work: &Submission, lang: Lang) -> O
         Ok(_) => Some(CourseMessage::DifficultyGone.text(lang).to_owned()),
         Err(error) => Some(error),
     }
-}
-
-/// The legacy entry point that calls [`verify_exercises`] on every exercise.
-#[doc(hidden)]
-pub fn verify_all(seeds: u64, lang: Lang) -> Vec<String> {
-    verify_exercises(&embedded_assets::exercise_ids(), seeds, lang)
 }
 
 #[cfg(test)]

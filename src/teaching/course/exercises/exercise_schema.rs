@@ -21,9 +21,6 @@ use crate::lessons::markdown_to_blocks;
 pub use crate::solution_rules::built_in_rules::BuiltIn;
 pub use crate::solution_rules::object_rules::{ObjectRule, RuleLine};
 
-#[doc(hidden)]
-pub use crate::aliases::exercise_schema::*;
-
 /// The kind of task in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename = "Kind")]

@@ -10,9 +10,6 @@ use super::exercise_schema::{Exercise, ExpectedAnswer};
 use super::learner_answers::{LearnerAnswer, LearnerAnswers};
 use crate::assets::{embedded_assets, ron_loader};
 
-#[doc(hidden)]
-pub use crate::aliases::exercise_translation::*;
-
 /// The schema of `en.ron`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename = "English")]

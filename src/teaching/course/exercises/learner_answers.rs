@@ -12,9 +12,6 @@ use crate::simulation_texts::fold_case_and_diacritics;
 
 use crate::assets::ron_loader::RonLoader;
 
-#[doc(hidden)]
-pub use crate::aliases::learner_answers::*;
-
 /// One answer.
 #[derive(Clone, Debug, PartialEq)]
 pub enum LearnerAnswer {

@@ -16,9 +16,6 @@ use crate::assets::scenario_translations::ScenarioTranslations;
 use crate::exercises::exercise_schema::{Exercise, ExerciseKind};
 use crate::exercises::incident_journal;
 
-#[doc(hidden)]
-pub use crate::aliases::exercise_attempt::*;
-
 /// The first seed used to grade a repair exercise.
 pub const FIRST_SEED: u64 = 1;
 /// Additional seeds that a solution must pass, to rule out lucky passes.

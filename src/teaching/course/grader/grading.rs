@@ -34,9 +34,6 @@ use crate::exercises::learner_answers::{self, LearnerAnswers};
 use crate::review::find_own_outage;
 use crate::solution_rules::remarks::find_remarks;
 
-#[doc(hidden)]
-pub use crate::aliases::grading::*;
-
 /// The learner's parsed file.
 #[derive(Clone, Debug)]
 pub enum Submission {

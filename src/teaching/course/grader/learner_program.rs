@@ -23,9 +23,6 @@ use super::grading::{self, Submission};
 use crate::assets::embedded_assets;
 use crate::exercises::exercise_schema::Exercise;
 
-#[doc(hidden)]
-pub use crate::aliases::learner_program::*;
-
 /// The interval between queries to a controller program.
 const POLL_INTERVAL: Span = Span::secs(1);
 

@@ -25,9 +25,6 @@ use crate::exercises::exercise_schema::{
 use crate::exercises::learner_answers::{LearnerAnswer, LearnerAnswers};
 use crate::exercises::typed_answers::AnswerText;
 
-#[doc(hidden)]
-pub use crate::aliases::prediction_checks::*;
-
 /// Grades the learner's answers. The simulation is not run if any answer is missing. The returned flag is
 /// true if an answer looks like an input mistake, such as minutes instead of seconds, rather than a
 /// misconception.

@@ -130,10 +130,7 @@ pub struct Chapter {
     pub passages: Vec<ChapterPassage>,
 }
 
-pub use super::markdown_to_blocks::TextBlock as ProseBlock;
-
-#[doc(hidden)]
-pub use crate::aliases::chapter::*;
+pub use super::markdown_to_blocks::TextBlock;
 
 /// Parses a chapter. Errors include their line and column.
 pub fn parse(name: &str, text: &str) -> LoadOutcome<Chapter> {

@@ -1,8 +1,5 @@
 //! Parses the directives in a chapter: `{{#word arguments}}`, optionally followed by a body and `{{/word}}`.
 
-#[doc(hidden)]
-pub use crate::aliases::directive_parser::*;
-
 /// A parsed directive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Directive<'t> {

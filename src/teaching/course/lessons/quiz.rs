@@ -11,9 +11,6 @@ use crate::assets::{embedded_assets, ron_loader};
 use crate::exercises::typed_answers::{AnswerText, parse_quantity, remove_thousands_separator};
 use crate::grader::prediction_checks::shuffled_options;
 
-#[doc(hidden)]
-pub use crate::aliases::quiz::*;
-
 /// One question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 pub struct Quiz {

@@ -15,9 +15,6 @@ use crate::assets::ron_loader::RonLoader;
 use crate::exercises::learner_answers::LearnerAnswer;
 use crate::grader::grading::{GradeReport, Submission};
 
-#[doc(hidden)]
-pub use crate::aliases::learner_progress::*;
-
 /// The version of the file.
 pub const VERSION: i128 = 1;
 

@@ -11,9 +11,6 @@ use super::learner_progress::{
 };
 use crate::assets::ron_loader::RonLoader;
 
-#[doc(hidden)]
-pub use crate::aliases::progress_recovery::*;
-
 /// The result of recovering a progress file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RecoveredProgress {

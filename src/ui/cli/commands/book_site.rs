@@ -61,12 +61,7 @@ impl BookSiteTarget {
     /// Invariant: a build removes only files that an earlier build wrote.
     fn check_folder(&self, lang: Lang) -> Result<(), String> {
         let BookSiteTarget { name, folder, .. } = self;
-        // Earlier versions did not record which files they wrote, and they wrote only to the default output
-        // directory.
-        let is_unlisted_book = name == DEFAULT_OUT
-            && !site_inventory::has_inventory(folder)
-            && folder.join("theme/prova.css").is_file();
-        if !folder.exists() || is_unlisted_book {
+        if !folder.exists() {
             return Ok(());
         }
         let cwd = std::env::current_dir().and_then(std::fs::canonicalize);

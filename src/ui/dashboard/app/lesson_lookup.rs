@@ -1,6 +1,6 @@
 //! Finds the chapter to show beside a scenario.
 
-use crate::course::chapter::{ChapterPassage, ProseBlock, chapter_source, localized_chapter};
+use crate::course::chapter::{ChapterPassage, TextBlock, chapter_source, localized_chapter};
 use crate::course::lesson_steps::load_lesson;
 use crate::course::{Chapter, embedded_assets};
 use crate::dashboard::lesson_panel::{adapt_chapter_to_scenario, replace_introduction};
@@ -74,8 +74,8 @@ fn warn_of_changed_run(chapter: &mut Chapter, lang: Lang, scenario: &str, plan: 
         .iter_mut()
         .filter(|passage| is_about(passage, scenario) && is_changed(passage))
     {
-        let first = passage.blocks.iter_mut().find(|block| matches!(block, ProseBlock::Text(_)));
-        if let Some(ProseBlock::Text(text)) = first {
+        let first = passage.blocks.iter_mut().find(|block| matches!(block, TextBlock::Text(_)));
+        if let Some(TextBlock::Text(text)) = first {
             *text = format!("{} {text}", DashboardText::NotesOfOtherRun.text(lang));
         }
     }

@@ -66,9 +66,6 @@ pub use open_scenario_state::LoadedScenario;
 
 pub use crate::prompt_shell::HostEffect;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_app::*;
-
 /// The state of the dashboard.
 #[derive(Debug)]
 pub struct App {

@@ -53,9 +53,6 @@ use page_to_lines::LayoutOptions;
 use picture::FooterLayout;
 use styled_line::{StyledLine, drop_clipped_spans, truncate_text, wrap_styled_text};
 
-#[doc(hidden)]
-pub use crate::aliases::cells::*;
-
 /// A clickable region of the screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClickableRegion {

@@ -1,7 +1,7 @@
 //! Shows a scenario's own notes, either alone or around a chapter's passages about that scenario.
 
 use crate::course::Chapter;
-use crate::course::chapter::{ChapterPassage, FrontMatter, ProseBlock};
+use crate::course::chapter::{ChapterPassage, FrontMatter, TextBlock};
 use crate::dashboard::effective_keymap::MessageFormatter;
 use crate::dashboard::page_model::{Block, Page, Role, Text};
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -22,7 +22,7 @@ pub fn adapt_chapter_to_scenario(
     let relevant = chapter.passages.into_iter().filter(is_relevant);
     let mut passages: Vec<ChapterPassage> = std::iter::once(first).chain(relevant).collect();
     if let Some(last) = passages.last_mut().filter(|_| !rest.is_empty()) {
-        last.blocks.push(ProseBlock::Text(rest));
+        last.blocks.push(TextBlock::Text(rest));
     }
     let title = title.to_owned();
     Chapter { head: FrontMatter { en: title.clone(), title, ..chapter.head }, passages }
@@ -33,9 +33,8 @@ pub fn adapt_chapter_to_scenario(
 pub(crate) fn replace_introduction(chapter: &mut Chapter, notes: &str) {
     let passages = &mut chapter.passages;
     let first = passages.iter().position(|passage| passage.moment.is_some()).unwrap_or(0);
-    let has_heading = |passage: &ChapterPassage| {
-        matches!(passage.blocks.first(), Some(ProseBlock::Heading(2, _)))
-    };
+    let has_heading =
+        |passage: &ChapterPassage| matches!(passage.blocks.first(), Some(TextBlock::Heading(2, _)));
     let section = passages.iter().take(first + 1).rposition(has_heading).unwrap_or(first);
     passages.splice(..section, [split_notes(notes).0]);
 }
@@ -46,7 +45,7 @@ fn split_notes(notes: &str) -> (ChapterPassage, String) {
     let text = notes.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut parts = split_sentences(&text);
     let opening = parts.by_ref().take(OPENING_SENTENCES).collect::<Vec<_>>().join(" ");
-    let blocks = vec![ProseBlock::Text(opening)];
+    let blocks = vec![TextBlock::Text(opening)];
     (ChapterPassage { blocks, ..ChapterPassage::default() }, parts.collect::<Vec<_>>().join(" "))
 }
 

@@ -12,8 +12,6 @@ pub struct BranchComparison {
     pub head: Headline,
     /// Both branches, the older one first.
     pub sides: [BranchOutcome; 2],
-    /// Always `None`. The field remains for compatibility.
-    pub gain: Option<TimeDifference>,
     /// The expectations whose results differ.
     pub why: Vec<String>,
     /// Events that happened at the same time in both branches.
@@ -82,13 +80,4 @@ impl WorkloadAvailability {
     pub fn is_whole(&self) -> bool {
         self.gaps.last().is_none_or(|gap| gap.until.is_some())
     }
-}
-
-/// The difference in the time of the same event between two branches.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TimeDifference {
-    /// The event's time in the older and the newer branch.
-    pub moments: [SimTime; 2],
-    /// The formatted difference.
-    pub text: String,
 }

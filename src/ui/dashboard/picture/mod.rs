@@ -32,9 +32,6 @@ mod route_model;
 pub mod text_description;
 mod zone_model;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_picture::*;
-
 use crate::api::Str;
 use crate::kernel::Span;
 use crate::observe::ResponseCounts;
@@ -47,7 +44,7 @@ use super::page_model::Target;
 pub use crate::narration::autoscaling::{FormulaTerm, ScalingFormula, ValueUnit};
 pub use administrator_model::{AdministratorView, LastKnownMachineState};
 pub use branch_comparison_model::{
-    AvailabilityGap, BranchComparison, BranchOutcome, TimeDifference, WorkloadAvailability,
+    AvailabilityGap, BranchComparison, BranchOutcome, WorkloadAvailability,
 };
 #[doc(hidden)]
 pub use chart_model::{AutoscalerChoice, MetricsChart, Plot, PlotKind, StepCurve};

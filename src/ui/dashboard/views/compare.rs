@@ -5,7 +5,7 @@ use crate::api::Time;
 use crate::dashboard::page_model::{Block, Page, PageRow, Role, SizeTier, Table, Target, Text};
 use crate::dashboard::view_context::ViewContext;
 use crate::narration::{fact_sentence, number_format};
-use crate::runner::{FieldDifference as ObjectDiffKind, ObjectDifference};
+use crate::runner::{ObjectDiffKind, ObjectDifference};
 use crate::ui_texts::Key as _;
 use crate::ui_texts::dashboard::views::compare::CompareViewText;
 

@@ -100,9 +100,6 @@ use super::page_model::{Block, Page, Target, Text};
 use super::picture;
 use super::view_context::ViewContext;
 
-#[doc(hidden)]
-pub use crate::aliases::views::*;
-
 /// Builds a view-specific detail page for a target. Returns `None` to use the default page.
 type DetailPageFn = fn(&ViewContext<'_>, &Target) -> Option<Page>;
 
@@ -249,7 +246,7 @@ pub fn election_page(cx: &ViewContext<'_>) -> Option<Page> {
 /// Finds a view's index by shortcut key, ID or name in either language.
 pub fn find_view(query: &str) -> Option<usize> {
     let folded = crate::ui_texts::fold_case_and_diacritics(query);
-    // Scripts written for 0.3.0 may use the view's earlier Turkish name.
+    // A stored link may name the view as release 0.3.0 did in Turkish.
     let folded = if folded == "metrik" { "metrics".to_owned() } else { folded };
     let is_match = |view: &View| {
         view.key.is_some_and(|key| folded == key.to_string())
@@ -258,10 +255,4 @@ pub fn find_view(query: &str) -> Option<usize> {
                 .any(|name| crate::ui_texts::fold_case_and_diacritics(name) == folded)
     };
     VIEWS.iter().position(is_match)
-}
-
-/// Returns the shortcut key of the view that [`find_view`] finds. Kept for compatibility.
-#[doc(hidden)]
-pub fn view_shortcut_key(query: &str) -> Option<char> {
-    VIEWS[find_view(query)?].key
 }

@@ -251,7 +251,7 @@ fn view_specific_page(
         Target::Named(name) => super::etcd::etcd_key_explanation_page(cx, name)
             .or_else(|| super::controllers::explain_controller(cx, name))
             .or_else(|| super::details::request_details::explain_client(cx, name, replayed)),
-        Target::Object(kind, key) => super::map::why_by_hand(cx, *kind, key),
+        Target::Object(kind, key) => super::map::explanation_page(cx, *kind, key),
         Target::Fact(_) | Target::Process(_) | Target::Message(_) | Target::Moment(_) => None,
     }
 }

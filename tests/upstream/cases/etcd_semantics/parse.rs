@@ -1,6 +1,6 @@
 //! Converts recorded steps to etcd requests.
 
-use prova::wire::etcd::{
+use prova_wire::etcd::{
     AlarmAction, AlarmRequest, CompactRequest, Compare, CompareOp, CompareTarget,
     DeleteRangeRequest, EtcdRequest, KeyRange, LeaseGrantRequest, LeaseId, LeaseTimeToLiveRequest,
     NO_LEASE, PutRequest, RangeFilter, RangeRequest, RequestOp, SortOrder, SortTarget, TxnRequest,

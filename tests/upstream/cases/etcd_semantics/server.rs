@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use prova::etcd::{EtcdConfig, Member};
-use prova::kernel::{Slot, Span};
-use prova::raft::NodeId;
-use prova::wire::etcd::{
+use prova_etcd::{EtcdConfig, Member};
+use prova_kernel::{Slot, Span};
+use prova_raft::NodeId;
+use prova_wire::etcd::{
     EtcdRequest, EtcdResponse, EtcdResult, LeaseId, MemberChange, PutRequest, WatchId,
     WatchRequest, WatchResponse, member_number,
 };
@@ -46,7 +46,7 @@ impl ReplayServer {
                 .strip_prefix("--")
                 .and_then(|flag| flag.split_once('='))
                 .ok_or_else(|| format!("{flag} is no flag"))?;
-            let setting = prova::etcd::SETTINGS
+            let setting = prova_etcd::SETTINGS
                 .iter()
                 .find(|setting| setting.name == name)
                 .ok_or_else(|| format!("unknown flag {flag}"))?;

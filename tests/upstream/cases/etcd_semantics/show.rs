@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use prova::wire::etcd::{
+use prova_wire::etcd::{
     AlarmType, DeleteRangeResponse, EtcdResponse, EtcdResult, Event, EventType, GrpcStatusCode,
     KeyValue, LeaseId, MemberInfo, NO_LEASE, PutResponse, RangeResponse, ResponseOp, TxnResponse,
     WatchResponse,

@@ -1,10 +1,10 @@
 //! Start times of CronJobs, and the order of their Jobs.
 
-use prova::api::Job;
-use prova::api::cron_schedule::Schedule;
-use prova::api::time_zone::{TimeZone, UnixSeconds, days_since_epoch};
-use prova::controllers::cronjob::{compare_by_start_time, schedule_times};
-use prova::kernel::Span;
+use prova_api::Job;
+use prova_api::cron_schedule::Schedule;
+use prova_api::time_zone::{TimeZone, UnixSeconds, days_since_epoch};
+use prova_controllers::cronjob::{compare_by_start_time, schedule_times};
+use prova_kernel::Span;
 use serde_json::{Value, json};
 
 use super::super::case::{check_eq, text_or};

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use prova::api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
-use prova::api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
-use prova::controllers::job::backoff_per_index;
-use prova::controllers::job::pod_failure_backoff::BackoffRecord;
-use prova::controllers::job::sync_plan::{
+use prova_api::job::{CompletionMode, JobStatus, PodReplacementPolicy};
+use prova_api::{Condition, Conditions, Job, Pod, PodPhase, Time, Uid};
+use prova_controllers::job::backoff_per_index;
+use prova_controllers::job::pod_failure_backoff::BackoffRecord;
+use prova_controllers::job::sync_plan::{
     JobAction, JobActionResult, JobSnapshot, SyncPlan, has_tracking_finalizer,
 };
-use prova::kernel::{OrderedSet, Span};
+use prova_kernel::{OrderedSet, Span};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

@@ -84,9 +84,10 @@ impl ServiceConflict {
 mod tests {
     use std::sync::Arc;
 
-    use crate::aliases::shell::{ProcessEnd, course_among};
+    use crate::Catalog;
     use crate::api::{ObjectMeta, PodSpec, Service};
     use crate::commands::tests::exit_code;
+    use crate::commands::{ProcessEnd, predict_behavior_with_links};
     use crate::container_index::ContainerIndex;
 
     fn exit_code_with_service(service: &str, image: &str, invocation: [&str; 3]) -> Option<i32> {
@@ -167,8 +168,12 @@ mod tests {
         ] {
             let spec: PodSpec = serde_json::from_value(spec(script)).expect("a pod's spec");
             let container = (&spec, ContainerIndex(0));
-            let behavior =
-                course_among(container, &ObjectMeta::default(), (&|_| None, Some(&links)));
+            let behavior = predict_behavior_with_links(
+                Catalog::built_in(),
+                container,
+                &ObjectMeta::default(),
+                (&|_| None, Some(&links)),
+            );
             let end = behavior.map(|behavior| behavior.end);
             assert_eq!(matches!(end, Some(ProcessEnd::Exits(_, 1))), fails, "{script} {end:?}");
         }

@@ -27,9 +27,6 @@ pub use backend_refs::{BackendRefError, ReferenceGrantSpec, backend_ref_error};
 pub use route_attachment::{AttachmentError, accepted_hostnames};
 pub use route_matching::{HttpRouteMatch, MatchScore, RouteRequest};
 
-#[doc(hidden)]
-pub use crate::aliases::networking_gateway::*;
-
 /// The API group.
 pub const GROUP: &str = "gateway.networking.k8s.io";
 

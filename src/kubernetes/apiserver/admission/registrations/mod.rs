@@ -37,7 +37,7 @@ pub(super) use webhook::{RegisteredWebhook, WebhookResponse};
 /// go to etcd.
 ///
 /// Simplified: the upstream API server always caches these kinds.
-pub(in super::super) const KINDS: [Kind; 6] = [
+pub(in super::super) const REGISTRATIONS: [Kind; 6] = [
     Kind::MutatingWebhookConfiguration,
     Kind::ValidatingWebhookConfiguration,
     Kind::ValidatingAdmissionPolicy,
@@ -60,7 +60,7 @@ impl AdmissionRegistrations {
         caches: &[KindCache],
         models: &OrderedMap<Str, WebhookResponseSpec>,
     ) -> AdmissionRegistrations {
-        let objects = KINDS.into_iter().flat_map(|kind| caches[kind.index()].all());
+        let objects = REGISTRATIONS.into_iter().flat_map(|kind| caches[kind.index()].all());
         AdmissionRegistrations::parse(&objects.collect::<Vec<_>>(), models)
     }
 

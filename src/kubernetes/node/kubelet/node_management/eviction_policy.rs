@@ -11,9 +11,6 @@ use crate::wire::stats_summary::{NodeStats, PodStats, ResourceStats};
 
 use crate::kubelet::config::Config;
 
-#[doc(hidden)]
-pub use crate::aliases::kubelet_eviction_policy::*;
-
 /// A resource that can trigger node-pressure eviction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EvictionResource {

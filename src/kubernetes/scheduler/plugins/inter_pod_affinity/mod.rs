@@ -16,9 +16,6 @@ use crate::api::Pod;
 use crate::api::pod_affinity::{PodAffinity, PodAffinityTerm, WeightedPodAffinityTerm};
 use crate::cluster_snapshot::Snapshot;
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins_inter_pod_affinity::*;
-
 #[derive(Clone, Copy, Debug)]
 pub struct InterPodAffinity {
     /// The score weight of an existing pod's required term that matches the incoming pod. Default: 1.

@@ -15,9 +15,6 @@ pub use score::ScoreState;
 use crate::api::Str;
 use crate::api::well_known_constants::{LABEL_HOSTNAME, LABEL_ZONE};
 
-#[doc(hidden)]
-pub use crate::aliases::scheduler_plugins_pod_topology_spread::*;
-
 /// The node violates a hard constraint.
 pub const NO_MATCH: &str = "node(s) didn't match pod topology spread constraints";
 /// The node lacks a topology key of a hard constraint.

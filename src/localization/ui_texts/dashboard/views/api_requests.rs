@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_api_requests::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "İstek", en: "Request" };
 

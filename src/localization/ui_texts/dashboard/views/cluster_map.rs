@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_cluster_map::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Harita", en: "Map" };
 
@@ -58,7 +55,6 @@ crate::texts! {
         Frozen { tr: "makine dondu; küme bunu ancak ses gelmeyince anlar", en: "the machine is frozen; the cluster learns so from its silence only" },
         ProcessDown { tr: "{process} çöktü", en: "{process} has crashed" },
         ProcessPaused { tr: "{process} donduruldu", en: "{process} is frozen" },
-        NotRegistered { tr: "henüz kaydolmadı", en: "not registered yet" },
         Works { tr: "çalışıyor", en: "running" },
         Crashed { tr: "çöktü", en: "crashed" },
         Paused { tr: "donduruldu", en: "frozen" },
@@ -73,8 +69,6 @@ crate::texts! {
         Process { tr: "süreç", en: "process" },
         Machine { tr: "makine", en: "machine" },
         State { tr: "durum", en: "state" },
-        Pods { tr: "Podlar", en: "Pods" },
-        NoPods { tr: "burada pod yok", en: "no pods here" },
         Nothing { tr: "Küme henüz ayağa kalkmadı.", en: "The cluster is not up yet." },
     }
 }

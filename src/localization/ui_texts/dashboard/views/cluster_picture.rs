@@ -2,9 +2,6 @@
 //!
 //! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_cluster_picture::*;
-
 crate::texts! {
     /// Labels in the cluster picture.
     pub enum PictureLabel {
@@ -12,7 +9,6 @@ crate::texts! {
         Person { tr: "nöbetçi", en: "on duty" },
         Known { tr: "nöbetçinin bildiği", en: "what the person on duty knows" },
         True { tr: "gerçek", en: "the truth" },
-        Customers { tr: "müşteriler", en: "customers" },
         AllClients { tr: "tüm istemciler", en: "all clients" },
         ClientStopped { tr: "{node} durduğu için istek göndermiyor", en: "sends nothing: {node} is down" },
         Zone { tr: "{zone} bölgesi", en: "zone {zone}" },
@@ -33,7 +29,6 @@ crate::texts! {
         Dead { tr: "öldü", en: "dead" },
         Frozen { tr: "dondu", en: "frozen" },
         OldLeader { tr: "eski lider", en: "old leader" },
-        NoWrites { tr: "yazılamıyor", en: "no writes" },
         NoLeader { tr: "lider yok: yazılamıyor", en: "no leader: no writes" },
         NoMajority { tr: "çoğunluk yok: yazılamıyor", en: "no majority: no writes" },
         NoApi { tr: "API sunucusu yanıt vermiyor", en: "no API server answers" },
@@ -83,17 +78,6 @@ crate::texts! {
         SayLead { tr: "liderim", en: "I lead" },
         SayWrite { tr: "yaz", en: "write" },
         SayHave { tr: "yazdım", en: "written" },
-        Paused { tr: "durdu", en: "paused" },
-        // No longer shown, but public since release 0.1.0.
-        Patience { tr: "sabır", en: "patience" },
-        Rule1 {
-            tr: "Bir dönemde herkes bir kez oy verir; bu yüzden bir dönemde en çok bir lider olur.",
-            en: "In a term everyone votes once; so a term has one leader at most.",
-        },
-        Rule2 {
-            tr: "Liderden ses gelmedikçe sabır azalır; sabrı ilk tükenen aday olur.",
-            en: "While the leader is silent, patience runs out; whoever loses it first becomes a candidate.",
-        },
     }
 }
 
@@ -302,10 +286,6 @@ crate::texts! {
         },
         Broken { tr: "{name} podu hazır değil: {word}.", en: "A pod of {name} is not ready: {word}." },
         AilingAmong { tr: "Küme genelinde {count} pod çalışamıyor.", en: "Pods that fail in the whole cluster: {count}." },
-        AilingMore {
-            tr: "Bu bir sistem podu; haritada yalnızca uygulamalar görünür.",
-            en: "It belongs to the system; the map shows applications only.",
-        },
         RolloutStuck {
             tr: "Güncelleme ilerlemiyor; {old} sürümünün {ready} podu çalışmayı sürdürüyor.",
             en: "The update does not go on; running pods of {old}: {ready}.",
@@ -329,15 +309,6 @@ crate::texts! {
         },
         Rollout { tr: "{name} güncelleniyor: {old} podlarının yerini {new} alıyor.", en: "{name} is being updated: {new} takes the place of {old}." },
         RolloutMore { tr: "Hazır pod: {ready}; istenen: {wanted}.", en: "Ready pods: {ready}; wanted: {wanted}." },
-        // No longer shown, but public since release 0.1.0.
-        HeardNowhere {
-            tr: "Yeni podların başlayabileceği başka bir düğüm yok.",
-            en: "There is no other node for its pods.",
-        },
-        KubeletKnown {
-            tr: "Kubernetes düğümden umudunu kesti; podlar orada çalışmayı sürdürüyor.",
-            en: "Kubernetes has given the node up; its pods work on.",
-        },
     }
 }
 

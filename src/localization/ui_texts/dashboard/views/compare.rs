@@ -2,9 +2,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_compare::*;
-
 /// The page's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Fark", en: "Difference" };
 
@@ -33,25 +30,6 @@ crate::texts! {
         Without { tr: "{at} anındaki `{what}` çıkarıldı.", en: "Removed `{what}` at {at}." },
         With { tr: "{at} anında `{what}` eklendi.", en: "Added `{what}` at {at}." },
         Nothing { tr: "Ayarlarda da adımlarda da fark yok.", en: "No setting and no step differs." },
-        // No longer shown, but public since release 0.1.0.
-        Unreachable { tr: "Susan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a silent node were waited for {new} instead of {old}." },
-        NotReady { tr: "Hazır olmayan düğümün podları {old} yerine {new} bekletildi.", en: "The pods of a node that is not ready were waited for {new} instead of {old}." },
-        Grace { tr: "Kubernetes susan bir düğüm için {old} yerine {new} bekledi.", en: "Kubernetes waited {new} instead of {old} for a silent node." },
-        Election { tr: "etcd üyeleri liderden ses gelmeyince {old} yerine {new} sabretti.", en: "The members of etcd were patient with a silent leader for {new} instead of {old}." },
-    }
-}
-
-impl BranchChangeText {
-    /// Returns the sentence about a changed setting. It is no longer used, but public since release 0.1.0.
-    #[must_use]
-    pub fn of_flag(flag: &str) -> Self {
-        match flag {
-            "default-unreachable-toleration-seconds" => Self::Unreachable,
-            "default-not-ready-toleration-seconds" => Self::NotReady,
-            "node-monitor-grace-period" => Self::Grace,
-            "election-timeout" => Self::Election,
-            _ => Self::Flag,
-        }
     }
 }
 
@@ -76,39 +54,5 @@ crate::texts! {
         Fields { tr: "alan farkları", en: "fields" },
         Together { tr: "birlikte sar", en: "together" },
         Branches { tr: "dallar", en: "branches" },
-        // No longer shown, but public since release 0.1.0.
-        Sooner { tr: "{name} {span} daha erken toparlandı.", en: "{name} was back {span} earlier." },
-        Later { tr: "{name} {span} daha geç toparlandı.", en: "{name} was back {span} later." },
-        Shorter { tr: "{name}: eksik kaldığı süre toplam {span} kısaldı.", en: "{name} was short of pods for {span} less in all." },
-        Longer { tr: "{name}: eksik kaldığı süre toplam {span} uzadı.", en: "{name} was short of pods for {span} more in all." },
-        Recovers { tr: "{name} bu kez toparlandı; ötekinde sona dek eksik kalmıştı.", en: "{name} became whole again this time; in the other it never did." },
-        NeverBack { tr: "{name} bu kez sona dek eksik kaldı; ötekinde toparlanmıştı.", en: "{name} never became whole again this time; in the other it did." },
-        Spared { tr: "{name} bu kez hiç eksilmedi.", en: "{name} lost nothing this time." },
-        Struck { tr: "{name} bu kez {span} eksik kaldı; ötekinde hiç eksilmemişti.", en: "{name} was short of pods for {span} this time; in the other it never was." },
-        FewerLost { tr: "Kaybolan istek sayısı {count} azaldı.", en: "{count} requests fewer were lost." },
-        MoreLost { tr: "Kaybolan istek sayısı {count} arttı.", en: "{count} requests more were lost." },
-        SameLost { tr: "Kaybolan istek aynı: {lost}.", en: "As many requests were lost: {lost}." },
-        LostInstead { tr: "Kaybolan istek: {old} yerine {new}.", en: "Lost requests: {new} instead of {old}." },
-        NoneLost { tr: "İkisinde de istek kaybolmadı.", en: "No request was lost in either." },
-        Same { tr: "İkisi de aynı sonuca vardı.", en: "Both came out the same." },
-        WritesSooner { tr: "etcd'ye yazılamayan süre {span} kısaldı.", en: "Writes to etcd stopped for {span} less." },
-        WritesLater { tr: "etcd'ye yazılamayan süre {span} uzadı.", en: "Writes to etcd stopped for {span} more." },
-        Writes { tr: "yazma", en: "writes" },
-        Earlier { tr: "{span} daha erken", en: "{span} earlier" },
-        After { tr: "{span} daha geç", en: "{span} later" },
-        WhyLost {
-            tr: "Kayıplar aynı, çünkü {node} düğümünün sustuğu iki koşuda da aynı anda fark edildi ({at}); kayıp ancak o zaman azalır.",
-            en: "The losses are the same: what ends them is that the silence of {node} is noticed, and that came at the same moment in both ({at}).",
-        },
-        WhyNoticed {
-            tr: "Kayıplar farklı, çünkü {node} düğümünün sustuğu başka anlarda fark edildi: {old} ve {new}.",
-            en: "The losses differ since the silence of {node} was noticed at different moments: {old} and {new}.",
-        },
-        BackAt { tr: "{name} yeniden eksiksiz", en: "{name} whole again" },
-        NeverShort { tr: "hiç eksilmedi", en: "never short" },
-        StaysShort { tr: "eksik kaldı", en: "stays short" },
-        Whole { tr: "{side}: {name} hiç eksilmedi", en: "{side}: {name} was never short" },
-        LostOf { tr: "{side}: {lost} kayıp", en: "{side}: {lost} lost" },
-        Outcome { tr: "sonuçlar", en: "outcomes" },
     }
 }

@@ -2,9 +2,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_controllers::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Denetleyici", en: "Controllers" };
 

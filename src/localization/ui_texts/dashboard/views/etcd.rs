@@ -2,9 +2,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_etcd::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "etcd", en: "etcd" };
 

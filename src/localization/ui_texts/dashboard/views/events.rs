@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_events::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Olay", en: "Log" };
 
@@ -19,7 +16,6 @@ pub const HINT: LocalizedText = LocalizedText {
 crate::texts! {
     /// Labels of the event log and the fact detail page.
     pub enum EventLogText {
-        Shown { tr: "{all} kayıt, {shown} satır", en: "{all} entr(y|ies), {shown} line(s)" },
         Times { tr: "{count} kez, sonuncusu {last}", en: "{count} times, last at {last}" },
         Time { tr: "An", en: "Time" },
         What { tr: "Ne oldu", en: "What happened" },

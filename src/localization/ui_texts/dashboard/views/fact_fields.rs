@@ -1,8 +1,5 @@
 //! Labels of the fields of a fact.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_fact_fields::*;
-
 crate::texts! {
     /// Labels for the fields and values of a fact.
     pub enum FactFieldLabel {

@@ -2,9 +2,6 @@
 //!
 //! Names are placeholders and are never inflected; Turkish suffixes attach to the following noun.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_flow_diagrams::*;
-
 crate::texts! {
     /// The diagram of authentication, authorization and admission.
     pub enum AccessControlFlowText {

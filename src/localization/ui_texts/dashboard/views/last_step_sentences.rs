@@ -3,9 +3,6 @@
 //! `{from}` is the sender and `{to}` the receiver; `{whom}` is the receiver in the Turkish dative case
 //! (`zamanlayıcıya`). Names are placeholders and are never inflected.
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_last_step_sentences::*;
-
 crate::texts! {
     /// Display names of senders and receivers.
     pub enum ActorNameText {

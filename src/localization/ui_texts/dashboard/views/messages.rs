@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_messages::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "İleti", en: "Messages" };
 

@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_metrics::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Ölçüm", en: "Metrics" };
 
@@ -32,7 +29,6 @@ crate::texts! {
         Lost { tr: "Kaybolan", en: "Lost" },
         Availability { tr: "Erişilebilirlik", en: "Availability" },
         NoRequests { tr: "Henüz istek yok.", en: "There were no requests yet." },
-        All { tr: "hepsi", en: "all" },
         Figures { tr: "Küme", en: "Cluster" },
         RaftLeader { tr: "etcd lideri", en: "etcd leader" },
         Leaderless { tr: "lidersiz süre", en: "time without a leader" },
@@ -56,14 +52,5 @@ crate::texts! {
         Queue { tr: "yoldaki ileti ve süreölçer", en: "messages and timers in flight" },
         Percentiles { tr: "p50 {half}, p90 {ninety}, p99 {most}", en: "p50 {half}, p90 {ninety}, p99 {most}" },
         None { tr: "yok", en: "none" },
-        // No longer shown, but public since release 0.1.0.
-        History { tr: "Zaman içinde", en: "Over time" },
-        ReadyPods { tr: "hazır pod", en: "ready pods" },
-        DesiredOf { tr: "{name}: istenen", en: "{name}: desired" },
-        ReadyOf { tr: "{name}: hazır", en: "{name}: ready" },
-        HpaOf { tr: "{name}: HPA'nın istediği", en: "{name}: wanted by HPA" },
-        LostRequests { tr: "kaybolan istek", en: "lost requests" },
-        AboutPods { tr: "pod, 0 s – {now}", en: "pods, 0 s – {now}" },
-        AboutRequests { tr: "toplam, 0 s – {now}", en: "in all, 0 s – {now}" },
     }
 }

@@ -29,6 +29,3 @@ pub mod scheduler;
 #[doc(hidden)]
 pub mod verdict;
 pub mod why;
-
-#[doc(hidden)]
-pub use crate::aliases::texts_dashboard_views::*;

@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_objects::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Nesne", en: "Objects" };
 
@@ -50,7 +47,6 @@ crate::texts! {
         Data { tr: "Veri", en: "Data" },
         LastSeen { tr: "Son", en: "Last seen" },
         Reason { tr: "Neden", en: "Reason" },
-        Object { tr: "Nesne", en: "Object" },
         Message { tr: "İleti", en: "Message" },
         More { tr: "ve {count} tane daha; / ile süzün", en: "and {count} more; filter with /" },
         Sifted {
@@ -70,7 +66,6 @@ crate::texts! {
             en: "node {node} has been {state} for {age}, and has {count} pod(s)",
         },
         Revision { tr: "revizyon", en: "revision" },
-        Generation { tr: "nesil", en: "generation" },
         Uid { tr: "kimlik", en: "uid" },
         LastChange { tr: "son değişim", en: "last change" },
         Conditions { tr: "Koşullar", en: "Conditions" },

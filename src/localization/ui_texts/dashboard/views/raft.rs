@@ -4,9 +4,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_raft::*;
-
 /// The view's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Raft", en: "Raft" };
 

@@ -2,9 +2,6 @@
 
 use crate::LocalizedText;
 
-#[doc(hidden)]
-pub use crate::aliases::dashboard_views_why::*;
-
 /// The page's name.
 pub const NAME: LocalizedText = LocalizedText { tr: "Neden?", en: "Why?" };
 
@@ -54,11 +51,6 @@ crate::texts! {
         HowToRead {
             tr: "Her satırın nedeni, bir altındaki satırdır.",
             en: "Each line is caused by the line below it.",
-        },
-        // No longer shown, but public since release 0.1.0.
-        Silence {
-            tr: "son yaşam sinyali; kira sonraki {span} boyunca yenilenmedi (fark etme payı: {grace})",
-            en: "the last heartbeat; the Lease was not renewed for the next {span} (grace period: {grace})",
         },
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::api::service_account::pod_user_name;
 use crate::api::{Kind, Object, gateway, prometheus_operator};
-use crate::controllers::prometheus_operator::{operator_container, set_of};
+use crate::controllers::prometheus_operator::{operator_container, stateful_set_key};
 use crate::simulation_texts::diagnosis::{ObjectDiagnosis, ServiceDiagnosis};
 
 use super::{Args, Explainer, Finding, FindingLevel, name};
@@ -14,7 +14,7 @@ impl Explainer<'_> {
             return (!gateway::KINDS.contains(&kind))
                 .then(|| self.remark(ObjectDiagnosis::OnlyStored, &[("kind", &kind.name())]));
         }
-        let set = set_of(object);
+        let set = stateful_set_key(object);
         let replicas = object.meta().rest.at("/spec/replicas").and_then(serde_json::Value::as_i64);
         let wanted = replicas.unwrap_or(1);
         let written = self.model.get(Kind::StatefulSet, &set).and_then(Object::replicas);

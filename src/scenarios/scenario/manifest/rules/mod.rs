@@ -9,11 +9,7 @@ mod missing_name;
 mod node_port_range;
 mod secret_data;
 
-#[doc(hidden)]
-pub use crate::api::name_syntax::is_dns1123_label as is_dns_label;
-pub use crate::api::name_syntax::{
-    is_dns1123_subdomain as is_dns_subdomain, is_label_value, is_qualified_name as is_label_key,
-};
+pub use crate::api::name_syntax::{is_dns1123_subdomain, is_label_value, is_qualified_name};
 pub(super) use empty_fields::check_empty;
 pub(super) use missing_name::check_name;
 pub(super) use node_port_range::check_node_ports;

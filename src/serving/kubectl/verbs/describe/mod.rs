@@ -28,7 +28,7 @@ use crate::tab_writer;
 use crate::verbs::{FILE_FLAGS, Verb, events, get};
 
 use output_templates::{METADATA, fill_template};
-pub(super) use pod::describe_pod_template as template_text;
+pub(super) use pod::describe_pod_template;
 pub(super) use rbac::format_policy_rule_rows;
 
 pub(super) const VERB: Verb = Verb {

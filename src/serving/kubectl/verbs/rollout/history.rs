@@ -11,7 +11,7 @@ use crate::go_formatting::quote;
 use crate::json_field_access::JsonFieldAccess;
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, PrintFormat, Printer};
-use crate::verbs::describe::template_text;
+use crate::verbs::describe::describe_pod_template;
 use crate::verbs::rollout::{USAGE, group_kind, select_workloads};
 use crate::verbs::{FILE_FLAGS, Verb};
 use crate::{label_selector_text, resource_discovery, tab_writer};
@@ -73,7 +73,7 @@ fn run_history(cx: &mut Context<'_>) -> Result {
                 {
                     template.insert("metadata.annotations", CHANGE_CAUSE, cause);
                 }
-                format!("with revision #{requested}\n{}", template_text(&template))
+                format!("with revision #{requested}\n{}", describe_pod_template(&template))
             }
             None => {
                 let row = |(number, revision): (&i64, &Value)| {

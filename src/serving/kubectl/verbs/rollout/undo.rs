@@ -8,7 +8,7 @@ use crate::context::Context;
 use crate::error::{Result, VerbResultExt};
 use crate::object_selection::ResourceInfo;
 use crate::output_formats::{self, Printer};
-use crate::verbs::describe::template_text;
+use crate::verbs::describe::describe_pod_template;
 use crate::verbs::rollout::{USAGE, select_workloads};
 use crate::verbs::{FILE_FLAGS, Verb};
 
@@ -42,7 +42,7 @@ fn roll_back(cx: &mut Context<'_>, printer: &Printer, item: &ResourceInfo) -> Re
         return Ok(format!(
             "{}{}",
             if is_deployment { "" } else { "will roll back to " },
-            template_text(&template_of(revision))
+            describe_pod_template(&template_of(revision))
         ));
     } else if let Some(report) = rollout::skipped_undo_message(&item.object, revision, requested)? {
         return Ok(report);

@@ -10,8 +10,7 @@ use crate::course::incident_journal::{self, MAX_TIME, strip_trailing_clock_line}
 use crate::course::{Exercise, Submission};
 use crate::kernel::SimTime;
 use crate::prompt_shell::{Status, Workstation};
-use crate::runner::{RunOptions, Timeline, UserAction};
-use crate::scenario::steps::Action;
+use crate::runner::{RunOptions, Timeline};
 use crate::ui_texts::exam_command::ExamText;
 use crate::ui_texts::{Key as _, Lang, fold_case_and_diacritics};
 
@@ -98,8 +97,6 @@ impl ExamSession {
         let (lang, part, timeline) = (self.lang, self.part, &self.shell.timeline);
         let (expected, now) = (self.file.journal(part).to_owned(), timeline.run().now());
         let new = timeline.actions().iter().skip(self.recorded);
-        let new: Vec<_> = new.map(|(at, entry)| (at, without_typed_command(entry))).collect();
-        let new = new.iter().map(|(at, entry)| (*at, entry));
         let journal = self.failed_save.take().map_or_else(|| expected.clone(), |save| save.journal);
         let text =
             incident_journal::append_requests(&journal, &self.command, new, (self.clock, now));
@@ -278,14 +275,4 @@ impl ShellHost for ExamSession {
         unix_now().saturating_sub(self.last_line_at)
             > if is_idle { IDLE_SECS } else { WAITING_SECS }
     }
-}
-
-/// The teacher may grade with an earlier release, which refuses a `request` step with the field `command`. The
-/// journal has the typed line as a comment.
-fn without_typed_command(entry: &UserAction) -> UserAction {
-    let Action::Request(request) = &entry.action else { return entry.clone() };
-    let mut request = request.clone();
-    request.command = None;
-    let words = request.written();
-    UserAction::new(Action::Request(request), words)
 }

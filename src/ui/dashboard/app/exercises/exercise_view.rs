@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::TextBlock;
 use crate::course::exercise_schema::{ExerciseQuestion, ExpectedAnswer};
 use crate::course::learner_answers::LearnerAnswer;
 use crate::course::practice::Request;
@@ -131,15 +131,15 @@ impl App {
     }
 }
 
-fn block_view(block: &ProseBlock) -> Option<Value> {
+fn block_view(block: &TextBlock) -> Option<Value> {
     let (kind, text) = match block {
-        ProseBlock::Heading(1, _) | ProseBlock::Exercise(_) | ProseBlock::Quiz(_) => return None,
-        ProseBlock::Row(cells) => return Some(json!({ "kind": "row", "cells": cells })),
-        ProseBlock::Heading(_, text) => ("heading", text),
-        ProseBlock::Text(text) => ("text", text),
-        ProseBlock::Item(text) => ("item", text),
-        ProseBlock::Quote(text) => ("quote", text),
-        ProseBlock::Code(lines) => ("code", &lines.join("\n")),
+        TextBlock::Heading(1, _) | TextBlock::Exercise(_) | TextBlock::Quiz(_) => return None,
+        TextBlock::Row(cells) => return Some(json!({ "kind": "row", "cells": cells })),
+        TextBlock::Heading(_, text) => ("heading", text),
+        TextBlock::Text(text) => ("text", text),
+        TextBlock::Item(text) => ("item", text),
+        TextBlock::Quote(text) => ("quote", text),
+        TextBlock::Code(lines) => ("code", &lines.join("\n")),
     };
     Some(json!({ "kind": kind, "text": text }))
 }

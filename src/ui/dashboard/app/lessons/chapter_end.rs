@@ -1,6 +1,6 @@
 //! The last step of a chapter: its summary, and the choice between the short course and the book's order.
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::TextBlock;
 use crate::course::notes_appendix::headings_covered_by;
 use crate::course::recaps::recap;
 use crate::course::short_course::{SHORT_COURSE, short_course_chapter};
@@ -131,7 +131,7 @@ impl LessonNavigator {
     ) -> Vec<Paragraph> {
         let (lang, id) = (ui.display.lang, &guide.lesson.front_matter.id);
         let mut paragraphs = vec![message_paragraph(ui, Role::Title, GuidedPathText::ChapterDone)];
-        let recap = recap(id, lang).into_iter().map(|point| ProseBlock::Item(point.to_owned()));
+        let recap = recap(id, lang).into_iter().map(|point| TextBlock::Item(point.to_owned()));
         paragraphs.extend(blocks_to_paragraphs(&recap.collect::<Vec<_>>(), ui.display.size.0));
         paragraphs.extend(notes_paragraph(id, lang));
         let before_scores = paragraphs.len();

@@ -1,7 +1,7 @@
 //! The card below a figure step: its question, and after a button the result and the written answer. Every page
 //! ends with the buttons.
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::TextBlock;
 use crate::course::figure_steps::FigureStep;
 use crate::course::lesson_steps::LessonStep;
 use crate::dashboard::app::open_scenario_state::OpenScenario;
@@ -87,7 +87,7 @@ impl FigureCard {
             card.pages.extend(paginate_above_buttons(paragraphs, &buttons, size));
             card.parts.resize(card.pages.len(), part);
         };
-        let prose = |blocks: &[ProseBlock]| blocks_to_paragraphs(blocks, size.0);
+        let prose = |blocks: &[TextBlock]| blocks_to_paragraphs(blocks, size.0);
         let error = guide.error.iter().filter_map(|error| error.lines().next());
         let error = error.map(|error| Paragraph::new(Text::new(Role::Bad, error)));
         add(CardPart::Question, &error.chain(prose(&figure.caption)).collect::<Vec<_>>());

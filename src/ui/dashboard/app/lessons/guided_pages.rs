@@ -1,6 +1,6 @@
 //! Builds the page content for each step of the guided path.
 
-use crate::course::chapter::{ProseBlock, is_untranslated};
+use crate::course::chapter::{TextBlock, is_untranslated};
 use crate::course::exercise_schema::localized_exercise;
 use crate::course::lesson_steps::{LessonStep, Prediction, WatchStep};
 use crate::course::quiz::{Quiz, QuizKind};
@@ -185,7 +185,7 @@ impl LessonNavigator {
             paragraphs.push(message_paragraph(ui, Role::Warning, GuidedPathText::Untranslated));
         }
         let heading = guide.lesson.headings.get(&guide.step).filter(|_| !guide.phase.is_watching());
-        let heading = heading.map(|text| ProseBlock::Heading(2, text.clone()));
+        let heading = heading.map(|text| TextBlock::Heading(2, text.clone()));
         paragraphs.extend(blocks_to_paragraphs(heading.as_slice(), ui.display.size.0));
         paragraphs.extend(match guide.current_step() {
             LessonStep::Read(blocks) => blocks_to_paragraphs(blocks, ui.display.size.0),
@@ -273,7 +273,7 @@ impl LessonNavigator {
                     LessonStep::Read(blocks) | LessonStep::Watch(WatchStep { passage: blocks, .. }),
                 ),
             ) => {
-                let last = blocks.iter().rfind(|block| matches!(block, ProseBlock::Text(_)));
+                let last = blocks.iter().rfind(|block| matches!(block, TextBlock::Text(_)));
                 blocks_to_paragraphs(last.cloned().as_slice(), columns)
             }
             (None, _) => Vec::new(),
@@ -345,7 +345,7 @@ fn question_paragraphs(
     columns: u16,
 ) -> Vec<Paragraph> {
     let mut question = prediction.question.clone();
-    if let Some(ProseBlock::Text(text)) = question.first_mut()
+    if let Some(TextBlock::Text(text)) = question.first_mut()
         && let Some(rest) = text.strip_prefix(GuidedPathText::PredictLead.text(guide.lesson.lang))
     {
         *text = rest.trim_start().to_owned();

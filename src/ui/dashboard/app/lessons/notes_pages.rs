@@ -2,7 +2,7 @@
 //!
 //! The pages are stacked on the home page, so closing a replay returns to the heading that opened it.
 
-use crate::course::chapter::ProseBlock;
+use crate::course::chapter::TextBlock;
 use crate::course::course_note_corrections::ClaimAccuracy;
 use crate::course::embedded_assets;
 use crate::course::notes_appendix::{NOTES_APPENDIX, NotesSection, Replay, notes_sections};
@@ -90,7 +90,7 @@ fn heading(text: &str) -> Block {
     Block::Heading(Text::new(Role::Title, text))
 }
 
-fn prose(blocks: &[ProseBlock]) -> Block {
+fn prose(blocks: &[TextBlock]) -> Block {
     let lines = blocks_to_paragraphs(blocks, u16::MAX).into_iter().map(|paragraph| {
         let text = highlight_inline_code(&paragraph.text);
         Text([paragraph.lead.0, text.0].concat())

@@ -7,7 +7,6 @@ use crate::dashboard::picture::{EtcdMemberState, Picture};
 use crate::dashboard::screen_model::Focus;
 use crate::kernel::{ActorState, Slot, StableSort as _};
 use crate::narration::fact_sentence;
-use crate::scenario::faults::FAULTS;
 use crate::scenario::parse_live_action;
 use crate::scenario::steps::{Action, OfferedAction, SelectedTarget};
 use crate::ui_texts::dashboard::general::DashboardText;
@@ -120,7 +119,7 @@ fn keyword(step: &str) -> &str {
 
 /// Whether a step injects a fault.
 pub(in crate::app) fn is_fault(step: &str) -> bool {
-    FAULTS.contains(&keyword(step)) && !matches!(keyword(step), "recover" | "resume" | "heal")
+    Action::WORDS[..Action::FAULTS.len()].contains(&keyword(step))
 }
 
 /// Whether a step can have an effect now. A fault can be injected only into a running target.

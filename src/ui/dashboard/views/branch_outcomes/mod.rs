@@ -94,7 +94,7 @@ pub fn branch_comparison_page(
     };
     let title = Text::plain(says.as_str());
     let head = Headline { says, more, step: String::new() };
-    let picture = BranchComparison { head, sides, gain: None, why, marks: common, now, end, known };
+    let picture = BranchComparison { head, sides, why, marks: common, now, end, known };
     let picture = vec![Block::Picture(Picture::Futures(Box::new(picture)))];
     Page { title, blocks: [picture, results].concat() }
 }

@@ -1,7 +1,7 @@
 //! Custom resources, and the operators that act on them.
 
 use crate::api::{Kind, Object, Pod, gateway, prometheus_operator};
-use crate::controllers::prometheus_operator::{operator_container, set_of};
+use crate::controllers::prometheus_operator::{operator_container, stateful_set_key};
 use crate::dashboard::picture::{ElementState, ObjectCard};
 use crate::dashboard::view_context::ViewContext;
 use crate::dashboard::views::shared_helpers::display_key;
@@ -69,7 +69,7 @@ fn title(object: &Object) -> String {
 
 /// The ready and desired pod counts of a Prometheus or Alertmanager resource.
 fn pod_counts(cx: &ViewContext<'_>, object: &Object) -> [usize; 2] {
-    let pods = cx.seen.model.pods_of(Kind::StatefulSet, &set_of(object));
+    let pods = cx.seen.model.pods_of(Kind::StatefulSet, &stateful_set_key(object));
     let replicas = object.meta().rest.at("/spec/replicas").and_then(serde_json::Value::as_u64);
     let wanted = usize::try_from(replicas.unwrap_or(1)).unwrap_or(usize::MAX);
     [pods.iter().filter(|pod| pod.is_ready()).count(), wanted]

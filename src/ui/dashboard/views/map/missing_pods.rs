@@ -1,7 +1,7 @@
 //! Collects missing pods, and the evictions that a disruption budget blocks.
 
 use crate::api::{Kind, Object, PodPhase, prometheus_operator, well_known_constants};
-use crate::controllers::prometheus_operator::{operator_container, set_of, stateful_set};
+use crate::controllers::prometheus_operator::{operator_container, stateful_set, stateful_set_key};
 use crate::dashboard::page_model::Target;
 use crate::dashboard::picture::{BlockedDrain, ReplicaShortage};
 use crate::dashboard::view_context::ViewContext;
@@ -51,7 +51,8 @@ fn count_awaiting_operator(cx: &ViewContext<'_>) -> u64 {
     let pending = |object: &Object| {
         let operator = model.all(Kind::Deployment).find_map(operator_container)?;
         let desired = stateful_set(object, operator)?.spec.replicas;
-        let created = model.get(Kind::StatefulSet, &set_of(object)).and_then(Object::replicas);
+        let created =
+            model.get(Kind::StatefulSet, &stateful_set_key(object)).and_then(Object::replicas);
         u64::try_from(desired - created.unwrap_or(0)).ok()
     };
     prometheus_operator::KINDS.iter().flat_map(|kind| model.all(*kind)).filter_map(pending).sum()

@@ -62,7 +62,7 @@ pub(super) use captions::describe_recent_losses;
 pub(super) use etcd_member_state::{current_leader, is_partitioned, member_role};
 pub(crate) use headline_subject::target_for_headline;
 pub(crate) use layers::scenario_subject::infer_topic;
-pub(super) use tables_without_kubernetes::explanation_page as why_by_hand;
+pub(super) use tables_without_kubernetes::explanation_page;
 
 use super::{View, cluster_map_list};
 

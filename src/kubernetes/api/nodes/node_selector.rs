@@ -12,9 +12,6 @@ use crate::api::pod::{
 };
 use crate::kernel::StableSort as _;
 
-#[doc(hidden)]
-pub use crate::aliases::nodes_node_affinity_matching::*;
-
 /// The only node field that selectors support.
 const NAME_FIELD: &str = "metadata.name";
 

@@ -10,9 +10,6 @@ use serde_json::Value;
 use crate::api::meta::Str;
 use crate::api::persistent_volume::PersistentVolume;
 
-#[doc(hidden)]
-pub use crate::aliases::storage_persistent_volume_source::*;
-
 /// A path on the node's file system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]

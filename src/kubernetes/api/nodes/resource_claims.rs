@@ -15,9 +15,6 @@ use crate::api::device_taints::DeviceToleration;
 use crate::api::pod::NodeSelector;
 use crate::api::{Kind, Object, ObjectKey, Pod, Str, Uid, json_deserializer};
 
-#[doc(hidden)]
-pub use crate::aliases::nodes_dra_resource_claims::*;
-
 /// The annotation on a generated ResourceClaim that holds the name of the corresponding `resourceClaims`
 /// entry in the pod.
 /// Source: kubernetes/kubernetes:pkg/controller/resourceclaim/controller.go `podResourceClaimAnnotation`.

@@ -16,9 +16,6 @@ use serde_json::Value;
 use crate::api::quantity::QuantityFormat;
 use crate::api::{LabelSelector, Labels, Object, PersistentVolumeClaim, Quantity};
 
-#[doc(hidden)]
-pub use crate::aliases::storage_csi_storage_capacity::*;
-
 /// The capacity of one storage class in one topology segment.
 #[derive(Clone, Debug)]
 pub struct CsiStorageCapacity {

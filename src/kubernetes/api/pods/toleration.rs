@@ -5,9 +5,6 @@
 use crate::api::node::{Taint, TaintEffect};
 use crate::api::pod::Toleration;
 
-#[doc(hidden)]
-pub use crate::aliases::pods_toleration_matching::*;
-
 impl Toleration {
     /// Whether this toleration matches `taint`.
     ///

@@ -14,9 +14,6 @@ use crate::api::meta::{ObjectKey, Str};
 use crate::api::service::{Endpoint, Service, ServiceType};
 use crate::kernel::Span;
 
-#[doc(hidden)]
-pub use crate::aliases::networking_service_traffic_settings::*;
-
 /// The default timeout of `ClientIP` session affinity.
 /// Source: kubernetes/kubernetes:staging/src/k8s.io/api/core/v1/types.go
 /// `DefaultClientIPServiceAffinitySeconds`.
